@@ -204,6 +204,11 @@ std::vector<const Master*> DruidView::claimants(Role role, Monotonic now) const 
     return found;
 }
 
+bool DruidView::has_several_claimants(Monotonic now) const {
+    return std::ranges::any_of(both_roles,
+                               [&](Role role) { return claimants(role, now).size() > 1; });
+}
+
 std::string DruidView::named_by(std::string_view url) const {
     const auto master =
         std::ranges::find_if(masters, [&](const Master& one) { return one.is_at(url); });

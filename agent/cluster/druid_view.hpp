@@ -290,6 +290,8 @@ struct DruidView {
 
     /// The masters whose newest answer is that they lead, unless that answer is too old.
     std::vector<const Master*> claimants(Role role, Monotonic now) const;
+    /// Whether any role has more than one of them.
+    bool has_several_claimants(Monotonic now) const;
 
     /// The label of the master that the URL leads to; the URL itself if it leads to no master here.
     std::string named_by(std::string_view url) const;

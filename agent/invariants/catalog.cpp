@@ -344,6 +344,7 @@ std::vector<Invariant> of_master() {
         {.id = {"master", "ConfigurationDiverges"},
          .severity = critical,
          .hold = 1min,
+         .shortest_hold = master::diverging_leaders_hold,
          .summary = "Masters are configured for different clusters.",
          .phrase = "has masters that are configured for different clusters",
          .applies_to = has_masters,

@@ -182,11 +182,13 @@ Verdict configuration_diverges(const ClusterView& view, Monotonic now) {
         }
     }
     if (!names.empty()) {
-        return violated(
+        auto verdict = violated(
             fmt::format(
                 "Masters have different values of {}, so they belong to different clusters.",
                 enumerate(names)),
             evidence);
+        if (view.druid->has_several_claimants(now)) verdict.hold = diverging_leaders_hold;
+        return verdict;
     }
     if (unclear) {
         return unknown(

@@ -210,9 +210,7 @@ void WatchedCluster::look_for_nodes() {
     // another master: if it counted as one, its next answer could look like a failover.
     const bool is_any_unsure =
         std::ranges::any_of(nodes.masters, &cluster::Master::may_be_another) ||
-        std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
-            return nodes.claimants(role, now.mono).size() > 1;
-        });
+        nodes.has_several_claimants(now.mono);
     if (told && (told->answered.mono != nodes_as_of_ || half_compared_ || is_any_unsure)) {
         nodes_as_of_ = told->answered.mono;
         cluster::learn_names(nodes, *told->answer, same_host, now.mono);

@@ -44,6 +44,15 @@ TEST_CASE("masters on different metadata stores are named with the property") {
           "druid.metadata.storage.connector.connectURI=pg-other:5432/druid");
 }
 
+TEST_CASE("different configurations are reported within seconds if both masters lead") {
+    auto scene = with_m2([](auto& told) { told.base_path = "/apart"; });
+    leave_latch(scene);
+    CHECK(diverges(scene) == State::violated);
+    CHECK(!judged(scene, "master", "ConfigurationDiverges").hold);
+    scene.leads_both("m2");
+    CHECK(judged(scene, "master", "ConfigurationDiverges").hold == 5s);
+}
+
 TEST_CASE("what only concerns the way to the same database does not diverge") {
     CHECK(diverges(with_m2([](auto& told) {
               told.connect_uri = "jdbc:postgresql://pg-vip/druid?ssl=true";
