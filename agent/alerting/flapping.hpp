@@ -9,8 +9,9 @@
 namespace druidwatch::alerting {
 
 /// Remembers how often each fault came lately. A fault that comes and goes is one problem, not
-/// many. So its alert is kept firing until nothing was wrong for a while (`alerting.flap_damping`;
-/// by default 4 times within 15 min, and 5 min). To get every single alert, set `calm: 0s`.
+/// many. So its alert is kept firing until nothing was wrong for a while (`alerting.flap_damping`).
+/// By default, after 4 faults within 15 min, it ends only after 5 min without a fault. To get every
+/// single alert, set `calm: 0s`.
 class Flapping {
   public:
     explicit Flapping(config::FlapDamping damping) : damping_(damping) {}
@@ -22,7 +23,7 @@ class Flapping {
     void note_fault(const AlertKey& key, Instant now);
     void restore(const AlertKey& key, std::vector<Instant> faults);
 
-    /// When the fault came within the window, oldest first.
+    /// The times of the recent faults, oldest first.
     std::vector<Instant> recent_faults(const AlertKey& key, Monotonic now) const;
 
     /// How long nothing must be wrong before this alert may resolve; zero if it does not flap.

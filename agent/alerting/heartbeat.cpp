@@ -11,7 +11,7 @@ std::optional<Monotonic> HeartbeatSchedule::next_due() const {
     return due_at_;
 }
 
-void HeartbeatSchedule::report(bool arrived, Monotonic now) {
+void HeartbeatSchedule::report_delivery(bool arrived, Monotonic now) {
     if (arrived) {
         backoff_.begin_anew();
         alive_ = false;
@@ -61,7 +61,7 @@ class Heartbeat::Sender {
   private:
     void finish(const Result<net::HttpResponse>& response) {
         const bool arrived = response && response->status / 100 == 2;
-        schedule_.report(arrived, loop_.now().mono);
+        schedule_.report_delivery(arrived, loop_.now().mono);
         ++(arrived ? status_.sent : status_.failed);
         // The failure's own text has the path of the URL. Who knows the path can fake the
         // heartbeat.

@@ -26,7 +26,7 @@ class HeartbeatSchedule {
     /// one.
     std::optional<Monotonic> next_due() const;
 
-    void report(bool arrived, Monotonic now);
+    void report_delivery(bool arrived, Monotonic now);
 
   private:
     milliseconds interval_;

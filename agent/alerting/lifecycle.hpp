@@ -27,7 +27,7 @@ struct Judgement {
     std::string_view summary;  ///< as the catalog has it
     std::string text;
     std::string cause;  ///< the first violated cause: "zookeeper QuorumLost"; empty if none is
-    /// All that the row names, violated or not.
+    /// All causes in the row of the catalog, violated or not.
     std::span<const invariants::InvariantId> possible_causes;
     cluster::EvidenceList evidence;
     std::optional<Instant> since;  ///< since when it is violated, if the evidence tells it
@@ -48,7 +48,7 @@ class Lifecycle {
     /// its row looks back, because the agent has forgotten what happened before the restart.
     static constexpr milliseconds settling = 1min;
     /// After a restart, the target of an earlier alert may not be discovered yet. Its alert stays
-    /// for this time. A node that only announcements name stays in view for this time, too.
+    /// for this time. It is as long as `cluster::forgotten_after`.
     static constexpr milliseconds unseen_stays = 10min;
     /// If we can't judge an alert any more, a peer's *holds* ends it, but only when this time
     /// has passed since our own last proof. Before that, the peer may not have seen the fault yet.
@@ -59,9 +59,9 @@ class Lifecycle {
     /// Uses other limits for flapping alerts from the next step on. What is known of alerts stays.
     void set_flap_damping(config::FlapDamping damping) { flapping_.set_damping(damping); }
 
-    /// Takes the verdicts of all invariants and updates the alerts. `holds` may be left out for
-    /// rows that are not in `open_rows`. If the key of an alert is missing, its target does not
-    /// exist any more, so the alert resolves. True when an alert fired or resolved.
+    /// Takes the verdicts of all invariants and updates the alerts. Verdicts with `State::holds`
+    /// may be left out for rows that are not in `open_rows`. If the key of an alert is missing, its
+    /// target does not exist any more, so the alert resolves. True when an alert fired or resolved.
     bool step(std::span<const Judgement> judgements, Instant now);
 
     /// Says that the agent could not listen for `time` since the last step, because it got no CPU
@@ -75,8 +75,8 @@ class Lifecycle {
     /// The alerts whose hold runs now.
     std::vector<AlertKey> pending() const;
 
-    /// The rows of the catalog that have an alert which has not resolved. The result refers to
-    /// the alerts.
+    /// The rows of the catalog that have an alert which has not resolved. The result points into
+    /// the alerts: use it before the next `step`.
     std::set<invariants::InvariantId> open_rows() const;
 
     /// Everything that `restore` needs after a restart.

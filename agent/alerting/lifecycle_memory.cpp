@@ -41,7 +41,7 @@ std::vector<RememberedAlert> Lifecycle::remember(Instant now) const {
 void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now) {
     for (const auto& [alert, violated_for, keep_until, fired_at, needs_proof] : remembered) {
         // If the wall clock was wrong before the restart, an alert must not stay for years.
-        const auto soon = [&](WallTime at) {
+        const auto capped_mono_of = [&](WallTime at) {
             return std::min(mono_of(at, now), now.mono + resolved_stays);
         };
         Entry entry{.alert = alert,
@@ -55,9 +55,9 @@ void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now
         entry.alert.violated_now = false;
         // An alert that is kept for a while needs no new proof until then.
         entry.alert.unproved = !keep_until || *keep_until <= now.wall;
-        if (keep_until) entry.keep_until = std::max(*entry.keep_until, soon(*keep_until));
+        if (keep_until) entry.keep_until = std::max(*entry.keep_until, capped_mono_of(*keep_until));
         if (alert.state == AlertState::resolved) {
-            entry.forget_at = soon(alert.resolved_at + resolved_stays);
+            entry.forget_at = capped_mono_of(alert.resolved_at + resolved_stays);
         } else {
             entry.unseen_until = now.mono + unseen_stays;
         }

@@ -8,10 +8,11 @@
 
 namespace druidwatch::cli {
 
-/// Finds parts of a valid configuration that can't work: TLS files that can't be used, a heartbeat
-/// without a usable URL, and maintenance windows and overrides that match no alert. With these,
+/// Finds parts of a valid configuration that can't work: TLS files that can't be used, parameters
+/// that libpq refuses, a heartbeat without a usable URL, and maintenance windows and overrides that
+/// match no alert. With these,
 /// `--config.check` fails. The agent starts and logs them as warnings, because it can use the rest
-/// of the file. `secrets` can lack those that can't be read.
+/// of the file. Secrets that could not be read may be missing from `secrets`.
 std::vector<config::ConfigError> unusable_parts(const config::ConfigFile& file,
                                                 const watch::Secrets& secrets, WallTime now);
 

@@ -32,8 +32,8 @@ struct DatabaseNode {
     Monotonic::duration flow_stopped_for{};
     /// MariaDB: the last transaction that it wrote itself while it was a replica, by domain.
     GtidPosition::Domains written_as_replica{};
-    /// It was the primary, and has not replicated since without transactions of its own. So these
-    /// may be Druid's.
+    /// It was the primary, so its own transactions may be Druid's. Becomes false when it streams
+    /// and has no errant transactions.
     bool led_before = false;
     /// Druid's user has had a session here since a time when another node was the primary. So this
     /// session does not show that the node was promoted. It may belong to a backup.

@@ -35,7 +35,7 @@ bool follows_a_standby(const MetadataView& view, const DatabaseNode& standby, Mo
 /// Whether standbys that received from this primary answer and do not receive any more.
 bool standbys_lost_their_primary(const MetadataView& view, const DatabaseNode& primary,
                                  Monotonic now) {
-    bool asked_any = false;
+    bool has_witness = false;
     for (const auto& other : view.nodes) {
         if (&other == &primary) continue;
         const auto* state = other.state.current(now);
@@ -47,10 +47,10 @@ bool standbys_lost_their_primary(const MetadataView& view, const DatabaseNode& p
             *other.received_at + received_before < heard->answered.mono) {
             continue;
         }
-        asked_any = true;
+        has_witness = true;
         if (is_streaming(*state)) return false;
     }
-    return asked_any;
+    return has_witness;
 }
 
 /// Whether a client of another node may be this standby, although its address is another one than
@@ -141,7 +141,7 @@ bool group_lost_its_member(const MetadataView& view, const cluster::Group& last,
 }
 
 /// Whether Druid may get a session on this host of its connectURI although the agent gets none. The
-/// agent may lack the login or the way.
+/// agent may lack the login or a network route.
 bool may_let_druid_in(const MetadataView& view, const DatabaseNode& host, Monotonic now) {
     const auto reached = reach(host.state, now);
     if (reached == Reach::answers || reached == Reach::down || reached == Reach::rejected) {
@@ -236,8 +236,8 @@ bool is_behind_one_that_gets_nothing(const MetadataView& view, const DatabaseNod
     });
 }
 
-void add_obstacles_beside(std::vector<std::string>& obstacles, const DatabaseState& leading,
-                          const DatabaseState& state) {
+void add_obstacles_from_primary(std::vector<std::string>& obstacles, const DatabaseState& leading,
+                                const DatabaseState& state) {
     const bool told = !leading.lineage.empty() && !state.lineage.empty();
     if (told && leading.lineage != state.lineage)
         obstacles.emplace_back("belongs to another cluster");
@@ -405,16 +405,16 @@ std::optional<std::vector<std::string>> obstacles_to_promotion(const MetadataVie
         } else if (is_starting_up(view, node, now)) {
             obstacles.emplace_back("is starting up");
         } else {
-            return {};
+            return std::nullopt;
         }
         return obstacles;
     }
     // In a group whose members all write, each one is a primary already.
     if (state->writable && state->group && state->group->multi_primary) return obstacles;
-    if (!state->hidden.empty()) return {};
+    if (!state->hidden.empty()) return std::nullopt;
     const auto* primary = view.primary(now);
     add_obstacles_of_streams(obstacles, *state);
-    if (primary) add_obstacles_beside(obstacles, *primary->state.current(now), *state);
+    if (primary) add_obstacles_from_primary(obstacles, *primary->state.current(now), *state);
     if (is_behind_one_that_gets_nothing(view, node, now)) {
         obstacles.push_back(
             fmt::format("replicates from {}, which gets no changes itself", node.source));
@@ -429,7 +429,7 @@ std::optional<std::vector<std::string>> obstacles_to_promotion(const MetadataVie
         obstacles.push_back(fmt::format("is {} bytes behind", *node.lag.bytes));
     }
     const bool lag_is_unknown = primary && !node.lag.time;
-    if (obstacles.empty() && lag_is_unknown) return {};
+    if (obstacles.empty() && lag_is_unknown) return std::nullopt;
     return obstacles;
 }
 

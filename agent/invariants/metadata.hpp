@@ -8,9 +8,8 @@ namespace druidwatch::invariants::metadata {
 /// quorum, and its members learn of it one after the other.
 inline constexpr milliseconds longest_disagreement{5s};
 
-// Each function is the row of the same name in the catalog's metadata tier. Two names differ:
-// ReplicationLagSevere is replication_lag at ten times the limit, and ErrantTransactions is
-// errant_transactions.
+// Each function is the row of the same name in the catalog's metadata tier. One name differs:
+// ReplicationLagSevere is replication_lag at ten times the limit.
 Verdict no_primary(const cluster::MetadataView& view, Monotonic now);
 Verdict split_brain(const cluster::MetadataView& view, Monotonic now);
 Verdict no_failover_candidate(const cluster::MetadataView& view, Monotonic now);

@@ -26,10 +26,10 @@ std::string distance(const cluster::Lag& lag) {
     return text;
 }
 
-/// "40 s behind, 30 s are allowed"; if the standby is delayed on purpose, also the delay.
+/// "40 s behind, the limit is 30 s"; if the standby is delayed on purpose, also the delay.
 std::string lag_and_limit(const MetadataView& view, const DatabaseNode& node, int factor) {
     const auto& delay = node.state.last_answer()->answer->delay;
-    auto text = fmt::format("{} behind, {} are allowed", distance(node.lag),
+    auto text = fmt::format("{} behind, the limit is {}", distance(node.lag),
                             human(factor * view.max_lag_time));
     if (node.lag.bytes && !delay) text += fmt::format(" and {} bytes", factor * view.max_lag_bytes);
     if (delay) text += fmt::format(" in addition to its delay of {}", human(*delay));
@@ -145,7 +145,7 @@ Verdicts replication_lag(const MetadataView& view, int factor, Monotonic now) {
             if (!node.lag.is_at_least || state->delay) return holds();
             return unknown(
                 fmt::format("Standby {} is at least {} behind the primary. The agent "
-                            "does not know the primary's log of before that time.",
+                            "does not know where the primary's log was before that time.",
                             node.node, distance(node.lag)));
         }
         return violated(

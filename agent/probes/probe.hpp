@@ -75,9 +75,9 @@ class Probe : public std::enable_shared_from_this<Probe> {
     /// task.
     void spawn(net::Task<void> task);
 
-    /// Measures an answer and gives it to `sink`. If a failure does not say what was asked and
-    /// whom, adds that. If the question timed out while this process could not listen, the round
-    /// counts as missed, and the failure is neither measured nor given to `sink`.
+    /// Gives the duration to the meter and the answer to `sink`. If a failure does not say what was
+    /// asked and whom, adds that. If the question timed out while this process could not listen,
+    /// the round counts as missed, and the failure is neither measured nor given to `sink`.
     template <class T>
     void report(std::string_view question, Round& round, cluster::Observation<T> answered,
                 const Sink<T>& sink) {

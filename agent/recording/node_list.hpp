@@ -12,7 +12,7 @@
 namespace druidwatch::recording {
 
 /// A process of Druid as the agent knew it, without answers. The fields mean the same as in
-/// `cluster::Process`; the last four are those of `cluster::Master`, `Balancer` and `Alias`.
+/// `cluster::Process`; the last three are those of `cluster::Master`, `Balancer` and `Alias`.
 struct RecordedProcess {
     std::string tier;  ///< master, broker, balancer or router
     std::string node;

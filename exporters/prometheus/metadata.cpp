@@ -110,8 +110,8 @@ Subject metadata_metrics() {
                  .sample = each_database(database_versions)},
             },
         .introduction =
-            "Whether a database node is writable is `druid_ha_leader{tier=\"metadata\"}`, "
-            "how many are `druid_ha_leaders{tier=\"metadata\"}`.",
+            "`druid_ha_leader{tier=\"metadata\"}` says whether a database node is writable. "
+            "`druid_ha_leaders{tier=\"metadata\"}` counts the writable nodes.",
     };
 }
 

@@ -8,7 +8,7 @@
 namespace druidwatch::cli::auditing {
 
 /// Writes the audit for a person. For each cluster: the counts, then the requirements grouped by
-/// who asks for them. What is broken or unknown has a remedy.
+/// the document that demands them. What is broken or unknown has a remedy.
 std::string text_of(const std::vector<ClusterAudit>& audits);
 
 }  // namespace druidwatch::cli::auditing

@@ -77,11 +77,10 @@ std::string unresolved(const DrillReport& report) {
     for (const auto& alert : report.alerts) {
         if (!alert.over_at) text += "  " + alert.id + "\n";
     }
-    if (text.empty()) {
-        return report.calm ? "\nEverything is healthy again.\n"
-                           : "\nThe cluster is still not healthy.\n";
-    }
-    return "\nWhat did not resolve:\n" + text;
+    if (!text.empty()) return "\nWhat did not resolve:\n" + text;
+    if (!report.calm) return "\nThe cluster is still not healthy.\n";
+    return report.before.empty() ? "\nEverything is healthy again.\n"
+                                 : "\nEverything that the drill broke is healthy again.\n";
 }
 
 std::string clean(const std::string& text) {

@@ -46,8 +46,8 @@ Codec<Authorization> authorization_section() {
                       "The file with the token."))}});
 }
 
-/// Refuses what people copy together with the name. The messages do not repeat the text, because it
-/// may have a password in it.
+/// Refuses a name with a colon, such as `user:password`. The messages do not repeat the text,
+/// because it may have a password in it.
 Codec<std::string> user_name() {
     auto codec = free_text("a user name");
     codec.read = [read = codec.read](const Value& value, Problems& problems) {

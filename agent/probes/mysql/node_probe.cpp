@@ -136,7 +136,7 @@ net::Task<Result<NodeAnswers>> NodeProbe::read_on_session(Instant& asked, Monoto
     asked = loop().now();
     NodeAnswers told;
     auto answered = co_await ask_all(told, until);
-    if (session_.connected() && co_await correct_dialect(told, until)) {
+    if (session_.connected() && co_await switch_dialect_if_wrong(told, until)) {
         told = {};
         answered = co_await ask_all(told, until);
     }
@@ -184,7 +184,7 @@ net::Task<Result<void>> NodeProbe::ask_all(NodeAnswers& told, Monotonic until) {
 
 // Returns true if the dialect was wrong. A proxy greets with a version of its own, and the server
 // behind it speaks another dialect.
-net::Task<bool> NodeProbe::correct_dialect(const NodeAnswers& told, Monotonic until) {
+net::Task<bool> NodeProbe::switch_dialect_if_wrong(const NodeAnswers& told, Monotonic until) {
     auto version = text_of(told, "version");
     if (version.empty()) {
         const auto answers = co_await query("SELECT VERSION() AS version", until);

@@ -8,7 +8,7 @@
 namespace druidwatch::probes::mysql {
 
 /// Asks one server of MySQL or MariaDB, or the endpoint in front of the servers, for its state.
-/// Sends all statements as one batch.
+/// Usually sends its statements as one batch.
 class NodeProbe final : public DatabaseProbe {
   public:
     struct Settings {
@@ -29,7 +29,7 @@ class NodeProbe final : public DatabaseProbe {
     net::Task<Result<NodeAnswers>> read_on_session(Instant& asked, Monotonic until);
     net::Task<Result<void>> connect(Monotonic until);
     net::Task<Result<void>> ask_all(NodeAnswers& told, Monotonic until);
-    net::Task<bool> correct_dialect(const NodeAnswers& told, Monotonic until);
+    net::Task<bool> switch_dialect_if_wrong(const NodeAnswers& told, Monotonic until);
     net::Task<net::MariadbAnswers> query(std::string batch, Monotonic until);
     std::vector<Part> open_parts(const NodeAnswers& told) const;
     UsableStatements statements_for(const Dialect& dialect) const;

@@ -10,10 +10,10 @@
 namespace druidwatch::probes::zookeeper {
 
 /// Finds out where a member's AdminServer listens. If the configuration does not name it, looks at
-/// port 8080 of the member's host. By default, ZooKeeper starts the AdminServer there, and its
-/// whitelist allows no four-letter word but `srvr`. Another program may listen there, or the
-/// AdminServer of another ZooKeeper on that host. So an answer counts only if it names the member's
-/// client port.
+/// port 8080 of the member's host. By default, ZooKeeper starts the AdminServer there, and
+/// ZooKeeper's whitelist allows no four-letter word but `srvr`. Another program may listen there,
+/// or the AdminServer of another ZooKeeper on that host. So an answer counts only if it names the
+/// member's client port.
 class AdminLocation {
   public:
     struct Places {

@@ -29,9 +29,9 @@ net::Task<StateQuestion::Seen> StateQuestion::ask(const HttpTarget* admin) {
         if (mntr_allowed_ && (serves(said->answer) || !said->answer)) co_return std::move(*said);
     }
     // `forget_whitelist` may be called while the AdminServer is asked.
-    const bool is_mntr_closed = !mntr_allowed_;
+    const bool is_mntr_forbidden = !mntr_allowed_;
     auto told = co_await ask_admin(admin);
-    if (is_mntr_closed) {
+    if (is_mntr_forbidden) {
         if (told && told->answer) co_return std::move(*told);
         auto word = co_await ask_word(loop_, member_, "srvr", loop_.in(timeout_), mntr_limit);
         co_return observe(std::move(word), parse_srvr);

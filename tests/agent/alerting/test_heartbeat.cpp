@@ -41,7 +41,7 @@ TEST_CASE("the first heartbeat is due as soon as the agent works") {
 TEST_CASE("a heartbeat is due once per interval, and only if the agent still works") {
     HeartbeatSchedule schedule(1min);
     schedule.report_working();
-    schedule.report(true, start);
+    schedule.report_delivery(true, start);
     CHECK(!schedule.next_due());
     schedule.report_working();
     CHECK(schedule.next_due() == start + 1min);
@@ -53,12 +53,12 @@ TEST_CASE("a heartbeat that does not arrive is tried again, less and less often"
     HeartbeatSchedule schedule(1min);
     schedule.report_working();
     for (const auto wait : {1s, 2s, 4s, 8s, 15s, 15s}) {
-        schedule.report(false, start);
+        schedule.report_delivery(false, start);
         CHECK(schedule.next_due() == start + wait);
     }
-    schedule.report(true, start);
+    schedule.report_delivery(true, start);
     schedule.report_working();
-    schedule.report(false, start);
+    schedule.report_delivery(false, start);
     CHECK(schedule.next_due() == start + 1s);
 }
 

@@ -84,7 +84,7 @@ TEST_CASE("the evidence of a lag has both log positions and the limit") {
     const auto evidence = evidence_of(store(scene, "ReplicationLag", "pg2"));
     CHECK(evidence.contains("replayed to 0/3000000"));
     CHECK(evidence.contains("log written to 0/3000300"));
-    CHECK(evidence.contains("39 s and 768 bytes behind, 30 s are allowed and 67108864 bytes"));
+    CHECK(evidence.contains("39 s and 768 bytes behind, the limit is 30 s and 67108864 bytes"));
 }
 
 TEST_CASE("what the primary wrote since it was asked is not errant, what the replica wrote is") {

@@ -144,6 +144,14 @@ TEST_CASE("a fault from before the drill counts only if it comes again") {
     CHECK(drill.report().alerts.size() == 1);
 }
 
+TEST_CASE("a drill does not call everything healthy while an older fault lasts") {
+    Telling agent;
+    Drill drill(agent.alert("broker", "DruidHaNodeDown", "firing", "warning", -1h).view());
+    drill.take_view(agent.at(2s).no_leader("firing").view());
+    drill.take_view(agent.at(3s).no_leader("resolved").view());
+    CHECK(has(drill_text(drill.report()), "Everything that the drill broke is healthy again."));
+}
+
 TEST_CASE("a verdict is reported when it changes, not when only its age changes") {
     Telling agent;
     Drill drill(agent.view());
