@@ -53,7 +53,8 @@ class DruidCluster:
         self.tls = tls = DruidTls(Authority(lab)) if shape["tls"] else None
         others = {"tls": tls, "plaintext": not tls}
         self.masters = [Master(lab, name, with_own_path(name), tls=tls) for name in masters]
-        self.brokers = [Broker(lab, name, with_own_path(name), **others) for name in brokers]
+        # Only with druid.host does a Broker tell who it is when it is asked through the balancer.
+        self.brokers = [Broker(lab, name, with_own_path(name), {"druid.host": "127.0.0.1"}, **others) for name in brokers]
         self.routers = [Router(lab, "router", shared, **others)] if shape["router"] else []
         self.historicals = [Historical(lab, "historical", shared, **others)] if shape["historical"] else []
         self.balancer = Balancer(lab, self.brokers, tls=tls)

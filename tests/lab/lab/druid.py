@@ -1,6 +1,7 @@
 """Runs Apache Druid's processes with so little memory that a whole cluster fits on the machine of a test."""
 from . import ask, class_archives
 from .artifacts import druid_classpath
+from .druid_hosts import as_seen_on_loopback
 from .postgresql import DRUID_PASSWORD
 from .server import Ended, Server
 
@@ -21,13 +22,9 @@ LOGGING = """\
 
 STARTS = 3  # how often a process is started that ends during its start
 
-# Most tests use shorter times than Druid's defaults, because they would wait for minutes after each fault. By default, a session with
-# ZooKeeper lasts 30 s, and each of the other times is a minute. test_druid_setups.py runs Druid with its defaults.
+# By default, a session with ZooKeeper lasts 30 s, and tests would wait that long after each fault. Delays and periods are Druid's own.
+# test_druid_setups.py also leaves the session at its default.
 SESSION_TIMEOUT_MS = 6000
-HURRIED = {
-    "druid.indexer.queue.startDelay": "PT1S",
-    **{f"druid.manager.{what}.pollDuration": "PT5S" for what in ("segments", "config", "rules")},
-}
 
 # Druid uses internal parts of the JDK. Java 17 allows that only with these options.
 JAVA_DOORS = [
@@ -42,8 +39,8 @@ class Druid(Server):
     """Runs one process of Druid. Its subclasses are the kinds of processes.
 
     `shared` has the properties that all processes of the cluster have. With `tls`, the process has a TLS port; it has no other port if
-    `plaintext` is False. `url` is the URL by which the process calls itself, `plain_url` the one without TLS. With `hosts`, the process
-    runs on a host with its own name and calls itself by that name, as Druid does without `druid.host`.
+    `plaintext` is False. `url` is the URL by which the process calls itself, `plain_url` the one without TLS. Without `druid.host`, Druid
+    calls itself by the name of its host. With `hosts`, each process has its own; otherwise the name is 127.0.0.1.
     """
 
     role = service = heap = None
@@ -51,7 +48,8 @@ class Druid(Server):
 
     def __init__(self, lab, name, shared, properties=None, *, tls=None, plaintext=True, hosts=None):
         super().__init__(lab, name)
-        self.options = hosts.as_seen_on(name) if hosts else []  # options of the JVM
+        self.options = []  # options of the JVM
+        self.host_options = hosts.as_seen_on(name) if hosts else as_seen_on_loopback(self.folder)
         self.variables = {}  # environment variables
         plain = lab.port(name)
         self.plain_url = f"http://127.0.0.1:{plain}" if plaintext else None
@@ -96,7 +94,8 @@ class Druid(Server):
 
     def command(self):
         jars = druid_classpath()
-        return ["java", *self.options, *class_archives.java_options(self.role, jars), f"-Xmx{self.heap}", "-Xms64m", "-Xss512k",
+        return ["java", *self.options, *self.host_options, *class_archives.java_options(self.role, jars),
+                f"-Xmx{self.heap}", "-Xms64m", "-Xss512k",
                 "-XX:MaxDirectMemorySize=200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", *JAVA_DOORS,
                 "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8", f"-Djava.io.tmpdir={self.folder}/tmp",
                 "-Djava.util.logging.manager=org.apache.logging.log4j.jul.LogManager",
@@ -206,8 +205,7 @@ def needed_properties(storage, zookeeper, database_address, base_path="/druid"):
 def shared_properties(storage, zookeeper, database_address, session_timeout_ms):
     """The properties of a cluster that tests break and repair many times: it notices faults sooner than by default."""
     return {
-        **needed_properties(storage, zookeeper, database_address), **HURRIED,
+        **needed_properties(storage, zookeeper, database_address),
         "druid.zk.service.sessionTimeoutMs": session_timeout_ms,
-        "druid.host": "127.0.0.1",  # there is no name server inside a Viewpoint
         "druid.server.http.numThreads": 12,  # so few that tests notice if the agent's questions keep them busy
     }

@@ -40,6 +40,12 @@ class HostsFile:
         return _with_hosts(self.path, command)
 
 
+def as_seen_on_loopback(folder: Path) -> list[str]:
+    """The options for a JVM whose host has the name 127.0.0.1. An agent in a `Viewpoint` has no name server, and can still reach that."""
+    hosts = HostsFile(folder / "hosts", [f"127.0.0.1 127.0.0.1 localhost {socket.gethostname()}"])
+    return [f"-Djdk.net.hosts.file={hosts.path}"]
+
+
 class Hosts(HostsFile):
     """The hosts with these short `names`. Each host calls itself by its long name, with a capital first letter."""
 
