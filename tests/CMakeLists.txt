@@ -56,8 +56,11 @@ function(druidwatch_tests name folder)
   add_dependencies(tested test_${name})
 endfunction()
 
-# What the unit tests and the tests on real servers need.
-add_custom_target(tested DEPENDS druidwatch page_server)
+# What the tests on real servers need.
+add_custom_target(for_servers DEPENDS druidwatch page_server)
+
+# The programs of the unit tests.
+add_custom_target(tested DEPENDS druidwatch)
 
 druidwatch_tests(base agent/base NEEDS base)
 druidwatch_tests(config agent/config NEEDS config)
