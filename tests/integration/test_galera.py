@@ -3,7 +3,7 @@ accepts none."""
 import unittest
 
 from stores import StoreStage, of, on, silent, wait
-from lab.galera import Galera
+from lab.galera import ArbitratedGalera, Galera
 from lab.mariadb import installed
 
 NO_PRIMARY = "metadata NoPrimary"
@@ -22,6 +22,12 @@ class GaleraTraps(StoreStage):
         self.provoke("kill one member", one.kill, {of("NodeDown", one): ""}, within=10)
         self.provoke("freeze one member", two.freeze, {of("NodeDown", two): ""}, within=10 + NOTICES)
         self.bear("restart one member", lambda: two.restart().await_ready(), lambda: wait.for_server(self.store.whole, "all are back"))
+
+    @on("arbitrated", ArbitratedGalera)
+    def test_an_arbitrator_does_not_hide_a_frozen_member(self):
+        _, other = self.store.nodes
+        self.provoke("freeze one of two members", other.freeze, {of("NodeDown", other): "", "metadata NoFailoverCandidate": ""},
+                     within=15 + NOTICES, may=[silent(other)])
 
     @on("two-killed", cluster)
     def test_the_last_of_three_is_no_primary(self):

@@ -9,6 +9,9 @@ from lab.mysql import LONG_TERM, NEWEST, OLDEST, MySQLReplication, PlainMySQLRep
 
 NO_CANDIDATE = "metadata NoFailoverCandidate"
 STRICT_SLOW_LOG = {"slow_query_log": 1, "slow_query_log_file": "slow.log", "log_queries_not_using_indexes": 1}
+OLD_GROUP = "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa"
+DISSOLVED_GROUP = {"plugin_load_add": "group_replication.so", "loose_group_replication_group_name": OLD_GROUP,
+                   "loose_group_replication_start_on_boot": "OFF"}
 
 
 def store(**shape):
@@ -30,8 +33,9 @@ class MySQL(StoreStage):
         self.assertIn("root[root]", log)
         self.assertNotIn("druidwatch[druidwatch]", log)
 
-    @on("newest", store(version=NEWEST))
-    def test_the_newest_is_known_through_and_through(self):
+    @on("newest", store(version=NEWEST, settings=DISSOLVED_GROUP))
+    def test_the_newest_is_known_through_and_through_and_the_name_of_a_dissolved_group_does_not_matter(self):
+        self.assertEqual(self.store.first.query("SELECT @@group_replication_group_name"), OLD_GROUP)
         self.live_through_it()
 
     def live_through_it(self):

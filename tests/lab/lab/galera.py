@@ -2,8 +2,9 @@
 import shutil
 
 from . import wait
+from .client import Client
 from .mariadb import MariaDB
-from .place import in_parallel
+from .place import Lab, in_parallel
 
 PROVIDER = "/usr/lib/galera/libgalera_smm.so"
 
@@ -74,8 +75,12 @@ class Galera:
         node.start().await_ready()
         node.begins = False
 
+    @property
+    def votes(self):
+        return len(self.nodes)
+
     def whole(self):
-        return all(node.synced and node.status("cluster_size") == str(len(self.nodes)) for node in self.nodes)
+        return all(node.synced and node.status("cluster_size") == str(self.votes) for node in self.nodes)
 
     def await_streaming(self):
         """Waits until every member is connected and has the data of the others."""
@@ -109,3 +114,19 @@ class Galera:
     def _serves(node):
         """Whether the node serves within 10 seconds. Members that were frozen need a moment to find each other again."""
         return wait.perhaps(lambda: node.synced, 10, poll=0.2)
+
+
+class ArbitratedGalera(Galera):
+    """Two members and an arbitrator (garbd). It has a vote, but no data, and clients can't connect to it."""
+
+    votes = 3
+
+    def __init__(self, lab: Lab, prefix: str = "galera") -> None:
+        super().__init__(lab, 2, prefix=prefix)
+        name = f"{prefix}garbd"
+        self.arbitrator = Client(lab, name, ["garbd", "--group=lab", f"--address={self.first.base_settings()['wsrep_cluster_address']}",
+                                             f"--options=gmcast.listen_addr=tcp://127.0.0.1:{lab.port(name)};{HASTY}"])
+
+    def _gather(self) -> bool:
+        self.arbitrator.start()
+        return super()._gather()
