@@ -7,10 +7,10 @@
 
 namespace druidwatch::net {
 
-/// Computes the pause before the next attempt to connect. Each pause is twice as long as the one
-/// before, up to the longest. The pauses begin with the first one again only after a connection
-/// that lasted at least as long as the longest pause. A peer that accepts a connection and closes
-/// it at once is no better than a peer that is away.
+/// Computes the pause before the next attempt. Each pause is twice as long as the one
+/// before, up to the longest. For connections, the pauses begin with the first one again only after
+/// one that lasted at least as long as the longest pause. A peer that accepts a connection and
+/// closes it at once is no better than a peer that is away.
 class Backoff {
   public:
     Backoff(milliseconds first, milliseconds longest)

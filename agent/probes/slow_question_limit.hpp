@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "net/backoff.hpp"
 
 namespace druidwatch::probes {
 
@@ -11,7 +12,8 @@ class SlowQuestionLimit {
   public:
     static constexpr milliseconds longest_pause{60s};
 
-    explicit SlowQuestionLimit(milliseconds interval) : interval_(interval) {}
+    explicit SlowQuestionLimit(milliseconds interval)
+        : backoff_(std::min(2 * interval, longest_pause), longest_pause) {}
 
     bool allows(Monotonic now, bool quorum) const {
         return answers_ && quorum && !in_flight_ && now >= not_before_;
@@ -26,18 +28,14 @@ class SlowQuestionLimit {
     void settled() { in_flight_ = false; }
 
     void in_time() {
-        pause_ = milliseconds{0};
+        backoff_.begin_anew();
         not_before_ = {};
     }
 
-    void overdue(Monotonic now) {
-        pause_ = std::min(2 * std::max(pause_, interval_), longest_pause);
-        not_before_ = now + pause_;
-    }
+    void overdue(Monotonic now) { not_before_ = now + backoff_.next_pause(); }
 
   private:
-    milliseconds interval_;
-    milliseconds pause_{0};
+    net::Backoff backoff_;
     Monotonic not_before_{};
     bool answers_ = false;
     bool in_flight_ = false;

@@ -1,5 +1,7 @@
 #include "probes/zookeeper/held_session.hpp"
 
+#include "net/backoff.hpp"
+
 namespace druidwatch::probes::zookeeper {
 namespace {
 
@@ -22,7 +24,7 @@ void HeldSession::try_now() {
 }
 
 net::Task<void> HeldSession::keep() {
-    auto pause = shortest_pause;
+    net::Backoff backoff(shortest_pause, longest_pause);
     for (;;) {
         const auto lost = co_await open_and_hold();
         if (lost && lost->reason == Reason::authentication) {
@@ -30,13 +32,12 @@ net::Task<void> HeldSession::keep() {
             continue;
         }
         // A member that sends nonsense gets the same long pauses as one that can't be reached.
-        if (lost && lost->reason != Reason::protocol) pause = shortest_pause;
+        if (lost && lost->reason != Reason::protocol) backoff.begin_anew();
         if (lost) listener_.on_lost(*lost);
         const auto earliest = loop_.in(shortest_pause);
-        if (co_await wakeup_.wait_until(loop_.in(pause))) {
+        if (co_await wakeup_.wait_until(loop_.in(backoff.next_pause()))) {
             co_await loop_.wheel().sleep_until(earliest);
         }
-        pause = std::min(2 * pause, longest_pause);
     }
 }
 
