@@ -1,7 +1,6 @@
 #include "base/time.hpp"
 
-#include <ctime>
-
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 namespace druidwatch {
@@ -17,13 +16,10 @@ std::int64_t to_microseconds(WallTime at) {
 WallTime from_microseconds(std::int64_t at) { return WallTime(std::chrono::microseconds(at)); }
 
 std::string rfc3339(WallTime at) {
-    const auto ms = std::chrono::floor<milliseconds>(at).time_since_epoch().count();
-    const std::time_t whole = static_cast<std::time_t>(ms >= 0 ? ms / 1000 : (ms - 999) / 1000);
-    std::tm utc{};
-    gmtime_r(&whole, &utc);
-    return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z", utc.tm_year + 1900,
-                       utc.tm_mon + 1, utc.tm_mday, utc.tm_hour, utc.tm_min, utc.tm_sec,
-                       ms - static_cast<long long>(whole) * 1000);
+    // fmt 9 would print a time point in the local time zone, and without its milliseconds.
+    const auto whole = std::chrono::floor<seconds>(at);
+    return fmt::format("{:%FT%T}.{:03}Z", fmt::gmtime(whole.time_since_epoch().count()),
+                       (std::chrono::floor<milliseconds>(at) - whole).count());
 }
 
 std::string human(std::chrono::nanoseconds duration) {

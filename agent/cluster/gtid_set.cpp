@@ -4,6 +4,8 @@
 #include <charconv>
 #include <limits>
 
+#include <boost/icl/interval_set.hpp>
+
 #include "base/text.hpp"
 
 namespace druidwatch::cluster {
@@ -39,6 +41,22 @@ bool is_uuid(std::string_view text) {
     return text.size() == 36 && text.find_first_not_of(hex_and_dash) == std::string_view::npos;
 }
 
+// GtidSet keeps plain vectors, so that only this file must compile Boost.ICL.
+using Numbers = boost::icl::interval_set<std::uint64_t>;
+
+Numbers numbers_of(const GtidSet::Intervals& intervals) {
+    Numbers numbers;
+    for (const auto& one : intervals)
+        numbers += Numbers::interval_type::closed(one.first, one.last);
+    return numbers;
+}
+
+GtidSet::Intervals intervals_of(const Numbers& numbers) {
+    GtidSet::Intervals intervals;
+    for (const auto& one : numbers) intervals.push_back({first(one), last(one)});
+    return intervals;
+}
+
 }  // namespace
 
 std::optional<GtidSet> GtidSet::parse(std::string_view text) {
@@ -62,40 +80,8 @@ std::optional<GtidSet> GtidSet::parse(std::string_view text) {
             set.sources_[name].push_back({*first, *last});
         }
     }
-    for (auto& [name, intervals] : set.sources_) intervals = merged(std::move(intervals));
+    for (auto& [name, intervals] : set.sources_) intervals = intervals_of(numbers_of(intervals));
     return set;
-}
-
-GtidSet::Intervals GtidSet::merged(Intervals intervals) {
-    std::ranges::sort(intervals);
-    Intervals apart;
-    for (const auto& interval : intervals) {
-        if (!apart.empty() && interval.first <= apart.back().last + 1) {
-            apart.back().last = std::max(apart.back().last, interval.last);
-        } else {
-            apart.push_back(interval);
-        }
-    }
-    return apart;
-}
-
-GtidSet::Intervals GtidSet::difference(const Intervals& from, const Intervals& taken) {
-    Intervals left;
-    auto next = taken.begin();
-    for (auto interval : from) {
-        while (next != taken.end() && next->last < interval.first) ++next;
-        bool any = true;
-        for (auto other = next; other != taken.end() && other->first <= interval.last; ++other) {
-            if (other->first > interval.first) {
-                left.push_back({interval.first, other->first - 1});
-            }
-            any = other->last < interval.last;
-            if (!any) break;
-            interval.first = other->last + 1;
-        }
-        if (any) left.push_back(interval);
-    }
-    return left;
 }
 
 std::uint64_t GtidSet::size() const {
@@ -110,8 +96,9 @@ GtidSet GtidSet::minus(const GtidSet& other) const {
     GtidSet left;
     for (const auto& [name, intervals] : sources_) {
         const auto taken = other.sources_.find(name);
-        auto rest =
-            taken == other.sources_.end() ? intervals : difference(intervals, taken->second);
+        auto rest = taken == other.sources_.end()
+                        ? intervals
+                        : intervals_of(numbers_of(intervals) - numbers_of(taken->second));
         if (!rest.empty()) left.sources_.emplace(name, std::move(rest));
     }
     return left;

@@ -13,6 +13,15 @@ namespace druidwatch::cluster {
 /// and tags are compared in lower case.
 class GtidSet {
   public:
+    /// A range of transactions with both ends included; 1 <= first <= last.
+    struct Interval {
+        std::uint64_t first;
+        std::uint64_t last;
+
+        bool operator==(const Interval&) const = default;
+    };
+    using Intervals = std::vector<Interval>;  ///< ascending, with a gap between any two
+
     /// nullopt if the text is not such a set. An empty text gives the empty set.
     static std::optional<GtidSet> parse(std::string_view text);
 
@@ -29,18 +38,6 @@ class GtidSet {
     bool operator==(const GtidSet&) const = default;
 
   private:
-    /// A range of transactions with both ends included; 1 <= first <= last.
-    struct Interval {
-        std::uint64_t first;
-        std::uint64_t last;
-
-        auto operator<=>(const Interval&) const = default;
-    };
-    using Intervals = std::vector<Interval>;  ///< ascending, with a gap between any two
-
-    static Intervals merged(Intervals intervals);
-    static Intervals difference(const Intervals& from, const Intervals& taken);
-
     std::map<std::string, Intervals> sources_;  ///< by uuid, or uuid:tag
 };
 

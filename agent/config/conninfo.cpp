@@ -93,6 +93,8 @@ std::optional<std::string> take_value(std::string_view& text) {
     return value;
 }
 
+/// Reads `host=pg1 user='druid watch'`. PQconninfoParse is not used, because its messages repeat
+/// words that may be a part of a password, and because it accepts the two mistakes below.
 Parsed<Parameters> split(std::string_view text) {
     Parameters parameters;
     for (skip_spaces(text); !text.empty(); skip_spaces(text)) {
