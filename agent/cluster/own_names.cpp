@@ -28,6 +28,19 @@ std::string by_properties(const Master& master) {
     return to_string(Endpoint{properties.host, static_cast<std::uint16_t>(port)});
 }
 
+/// Whether `name` belongs to another process than `leader`. Druid's /leader names the first master
+/// in the latch (CuratorDruidLeaderSelector.getCurrentLeader). After an outage of ZooKeeper, a
+/// master may say that it leads although another one is first.
+bool is_name_of_another(const DruidView& view, const Master& leader, Role role,
+                        const std::string& name, Monotonic now) {
+    if (leader.has_announced_name(name)) return false;
+    return std::ranges::any_of(view.masters, [&](const Master& other) {
+        const auto* leads = other.role(role) ? other.role(role)->leads.current(now) : nullptr;
+        const bool denies = leads && !*leads;
+        return other.has_announced_name(name) && (denies || leader.was_listed());
+    });
+}
+
 /// The leader that this master names, if it alone leads and was asked after it began to lead.
 std::string by_leading(const DruidView& view, const Master& master, Monotonic now) {
     for (const auto role : both_roles) {
@@ -37,7 +50,10 @@ std::string by_leading(const DruidView& view, const Master& master, Monotonic no
         const auto* named = answers->leader.evidence(now);
         if (!named || !named->answer || !answers->leads_since) continue;
         if (named->asked.mono < answers->leads_since->mono) continue;
-        if (const auto endpoint = endpoint_of_url(named->answer->url)) return to_string(*endpoint);
+        const auto endpoint = endpoint_of_url(named->answer->url);
+        if (!endpoint) continue;
+        auto name = to_string(*endpoint);
+        if (!is_name_of_another(view, master, role, name, now)) return name;
     }
     return {};
 }

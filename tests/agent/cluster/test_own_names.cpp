@@ -67,4 +67,18 @@ TEST_CASE("a single leader is whom it names as the leader") {
     CHECK(!told.scene.master("m2").is_at("http://172.18.0.4:8081"));  // two lead
 }
 
+TEST_CASE("a false leader does not get the name of the master that is first in the latch") {
+    Scene scene;
+    scene.at(0s).all_is_well();
+    scene.at(1s).names_leader("m1", "m2");
+    SECTION("that master denies that it leads") {}
+    SECTION("that master is dead, and the false leader has announced itself") {
+        scene.fails_master("m2", Reason::refused);
+        scene.master("m1").was_announced = true;
+    }
+    learn_own_names(*scene.view().druid, scene.now());
+    CHECK(!scene.master("m1").is_at(scene.master("m2").url));
+    CHECK(!scene.master("m1").may_be_another);
+}
+
 }  // namespace test_own_names
