@@ -104,6 +104,9 @@ struct Group {
     std::vector<std::string> members;  ///< the members that this node reaches, itself included
     bool writes_alone = false;         ///< MySQL: it has not joined the group, and accepts writes
 
+    /// MySQL: whether Group Replication does not run on this node.
+    bool is_offline() const { return state == "OFFLINE"; }
+
     bool operator==(const Group&) const = default;
 };
 

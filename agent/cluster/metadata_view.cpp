@@ -301,20 +301,26 @@ bool MetadataView::is_being_rebuilt(const DatabaseNode& node, const DatabaseStat
 
 /// Treats a member of a group that does not exist any more as a plain server. A member of Group
 /// Replication that has not joined must not take writes. But if no other node belongs to its group,
-/// there is no group.
+/// there is no group. A node that was a plain server stays one until some node joins the group,
+/// because a replica without a source looks like a member that waits to join.
 void MetadataView::treat_as_plain_server_if_group_is_gone(const DatabaseNode& node,
                                                           DatabaseState& state) const {
-    if (!state.group || !state.group->writes_alone) return;
+    if (!state.group || !state.group->is_offline()) return;
+    const auto* before = node.state.last_answer();
+    const bool was_plain = before && !before->answer->group;
+    if (!state.group->writes_alone && !was_plain) return;
     const auto may_be_in_it = [&](const DatabaseNode& other) {
         if (&other == &node) return false;
         const auto* told = other.state.last_answer();
         if (!told) return !other.state.newest();
-        return told->answer->group && told->answer->group->id == state.group->id;
+        const auto& group = told->answer->group;
+        if (!group || group->id != state.group->id) return false;
+        return !was_plain || !group->is_offline();
     };
     if (std::ranges::any_of(nodes, may_be_in_it)) return;
     std::erase_if(state.channels, [](const Channel& channel) { return !channel.receives; });
-    state.writable = true;
-    state.standby = !state.channels.empty();
+    state.writable = state.group->writes_alone;
+    state.standby = !state.channels.empty() || !state.writable;
     state.lineage.clear();
     state.group.reset();
 }

@@ -110,15 +110,14 @@ std::optional<std::chrono::nanoseconds> flow_paused(const Figures& status) {
 /// Whether the node is a plain replica although it names a group. When a group is dissolved, its
 /// name stays in my.cnf.
 bool is_replica_without_a_group(const DatabaseState& state, const GroupState& read) {
-    return read.group.state == "OFFLINE" &&
-           std::ranges::any_of(state.channels, &cluster::Channel::receives);
+    return read.group.is_offline() && !state.channels.empty();
 }
 
 void take_group(DatabaseState& state, const GroupState& read) {
     if (is_replica_without_a_group(state, read)) return;
     state.lineage = read.group.id;
     state.group = read.group;
-    state.group->writes_alone = state.writable && read.group.state == "OFFLINE";
+    state.group->writes_alone = state.writable && read.group.is_offline();
     state.writable = state.writable && read.may_write;
     if (!state.writable) state.channels.push_back(read.applier);
 }

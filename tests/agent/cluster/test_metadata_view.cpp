@@ -105,6 +105,12 @@ TEST_CASE("the name of a group that was dissolved does not fence a server") {
     const auto* primary = scene.view().metadata->primary(scene.now());
     REQUIRE(primary);
     CHECK(!primary->state.current(scene.now())->standby);
+    // The replica has lost its source, and shows the name of the group now.
+    auto read_only = member("OFFLINE");
+    read_only.group->writes_alone = false;
+    scene.says_database("pg2", read_only).says_database("pg1", member("OFFLINE"));
+    CHECK(scene.view().metadata->primary(scene.now()) == primary);
+    CHECK(!scene.view().metadata->nodes.back().state.current(scene.now())->group);
     // A member that was restarted must wait until it has joined the others.
     scene.says_database("pg2", member("ONLINE"));
     scene.at(2s).says_database("pg1", member("OFFLINE"));

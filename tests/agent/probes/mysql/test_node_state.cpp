@@ -282,6 +282,8 @@ TEST_CASE("a replica that still has the settings of a removed group is an ordina
     CHECK(state.channels.size() == 1);
     CHECK(state.channels[0].receives);
     CHECK(state.lineage.empty());
+    set(told, Part::replicas, "Replica_IO_Running", "No");
+    CHECK(!state_of(told).group);
 }
 
 TEST_CASE("a member of Galera is recognised even if wsrep_on is off for new sessions") {
