@@ -1,4 +1,7 @@
 find_package(Catch2 REQUIRED)  # 2.13 or 3; support/catch.hpp includes what there is
+# Debian's Python comes first, because scripts/setup installs packages for that one.
+find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # Builders of views that several test programs share.
 add_library(druidwatch_test_support STATIC support/scene.cpp support/scene_zookeeper.cpp support/scene_druid.cpp)
@@ -85,7 +88,6 @@ set_tests_properties(simulation PROPERTIES LABELS simulation TIMEOUT 600 PROCESS
 # druidwatch_python_tests(LABEL SECONDS PATHS...): one test per file or folder of unittests. Those
 # with real servers run in three lanes, one after the other in each: they measure the agent and not
 # each other. With four lanes, ZooKeeper had no quorum for seconds, because two cores were too few.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(druidwatch_python_tests label timeout)
   foreach(path IN LISTS ARGN)
     get_filename_component(name ${path} NAME_WE)
@@ -113,7 +115,7 @@ function(druidwatch_python_tests label timeout)
       set_tests_properties(${label}_${name} PROPERTIES COST 1000)  # the longest begin first
     endif()
     if(name STREQUAL "druid_setups")
-      # It runs twenty servers with a high priority, so the servers of other tests would stand still.
+      # Its twenty servers answer for twenty clusters, so they need both cores.
       set_tests_properties(${label}_${name} PROPERTIES
         COST 2000 RESOURCE_LOCK "druid;zookeeper;servers;calm;calm_databases")
     elseif(name MATCHES "^calm")

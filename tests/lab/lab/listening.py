@@ -1,35 +1,29 @@
-"""Tells on which TCP ports a process listens. It asks the kernel (sock_diag), so the listening process does not notice. This takes 0.03
-ms; reading /proc/net/tcp takes 17 ms."""
+"""Tells whether a process listens on a TCP port. It asks the kernel (sock_diag), so the listening process does not notice. It asks for
+one port only, because fifty paths may ask twenty times a second, and a list of all ports takes longer with each server that runs."""
+import errno
 import socket
 import struct
 
 _NETLINK_SOCK_DIAG, _SOCK_DIAG_BY_FAMILY = 4, 20
-_REQUEST_AND_DUMP = 0x301
-_ERROR, _DONE = 2, 3
+_REQUEST = 1
+_ERROR = 2
 _TCP_LISTEN = 10
+_HEADER = struct.Struct("=IHHII")  # nlmsghdr: length, type, flags, number, sender
+_LOOPBACK = socket.inet_aton("127.0.0.1")
+_ANY_COOKIE = b"\xff" * 8
 
 
-def listening_ports():
-    """The ports in the network namespace of this process, for IPv4 and IPv6."""
-    ports = set()
+def is_listening(port: int) -> bool:
+    """Whether a connection to 127.0.0.1 at this port would find a listener, in the network namespace of this process."""
+    # inet_diag_req_v2: family, protocol, one bit for each state; then own port, own address and cookie. The peer is left empty.
+    wanted = (struct.pack("=BB2xI", socket.AF_INET, socket.IPPROTO_TCP, 1 << _TCP_LISTEN)
+              + struct.pack(">H2x16s20x8s", port, _LOOPBACK, _ANY_COOKIE))
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, _NETLINK_SOCK_DIAG) as kernel:
-        for family in (socket.AF_INET, socket.AF_INET6):
-            # family, protocol, extensions, padding, one bit for each state; then zeros, which mean any address
-            wanted = struct.pack("=BBBBI48x", family, socket.IPPROTO_TCP, 0, 0, 1 << _TCP_LISTEN)
-            kernel.send(struct.pack("=IHHII", 16 + len(wanted), _SOCK_DIAG_BY_FAMILY, _REQUEST_AND_DUMP, 1, 0) + wanted)
-            while _collect(kernel.recv(1 << 18), ports):
-                pass
-    return ports
-
-
-def _collect(messages, ports):
-    """Adds the ports in `messages`. Returns False after the last one."""
-    while messages:
-        length, kind = struct.unpack_from("=IH", messages)
-        if kind == _ERROR:
-            raise OSError("the kernel does not tell who listens")
-        if kind == _DONE:
-            return False
-        ports.add(struct.unpack_from(">H", messages, 16 + 4)[0])  # after the header come family, state, timer and retries, then the port
-        messages = messages[(length + 3) & ~3:]
-    return True
+        kernel.send(_HEADER.pack(_HEADER.size + len(wanted), _SOCK_DIAG_BY_FAMILY, _REQUEST, 1, 0) + wanted)
+        answer = kernel.recv(1024)
+    if _HEADER.unpack_from(answer)[1] != _ERROR:
+        return True
+    error = -struct.unpack_from("=i", answer, _HEADER.size)[0]
+    if error != errno.ENOENT:
+        raise OSError(error, f"the kernel does not tell who listens on port {port}")
+    return False

@@ -7,7 +7,7 @@ import asyncio
 import socket
 import struct
 
-from .listening import listening_ports
+from .listening import is_listening
 
 _ATTACH_FILTER, _DETACH_FILTER = 26, 27  # SO_ATTACH_FILTER, SO_DETACH_FILTER of asm-generic/socket.h
 _LOOK_SECONDS = 0.05  # how often a path looks whether its target listens
@@ -70,7 +70,7 @@ class Lane:
         self.passable.set()
         self._listening = self._there = False
         self._changed = asyncio.Event()
-        self.look(listening_ports())
+        self.look()
 
     # disturbances
 
@@ -110,9 +110,9 @@ class Lane:
     def _every_socket(self):
         return [self.listener] + [sock for connection in self.connections for sock in connection.sockets()]
 
-    def look(self, ports):
-        """Gets the ports on which processes listen. Refuses connections if the target's port is not among them."""
-        self._there = self.target in ports
+    def look(self):
+        """Looks whether the target listens, and refuses connections if it does not."""
+        self._there = is_listening(self.target)
         self._open_or_close()
 
     def _open_or_close(self):
@@ -156,7 +156,7 @@ class Lane:
         finally:
             connection.close()
             self.connections.pop(connection, None)
-            self.look(listening_ports())  # the target may have ended; this must be known before the client connects again
+            self.look()  # the target may have ended; this must be known before the client connects again
 
     async def _pump(self, source, sink):
         """Passes data on, each piece after the delay. Reads ahead only until the queue is full."""
@@ -189,9 +189,8 @@ async def serve(lanes):
     """Serves all lanes, and checks for all of them whether their targets listen."""
     async def look():
         while True:
-            ports = listening_ports()
             for lane in lanes:
-                lane.look(ports)
+                lane.look()
             await asyncio.sleep(_LOOK_SECONDS)
 
     await asyncio.gather(look(), *(lane.serve() for lane in lanes))

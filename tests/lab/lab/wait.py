@@ -7,6 +7,8 @@ POLL_SECONDS = 0.02
 # core, together with the agent that answers it. Otherwise, those who wait would take the CPU from those for whom they wait.
 PAUSES_FOR_LOOKS = 9
 LONGEST_PAUSE_SECONDS = 0.5
+# A wait also pauses for this part of the time that it has waited. Twenty servers may start at once, and each has its own wait.
+PAUSE_FOR_WAITING = 0.02
 
 # The seconds that a busy machine may need in addition: two cores may run a whole Druid cluster, the agent under AddressSanitizer and a
 # compiler. They are added to each promise. If promises were multiplied instead, an agent could become three times slower unnoticed.
@@ -57,16 +59,16 @@ def _ask(condition, seconds, poll, complaint):
 
 
 def _until(condition, seconds, poll):
-    deadline = time.monotonic() + seconds
+    began = time.monotonic()
     while True:
         answer, trouble, looked = None, None, time.monotonic()
         try:
             answer = condition()
         except OSError as error:
             trouble = error
-        if answer or time.monotonic() >= deadline:
+        if answer or time.monotonic() >= began + seconds:
             return answer, trouble
-        _pause(poll, looked)
+        _pause(max(poll, min(PAUSE_FOR_WAITING * (looked - began), LONGEST_PAUSE_SECONDS)), looked)
 
 
 def _pause(poll, looked):
