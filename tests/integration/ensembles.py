@@ -44,8 +44,6 @@ class EnsembleStage(Watched):
             cls.ensembles = cls.make(cls.lab)
         except Unavailable as reason:
             raise unittest.SkipTest(str(reason))
-        for server in cls.lab.servers:
-            server.nice_when_ready = -10  # a member that gets no CPU time is silent, and may cost the ensemble its quorum
         start_in_turns(cls.lab.servers)
         cls.prepare()
         cls.agent = Agent(cls.lab, cls.configuration()).start().await_ready()

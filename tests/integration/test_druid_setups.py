@@ -27,7 +27,6 @@ POLL_TIMEOUT = "10s"
 READY_SECONDS = 30  # every question is answered once
 POLL = {"master": "5s", "broker": "5s", "balancer": "10s", "router": "5s", "master_slow": "30s", "router_slow": "60s",
         "broker_query": "60s", "broker_view": "2m", "duties": "1m"}
-NICE = -10  # a server that gets no CPU time is silent, and that would raise alerts
 
 
 def is_true(alert):
@@ -55,11 +54,6 @@ class HealthySetups(unittest.TestCase):
         cls.lab = Lab()
         cls.addClassCleanup(cls.lab.__exit__)
         cls.make_servers(cls.lab)
-        for server in cls.lab.servers:
-            if server.nice_until_ready:  # while it starts, it must not take the CPU from other tests
-                server.nice_when_ready = NICE
-            else:
-                server.nice = NICE
         in_parallel([server.start for server in (cls.ensemble, cls.replication)])
         in_parallel([cls.ensemble.await_ready, cls.replication.await_streaming])
         in_parallel([server.start for server in cls.lab.servers])

@@ -44,7 +44,7 @@ class Druid(Server):
     """
 
     role = service = heap = None
-    nice_until_ready = 10
+    nice_until_ready = 5
 
     def __init__(self, lab, name, shared, properties=None, *, tls=None, plaintext=True, hosts=None):
         super().__init__(lab, name)
@@ -95,7 +95,7 @@ class Druid(Server):
     def command(self):
         jars = druid_classpath()
         return ["java", *self.options, *self.host_options, *class_archives.java_options(self.role, jars),
-                f"-Xmx{self.heap}", "-Xms64m", "-Xss512k",
+                f"-Xmx{self.heap}", "-Xms64m", "-Xss512k", "-XX:-UsePerfData",
                 "-XX:MaxDirectMemorySize=200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", *JAVA_DOORS,
                 "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8", f"-Djava.io.tmpdir={self.folder}/tmp",
                 "-Djava.util.logging.manager=org.apache.logging.log4j.jul.LogManager",

@@ -145,7 +145,7 @@ def set_session_nice(pid, nice):
     """Sets the nice value of the session of a process, if that is allowed. Linux divides the CPU among sessions first (autogroup), and
     each server of a lab has its own session."""
     with contextlib.suppress(OSError), open(f"/proc/{pid}/autogroup", "w") as group:
-        group.write(str(nice))
+        group.write(str(nice if os.getuid() == 0 else max(nice, 0)))  # only root may go below 0
 
 
 def spawn(command, *, folder, log, environment=None, user=None, lasting=False, keep_open=(), nice=0, session_nice=0):

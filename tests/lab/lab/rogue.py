@@ -34,6 +34,8 @@ class Rogue(Server):
     """Misbehaves in all ways and for all protocols. `seats` are names for several HTTP servers of the same kind, if a test needs more
     than one."""
 
+    nice_when_ready = 0  # some of its answers never end, so it takes all CPU time that it gets
+
     def __init__(self, lab, name="rogue", seats=("one",)):
         super().__init__(lab, name)
         self.ports = {f"{behaviour} {protocol} {seat}": lab.port(f"{name}-{behaviour}-{protocol}-{seat}")

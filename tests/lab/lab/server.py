@@ -15,9 +15,11 @@ class Server:
 
     user = None  # the account to run as, if the server refuses to be root
     farewell = signal.SIGTERM  # the signal that makes it end normally and soon
-    nice = 0
-    nice_until_ready = 0  # for servers whose start takes seconds of CPU time; other servers must go on answering meanwhile
-    nice_when_ready = 0
+    nice = 0  # if it is not 0, it counts all the time, in place of the next two
+    # A server that runs needs little CPU time, but at once: otherwise it is silent, and that raises alerts. A start takes seconds of CPU
+    # time, and may wait. All servers that run have the same priority, so that no test can stop the servers of another one.
+    nice_until_ready = 0
+    nice_when_ready = -10
 
     def __init__(self, lab, name):
         self.lab, self.name = lab, name
@@ -86,7 +88,7 @@ class Server:
 
     def await_ready(self):
         wait.for_server(self._ready_or_dead, f"{self.name} is ready (its log: {self.log})")
-        if self.nice_until_ready and not self.nice and (process := self.process):
+        if not self.nice and (process := self.process):
             set_session_nice(process.pid, self.nice_when_ready)
         return self
 

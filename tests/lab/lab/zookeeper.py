@@ -33,7 +33,7 @@ class ZooKeeper(Server):
     settings.
     """
 
-    nice_until_ready = 10
+    nice_until_ready = 5
 
     def __init__(self, lab, name, number=1, servers=None, classpath=None, settings=None, site=None, tls=None):
         super().__init__(lab, name)
@@ -74,7 +74,7 @@ class ZooKeeper(Server):
 
     def command(self):
         java = ["java", *self.options, *class_archives.java_options("zookeeper", self.classpath), "-Xmx96m", "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "-Dzookeeper.extendedTypesEnabled=true", "-Dzookeeper.jmx.log4j.disable=true",
+                "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Dzookeeper.extendedTypesEnabled=true", "-Dzookeeper.jmx.log4j.disable=true",
                 "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
                 *(f"-D{name}={value}" for name, value in self.properties.items()),
                 "-cp", self.classpath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", self.folder / "zoo.cfg"]
