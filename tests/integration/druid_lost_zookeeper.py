@@ -1,5 +1,6 @@
 """Takes ZooKeeper away from a real Druid cluster for a minute, and checks what the agent tells during and after that."""
 import re
+import time
 
 from stage import FAULTS, SENT, TIMEOUT, ask, extended, wait
 
@@ -48,6 +49,7 @@ class LostZooKeeper:
             FAULTS["two-leaders"](self.cluster)
 
     def test_without_zookeeper_all_still_answer_and_the_two_leaders_after_it_are_proved_and_the_false_one_named(self):
+        began = time.monotonic()
         self.lose_zookeeper_for_a_minute()
         false = {f"127.0.0.1:{master.port}" for master in wait.for_server(self.cluster.false_leaders, "one is false", poll=0.5)}
         roles = self.two_lead()
@@ -58,6 +60,7 @@ class LostZooKeeper:
             wait.until(lambda: self.named_false(role) & false, PROVED, f"the false {role} is named")
             self.assertEqual(len(self.named_false(role)), 1)
             self.alertmanager.await_alert(SENT, alertname="DruidHaMultipleLeaders", tier=role)
+        self.check_notified("two-leaders", {f"{role} MultipleLeaders": "" for role in roles}, ["zookeeper QuorumLost"], began)
         self.cluster.repair()
         self.await_calm()
 

@@ -2,7 +2,7 @@
 not make a fault worse."""
 import unittest
 
-from stage import TIMEOUT, Journal, Stage
+from stage import TIMEOUT, WHOLE, Journal, Stage
 
 POLL = 2
 BUDGET = 11  # seconds: Druid's session timeout here, and 5 s
@@ -37,6 +37,10 @@ class ZooKeeper(Stage):
 
     def test_a_frozen_majority_is_a_lost_quorum_whatever_the_survivor_says(self):
         self.provoke("quorum-frozen", self.no_quorum(), BUDGET + POLL + TIMEOUT + GIVES_UP, may=self.aftermath())
+
+    if WHOLE:  # test_zookeeper_ensembles.py has the same fault, without Druid and Alertmanager
+        def test_a_killed_majority_is_a_lost_quorum(self):
+            self.provoke("quorum", self.no_quorum(), BUDGET + POLL + TIMEOUT + GIVES_UP, may=self.aftermath())
 
     def test_a_rolling_restart_raises_nothing_critical(self):
         journal = Journal(self.agent)
