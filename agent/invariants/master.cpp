@@ -113,7 +113,24 @@ bool differ(const std::vector<Told>& all, const Property& property) {
     return values.size() > 1;
 }
 
+std::string base_path_advice(const ClusterView& view) {
+    return fmt::format(
+        "ZooKeeper has no Druid process below {}. If druid.zk.service.host ends with a path (a "
+        "chroot), `base_path` must begin with that path",
+        view.zookeeper->base_path);
+}
+
 }  // namespace
+
+std::optional<cluster::Evidence> wrong_base_path(const ClusterView& view, Monotonic now) {
+    if (!view.zookeeper || !view.zookeeper->is_without_druid(now)) return std::nullopt;
+    const bool has_leader = std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
+        return !view.druid->claimants(role, now).empty();
+    });
+    if (!has_leader) return std::nullopt;
+    return cluster::Evidence{cluster::whole_ensemble, base_path_advice(view),
+                             view.zookeeper->announcements.newest()->answered.wall};
+}
 
 Verdict none_serving(const ClusterView& view, Monotonic now) {
     EvidenceList evidence;
@@ -135,12 +152,10 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
 Verdict none_found(const ClusterView& view, Monotonic now) {
     const auto& announcements = view.zookeeper->announcements;
     if (view.zookeeper->is_without_druid(now)) {
-        return violated(
-            fmt::format(
-                "ZooKeeper has no Druid process below {}. If druid.zk.service.host ends with "
-                "a path (a chroot), `base_path` must begin with that path.",
-                view.zookeeper->base_path),
-            {{"announcements", "none", announcements.newest()->answered.wall}});
+        auto text = base_path_advice(view) + ".";
+        EvidenceList evidence{{"announcements", "none", announcements.newest()->answered.wall}};
+        return wrong_base_path(view, now) ? unknown(std::move(text), std::move(evidence))
+                                          : violated(std::move(text), std::move(evidence));
     }
     if (!view.druid->masters.empty()) return holds();
     const auto* current = announcements.current(now);

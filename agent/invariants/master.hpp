@@ -8,8 +8,12 @@ namespace druidwatch::invariants::master {
 /// it must fire before Alertmanager sends the first notification.
 inline constexpr milliseconds diverging_leaders_hold{5s};
 
+/// Evidence that the agent looks for Druid in the wrong place: ZooKeeper has nothing of Druid
+/// there, but a master leads. That is no fault of the masters, so TargetUnknown reports it.
+std::optional<cluster::Evidence> wrong_base_path(const cluster::ClusterView& view, Monotonic now);
+
 // Each function is the row of the same name in the catalog's master tier.
-/// Violated if no Druid node is configured and ZooKeeper has none either.
+/// Violated if ZooKeeper has no master, unless a configured master shows that Druid works.
 Verdict none_found(const cluster::ClusterView& view, Monotonic now);
 Verdict none_serving(const cluster::ClusterView& view, Monotonic now);
 Verdict configuration_diverges(const cluster::ClusterView& view, Monotonic now);

@@ -121,6 +121,9 @@ std::map<std::string, Verdict> unclear_nodes(const Moment& moment, bool quorum_l
 /// a list, which is empty if the node tells everything.
 using Gaps = std::map<std::string, EvidenceList>;
 
+/// For this time, the agent may find no latches and announcements without an alert.
+constexpr milliseconds znodes_found_within = 30s;
+
 Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now) {
     Gaps gaps;
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
@@ -133,7 +136,8 @@ Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now)
         // With a quorum, latches and announcements can be read through any member. After its start,
         // and after a lost session, the agent needs some seconds for that.
         const bool is_unread = asked.node == cluster::whole_ensemble && !quorum_lost &&
-                               track.failing_since() && now - *track.failing_since() >= 30s;
+                               track.failing_since() &&
+                               now - *track.failing_since() >= znodes_found_within;
         if (reached == Reach::not_allowed || is_unread) {
             list.push_back(said(asked.node, *track.newest(), {}));
         }
@@ -174,13 +178,14 @@ void add_gaps(const cluster::MetadataView& metadata, Monotonic now, Gaps& gaps) 
     }
 }
 
-/// With a single watched master or Broker, the agent can't tell whether another one could take
-/// over.
 void add_gaps(const ClusterView& view, Monotonic now, Gaps& gaps) {
     if (!view.druid) return;
     const auto add = [&](std::optional<cluster::Evidence> others) {
         if (others) gaps[others->who].push_back(*std::move(others));
     };
+    if (now - view.started.mono >= znodes_found_within) add(master::wrong_base_path(view, now));
+    // With a single watched master or Broker, the agent can't tell whether another one could take
+    // over.
     if (view.druid->brokers.size() == 1) add(broker::unwatched_brokers(view, now));
     for (const auto role : cluster::both_roles) {
         const auto masters = std::ranges::count_if(

@@ -184,21 +184,25 @@ TEST_CASE("the false one of two leaders is no standby") {
 
 TEST_CASE("where Druid is below another path of ZooKeeper, no master is blamed") {
     auto scene = healthy();
-    scene.at(1s).again();
+    scene.at(30s).all_is_well();
     scene.view().zookeeper->announced_once.clear();
     scene.announces({});
     for (const auto role : cluster::both_roles) scene.shows_latch(role, {});
-    for (const auto& verdict : {judged(scene, "coordinator", "LatchMismatch"),
-                                judged(scene, "coordinator", "StandbyNotCandidate", "m2")}) {
+    for (const auto& verdict :
+         {judged(scene, "master", "NoneFound"), judged(scene, "coordinator", "LatchMismatch"),
+          judged(scene, "coordinator", "StandbyNotCandidate", "m2")}) {
         CHECK(verdict.state == State::unknown);
         CHECK(verdict.text.contains("a chroot"));
     }
+    std::vector<std::string> violated;
     for (const auto& row : invariants::catalog()) {
         for (const auto& verdict : row.evaluate(scene.view(), scene.now())) {
-            CAPTURE(row.id.tier, row.id.name, verdict.node, verdict.text);
-            CHECK((verdict.state == State::violated) == (row.id.name == "NoneFound"));
+            if (verdict.state != State::violated) continue;
+            violated.push_back(to_string(row.id) + " " + verdict.node);
+            CHECK(verdict.text.contains("a chroot"));
         }
     }
+    CHECK(violated == std::vector<std::string>{"agent TargetUnknown ensemble"});
 }
 
 TEST_CASE("where no master tells its properties, an empty latch may be elsewhere") {
