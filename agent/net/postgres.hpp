@@ -31,7 +31,7 @@ struct PostgresTarget {
 void forget_postgres_environment();
 
 /// One session with one PostgreSQL node. Besides the failures of a connection there are starting_up
-/// (57P0x), exhausted (53xxx), authentication (28xxx), not_allowed (42501, 3D000), timed_out
+/// (57P02, 57P03), exhausted (53xxx), authentication (28xxx), not_allowed (42501, 3D000), timed_out
 /// (57014, or the deadline) and unavailable (any other error of the server). The text of a failure
 /// begins with the SQLSTATE if there is one: "55000: recovery is not in progress".
 class PostgresConnection {

@@ -113,6 +113,9 @@ std::string first_line(std::string_view message) {
 }  // namespace
 
 Reason reason_of_sqlstate(std::string_view sqlstate) {
+    // A shutdown ends sessions with 57P01, but so does pg_terminate_backend on a healthy server.
+    // Only the next login tells which it was.
+    if (sqlstate == "57P01") return Reason::closed;
     if (sqlstate == "57P04") return Reason::not_allowed;           // the database was dropped
     if (sqlstate == "57P05") return Reason::closed;                // by idle_session_timeout
     if (sqlstate.starts_with("57P0")) return Reason::starting_up;  // or shutting down

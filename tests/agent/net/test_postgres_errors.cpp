@@ -48,7 +48,7 @@ TEST_CASE("the beginning that only names the server is left out of the error tex
 }
 
 TEST_CASE("each class of SQLSTATE has its reason") {
-    CHECK(reason_of_sqlstate("57P01") == Reason::starting_up);
+    CHECK(reason_of_sqlstate("57P01") == Reason::closed);
     CHECK(reason_of_sqlstate("57P04") == Reason::not_allowed);
     CHECK(reason_of_sqlstate("57P05") == Reason::closed);
     CHECK(reason_of_sqlstate("53200") == Reason::exhausted);
