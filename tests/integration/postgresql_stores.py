@@ -1,12 +1,12 @@
 """PostgreSQL stores for tests. Some have their own address for Druid, which the agent watches, too."""
 from stores import StoreStage, wait
-from lab.client import Client
 from lab.path import Path
 from lab.pgbouncer import PgBouncer
+from lab.postgresql import SUPERUSER
 from lab.replication import Replication
 
-SLOTS = 3  # connections that are reserved for superusers
-GREEDY = 4  # clients that try all the time to get the connection that druidwatch loses
+SLOTS = 6  # connections that are reserved for superusers; a login of the agent takes one for a moment, even if it is refused
+CROWD = "pg_stat_activity WHERE application_name LIKE 'crowd%'"
 
 
 def store(**shape):
@@ -146,21 +146,16 @@ class Exhaustible(Replication):
         return self
 
     def exhaust(self):
-        """Takes all connections. More clients wait, so one of them gets the agent's connection when that is ended."""
-        words = f"host=127.0.0.1 port={self.first.port} user=druid dbname=druid"
-        greedy = f'until psql -XAtq "{words}" -c "SELECT pg_sleep(3600)" 2>/dev/null; do :; done'
-        self.crowd = [self.first.session(f"crowd{number}").start() for number in range(self.LIMIT)]
-        password = self.crowd[0].environment()
-        self.crowd += [Client(self.first.lab, f"{self.first.name}-greedy{number}", ["sh", "-c", greedy], password).start()
-                       for number in range(GREEDY)]
-        wait.for_server(self._full, "nobody gets in any more")
-
-    def _full(self):
+        """Takes all connections that are not reserved, and then ends the agent's session. The crowd logs in as superuser, so it gets in
+        while the agent is still there, and the agent can't get its connection back."""
+        self.crowd = [self.first.session(f"crowd{number}", user=SUPERUSER) for number in range(self.LIMIT - SLOTS)]
+        wait.for_server(self._gather, "nobody gets in any more", poll=0.2)
         self.first.hang_up("druidwatch")
-        return self.first.sessions("druid") == self.LIMIT - SLOTS
+
+    def _gather(self):
+        for client in self.crowd:
+            client.start()
+        return self.first.query(f"SELECT count(*) FROM {CROWD}") == str(len(self.crowd))
 
     def relieve(self):
-        for client in self.crowd:
-            client.kill()
-        # For a moment, clients that were just connecting also use the connections for superusers.
-        wait.for_server(lambda: self.first.hang_up("druid"), "they are turned out")
+        self.first.query(f"SELECT pg_terminate_backend(pid) FROM {CROWD}")

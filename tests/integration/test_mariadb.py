@@ -5,7 +5,6 @@ import unittest
 
 from stores import ENDPOINT_POLL, LONGEST_HOLD, POLL, TIMEOUT, StoreStage, of, on, silent, wait
 from lab.agent import Agent, default_binary
-from lab.client import Client
 from lab.mariadb import REPLICATION_PASSWORD, MariaDB, MariaReplication, installed
 from lab.mysql_proxy import ProxySQL
 from lab.path import Path
@@ -19,7 +18,6 @@ MOST_REFUSED = 8  # each pause is twice the time since the first of them
 HANGING_SECONDS = 30
 WITHOUT_TLS = {"ssl": 0}  # since 11.4, a server has a certificate by default
 STRICT_SLOW_LOG = {"slow_query_log": 1, "slow_query_log_file": "slow.log", "log_queries_not_using_indexes": 1}
-GREEDY = 4  # clients that try all the time to get the connection that druidwatch loses
 
 
 def store(**shape):
@@ -362,15 +360,14 @@ class Split(MariaReplication):
 
 
 class Exhaustible(MariaReplication):
-    """A primary that allows few connections. Druid has its own path to it."""
+    """A primary whose connections can be used up. Druid has its own path to it."""
 
-    LIMIT = 15
+    CROWD = 10  # max_connections can not be less
 
     def __init__(self, lab, prefix):
-        super().__init__(lab, prefix=prefix, settings={"max_connections": self.LIMIT})
+        super().__init__(lab, prefix=prefix)
         self.way = Path(lab, f"{prefix}endpoint", [self.first.port])
         self.endpoint = f"host=127.0.0.1 port={self.way.port} user=druidwatch"
-        self.crowd = []
 
     def start(self):
         super().start()
@@ -378,24 +375,14 @@ class Exhaustible(MariaReplication):
         return self
 
     def exhaust(self):
-        """Takes all connections. More clients wait, so one of them gets the agent's connection when that is ended."""
-        greedy = (f"until mariadb --no-defaults --skip-ssl -h127.0.0.1 -P{self.first.port} -udruid druid -e 'SELECT SLEEP(3600)' 2>/dev/null; "
-                  "do :; done")
-        self.crowd = [self.first.session(f"crowd{number}").start() for number in range(self.LIMIT)]
-        password = self.crowd[0].environment()
-        self.crowd += [Client(self.first.lab, f"{self.first.name}-greedy{number}", ["sh", "-c", greedy], password).start()
-                       for number in range(GREEDY)]
-        wait.for_server(self._full, "nobody gets in any more", poll=0.1)
-
-    def _full(self):
-        self.first.hang_up("druidwatch")
-        told = dict(line.split("\t") for line in self.first.query(
-            "SELECT user, COUNT(*) FROM information_schema.processlist GROUP BY user").splitlines())
-        return int(told.get("druid", 0)) + int(told.get("replica", 0)) >= self.LIMIT
+        """Opens sessions, allows no more than these and the replica's, and then ends the agent's session."""
+        for number in range(self.CROWD):
+            self.first.session(f"crowd{number}").start()
+        wait.for_server(lambda: self.first.query("SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'druid'")
+                        == str(self.CROWD), "the crowd is in", poll=0.2)
+        self.first.query(f"SET GLOBAL max_connections = {self.CROWD + 1}; KILL USER druidwatch")
 
     def relieve(self):
-        for client in self.crowd:
-            client.kill()
         # Connections that the server is just refusing also count, so root may have to wait for a moment, too.
         wait.for_server(lambda: self.first.hang_up("druid"), "root is let in")
 

@@ -224,8 +224,8 @@ class PostgreSQLTraps(PostgreSQLStage):
                      {NO_PRIMARY: "", of("NodeDown", self.primary): NO_PRIMARY, of("ReplicationBroken", self.standby): NO_PRIMARY,
                       NO_CANDIDATE: NO_PRIMARY, "metadata EndpointNotPrimary": NO_PRIMARY})
 
-    # For the agent, the crowd is not Druid. While Druid has sessions, the verdict would be unknown.
-    @on("exhausted", lambda lab, prefix: Exhaustible(lab, prefix), endpoint=lambda store: store.endpoint, druid_user="absent")
+    # The crowd is not Druid. While Druid has sessions, the verdict would be unknown.
+    @on("exhausted", lambda lab, prefix: Exhaustible(lab, prefix), endpoint=lambda store: store.endpoint)
     def test_a_primary_without_a_free_connection_is_not_down_and_druid_cannot_reach_it(self):
         self.provoke("exhaust its connections", self.store.exhaust, {"metadata EndpointNotPrimary": ""}, within=5,
                      poll=ENDPOINT_POLL, healing=self.store.relieve)

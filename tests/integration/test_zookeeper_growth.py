@@ -79,12 +79,15 @@ class Growth(EnsembleStage):
     def take_the_lead_from(fourth, fifth, ensemble):
         """Makes one of the three members that stay the leader. A member that restarts with the short list does not follow a leader that
         is not in the list. The fifth member has the highest number, so it is stopped first. Then one of the three leads as soon as the
-        fourth is away."""
+        fourth is away. Returns the seconds for which the fourth was away."""
         fifth.terminate()
-        if ensemble.await_leader() is fourth:
-            fourth.terminate()
-            ensemble.await_leader()
-            fourth.start().await_ready()
+        if ensemble.await_leader() is not fourth:
+            return 0
+        began = time.monotonic()
+        fourth.terminate()
+        ensemble.await_leader()
+        fourth.start().await_ready()
+        return time.monotonic() - began
 
     def grow_and_shrink(self, name):
         ensemble = self.ensembles[name]
@@ -97,7 +100,7 @@ class Growth(EnsembleStage):
         self.agent.reload(self.configuration())
         self.await_verdict(name, "QuorumAtRisk", "", "holds", DOWN)
         wait.let_pass(DOWN)
-        self.take_the_lead_from(*new, ensemble)
+        slowest = max(slowest, self.take_the_lead_from(*new, ensemble))
         slowest = max(slowest, self.restart_all(ensemble, short))
         del ensemble.members[FEW:]
         self.agent.reload(self.configuration())
@@ -120,9 +123,9 @@ class Growth(EnsembleStage):
         print(f"the slowest restart took {slowest:.1f} s; seconds without a leader: {without_leader}; meanwhile fired {fired}")
         # An alert is right if a restart or an election took that long. The agent sees a new leader up to one question later. While the
         # list gets shorter, the fourth member runs, but the leader does not know it any more.
-        away = ("MemberDown", "QuorumAtRisk", "MemberNotServing") if slowest > DOWN else ()
+        away = ("MemberDown", "QuorumAtRisk", "MemberNotServing") if slowest + SUSPICIOUS > DOWN else ()
         leaderless = [f"{name} zookeeper QuorumLost" for name, seconds in without_leader.items() if seconds + SUSPICIOUS > NO_QUORUM]
-        self.assertEqual([name for name in fired if name.split()[2] not in away and name not in (*stopped, *leaderless)], [])
+        self.assertEqual([name for name in fired if name.split()[2] not in away and name not in (*stopped, *leaderless)], [], journal.told())
         for name in self.ensembles:
             self.assertEqual({verdict["state"] for verdict in self.verdicts(name, "MemberForeign").values()}, {"holds"})
 

@@ -35,11 +35,11 @@ class Remedies(EnsembleStage):
             "words", *by_admin, "encrypted", "authenticated", "by-sasl", "only-sasl", "acl", "one-name", *BELOW_CHROOT, "oracle")}
         one_name = Ensemble(lab, 3, "g")
         cls.sections["one-name"]["ensemble"] = [one_name[1].address]
-        oracle = lab.folder("oracle") / "answer"
-        oracle.write_text("1")  # a leader that has lost its only follower may go on
+        cls.oracle = lab.folder("oracle") / "answer"
+        cls.oracle.write_text("0")  # with 1, each member would lead alone if the other one starts later
         below_chroot = Ensemble(lab, 1, "h")
         return {
-            "oracle": Ensemble(lab, 2, "i", settings={"oraclePath": oracle}),
+            "oracle": Ensemble(lab, 2, "i", settings={"oraclePath": cls.oracle}),
             "one-name": one_name,
             **dict.fromkeys(BELOW_CHROOT, below_chroot),
             "words": Ensemble(lab, 1, "a", settings=closed),
@@ -153,6 +153,7 @@ class Remedies(EnsembleStage):
         self.agent.reload(self.configuration())
         for name in ("EnsembleSizeUnsafe", "QuorumAtRisk"):
             self.await_verdict("oracle", name, "", "holds", TWO_ROUNDS)
+        self.oracle.write_text("1")  # a leader that has lost its only follower may go on
         wait.for_server(self.ensembles["oracle"].followers, "one of the two follows")[0].kill()
         self.await_verdict("oracle", "QuorumAtRisk", "", "violated", TWO_ROUNDS)
         self.await_verdict("oracle", "QuorumLost", "", "holds", TWO_ROUNDS)

@@ -224,10 +224,10 @@ class PostgreSQL(Server):
             self.query(f"SELECT length(pg_logical_emit_message(true, 'lab', repeat('x', {int(1e6 * min(1, megabytes))}))::text)")
         return self
 
-    def session(self, name, statement="SELECT pg_sleep(3600)", port=None):
-        """A client that logs in as Druid and keeps its session as long as the statement runs. It connects to another `port` if that
+    def session(self, name, statement="SELECT pg_sleep(3600)", port=None, user="druid"):
+        """A client that logs in as `user` and keeps its session as long as the statement runs. It connects to another `port` if that
         leads here."""
-        words = f"host=127.0.0.1 port={port or self.port} user=druid dbname=druid application_name={name}"
+        words = f"host=127.0.0.1 port={port or self.port} user={user} dbname=druid application_name={name}"
         return Client(self.lab, f"{self.name}-{name}", [binaries() / "psql", "-XAtq", words, "-c", statement],
                       {"PGPASSWORD": DRUID_PASSWORD})
 
