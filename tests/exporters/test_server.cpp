@@ -67,8 +67,13 @@ TEST_CASE("above the limit, the connection that is idle for longest is closed") 
     CHECK_THAT(first.send(get_metrics).answer(), Contains("200 OK"));
 }
 
+// The first pulse counts from the clock's epoch, which is the start of the machine. So an hour
+// would be over on some machines, and not on others.
+constexpr milliseconds never = std::chrono::years{100};
+constexpr exporters::FeedPace only_changes{.coalesce = 1ms, .pulse = never, .renewal = never};
+
 TEST_CASE("an event stream begins with the whole document, and sends it after each change") {
-    Served served({}, {.coalesce = 1ms, .pulse = 1h, .renewal = 2h});
+    Served served({}, only_changes);
     Client client(served.server);
     CHECK_THAT(client.send(get_events).until("\r\n\r\n"), Contains("text/event-stream"));
     CHECK_THAT(client.until("\n\n"), Contains(R"("clusters":[)"));
@@ -84,7 +89,7 @@ TEST_CASE("an event stream begins with the whole document, and sends it after ea
 }
 
 TEST_CASE("the page has a stream that tells only that something has changed") {
-    Served served({}, {.coalesce = 1ms, .pulse = 1h, .renewal = 2h});
+    Served served({}, only_changes);
     Client documents(served.server);
     documents.send(get_events).until("\n\n");
     Client page(served.server);
