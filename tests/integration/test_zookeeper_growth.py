@@ -125,7 +125,8 @@ class Growth(EnsembleStage):
         # list gets shorter, the fourth member runs, but the leader does not know it any more.
         away = ("MemberDown", "QuorumAtRisk", "MemberNotServing") if slowest + SUSPICIOUS > DOWN else ()
         leaderless = [f"{name} zookeeper QuorumLost" for name, seconds in without_leader.items() if seconds + SUSPICIOUS > NO_QUORUM]
-        self.assertEqual([name for name in fired if name.split()[2] not in away and name not in (*stopped, *leaderless)], [], journal.told())
+        false = [name for name in fired if name.split()[2] not in away and name not in (*stopped, *leaderless)]
+        self.assertFalse(journal.told(false))
         for name in self.ensembles:
             self.assertEqual({verdict["state"] for verdict in self.verdicts(name, "MemberForeign").values()}, {"holds"})
 
