@@ -67,7 +67,8 @@ std::string leader_by(const ClusterView& view, const Master& master, cluster::Ro
     const auto* answers = master.role(role);
     const auto* leads = answers ? answers->leads.current(now) : nullptr;
     if (!leads) return {};
-    if (*leads) return master.node;
+    // Two masters may lead with one ZooKeeper, after an outage of it. Then both name the same one.
+    if (*leads && view.druid->claimants(role, now).size() == 1) return master.node;
     const auto* names = answers->leader.evidence(now);
     return names && names->answer && names->asked.mono >= view.druid->last_change(role)
                ? view.druid->named_by(names->answer->url)

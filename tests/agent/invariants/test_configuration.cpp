@@ -49,8 +49,20 @@ TEST_CASE("different configurations are reported within seconds if both masters 
     leave_latch(scene);
     CHECK(diverges(scene) == State::violated);
     CHECK(!judged(scene, "master", "ConfigurationDiverges").hold);
-    scene.leads_both("m2");
+    scene.at(2s).leads_both("m2");
+    scene.at(3s).names_leader("m1", "m1").names_leader("m2", "m2");
     CHECK(judged(scene, "master", "ConfigurationDiverges").hold == 5s);
+}
+
+TEST_CASE("two leaders that name the same master use one ZooKeeper, whatever they call it") {
+    auto scene = with_m2([](auto& told) { told.zookeeper = "proxy:2181"; });
+    leave_latch(scene);
+    scene.at(2s).leads_both("m2");
+    CHECK(diverges(scene) == State::unknown);
+    for (const auto role : cluster::both_roles) {
+        scene.at(3s).names_leader("m1", "m1", role).names_leader("m2", "m1", role);
+    }
+    CHECK(diverges(scene) == State::holds);
 }
 
 TEST_CASE("what only concerns the way to the same database does not diverge") {
