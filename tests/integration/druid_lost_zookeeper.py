@@ -2,11 +2,14 @@
 import re
 import time
 
+from druid_masters import of_both_roles
 from stage import FAULTS, SENT, TIMEOUT, ask, extended, wait
 
 OUTAGE_SECONDS = 60
 KEPT_FIRING = 300
 PROVED = 1 + 1 + TIMEOUT  # seconds until two leaders are proved: the hold, a poll and the timeout
+# Real faults on the way to two leaders: if an outage leaves a master outside the latch instead, the lab restarts it and tries again.
+ON_THE_WAY = ["zookeeper QuorumLost", "master NodeDown", *of_both_roles("StandbyNotCandidate"), *of_both_roles("LatchMismatch")]
 
 
 class LostZooKeeper:
@@ -60,7 +63,7 @@ class LostZooKeeper:
             wait.until(lambda: self.named_false(role) & false, PROVED, f"the false {role} is named")
             self.assertEqual(len(self.named_false(role)), 1)
             self.alertmanager.await_alert(SENT, alertname="DruidHaMultipleLeaders", tier=role)
-        self.check_notified("two-leaders", {f"{role} MultipleLeaders": "" for role in roles}, ["zookeeper QuorumLost"], began)
+        self.check_notified("two-leaders", {f"{role} MultipleLeaders": "" for role in roles}, ON_THE_WAY, began)
         self.cluster.repair()
         self.await_calm()
 
