@@ -46,6 +46,8 @@ def prometheus(lab, agent, manager):
 
 
 def notified(webhook, receiver, since=0):
-    """Every notification to the receiver since this time, as {(tier, alert without DruidHa): status}."""
+    """Every notification to the receiver since this time, as {(tier, alert without DruidHa): status}. If it has the same alert about
+    several nodes, the status is "firing" while one of them fires."""
     return [{(alert["labels"]["tier"], alert["labels"]["alertname"].removeprefix("DruidHa")): alert["status"]
-             for alert in request.json["alerts"]} for request in list(webhook.received) if request.path == f"/{receiver}" and request.at >= since]
+             for alert in sorted(request.json["alerts"], key=lambda alert: alert["status"] == "firing")}
+            for request in list(webhook.received) if request.path == f"/{receiver}" and request.at >= since]
