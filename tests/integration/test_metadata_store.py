@@ -41,7 +41,9 @@ class MetadataStore(Stage):
         self.provoke("split-brain", {"metadata SplitBrain": ""}, 2 * POLL + TIMEOUT, may=["metadata NoFailoverCandidate"])
 
     def test_an_endpoint_that_leads_to_the_standby_is_not_the_primary(self):
-        self.provoke("endpoint", {"metadata EndpointNotPrimary": ""}, 5 + ENDPOINT_POLL + TIMEOUT)
+        # The extended suite keeps the fault for so long that Druid's sessions on the standby are reported, too.
+        self.provoke("endpoint", {"metadata EndpointNotPrimary": ""}, 5 + ENDPOINT_POLL + TIMEOUT,
+                     may=[f"metadata DruidOnStandby {self.standby}"])
 
 
 if __name__ == "__main__":
