@@ -105,6 +105,15 @@ bool serves_nobody_by_its_setting(const ZooKeeperMember& member, Monotonic now) 
            reach(member.new_session, now) == Reach::rejected;
 }
 
+/// Since when new sessions fail although the member runs. The time in which `ruok` was silent, too,
+/// does not count: a member that was frozen answers words again before it grants sessions.
+std::optional<Instant> fails_while_running_since(const ZooKeeperMember& member) {
+    const auto since = fails_since(member);
+    const auto silent_at = member.ruok.silent_at();
+    if (since && silent_at && *silent_at > since->mono) return *since + (*silent_at - since->mono);
+    return since;
+}
+
 /// Whether another member has granted each of its last sessions in time. Otherwise a member may be
 /// silent because the whole ensemble writes slowly.
 bool others_grant_in_time(const Ensemble& ensemble, const Member& member) {
@@ -347,7 +356,7 @@ Verdicts session_unusable(const Ensemble& ensemble, Monotonic now) {
             return unknown(fmt::format("No new session was tried lately on {}.", node));
         }
         // A follower that has lost its leader answers all words, too, until it gives up.
-        const auto since = fails_since(*member.asked);
+        const auto since = fails_while_running_since(*member.asked);
         const bool is_mute = reached == Reach::silent && member.answers_at_all && since &&
                              now - since->mono >= ensemble.view->gives_up_after();
         const bool rejects = reached == Reach::rejected || reached == Reach::not_allowed || is_mute;

@@ -348,6 +348,20 @@ TEST_CASE("a member is unusable if it answers words but no request for a session
     CHECK(zk(scene, "SessionUnusable", "zk3").state == State::unknown);
 }
 
+TEST_CASE("the time in which a member was frozen does not count for SessionUnusable") {
+    auto scene = healthy();
+    for (auto when = 1s; when <= 30s; ++when) {
+        scene.at(when).again().fails_session("zk3", Reason::timed_out);
+        scene.fails_ruok("zk3", Reason::timed_out);
+    }
+    const auto look = [&](seconds when) {
+        scene.at(when).again().says_imok("zk3").fails_session("zk3", Reason::timed_out);
+        return zk(scene, "SessionUnusable", "zk3").state;
+    };
+    for (auto when = 31s; when < 44s; ++when) CHECK(look(when) == State::holds);
+    CHECK(look(45s) == State::violated);
+}
+
 TEST_CASE("a read-only member that rejects sessions has no quorum, or does not serve beside one") {
     auto scene = healthy();
     const auto reads_only = [&](const char* member, seconds when) {
