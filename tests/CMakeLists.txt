@@ -108,7 +108,7 @@ function(druidwatch_python_tests label timeout)
       # A minute and a half at most; under sanitizers twice that.
       set_tests_properties(${label}_${name} PROPERTIES TIMEOUT 300)
     endif()
-    # The lanes take about fifteen minutes each: what needs Druid, what is about ZooKeeper, and the
+    # The lanes take about twenty minutes each: what needs Druid, what is about ZooKeeper, and the
     # rest. Beside them runs what hardly takes a core: what must stay calm for long, or waits for
     # Alertmanager. What measures wall time has the lanes all to itself.
     if(name MATCHES "^(calm|notifications|druid$|zookeeper_defaults$)")

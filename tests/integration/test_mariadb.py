@@ -362,7 +362,7 @@ class Split(MariaReplication):
 class Exhaustible(MariaReplication):
     """A primary whose connections can be used up. Druid has its own path to it."""
 
-    CROWD = 10  # max_connections can not be less
+    CROWD = 10  # sessions; the smallest value that max_connections takes
 
     def __init__(self, lab, prefix):
         super().__init__(lab, prefix=prefix)
