@@ -119,11 +119,6 @@ std::vector<std::string> lines_of(std::vector<config::ConfigError> errors) {
     return lines;
 }
 
-std::vector<std::string> warnings_of(const exporters::WebConfig& web) {
-    if (!web.http.http2) return {};
-    return {"http2: druidwatch does not support HTTP/2, so it serves HTTP/1.1"};
-}
-
 namespace {
 
 ConfigCheck not_ok(std::vector<config::ConfigError> errors) {

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "config/load.hpp"
-#include "exporters/web/access/web_config.hpp"
 
 namespace druidwatch::cli {
 
@@ -20,9 +19,6 @@ std::expected<config::ConfigFile, std::vector<config::ConfigError>> load_checked
 
 /// Writes each error as one line, in the order of the file.
 std::vector<std::string> lines_of(std::vector<config::ConfigError> errors);
-
-/// What the web configuration asks for, but druidwatch does not do.
-std::vector<std::string> warnings_of(const exporters::WebConfig& web);
 
 struct ConfigCheck {
     bool ok = false;

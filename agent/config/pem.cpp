@@ -75,7 +75,14 @@ std::string trouble_in(std::string_view text, const std::string& file, PemConten
 
 }  // namespace
 
-std::string pem_trouble(const std::string& file, PemContent wanted, std::string_view said) {
+std::string pem_trouble(const Pem& pem, PemContent wanted, std::string_view said) {
+    if (!pem.is_file()) {
+        return fmt::format(
+            "{0}: {1}: write the lines of the PEM file below `{0}: |`, or name the file in "
+            "{0}_file",
+            pem.setting, said);
+    }
+    const auto& file = pem.file;
     const auto text = read_file(file, enough_bytes);
     if (!text) {
         return fmt::format(

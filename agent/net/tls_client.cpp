@@ -67,12 +67,12 @@ std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files) {
         context->load_verify_file(files.ca_file, error);
         if (error) {
             return std::unexpected(config::pem_trouble(
-                files.ca_file, config::PemContent::certificate, error.message()));
+                {files.ca_file}, config::PemContent::certificate, error.message()));
         }
     }
     if (!files.cert_file.empty()) {
         const auto& key_file = files.key_file.empty() ? files.cert_file : files.key_file;
-        if (auto trouble = load_certificate(*context, files.cert_file, key_file)) {
+        if (auto trouble = load_certificate(*context, {files.cert_file}, {key_file})) {
             return std::unexpected(*std::move(trouble));
         }
     }

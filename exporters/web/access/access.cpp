@@ -92,6 +92,12 @@ void AccessFile::load() {
         // A file that is named for the first time may have changed since, so it is read once more.
         seen_.emplace_back(file, known == before.end() ? Stamp{} : known->second);
     }
+    // Somebody may be writing the file at this moment. That must not let everybody in.
+    const bool is_protected = access_ && (access_->tls || !access_->config.users.empty());
+    if (is_protected && loaded.access && (*loaded.access)->config.is_empty) {
+        loaded.access = std::unexpected(
+            Errors{path_ + ": the file is empty now: write {} for plain HTTP without users"});
+    }
     if (loaded.access) {
         access_ = *std::move(loaded.access);
         errors_.clear();

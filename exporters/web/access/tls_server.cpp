@@ -1,6 +1,7 @@
 #include "exporters/web/access/tls_server.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ssl/context.hpp>
@@ -67,25 +68,19 @@ bool has_one_of(X509* certificate, const std::vector<std::string>& allowed) {
     return false;
 }
 
-ssl::verify_mode verify_mode_of(ClientAuth auth) {
-    switch (auth) {
-        case ClientAuth::none:
-            return ssl::verify_none;
-        case ClientAuth::request:
-        case ClientAuth::verify_if_given:
-            return ssl::verify_peer;
-        case ClientAuth::require_any:
-        case ClientAuth::require_and_verify:
-            return ssl::verify_peer | ssl::verify_fail_if_no_peer_cert;
-    }
-    std::unreachable();
+ssl::verify_mode verify_mode_of(const TlsServer& settings) {
+    const auto auth = settings.client_auth;
+    if (auth == ClientAuth::none) return ssl::verify_none;
+    // A client without a certificate has no allowed name.
+    const bool is_optional = settings.client_allowed_sans.empty() &&
+                             (auth == ClientAuth::request || auth == ClientAuth::verify_if_given);
+    return is_optional ? ssl::verify_peer : ssl::verify_peer | ssl::verify_fail_if_no_peer_cert;
 }
 
 /// Makes the callback that checks each certificate of a client's chain. The client's own
 /// certificate has depth 0.
 auto verify(const TlsServer& settings) {
-    const bool any = settings.client_auth == ClientAuth::request ||
-                     settings.client_auth == ClientAuth::require_any;
+    const bool any = !settings.verifies_clients();
     return [any, sans = settings.client_allowed_sans](bool verified, ssl::verify_context& chain) {
         if (!any && !verified) return false;
         auto* store = chain.native_handle();
@@ -100,31 +95,53 @@ std::string words() {
     return text ? text : "OpenSSL does not say why";
 }
 
-std::optional<std::string> load_files(ssl::context& context, const TlsServer& settings) {
-    if (auto trouble = net::load_certificate(context, settings.cert_file, settings.key_file)) {
-        return trouble;
-    }
-    if (settings.client_ca_file.empty()) return {};
+std::optional<std::string> load_client_ca(ssl::context& context, const TlsServer& settings) {
     error_code error;
-    context.load_verify_file(settings.client_ca_file, error);
+    if (!settings.has_client_ca()) {
+        if (settings.verifies_clients()) context.set_default_verify_paths(error);
+        return {};
+    }
+    const config::Pem authorities{settings.client_ca_file, settings.client_ca, "client_ca"};
+    if (authorities.is_file()) {
+        context.load_verify_file(authorities.file, error);
+    } else {
+        context.add_certificate_authority(asio::buffer(authorities.text), error);
+    }
     if (error) {
-        return config::pem_trouble(settings.client_ca_file, config::PemContent::certificate,
-                                   error.message());
+        return config::pem_trouble(authorities, config::PemContent::certificate, error.message());
     }
     // A client with several certificates chooses one by this list.
-    SSL_CTX_set_client_CA_list(context.native_handle(),
-                               SSL_load_client_CA_file(settings.client_ca_file.c_str()));
+    auto* loaded = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(context.native_handle()));
+    for (int i = 0; i < sk_X509_num(loaded); ++i) {
+        SSL_CTX_add_client_CA(context.native_handle(), sk_X509_value(loaded, i));
+    }
+    sk_X509_pop_free(loaded, X509_free);
     return {};
 }
 
-int number_of(TlsVersion version) {
-    return version == TlsVersion::tls12 ? TLS1_2_VERSION : TLS1_3_VERSION;
+std::optional<std::string> load_certificates(ssl::context& context, const TlsServer& settings) {
+    auto trouble = net::load_certificate(context, {settings.cert_file, settings.cert, "cert"},
+                                         {settings.key_file, settings.key, "key"});
+    return trouble ? trouble : load_client_ca(context, settings);
+}
+
+void set_versions(SSL_CTX* context, const TlsServer& settings) {
+    constexpr std::array numbers{TLS1_VERSION, TLS1_1_VERSION, TLS1_2_VERSION, TLS1_3_VERSION};
+    SSL_CTX_set_min_proto_version(context,
+                                  numbers.at(static_cast<std::size_t>(settings.min_version)));
+    SSL_CTX_set_max_proto_version(context,
+                                  numbers.at(static_cast<std::size_t>(settings.max_version)));
+    if (settings.min_version >= TlsVersion::tls12) return;
+    // OpenSSL 3 speaks older versions only at security level 0. Certificates of clients must still
+    // be as strong as the usual level demands.
+    X509_VERIFY_PARAM_set_auth_level(SSL_CTX_get0_param(context),
+                                     SSL_CTX_get_security_level(context));
+    SSL_CTX_set_security_level(context, 0);
 }
 
 std::optional<std::string> set_choices(SSL_CTX* context, const TlsServer& settings) {
     ERR_clear_error();
-    SSL_CTX_set_min_proto_version(context, number_of(settings.min_version));
-    SSL_CTX_set_max_proto_version(context, number_of(settings.max_version));
+    set_versions(context, settings);
     std::vector<std::string> older;
     std::vector<std::string> of_tls13;
     for (const auto& suite : settings.cipher_suites) {
@@ -151,7 +168,8 @@ std::optional<std::string> set_choices(SSL_CTX* context, const TlsServer& settin
 std::expected<TlsContext, std::string> make_tls_server(const TlsServer& settings) {
     auto context = std::make_shared<ssl::context>(ssl::context::tls_server);
     auto* native = context->native_handle();
-    if (const auto trouble = load_files(*context, settings)) return std::unexpected(*trouble);
+    if (const auto trouble = load_certificates(*context, settings))
+        return std::unexpected(*trouble);
     if (const auto trouble = set_choices(native, settings)) return std::unexpected(*trouble);
     SSL_CTX_set_options(native, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
     if (settings.prefer_server_cipher_suites) {
@@ -163,7 +181,7 @@ std::expected<TlsContext, std::string> make_tls_server(const TlsServer& settings
     SSL_CTX_set_num_tickets(native, 0);
     SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
     SSL_CTX_set_mode(native, SSL_MODE_RELEASE_BUFFERS);
-    context->set_verify_mode(verify_mode_of(settings.client_auth));
+    context->set_verify_mode(verify_mode_of(settings));
     context->set_verify_callback(verify(settings));
     return context;
 }

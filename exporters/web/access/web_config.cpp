@@ -164,14 +164,29 @@ std::expected<WebConfig, std::vector<config::ConfigError>> parse_web_config(std:
     Problems problems(std::move(file_name));
     const auto document = config::parse_yaml(text, problems);
     if (!document) return std::unexpected(problems.sorted());
-    if (document->kind == Value::Kind::null) {
-        // The file may just be being written. An empty one must not let everybody in.
-        problems.add({}, "the file is empty", "write {} for plain HTTP without users");
-        return std::unexpected(problems.sorted());
-    }
+    if (document->kind == Value::Kind::null) return WebConfig{.is_empty = true};
     auto read = web_config_codec().read(*document, problems);
     if (problems.count() > 0) return std::unexpected(problems.sorted());
     return *std::move(read);
+}
+
+std::vector<std::string> warnings_of(const WebConfig& config) {
+    std::vector<std::string> warnings;
+    if (config.is_empty) {
+        warnings.emplace_back("the file is empty, so everybody may read everything by plain HTTP");
+    }
+    if (config.http.http2) {
+        warnings.emplace_back("http2: druidwatch does not support HTTP/2, so it serves HTTP/1.1");
+    }
+    if (config.tls && config.tls->min_version < TlsVersion::tls12) {
+        warnings.emplace_back("min_version: TLS 1.0 and 1.1 are not secure: write TLS12");
+    }
+    if (config.tls && config.tls->verifies_clients() && !config.tls->has_client_ca()) {
+        warnings.emplace_back(
+            "client_auth_type: every authority of the system may sign a client's certificate: add "
+            "client_ca_file");
+    }
+    return warnings;
 }
 
 }  // namespace druidwatch::exporters

@@ -1,3 +1,6 @@
+#include <boost/json/serialize.hpp>
+
+#include "config/read_file.hpp"
 #include "exporters/web/tls_client.hpp"
 #include "support/catch.hpp"
 
@@ -81,6 +84,52 @@ TEST_CASE("a client's certificate and its names are verified") {
     CHECK_THAT(over_tls(served, true), !Contains("200"));
     file.write(tls_of_fixtures("  client_auth_type: RequestClientCert\n"));
     CHECK_THAT(over_tls(served, true), StartsWith("HTTP/1.1 200 "));
+}
+
+TEST_CASE("allowed names need a certificate, also if client_auth_type does not") {
+    const WebFile file(tls_of_fixtures(
+        "  client_auth_type: RequestClientCert\n  client_allowed_sans: [localhost]\n"));
+    const auto served = served_by(file);
+    CHECK_THAT(over_tls(served, true), StartsWith("HTTP/1.1 200 "));
+    CHECK_THAT(over_tls(served, false), !Contains("200"));
+}
+
+TEST_CASE("without client_ca_file, a certificate of a private authority is refused") {
+    const WebFile file(tls_of_fixtures("  client_auth_type: RequireAndVerifyClientCert\n"));
+    CHECK_THAT(over_tls(served_by(file), true), !Contains("200"));
+}
+
+TEST_CASE("certificates and the key can be texts in the file") {
+    const auto line = [](const std::string& key, const std::string& fixture) {
+        const auto text = config::read_file(DRUIDWATCH_FIXTURES "/tls/" + fixture, 1 << 16).value();
+        return "  " + key + ": " + boost::json::serialize(boost::json::string_view(text)) + "\n";
+    };
+    const auto without_key =
+        "tls_server_config:\n  client_auth_type: RequireAndVerifyClientCert\n" +
+        line("cert", "server.pem") + line("client_ca", "ca.pem");
+    const WebFile file(without_key + line("key", "server.key"));
+    const auto served = served_by(file);
+    CHECK_THAT(over_tls(served, true), StartsWith("HTTP/1.1 200 "));
+    CHECK_THAT(over_tls(served, false), !Contains("200"));
+
+    file.write(without_key + line("key", "client.key"));
+    watch::SnapshotBoard board;
+    CHECK_THROWS_WITH(WebServer({.config_file = file.path()}, board),
+                      Contains("key: key values mismatch") && !Contains("PRIVATE KEY"));
+}
+
+TEST_CASE("a client can use TLS 1.1 only if the file allows it") {
+    const auto old_client = [] {
+        auto context = client_context();
+        SSL_CTX_set_security_level(context.native_handle(), 0);
+        SSL_CTX_set_max_proto_version(context.native_handle(), TLS1_1_VERSION);
+        return context;
+    };
+    const WebFile file(tls_of_fixtures());
+    const auto served = served_by(file);
+    CHECK(TlsClient(served, old_client()).error);
+    file.write(tls_of_fixtures("  min_version: TLS11\n"));
+    CHECK(!TlsClient(served, old_client()).error);
 }
 
 TEST_CASE("versions, cipher suites and curves come from the file") {

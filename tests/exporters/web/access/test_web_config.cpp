@@ -104,20 +104,29 @@ TEST_CASE("all five kinds of client authentication have their names") {
 }
 
 TEST_CASE("a file that allows more clients than it seems to is an error") {
-    CHECK(wrong("").starts_with("web.yml:1:1: the file is empty"));
     CHECK(wrong(tls("  client_ca_file: ca.pem"))
               .starts_with("web.yml:4:19: the server does not ask"));
-    CHECK(wrong(tls("  client_auth_type: RequireAndVerifyClientCert"))
-              .starts_with("web.yml:4:21: there is no CA"));
-    for (const std::string optional : {"RequestClientCert", "VerifyClientCertIfGiven"}) {
-        CHECK(wrong(tls("  client_allowed_sans: [a]\n  client_ca_file: c\n  client_auth_type: " +
-                        optional))
-                  .starts_with("web.yml:4:24: clients may come without"));
-    }
+    CHECK(wrong(tls("  client_ca: text")).starts_with("web.yml:4:14: the server does not ask"));
+    CHECK(wrong(tls("  client_allowed_sans: [a]"))
+              .starts_with("web.yml:4:24: the server does not ask"));
     CHECK(wrong("tls_server_config: {cert_file: a}").find("`key_file` is missing") !=
           std::string::npos);
     CHECK(wrong(tls("  min_version: TLS13\n  max_version: TLS12")).find("above max_version") !=
           std::string::npos);
+}
+
+TEST_CASE("what exporter-toolkit allows although it is not secure gets a warning") {
+    const auto warning = [](const std::string& text) { return warnings_of(good(text)).at(0); };
+    CHECK(warning("# nothing yet\n").starts_with("the file is empty"));
+    CHECK(warning(tls("  min_version: TLS11")).starts_with("min_version: "));
+    CHECK(warning(tls("  client_auth_type: VerifyClientCertIfGiven")).contains("every authority"));
+    CHECK(warnings_of(good(tls(""))).empty());
+    CHECK(warnings_of(good("{}")).empty());
+}
+
+TEST_CASE("a list may be empty, and may have a name twice") {
+    CHECK(good(tls("  cipher_suites: []")).tls->cipher_suites.empty());
+    CHECK(good(tls("  curve_preferences: [X25519, X25519]")).tls->curve_preferences.size() == 1);
 }
 
 TEST_CASE("an empty value counts as missing") {
@@ -168,8 +177,7 @@ TEST_CASE("every error has its place and says what to write") {
     CHECK(wrong("http_server_config: {headers: {X-Frame-Options: never}}")
               .find("write deny or sameorigin") != std::string::npos);
     CHECK(wrong(tls("  cipher_suites: [TLS_NULL]")).starts_with("web.yml:4:19: `TLS_NULL` is no"));
-    CHECK(wrong(tls("  min_version: TLS10")).find("`TLS10` is not TLS12 or TLS13") !=
-          std::string::npos);
+    CHECK(wrong(tls("  min_version: TLS1.2")).contains("`TLS1.2` is not TLS10, TLS11"));
     CHECK(wrong("a: [").starts_with("web.yml:"));
 }
 
