@@ -114,10 +114,13 @@ std::optional<Instant> fails_while_running_since(const ZooKeeperMember& member) 
     return since;
 }
 
-/// Whether another member has granted each of its last sessions in time. Otherwise a member may be
-/// silent because the whole ensemble writes slowly.
-bool others_grant_in_time(const Ensemble& ensemble, const Member& member) {
+/// Whether another member has granted each of its last sessions in time, and was not silent lately.
+/// Otherwise a member may be silent because the whole ensemble writes slowly, or because the quorum
+/// has just come back and this member has not caught up yet.
+bool others_grant_in_time(const Ensemble& ensemble, const Member& member, Monotonic now) {
     return std::ranges::any_of(ensemble.members, [&](const Member& other) {
+        if (other.asked->new_session.silent_at() > now - ensemble.view->gives_up_after())
+            return false;
         const auto sessions = other.asked->new_session.observations();
         return &other != &member && other.ours && !sessions.empty() &&
                std::ranges::all_of(sessions, [](const auto& seen) {
@@ -371,7 +374,7 @@ Verdicts session_unusable(const Ensemble& ensemble, Monotonic now) {
                 evidence_of(member));
         }
         if (knows_no_quorum(*state)) return holds();
-        if (is_mute && !others_grant_in_time(ensemble, member)) {
+        if (is_mute && !others_grant_in_time(ensemble, member, now)) {
             return unknown(fmt::format("{} grants no session in time. Perhaps the whole ensemble "
                                        "writes slowly.",
                                        node),

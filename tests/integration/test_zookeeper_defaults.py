@@ -9,6 +9,7 @@ import unittest
 from ensembles import ROUND, SUSPICIOUS, TIMEOUT, EnsembleStage, down
 from lab import network, zookeeper_jars
 from lab.zookeeper import Ensemble, ZooKeeper
+from measured import Metrics
 from stage import WHOLE, wait
 
 MEMBERS = 3
@@ -63,6 +64,9 @@ class InstalledVersion(EnsembleStage):
     def break_some(self, what, count, breaking, must, within):
         """Breaks `count` followers of each ensemble, and checks the alerts. `breaking` has the function that breaks a member, by the name
         of the ensemble. `must` returns the alerts; it gets this name and the broken members."""
+        # After a black hole, TCP needs seconds to send again. Until then, a member still suffers from the fault before.
+        wait.for_server(lambda: all(sample.value for sample in Metrics(self.agent)["druid_ha_zookeeper_session_granted"]),
+                        "every member grants sessions")
         victims = {}
         for name, ensemble in self.ensembles.items():
             ensemble.await_leader()

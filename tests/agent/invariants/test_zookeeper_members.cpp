@@ -348,6 +348,21 @@ TEST_CASE("a member is unusable if it answers words but no request for a session
     CHECK(zk(scene, "SessionUnusable", "zk3").state == State::unknown);
 }
 
+TEST_CASE("the time in which no member granted sessions does not count for SessionUnusable") {
+    auto scene = healthy();
+    for (auto when = 1s; when <= 10s; ++when) {
+        scene.at(when).again();
+        for (const auto* member : {"zk1", "zk2", "zk3"})
+            scene.fails_session(member, Reason::timed_out);
+    }
+    const auto look = [&](seconds when) {
+        scene.at(when).again().grants_session("zk1").grants_session("zk2");
+        return zk(scene.fails_session("zk3", Reason::timed_out), "SessionUnusable", "zk3").state;
+    };
+    for (auto when = 11s; when < 24s; ++when) CHECK(look(when) != State::violated);
+    CHECK(look(25s) == State::violated);
+}
+
 TEST_CASE("the time in which a member was frozen does not count for SessionUnusable") {
     auto scene = healthy();
     for (auto when = 1s; when <= 30s; ++when) {
