@@ -1,5 +1,6 @@
 #pragma once
 
+#include <memory>
 #include <span>
 
 #include "config/codec.hpp"
@@ -126,17 +127,19 @@ std::vector<KeyDescription> descriptions(const Section<T>& section) {
     return known;
 }
 
-/// A codec that reads the whole section as one value.
+/// A codec that reads the whole section as one value. Its copies share the section, because each
+/// level of the file copies the codecs below it several times.
 template <class T>
 Codec<T> map_of(Section<T> section) {
     const auto known = descriptions(section);
-    return {section.expected,
-            [section, known](const Value& value, Problems& problems) -> std::optional<T> {
+    const auto shared = std::make_shared<const Section<T>>(std::move(section));
+    return {shared->expected,
+            [shared, known](const Value& value, Problems& problems) -> std::optional<T> {
                 T owner{};
-                read_into(owner, section, std::span(known), value, problems);
+                read_into(owner, *shared, std::span(known), value, problems);
                 return owner;
             },
-            [section](const T& owner) { return write_map(owner, section); }, known};
+            [shared](const T& owner) { return write_map(owner, *shared); }, known};
 }
 
 /// A map in the file without a struct of its own: its keys set members of the T around it.
