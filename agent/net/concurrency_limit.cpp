@@ -12,10 +12,14 @@ struct ConcurrencyLimit::Place {
     ConcurrencyLimit& limit;
     Waiter waiter;
     std::optional<Turn> turn;
+    std::list<Place*>::iterator in_queue;
 
-    explicit Place(ConcurrencyLimit& its_limit) : limit(its_limit) { limit.queue_.push_back(this); }
+    explicit Place(ConcurrencyLimit& its_limit)
+        : limit(its_limit), in_queue(limit.queue_.insert(limit.queue_.end(), this)) {}
 
-    ~Place() { std::erase(limit.queue_, this); }
+    ~Place() {
+        if (!turn) limit.queue_.erase(in_queue);
+    }
 };
 
 Task<std::optional<ConcurrencyLimit::Turn>> ConcurrencyLimit::enter(Monotonic deadline) {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
+#include <list>
 #include <optional>
 
 #include "base/time.hpp"
@@ -44,7 +44,7 @@ class ConcurrencyLimit {
 
     TimerWheel& wheel_;
     std::size_t free_;
-    std::deque<Place*> queue_;
+    std::list<Place*> queue_;
 };
 
 }  // namespace druidwatch::net

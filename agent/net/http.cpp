@@ -35,6 +35,17 @@ enum class Connection {
     single,  ///< a new one; it is closed after the answer
 };
 
+using Watcher = std::function<void(Loss)>;
+
+/// Whether requests with these credentials may use the same connection.
+bool connect_alike(const HttpCredentials* a, const HttpCredentials* b, bool is_https) {
+    if (a == b) return true;
+    static const HttpCredentials defaults;
+    const auto& one = a ? *a : defaults;
+    const auto& other = b ? *b : defaults;
+    return one.proxy == other.proxy && (!is_https || one.tls == other.tls);
+}
+
 /// One server, for all requests with the same TLS files and the same proxy.
 struct Origin {
     struct Kept {
@@ -43,23 +54,24 @@ struct Origin {
         Monotonic since;
     };
 
-    Origin(std::string its_name, Endpoint its_host, TlsFiles its_tls)
-        : name(std::move(its_name)), host(std::move(its_host)), tls(std::move(its_tls)) {}
+    Origin(Endpoint its_host, const Watcher& its_watcher)
+        : host(std::move(its_host)), watcher(&its_watcher) {}
     Origin(const Origin&) = delete;
     Origin& operator=(const Origin&) = delete;
     ~Origin() { close_idle(); }
 
-    /// Returns an idle connection to this address, or nullptr.
+    /// Returns an idle connection to this address, or nullptr. It is the one that was used last, so
+    /// that connections which were needed only once become too old.
     std::shared_ptr<HttpConnection> take(const boost::asio::ip::address& address, Monotonic now) {
         std::erase_if(idle, [&](const Kept& kept) {
             if (kept.connection->is_usable() && now - kept.since <= longest_idle) return false;
             kept.connection->close();
             return true;
         });
-        const auto found = std::ranges::find(idle, address, &Kept::address);
-        if (found == idle.end()) return nullptr;
+        const auto found = std::ranges::find(idle.rbegin(), idle.rend(), address, &Kept::address);
+        if (found == idle.rend()) return nullptr;
         auto connection = std::move(found->connection);
-        idle.erase(found);
+        idle.erase(std::next(found).base());
         return connection;
     }
 
@@ -77,12 +89,32 @@ struct Origin {
         for (const auto& kept : std::exchange(idle, {})) kept.connection->close();
     }
 
-    std::string name;  ///< origin_of_url
+    void report_idle_close(Monotonic now) {
+        if (!watcher || !*watcher) return;
+        const auto on_lost = *watcher;  // a copy, because the callback may call `forget`
+        on_lost(close_detector.closed(now));
+    }
+
     Endpoint host;
-    TlsFiles tls;
+    const Watcher* watcher;                                ///< nullptr after `forget`
+    std::shared_ptr<const HttpCredentials> credentials{};  ///< of the last request
     IdleCloseDetector close_detector{};
     std::optional<boost::asio::ip::address> last_good{};
     std::vector<Kept> idle{};
+};
+
+/// What a client keeps for one scheme, host and port.
+struct KnownServer {
+    Watcher watcher;
+    std::vector<std::shared_ptr<Origin>> origins;
+
+    /// A request in progress may still hold an origin.
+    ~KnownServer() {
+        for (const auto& origin : origins) {
+            origin->watcher = nullptr;
+            origin->close_idle();
+        }
+    }
 };
 
 std::string_view without_query(std::string_view path) {
@@ -97,28 +129,21 @@ std::string origin_of_url(std::string_view url) {
     return fmt::format("{}://{}", url.substr(0, url.find(':')), to_string(*endpoint));
 }
 
-class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
+class HttpClient::Impl {
   public:
-    Impl(Loop& loop, HttpLimits limits)
-        : loop_(loop), concurrency_limit_(loop.wheel(), limits.in_flight) {}
+    Impl(Loop& loop, HttpLimits limits, std::shared_ptr<Impl> lender)
+        : loop_(loop),
+          concurrency_limit_(loop.wheel(), limits.in_flight),
+          own_servers_(limits.own_servers),
+          lender_(std::move(lender)) {}
 
     static Task<Result<HttpResponse>> send(std::shared_ptr<Impl> self, HttpRequest request);
 
-    void watch(const std::string& name, std::function<void(Loss)> on_lost) {
-        watchers_[name] = std::move(on_lost);
+    void watch(const std::string& name, Watcher on_lost) {
+        servers_[name].watcher = std::move(on_lost);
     }
-
-    void forget(const std::string& name) {
-        watchers_.erase(name);
-        const auto keys = keys_of_.extract(name);
-        if (keys.empty()) return;
-        for (const auto& key : keys.mapped()) {
-            const auto known = origins_.extract(key);
-            known.mapped()->close_idle();  // a request in progress may still hold it
-        }
-    }
-
-    void unwatch_all() { watchers_.clear(); }
+    void forget(const std::string& name) { servers_.erase(name); }
+    void forget_all() { servers_.clear(); }
 
   private:
     // One request in progress: where it goes, its deadline, and what its failures say.
@@ -129,7 +154,7 @@ class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
         std::optional<Endpoint> proxy{};
         std::string bytes{};
 
-        bool is_https() const { return origin->name.starts_with("https:"); }
+        bool is_https() const { return request.url.starts_with("https:"); }
         const Endpoint& first_hop() const { return proxy ? *proxy : origin->host; }
 
         std::unexpected<Failure> failure(Reason reason, std::string answer) const {
@@ -161,13 +186,12 @@ class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
 
     /// Returns nullptr if the URL is not http or https.
     std::shared_ptr<Origin> origin(const HttpRequest& request);
-    void idle_closed(const std::weak_ptr<Origin>& closed);
 
     Loop& loop_;
     ConcurrencyLimit concurrency_limit_;
-    std::unordered_map<std::string, std::shared_ptr<Origin>> origins_;
-    std::unordered_map<std::string, std::vector<std::string>> keys_of_;    // in origins_, by name
-    std::unordered_map<std::string, std::function<void(Loss)>> watchers_;  // by Origin::name
+    std::size_t own_servers_;
+    std::shared_ptr<Impl> lender_;
+    std::unordered_map<std::string, KnownServer> servers_;  ///< by `origin_of_url`
 };
 
 Task<Result<HttpResponse>> HttpClient::Impl::send(std::shared_ptr<Impl> self, HttpRequest request) {
@@ -296,8 +320,8 @@ Task<Result<std::shared_ptr<HttpConnection>>> HttpClient::Impl::open(
         if (!started) co_return pending.failure(started.error());
     }
     auto connection = std::make_shared<HttpConnection>(loop_, std::move(*stream));
-    connection->start([client = weak_from_this(), closed = std::weak_ptr(pending.origin)] {
-        if (const auto alive = client.lock()) alive->idle_closed(closed);
+    connection->start([&loop = loop_, kept_by = std::weak_ptr(pending.origin)] {
+        if (const auto origin = kept_by.lock()) origin->report_idle_close(loop.now().mono);
     });
     co_return connection;
 }
@@ -322,46 +346,40 @@ Task<Result<void>> HttpClient::Impl::start_tls(PendingRequest& pending, Stream& 
             co_return pending.failure(Reason::unreachable, words);
         }
     }
-    const auto& name = origin.tls.server_name;
-    co_return co_await stream.start_tls(origin.tls, name.empty() ? origin.host.host : name,
+    const auto tls = origin.credentials ? origin.credentials->tls : TlsFiles{};
+    const auto& name = tls.server_name;
+    co_return co_await stream.start_tls(tls, name.empty() ? origin.host.host : name,
                                         pending.deadline);
 }
 
 std::shared_ptr<Origin> HttpClient::Impl::origin(const HttpRequest& request) {
-    // The origin as the URL has it. http://h and http://h:80 give two texts here, but the same
-    // `origin_of_url`.
-    const auto written = without_path(request.url);
-    const auto* credentials = request.credentials.get();
-    const auto tls = credentials && written.starts_with("https:") ? credentials->tls : TlsFiles{};
-    const bool has_default_settings =
-        tls == TlsFiles{} && (!credentials || credentials->proxy.empty());
-    const auto key =
-        has_default_settings
-            ? std::string(written)
-            : fmt::format("{} {} {} {} {} {} {}", written, tls.ca_file, tls.cert_file, tls.key_file,
-                          tls.server_name, tls.verify, credentials->proxy);
-    const auto known = origins_.find(key);
-    if (known != origins_.end()) return known->second;
-    const auto host = endpoint_of_url(request.url);
-    if (!host) return nullptr;
-    auto made = std::make_shared<Origin>(origin_of_url(request.url), *host, tls);
-    keys_of_[made->name].push_back(key);
-    origins_.emplace(key, made);
-    return made;
+    // Most URLs begin with their `origin_of_url`, so they need no parsing here.
+    std::string name(without_path(request.url));
+    auto server = servers_.find(name);
+    if (server == servers_.end()) {
+        name = origin_of_url(request.url);
+        const bool is_full = lender_ && servers_.size() >= own_servers_;
+        if (is_full && !servers_.contains(name)) return lender_->origin(request);
+        server = servers_.try_emplace(name).first;
+    }
+    auto& [watcher, origins] = server->second;
+    auto found = std::ranges::find_if(origins, [&](const auto& one) {
+        return connect_alike(one->credentials.get(), request.credentials.get(),
+                             name.starts_with("https:"));
+    });
+    if (found == origins.end()) {
+        const auto host = endpoint_of_url(request.url);
+        if (!host) return nullptr;
+        found = origins.insert(found, std::make_shared<Origin>(*host, watcher));
+    }
+    (*found)->credentials = request.credentials;
+    return *found;
 }
 
-void HttpClient::Impl::idle_closed(const std::weak_ptr<Origin>& closed) {
-    const auto origin = closed.lock();
-    const auto watcher = origin ? watchers_.find(origin->name) : watchers_.end();
-    if (watcher == watchers_.end()) return;
-    const auto on_lost = watcher->second;  // a copy, because the callback may call `forget`
-    on_lost(origin->close_detector.closed(loop_.now().mono));
-}
+HttpClient::HttpClient(Loop& loop, HttpLimits limits, HttpClient* lender)
+    : impl_(std::make_shared<Impl>(loop, limits, lender ? lender->impl_ : nullptr)) {}
 
-HttpClient::HttpClient(Loop& loop, HttpLimits limits)
-    : impl_(std::make_shared<Impl>(loop, limits)) {}
-
-HttpClient::~HttpClient() { impl_->unwatch_all(); }
+HttpClient::~HttpClient() { impl_->forget_all(); }
 
 Task<Result<HttpResponse>> HttpClient::send(HttpRequest request) {
     return Impl::send(impl_, std::move(request));

@@ -52,6 +52,8 @@ struct HttpResponse {
 
 struct HttpLimits {
     std::size_t in_flight = 256;  ///< further requests wait for their turn, until their deadline
+    /// A client with a lender has connections of its own to this many servers.
+    std::size_t own_servers = 1000;
 };
 
 /// Sends HTTP/1.1 requests to many servers, and keeps connections to each of them open. Every HTTP
@@ -65,7 +67,9 @@ struct HttpLimits {
 /// most. It does the same if the server has closed an idle connection since its last answer.
 class HttpClient {
   public:
-    explicit HttpClient(Loop& loop, HttpLimits limits = {});
+    /// For servers beyond `limits.own_servers`, the client uses the connections of `lender`. So two
+    /// clients that ask the same thousands of servers need only one file descriptor for each.
+    explicit HttpClient(Loop& loop, HttpLimits limits = {}, HttpClient* lender = nullptr);
     ~HttpClient();
     HttpClient(const HttpClient&) = delete;
     HttpClient& operator=(const HttpClient&) = delete;

@@ -2,25 +2,23 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "net/http.hpp"
 #include "net/http_answer.hpp"
 #include "net/stream.hpp"
-#include "net/waiter.hpp"
 
 namespace druidwatch::net {
 
 /// A connection to an HTTP server, for one request after the other. It reads all the time. So the
 /// agent notices at once when the server closes an idle connection: its process may have died.
-class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
+class HttpConnection final : public Receiver, public std::enable_shared_from_this<HttpConnection> {
   public:
     HttpConnection(Loop& loop, Stream stream) : loop_(loop), stream_(std::move(stream)) {}
 
     /// Begins to read. Calls `on_idle_closed` if the server closes the connection while no request
     /// is in progress.
-    void start(std::function<void()> on_idle_closed);
+    void start(std::move_only_function<void()> on_idle_closed);
 
     /// Sends the bytes of a request and waits for the answer. If that fails or is cancelled, the
     /// connection is closed.
@@ -34,17 +32,16 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
     void close();
 
   private:
-    static Task<void> read(std::shared_ptr<HttpConnection> self);
-    void take(std::string_view bytes);
-    void take_end(Failure failure);
+    struct Request;
+
+    void take(std::string_view bytes) override;
+    void take_end(Failure failure) override;
     void end_request(Result<HttpResponse> outcome);
 
     Loop& loop_;
     Stream stream_;
-    std::function<void()> on_idle_closed_;
-    std::optional<HttpAnswerReader> reader_;  ///< of the request in progress
-    std::optional<Result<HttpResponse>> outcome_;
-    Waiter ended_;
+    std::move_only_function<void()> on_idle_closed_;
+    Request* request_ = nullptr;  ///< the one that waits for its answer
     bool is_usable_ = true;
 };
 

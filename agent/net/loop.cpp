@@ -79,6 +79,7 @@ std::shared_ptr<TaskHandle::Running> Loop::launch(Task<void> task) {
     asio::co_spawn(context_, std::move(task),
                    asio::bind_executor(context_, asio::bind_cancellation_slot(
                                                      running->signal.slot(), std::move(ended))));
+    if (is_ending_) running->cancel();
     return running;
 }
 
@@ -96,13 +97,14 @@ void Loop::log_exception(std::exception_ptr escaped, bool cancelled) const {
 }
 
 void Loop::end_every_task() {
+    is_ending_ = true;
+    // A copy, because a task may end and leave the list while it is being cancelled.
+    for (const auto& task : Tasks(tasks_)) task->cancel();
     while (!tasks_.empty()) {
-        // A copy, because a task may end and leave the list while it is being cancelled.
-        for (const auto& task : Tasks(tasks_)) task->cancel();
-        if (tasks_.empty()) break;
         context_.restart();
         context_.run_one();
     }
+    is_ending_ = false;
 }
 
 }  // namespace druidwatch::net

@@ -29,6 +29,8 @@ class TaskHandle {
     ~TaskHandle() { cancel(); }
 
     void cancel();
+    /// Lets the coroutine run on without this handle.
+    void detach() { task_.reset(); }
     bool running() const;
 
   private:
@@ -103,6 +105,7 @@ class Loop {
     Resolver resolver_;
     TlsContexts tls_contexts_;
     Tasks tasks_;
+    bool is_ending_ = false;  ///< new tasks are cancelled at once
 };
 
 }  // namespace druidwatch::net

@@ -1,5 +1,6 @@
 #include "net/stream.hpp"
 
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -54,6 +55,20 @@ struct Stream::Impl {
         std::optional<Alarm> alarm_;
     };
 
+    struct Tls {
+        Tls(tcp::socket& socket, TlsContext its_context, TlsFiles its_files, std::string its_host)
+            : host(std::move(its_host)),
+              files(std::move(its_files)),
+              context(std::move(its_context)),
+              stream(socket, *context) {}
+
+        std::string host;
+        TlsFiles files;
+        TlsContext context;
+        asio::ssl::stream<tcp::socket&> stream;
+        std::array<char, 2048> received{};  ///< for `receive_by_tls`
+    };
+
     Impl(Loop& its_loop, std::string its_target, std::string what)
         : loop(its_loop),
           target(std::move(its_target)),
@@ -73,7 +88,8 @@ struct Stream::Impl {
         }
         const auto reason = reason_of(error);
         if (reason == Reason::tls && tls) {
-            return failure(reason, words_of_tls_failure(tls->native_handle(), error, files, host));
+            return failure(reason, words_of_tls_failure(tls->stream.native_handle(), error,
+                                                        tls->files, tls->host));
         }
         return failure(reason, error == asio::error::eof ? "connection closed" : error.message());
     }
@@ -87,15 +103,14 @@ struct Stream::Impl {
     Task<Result<void>> connect_tcp(Endpoint endpoint, Monotonic deadline);
     Task<Result<void>> shake_hands(TlsFiles its_files, std::string its_host, Monotonic deadline);
     Task<std::pair<error_code, std::size_t>> read(std::span<char> space);
+    void receive(std::shared_ptr<Receiver> receiver);
+    void receive_by_tls(std::shared_ptr<Receiver> receiver);
 
     Loop& loop;
     std::string target;
     std::string attempted;
     tcp::socket socket;
-    std::string host;
-    TlsFiles files;
-    TlsContext context;
-    std::optional<asio::ssl::stream<tcp::socket&>> tls;
+    std::unique_ptr<Tls> tls;
     Monotonic begun;
     Monotonic last_deadline;
     bool closed = false;
@@ -109,6 +124,7 @@ Task<Result<void>> Stream::Impl::connect_tcp(Endpoint endpoint, Monotonic deadli
         co_await socket.async_connect({address, endpoint.port}, to_error(error));
         if (error) co_return std::unexpected(failure(error, &limit));
         socket.set_option(tcp::no_delay(true), error);
+        socket.non_blocking(true, error);
         co_return Result<void>{};
     };
     co_return co_await connect_to_first(
@@ -118,16 +134,14 @@ Task<Result<void>> Stream::Impl::connect_tcp(Endpoint endpoint, Monotonic deadli
 
 Task<Result<void>> Stream::Impl::shake_hands(TlsFiles its_files, std::string its_host,
                                              Monotonic deadline) {
-    files = std::move(its_files);
-    host = std::move(its_host);
-    auto made = loop.tls_contexts().of(files);
+    auto made = loop.tls_contexts().of(its_files);
     if (!made) co_return std::unexpected(failure(Reason::tls, made.error()));
-    context = std::move(*made);
-    tls.emplace(socket, *context);
-    expect_host(tls->native_handle(), host);
+    tls =
+        std::make_unique<Tls>(socket, std::move(*made), std::move(its_files), std::move(its_host));
+    expect_host(tls->stream.native_handle(), tls->host);
     const Limit limit(*this, deadline);
     error_code error;
-    co_await tls->async_handshake(asio::ssl::stream_base::client, to_error(error));
+    co_await tls->stream.async_handshake(asio::ssl::stream_base::client, to_error(error));
     if (error) co_return std::unexpected(failure(error, &limit));
     co_return Result<void>{};
 }
@@ -137,11 +151,34 @@ Task<std::pair<error_code, std::size_t>> Stream::Impl::read(std::span<char> spac
     error_code error;
     std::size_t count = 0;
     if (tls) {
-        count = co_await tls->async_read_some(buffer, to_error(error));
+        count = co_await tls->stream.async_read_some(buffer, to_error(error));
     } else {
         count = co_await socket.async_read_some(buffer, to_error(error));
     }
     co_return std::pair(error, count);
+}
+
+/// Waits first and reads then, so that an idle connection needs no buffer.
+void Stream::Impl::receive(std::shared_ptr<Receiver> receiver) {
+    socket.async_wait(
+        tcp::socket::wait_read, [this, receiver = std::move(receiver)](error_code error) mutable {
+            char bytes[16 * 1024];
+            const auto count = error ? 0 : socket.read_some(asio::buffer(bytes), error);
+            if (error && error != asio::error::would_block)
+                return receiver->take_end(failure(error, nullptr));
+            if (count > 0) receiver->take({bytes, count});
+            receive(std::move(receiver));
+        });
+}
+
+void Stream::Impl::receive_by_tls(std::shared_ptr<Receiver> receiver) {
+    auto take = [this, receiver = std::move(receiver)](error_code error,
+                                                       std::size_t count) mutable {
+        if (error) return receiver->take_end(failure(error, nullptr));
+        receiver->take({tls->received.data(), count});
+        receive_by_tls(std::move(receiver));
+    };
+    tls->stream.async_read_some(asio::buffer(tls->received), std::move(take));
 }
 
 Stream::Stream(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -171,12 +208,20 @@ Task<Result<std::size_t>> Stream::read_some(std::span<char> space, Monotonic dea
     co_return count;
 }
 
+void Stream::read_into(std::shared_ptr<Receiver> receiver) {
+    if (impl_->tls) {
+        impl_->receive_by_tls(std::move(receiver));
+    } else {
+        impl_->receive(std::move(receiver));
+    }
+}
+
 Task<Result<void>> Stream::write_all(std::string_view bytes, Monotonic deadline) {
     const Impl::Limit limit(*impl_, deadline);
     const auto buffer = asio::buffer(bytes.data(), bytes.size());
     error_code error;
     if (impl_->tls) {
-        co_await asio::async_write(*impl_->tls, buffer, to_error(error));
+        co_await asio::async_write(impl_->tls->stream, buffer, to_error(error));
     } else {
         co_await asio::async_write(impl_->socket, buffer, to_error(error));
     }
@@ -210,10 +255,9 @@ Task<Failure> Stream::wait_for_end() {
 
 void Stream::send_without_waiting(std::string_view bytes) noexcept {
     error_code ignored;
-    impl_->socket.non_blocking(true, ignored);
     const auto buffer = asio::buffer(bytes.data(), bytes.size());
     if (impl_->tls) {
-        impl_->tls->write_some(buffer, ignored);
+        impl_->tls->stream.write_some(buffer, ignored);
     } else {
         impl_->socket.write_some(buffer, ignored);
     }

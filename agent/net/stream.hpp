@@ -19,6 +19,16 @@ class Loop;
 /// For a call that may take as long as the connection lives.
 inline constexpr Monotonic no_deadline = Monotonic::max();
 
+/// Gets everything that comes on a stream.
+class Receiver {
+  public:
+    virtual ~Receiver() = default;
+
+    virtual void take(std::string_view bytes) = 0;
+    /// The last call: how the connection ended.
+    virtual void take_end(Failure failure) = 0;
+};
+
 /// A connection over TCP or TLS that carries bytes. Its failures are refused, unreachable,
 /// timed_out, reset, closed and tls. They have the endpoint as it was given, and the text
 /// `attempted`. Do not move or destroy a stream while one of its tasks runs.
@@ -37,6 +47,11 @@ class Stream {
 
     /// Reads at least one byte. The end of the stream is a failure: closed.
     Task<Result<std::size_t>> read_some(std::span<char> space, Monotonic deadline);
+
+    /// Reads from now on, until the connection ends. This needs much less memory than a coroutine
+    /// that waits in `read_some`. The receiver must keep the stream alive. Other calls must have
+    /// `no_deadline` from now on.
+    void read_into(std::shared_ptr<Receiver> receiver);
 
     Task<Result<void>> write_all(std::string_view bytes, Monotonic deadline);
 

@@ -32,21 +32,26 @@ Task<void> TimerWheel::sleep_until(Monotonic when) {
     co_await waiter.wait();
 }
 
-TimerWheel::Slots::iterator TimerWheel::add(Monotonic when, Alarm& alarm) {
+TimerWheel::Slots::iterator TimerWheel::add(Monotonic when, Entry& entry) {
     // A time too far in the future would overflow when the timer is set. And if the time has
     // passed already, the alarm is due now: it is not late.
     const auto now = clock_().mono;
-    const auto its_slot = std::max(slot_of(std::min(when, now + farthest)), current_slot(now));
-    const auto entry = slots_.emplace(its_slot, &alarm);
+    const auto number = std::max(slot_of(std::min(when, now + farthest)), current_slot(now));
+    const auto its_slot = slots_.try_emplace(number).first;
+    its_slot->second.push_back(entry);
     // If the time of the timer has passed, somebody has set the clock forward, and the timer must
     // be set again. But if the timer was set for a time in the past, it rings as soon as the loop
     // gets to it. Setting it again would only delay it.
     const bool has_passed = !rings_at_once_ && armed_for_ < slot_of(now);
-    if (entry->first < armed_for_ || has_passed) arm();
-    return entry;
+    if (number < armed_for_ || has_passed) arm();
+    return its_slot;
 }
 
-void TimerWheel::remove(Slots::iterator entry) { slots_.erase(entry); }
+void TimerWheel::remove(Slots::iterator its_slot, Entry& entry) {
+    auto& entries = its_slot->second;
+    entries.erase(entries.iterator_to(entry));
+    if (entries.empty()) slots_.erase(its_slot);
+}
 
 void TimerWheel::arm() {
     if (slots_.empty()) return;
@@ -67,20 +72,19 @@ void TimerWheel::ring() {
     delays_.ran(now);
     const auto due = current_slot(now);
     while (!slots_.empty() && slots_.begin()->first <= due) {
-        auto& alarm = *slots_.begin()->second;
-        slots_.erase(slots_.begin());
-        alarm.pending_ = false;
-        auto on_due = std::move(alarm.on_due_);  // the callback may destroy the alarm
+        auto& entry = slots_.begin()->second.front();
+        remove(slots_.begin(), entry);
+        auto on_due = std::move(entry.on_due);  // the callback may destroy the alarm
         on_due();
     }
     arm();
 }
 
 Alarm::Alarm(TimerWheel& wheel, Monotonic when, std::move_only_function<void()> on_due)
-    : wheel_(wheel), on_due_(std::move(on_due)), entry_(wheel.add(when, *this)) {}
+    : wheel_(wheel), entry_{{}, std::move(on_due)}, slot_(wheel.add(when, entry_)) {}
 
 Alarm::~Alarm() {
-    if (pending_) wheel_.remove(entry_);
+    if (entry_.is_linked()) wheel_.remove(slot_, entry_);
 }
 
 Task<bool> Wakeup::wait_until(Monotonic when) {

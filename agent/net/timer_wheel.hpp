@@ -6,6 +6,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/intrusive/list.hpp>
 
 #include "base/time.hpp"
 #include "net/task.hpp"
@@ -31,10 +32,14 @@ class TimerWheel {
 
   private:
     friend class Alarm;
-    using Slots = std::multimap<std::int64_t, class Alarm*>;
+    /// The part of an alarm that is in a slot.
+    struct Entry : boost::intrusive::list_base_hook<> {
+        std::move_only_function<void()> on_due;
+    };
+    using Slots = std::map<std::int64_t, boost::intrusive::list<Entry>>;
 
-    Slots::iterator add(Monotonic when, Alarm& alarm);
-    void remove(Slots::iterator entry);
+    Slots::iterator add(Monotonic when, Entry& entry);
+    void remove(Slots::iterator its_slot, Entry& entry);
     void arm();
     void ring();
 
@@ -56,12 +61,9 @@ class Alarm {
     Alarm& operator=(const Alarm&) = delete;
 
   private:
-    friend class TimerWheel;
-
     TimerWheel& wheel_;
-    std::move_only_function<void()> on_due_;
-    TimerWheel::Slots::iterator entry_;
-    bool pending_ = true;
+    TimerWheel::Entry entry_;
+    TimerWheel::Slots::iterator slot_;
 };
 
 /// A sleep that another coroutine can end early. So a sign of trouble makes a probe ask at once.

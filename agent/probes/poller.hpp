@@ -1,10 +1,11 @@
 #pragma once
 
 #include <functional>
+#include <memory>
+#include <optional>
 
 #include "cluster/observation.hpp"
-#include "net/task.hpp"
-#include "net/timer_wheel.hpp"
+#include "net/loop.hpp"
 #include "probes/cadence.hpp"
 
 namespace druidwatch::probes {
@@ -17,7 +18,8 @@ struct Round {
 };
 
 /// Asks one question again and again: waits until it is due or `ask_now` is called, asks, and
-/// begins again. Only one round runs at a time.
+/// begins again. Only one round runs at a time. Between two rounds it has no coroutine, because
+/// thousands of waiting coroutines need much memory.
 class Poller {
   public:
     /// Asks once. The function has its own deadline, and passes on the answer itself.
@@ -26,10 +28,13 @@ class Poller {
     /// How soon to ask again if a round failed by chance, even if the interval is long.
     static constexpr milliseconds retry{1s};
 
-    Poller(net::TimerWheel& wheel, Cadence cadence, Ask ask);
+    Poller(net::Loop& loop, Cadence cadence, Ask ask);
 
-    /// Runs until it is cancelled.
-    net::Task<void> run();
+    /// `owner` has this poller and all that `ask` uses. A round keeps it alive.
+    void start(std::weak_ptr<void> owner);
+
+    /// Cancels the round in progress. No other one begins.
+    void stop();
 
     /// Asks at once. If a round is running, asks again after it, because that round may have seen
     /// an older state.
@@ -45,10 +50,19 @@ class Poller {
     std::uint64_t missed_rounds() const { return cadence_.missed_rounds() + missed_; }
 
   private:
-    net::TimerWheel& wheel_;
-    net::Wakeup wakeup_;
+    enum class State : std::uint8_t { stopped, waiting, asking };
+
+    void plan_next_round();
+    void begin_round_soon();
+    net::Task<void> run_round(std::shared_ptr<void> owner);
+
+    net::Loop& loop_;
+    std::weak_ptr<void> owner_;
+    std::optional<net::Alarm> next_round_;
+    net::TaskHandle round_;
     Cadence cadence_;
     Ask ask_;
+    State state_ = State::stopped;
     bool is_due_now_ = false;                            ///< somebody wants an answer now
     cluster::Trigger trigger_ = cluster::Trigger::poll;  ///< of the next round
     std::uint64_t missed_ = 0;

@@ -13,16 +13,15 @@ Probe::Probe(ProbeContext context, std::string tier, std::string target)
     : context_(std::move(context)), tier_(std::move(tier)), target_(std::move(target)) {}
 
 void Probe::start() {
-    // `on_start` must come first: on the loop's own thread, as in a reload, `spawn` begins a
-    // coroutine at once.
     on_start();
-    for (auto& poller : pollers_) spawn(poller.run());
+    for (auto& poller : pollers_) poller.start(weak_from_this());
 }
 
 void Probe::stop() {
     if (std::exchange(stopped_, true)) return;
     on_stop();
     tasks_.clear();
+    for (auto& poller : pollers_) poller.stop();
 }
 
 void Probe::set_suspicious(bool so) {
@@ -42,8 +41,9 @@ Poller& Probe::ask_every(config::Pace pace, std::string_view question, Poller::A
 
 Poller& Probe::ask_every(config::Pace pace, milliseconds phase, Poller::Ask ask) {
     auto& loop = context_.loop;
-    const Cadence cadence(pace, phase, loop.now().mono, context_.first_rounds_within);
-    return pollers_.emplace_back(loop.wheel(), cadence, std::move(ask));
+    const Cadence cadence(pace, phase, std::max(loop.now().mono, context_.not_before),
+                          context_.first_rounds_within);
+    return pollers_.emplace_back(loop, cadence, std::move(ask));
 }
 
 void Probe::spawn(net::Task<void> task) {

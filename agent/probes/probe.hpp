@@ -1,7 +1,7 @@
 #pragma once
 
-#include <deque>
 #include <functional>
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -37,6 +37,7 @@ struct ProbeContext {
     milliseconds timeout{2s};  ///< the deadline of one question
     /// After a start each question is asked once within this time. 0: at once.
     milliseconds first_rounds_within{1s};
+    Monotonic not_before{};  ///< no question is due before this time
     ProbeMeter meter;
     std::shared_ptr<LoginMemory> logins{};  ///< empty: each probe remembers its own
 };
@@ -121,7 +122,7 @@ class Probe : public std::enable_shared_from_this<Probe> {
     ProbeContext context_;
     std::string tier_;
     std::string target_;
-    std::deque<Poller> pollers_;
+    std::list<Poller> pollers_;
     std::vector<net::TaskHandle> tasks_;
     bool stopped_ = false;
 };

@@ -42,6 +42,22 @@ TEST_CASE("the next request uses the same connection, unless it asks for a new o
     });
 }
 
+TEST_CASE("beyond its own servers, a client uses the connections of its lender") {
+    Loop loop;
+    HttpClient lender(loop);
+    HttpClient client(loop, {.own_servers = 1}, &lender);
+    const ScriptedServer first(loop, always(answer("yes")));
+    const ScriptedServer second(loop, always(answer("yes")));
+    run(loop, [&]() -> Task<void> {
+        for (auto* asking : {&lender, &client, &client, &lender}) {
+            CHECK((co_await get(*asking, first.url("/"))).has_value());
+            CHECK((co_await get(*asking, second.url("/"))).has_value());
+        }
+        CHECK(first.connections() == 2);
+        CHECK(second.connections() == 1);
+    });
+}
+
 TEST_CASE("a redirect is returned as an answer, and not followed") {
     Loop loop;
     HttpClient client(loop);

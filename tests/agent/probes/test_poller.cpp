@@ -13,7 +13,7 @@ namespace {
 /// A poller on a loop, and a question that each round lets the test look at.
 struct Stage {
     explicit Stage(config::Pace pace)
-        : poller(loop.wheel(), Cadence(pace, 0ms, loop.now().mono),
+        : poller(loop, Cadence(pace, 0ms, loop.now().mono),
                  [this](Round& round) { return ask(round); }) {}
 
     net::Task<void> ask(Round& round) {
@@ -33,6 +33,7 @@ struct Stage {
     net::Waiter released;
     bool held = false;
     bool next_is_missed = false;
+    std::shared_ptr<int> owner = std::make_shared<int>();
     Poller poller;
 };
 
@@ -41,7 +42,7 @@ struct Stage {
 TEST_CASE("`ask_now` asks once, at once, and the round has its trigger") {
     Stage stage(on_demand);
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto polling = stage.loop.start(stage.poller.run());
+        stage.poller.start(stage.owner);
         co_await stage.until_rounds(1);
         stage.poller.ask_now(Trigger::connection_closed);
         co_await stage.until_rounds(2);
@@ -51,10 +52,34 @@ TEST_CASE("`ask_now` asks once, at once, and the round has its trigger") {
     CHECK(stage.rounds == std::vector{Trigger::poll, Trigger::connection_closed, Trigger::poll});
 }
 
+TEST_CASE("a round that was wanted before `stop` does not begin") {
+    Stage stage(on_demand);
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        stage.poller.start(stage.owner);
+        stage.poller.ask_now();
+        stage.poller.stop();
+        co_await stage.loop.wheel().sleep_until(stage.loop.in(20ms));
+    });
+    CHECK(stage.rounds.empty());
+}
+
+TEST_CASE("a round keeps the owner alive until `stop` has cancelled it") {
+    Stage stage(on_demand);
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        stage.held = true;
+        stage.poller.start(stage.owner);
+        co_await stage.until_rounds(1);
+        CHECK(stage.owner.use_count() == 2);
+        stage.poller.stop();
+        while (stage.owner.use_count() > 1)
+            co_await stage.loop.wheel().sleep_until(stage.loop.in(5ms));
+    });
+}
+
 TEST_CASE("a trigger counts for one round only") {
     Stage stage({.interval = 20ms, .suspicious = 20ms});
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto polling = stage.loop.start(stage.poller.run());
+        stage.poller.start(stage.owner);
         co_await stage.until_rounds(1);
         stage.poller.ask_now(Trigger::watch);
         co_await stage.until_rounds(4);
@@ -66,7 +91,7 @@ TEST_CASE("`ask_now` during a question causes one more round after it") {
     Stage stage(on_demand);
     net::run(stage.loop, [&]() -> net::Task<void> {
         stage.held = true;
-        const auto polling = stage.loop.start(stage.poller.run());
+        stage.poller.start(stage.owner);
         co_await stage.until_rounds(1);
         stage.poller.ask_now(Trigger::watch);
         stage.poller.ask_now(Trigger::watch);
@@ -83,7 +108,7 @@ TEST_CASE("`ask_now` during a question causes one more round after it") {
 TEST_CASE("suspicion shortens the wait, but does not cause a round by itself") {
     Stage stage({.interval = 1h, .suspicious = 10ms});
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto polling = stage.loop.start(stage.poller.run());
+        stage.poller.start(stage.owner);
         co_await stage.until_rounds(1);
         stage.poller.set_suspicious(true);
         CHECK(stage.rounds.size() == 1);
@@ -98,7 +123,7 @@ TEST_CASE("suspicion shortens the wait, but does not cause a round by itself") {
 TEST_CASE("after a round without a result, the next one can come soon") {
     Stage stage({.interval = 1h, .suspicious = 1h});
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto polling = stage.loop.start(stage.poller.run());
+        stage.poller.start(stage.owner);
         co_await stage.until_rounds(1);
         stage.poller.ask_again_within(10ms);
         co_await stage.until_rounds(2);
@@ -110,7 +135,7 @@ TEST_CASE("a missed round is counted and repeated soon") {
     Stage stage({.interval = 1h, .suspicious = 1h});
     net::run(stage.loop, [&]() -> net::Task<void> {
         stage.next_is_missed = true;
-        const auto polling = stage.loop.start(stage.poller.run());
+        stage.poller.start(stage.owner);
         co_await stage.until_rounds(2);
     });
     CHECK(stage.poller.missed_rounds() == 1);
@@ -120,7 +145,7 @@ TEST_CASE("rounds that were due during a slow answer are missed, and not repeate
     Stage stage({.interval = 10ms, .suspicious = 10ms});
     net::run(stage.loop, [&]() -> net::Task<void> {
         stage.held = true;
-        const auto polling = stage.loop.start(stage.poller.run());
+        stage.poller.start(stage.owner);
         co_await stage.until_rounds(1);
         co_await stage.loop.wheel().sleep_until(stage.loop.in(100ms));
         CHECK(stage.rounds.size() == 1);
