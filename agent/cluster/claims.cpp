@@ -16,9 +16,10 @@ Claims standing_claims(const Claims& claims) {
         if (!claim.made) {
             denied.insert(claim.node);
         } else if (!denied.contains(claim.node)) {
-            standing.push_front(claim);
+            standing.push_back(claim);
         }
     }
+    std::ranges::reverse(standing);
     return standing;
 }
 
@@ -29,11 +30,18 @@ bool before(const Claim& earlier, const Claim& later) {
 }  // namespace
 
 void remember(Claims& claims, Claim claim) {
-    if (claims.size() == claims_kept) claims.pop_front();
+    if (claims.size() == claims_kept) claims.erase(claims.begin());
     claims.push_back(std::move(claim));
 }
 
+bool has_several_claimants(const Claims& claims) {
+    const auto first = std::ranges::find(claims, true, &Claim::made);
+    return std::any_of(first, claims.end(),
+                       [&](const Claim& one) { return one.made && one.node != first->node; });
+}
+
 std::optional<OverlappingClaims> proven_overlap(const Claims& claims) {
+    if (!has_several_claimants(claims)) return {};
     const auto standing = standing_claims(claims);
     for (auto again = standing.rbegin(); again != standing.rend(); ++again) {
         for (auto other = std::next(again); other != standing.rend(); ++other) {

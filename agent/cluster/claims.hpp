@@ -1,8 +1,8 @@
 #pragma once
 
-#include <deque>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/time.hpp"
 
@@ -20,11 +20,14 @@ struct Claim {
 };
 
 /// Claims of all nodes in the order of their answers, oldest first.
-using Claims = std::deque<Claim>;
+using Claims = std::vector<Claim>;
 
 inline constexpr std::size_t claims_kept = 64;
 
 void remember(Claims& claims, Claim claim);
+
+/// Whether more than one node has made a claim.
+bool has_several_claimants(const Claims& claims);
 
 /// Proves that two nodes claimed at the same time: one node claims, then another, then the first
 /// again. A normal change of leader can't look like this.

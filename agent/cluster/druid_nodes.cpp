@@ -40,15 +40,17 @@ Master& NodeMaker::add_role(DruidView& view, const Process& process, Role role) 
     auto master = std::ranges::find(view.masters, process.node, &Master::node);
     if (master == view.masters.end()) {
         master = view.masters.insert(
-            master, Master{process, {}, Track<DruidProperties>(poll.properties.interval, timeout)});
-        master->duties = Track<Duties>(poll.duties.interval, timeout);
-        master->servers = Track<ServersSeen>(poll.broker_view.interval, timeout);
-        master->cluster = Track<Announcements>(cluster_interval, timeout);
+            master,
+            Master{
+                process, {}, Track<DruidProperties>(poll.properties.interval, timeout).shallow()});
+        master->duties = Track<Duties>(poll.duties.interval, timeout).shallow();
+        master->servers = Track<ServersSeen>(poll.broker_view.interval, timeout).shallow();
+        master->cluster = Track<Announcements>(cluster_interval, timeout).shallow();
     }
     master->roles[static_cast<std::size_t>(role)] =
-        RoleAnswers{.leads = Track<bool>(poll.master.interval, timeout),
-                    .leader = Track<NamedLeader>(poll.master_slow.interval, timeout),
-                    .request = Track<LeaderRequest>(poll.master_slow.interval, timeout)};
+        RoleAnswers{.leads = Track<bool>(poll.master.interval, timeout).shallow(),
+                    .leader = Track<NamedLeader>(poll.master_slow.interval, timeout).shallow(),
+                    .request = Track<LeaderRequest>(poll.master_slow.interval, timeout).shallow()};
     return *master;
 }
 
@@ -56,10 +58,10 @@ Broker& NodeMaker::add_broker(DruidView& view, const Process& process) const {
     const auto& poll = global_.poll;
     const auto timeout = global_.poll_timeout;
     return view.brokers.emplace_back(
-        Broker{process, Track<bool>(poll.broker.interval, timeout),
-               Track<bool>(poll.broker_query.interval, timeout),
-               Track<ServersSeen>(poll.broker_view.interval, timeout),
-               Track<BrokerSettings>(poll.properties.interval, timeout)});
+        Broker{process, Track<bool>(poll.broker.interval, timeout).shallow(),
+               Track<bool>(poll.broker_query.interval, timeout).shallow(),
+               Track<ServersSeen>(poll.broker_view.interval, timeout).shallow(),
+               Track<BrokerSettings>(poll.properties.interval, timeout).shallow()});
 }
 
 Balancer& NodeMaker::add_balancer(DruidView& view, const Process& process) const {

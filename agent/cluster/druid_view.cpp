@@ -13,6 +13,16 @@ std::string_view name_of(Role role) {
 
 namespace {
 
+/// Masters are asked every second, and need time to answer.
+constexpr milliseconds one_round{1100};
+
+/// While only one master claims to lead, the answers before its last round prove nothing.
+void forget_undisputed(Claims& claims) {
+    if (!claims.back().made || has_several_claimants(claims)) return;
+    const auto needed_from = claims.back().asked.mono - one_round;
+    std::erase_if(claims, [&](const Claim& one) { return one.answered.mono < needed_from; });
+}
+
 Instant between(Instant earlier, Instant later) {
     return earlier + std::chrono::round<milliseconds>((later.mono - earlier.mono) / 2);
 }
@@ -28,12 +38,11 @@ Instant end_of_lead(const Claim& last_proof, const Observation<bool>& contrary) 
 /// Estimates when a leader began. If it denied shortly before its first claim, the middle is taken.
 /// After a longer time, answers are missing in between, so the time of the claim is taken.
 Instant begin_of_lead(const Claims& claims, const Claim& first) {
-    constexpr milliseconds round{1100};  // masters are asked every second, and need time to answer
     const auto earlier = std::ranges::find_if(claims.rbegin(), claims.rend(), [&](const Claim& c) {
         return c.node == first.node && !c.made;
     });
     const bool close =
-        earlier != claims.rend() && first.asked.mono - earlier->answered.mono <= round;
+        earlier != claims.rend() && first.asked.mono - earlier->answered.mono <= one_round;
     return close ? between(earlier->answered, first.asked) : first.asked;
 }
 
@@ -74,6 +83,12 @@ bool Process::is_called(std::string_view name) const {
 bool Process::is_at(std::string_view at) const {
     const auto endpoint = endpoint_of_url(at);
     return endpoint && is_called(to_string(*endpoint));
+}
+
+bool Master::claims(Role which, Monotonic now) const {
+    const auto* answers = role(which);
+    const auto* leads = answers ? answers->leads.current(now) : nullptr;
+    return leads && *leads;
 }
 
 const PeerWord* Master::reached_by(Monotonic now) const {
@@ -146,6 +161,7 @@ bool DruidView::record_claim(Master& master, Role role, Observation<bool> observ
     if (observation.answer) {
         claim = Claim{master.node, *observation.answer, observation.asked, observation.answered};
         remember(past.claims, *claim);
+        forget_undisputed(past.claims);
         auto& since = master.role(role)->leads_since;
         if (!claim->made) since.reset();
         if (claim->made && !since) since = claim->asked;
@@ -159,10 +175,11 @@ bool DruidView::record_claim(Master& master, Role role, Observation<bool> observ
     }
     const bool changed = track.record(std::move(observation));
 
-    const auto leading = claimants(role, now.mono);
-    if (claim && claim->made && leading.size() == 1) {
-        if (!past.leader.empty() && past.leader != master.node && past.last_proof) {
-            past.failovers.push_front(
+    if (claim && claim->made && past.leader != master.node &&
+        claimants(role, now.mono).size() == 1) {
+        if (!past.leader.empty() && past.last_proof) {
+            past.failovers.insert(
+                past.failovers.begin(),
                 {past.leader, master.node, past.last_proof->answered, claim->answered,
                  past.ended.value_or(past.last_proof->answered), begin_of_lead(past.claims, *claim),
                  proved_gap(role, past.leader, did_not_lead)});
@@ -196,12 +213,13 @@ bool DruidView::has(Role role) const {
 std::vector<const Master*> DruidView::claimants(Role role, Monotonic now) const {
     std::vector<const Master*> found;
     for (const auto& master : masters) {
-        const auto* answers = master.role(role);
-        if (!answers) continue;
-        const auto* leads = answers->leads.current(now);
-        if (leads && *leads) found.push_back(&master);
+        if (master.claims(role, now)) found.push_back(&master);
     }
     return found;
+}
+
+bool DruidView::is_led(Role role, Monotonic now) const {
+    return std::ranges::any_of(masters, [&](const Master& one) { return one.claims(role, now); });
 }
 
 bool DruidView::has_several_claimants(Monotonic now) const {

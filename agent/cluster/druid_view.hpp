@@ -123,6 +123,9 @@ struct Master : Process {
         return answers ? &*answers : nullptr;
     }
 
+    /// Whether its newest answer is that it leads, and is not too old.
+    bool claims(Role which, Monotonic now) const;
+
     /// What a peer says that reaches this master while we don't; nullptr if there is no such peer.
     const PeerWord* reached_by(Monotonic now) const;
 
@@ -157,11 +160,11 @@ struct Failover {
 struct RoleHistory {
     static constexpr std::size_t failovers_kept = 16;
 
-    Claims claims;                    ///< all answers to isLeader, yes and no
+    Claims claims;                    ///< the last answers to isLeader, yes and no
     std::optional<Claim> last_proof;  ///< the newest claim to lead of `leader`
     std::string leader;  ///< the last node that was the only one to lead; empty: no node yet
     std::optional<Instant> ended;  ///< when `leader` stopped; set when it denies or does not answer
-    std::deque<Failover> failovers;         ///< newest first
+    std::vector<Failover> failovers;        ///< newest first
     std::optional<Instant> complete_since;  ///< when every master had been asked for the first time
 
     /// Forgets who led last, so that the next leader does not count as a failover.
@@ -290,6 +293,8 @@ struct DruidView {
 
     /// The masters whose newest answer is that they lead, unless that answer is too old.
     std::vector<const Master*> claimants(Role role, Monotonic now) const;
+    /// Whether the role has any of them.
+    bool is_led(Role role, Monotonic now) const;
     /// Whether any role has more than one of them.
     bool has_several_claimants(Monotonic now) const;
 

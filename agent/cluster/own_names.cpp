@@ -44,9 +44,8 @@ bool is_name_of_another(const DruidView& view, const Master& leader, Role role,
 /// The leader that this master names, if it alone leads and was asked after it began to lead.
 std::string by_leading(const DruidView& view, const Master& master, Monotonic now) {
     for (const auto role : both_roles) {
+        if (!master.claims(role, now) || view.claimants(role, now).size() != 1) continue;
         const auto* answers = master.role(role);
-        const auto leaders = view.claimants(role, now);
-        if (!answers || leaders.size() != 1 || leaders.front() != &master) continue;
         const auto* named = answers->leader.evidence(now);
         if (!named || !named->answer || !answers->leads_since) continue;
         if (named->asked.mono < answers->leads_since->mono) continue;

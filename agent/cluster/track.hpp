@@ -3,19 +3,21 @@
 #include <memory>
 #include <optional>
 #include <ranges>
-#include <vector>
+
+#include <boost/container/static_vector.hpp>
 
 #include "cluster/failure_log.hpp"
 #include "cluster/observation.hpp"
 
 namespace druidwatch::cluster {
 
-/// Remembers the last observations of one question to one target, as many as a proof needs. Copies
-/// share the observations, which never change, because a snapshot copies every track.
+/// Remembers the last observations of one question to one target, as many as a proof needs. A copy
+/// costs one pointer, because a snapshot copies every track.
 template <class T>
 class Track {
   public:
     static constexpr std::size_t depth = 6;
+    static constexpr std::size_t shallow_depth = 3;
 
     Track() = default;
     /// `interval` is the usual time between two answers, `timeout` the deadline of one question.
@@ -23,37 +25,49 @@ class Track {
     explicit Track(milliseconds interval, milliseconds timeout = 2s)
         : stale_after_(std::max(3 * interval, interval + 2 * timeout)) {}
 
+    /// For a question whose rules read no more than the last `shallow_depth` observations. The
+    /// track then forgets older ones that say nothing new.
+    Track shallow() && {
+        is_shallow_ = true;
+        return std::move(*this);
+    }
+
     /// Adds an observation. True if it means something else than the one before.
     bool record(Observation<T> observation) {
         const auto* before = newest();
         const bool changed = !before || !same_meaning<T>(before->answer, observation.answer);
-        const auto kept = std::make_shared<const Observation<T>>(std::move(observation));
+        auto kept = std::make_shared<const Observation<T>>(std::move(observation));
+        auto next = std::make_shared<Past>(past());
         if (kept->answer) {
-            last_answer_ = kept;
-            failing_since_.reset();
+            next->last_answer = kept;
+            next->failing_since.reset();
         } else {
-            if (!failing_since_) failing_since_ = kept->asked.mono;
-            failures_.note(kept->answer.error().reason, kept->answered);
-            if (kept->answer.error().reason == Reason::timed_out) silent_at_ = kept->answered.mono;
+            const auto reason = kept->answer.error().reason;
+            if (!next->failing_since) next->failing_since = kept->asked.mono;
+            next->failures.note(reason, kept->answered);
+            if (reason == Reason::timed_out) next->silent_at = kept->answered.mono;
         }
-        if (observations_.size() == depth) observations_.pop_back();
-        observations_.insert(observations_.begin(), kept);
+        auto& all = next->observations;
+        if (all.size() == depth) all.pop_back();
+        all.insert(all.begin(), std::move(kept));
+        while (is_shallow_ && is_oldest_a_repetition(all)) all.pop_back();
+        past_ = std::move(next);
         return changed;
     }
 
     /// Newest first; a range of Observation<T>.
     auto observations() const {
         return std::views::transform(
-            observations_, [](const Kept& kept) -> const Observation<T>& { return *kept; });
+            past().observations, [](const Kept& kept) -> const Observation<T>& { return *kept; });
     }
 
     /// The newest observation, whatever its age; nullptr if the question was never asked.
     const Observation<T>* newest() const {
-        return observations_.empty() ? nullptr : observations_.front().get();
+        return past_ ? past_->observations.front().get() : nullptr;
     }
 
     /// The newest observation that has an answer, whatever its age and whatever failed since.
-    const Observation<T>* last_answer() const { return last_answer_.get(); }
+    const Observation<T>* last_answer() const { return past().last_answer.get(); }
 
     /// The newest observation; nullptr if it is too old to be evidence.
     const Observation<T>* evidence(Monotonic now) const {
@@ -76,20 +90,16 @@ class Track {
     }
 
     /// The failures of the last hour, which go further back than the observations.
-    const FailureLog& failures() const { return failures_; }
+    const FailureLog& failures() const { return past().failures; }
 
     /// If the newest observation is a failure: when the first of the failures in a row was asked.
-    std::optional<Monotonic> failing_since() const { return failing_since_; }
+    std::optional<Monotonic> failing_since() const { return past().failing_since; }
 
     /// When the question last got no answer before its deadline; nullopt if it always got one.
-    std::optional<Monotonic> silent_at() const { return silent_at_; }
+    std::optional<Monotonic> silent_at() const { return past().silent_at; }
 
     /// Takes over the observations of `before`, but keeps its own limit for when they are too old.
-    void continue_from(const Track& before) {
-        const auto stale_after = stale_after_;
-        *this = before;
-        stale_after_ = stale_after;
-    }
+    void continue_from(const Track& before) { past_ = before.past_; }
 
     /// When the newest observation becomes too old to be evidence.
     std::optional<Monotonic> stale_at() const {
@@ -100,13 +110,35 @@ class Track {
 
   private:
     using Kept = std::shared_ptr<const Observation<T>>;
+    using Observations = boost::container::static_vector<Kept, depth>;
 
+    /// What copies of a track share. It never changes, so any thread may read it.
+    struct Past {
+        Observations observations;  ///< newest first
+        Kept last_answer;
+        FailureLog failures;
+        std::optional<Monotonic> failing_since;
+        std::optional<Monotonic> silent_at;
+    };
+
+    static bool is_oldest_a_repetition(const Observations& all) {
+        // The recording reads each observation from a snapshot, so it must stay for this time.
+        constexpr milliseconds recorded_within{3500};
+        if (all.size() <= shallow_depth) return false;
+        const auto& oldest = *all.back();
+        return all.front()->answered.mono - oldest.answered.mono > recorded_within &&
+               same_meaning<T>(oldest.answer, all[all.size() - 2]->answer);
+    }
+
+    const Past& past() const {
+        if (past_) return *past_;
+        static const Past never_asked;
+        return never_asked;
+    }
+
+    std::shared_ptr<const Past> past_;
     milliseconds stale_after_{6s};
-    std::vector<Kept> observations_;  ///< newest first
-    Kept last_answer_;
-    FailureLog failures_;
-    std::optional<Monotonic> failing_since_;
-    std::optional<Monotonic> silent_at_;
+    bool is_shallow_ = false;
 };
 
 }  // namespace druidwatch::cluster

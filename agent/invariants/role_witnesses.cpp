@@ -22,6 +22,7 @@ using cluster::Master;
 using cluster::NamedLeader;
 
 constexpr std::size_t rounds_that_settle = 3;
+static_assert(rounds_that_settle <= cluster::Track<cluster::NamedLeader>::shallow_depth);
 
 std::string_view scheme_of(std::string_view url) { return url.substr(0, url.find("://")); }
 

@@ -15,10 +15,19 @@ constexpr milliseconds retired_stays = 10s;
 // all clusters, and after a start thousands of answers are new within a second.
 constexpr milliseconds published_within{50};
 
+// The last snapshot keeps the old copy of each cluster that has a new one. With a thousand
+// clusters, a whole second of these would need much memory, and freeing them at once would delay an
+// alert.
+constexpr std::uint64_t published_after_evaluations = 40;
+
+// Thousands of first questions at the same moment would wait for each other, and each needs memory
+// meanwhile. So a thousand clusters start within 20 s.
+constexpr milliseconds starts_apart{20};
+
 /// Over how much time the first questions are spread. If thousands of nodes were asked everything
 /// in the first second, many answers would come too late.
 milliseconds first_rounds_within(const Settings& settings) {
-    constexpr milliseconds of_a_cluster{30};
+    constexpr milliseconds of_a_cluster{10};
     if (settings.one_round) return 0ms;
     return std::max<milliseconds>(1s, of_a_cluster * settings.config.clusters.size());
 }
@@ -29,7 +38,7 @@ Conductor::Conductor(net::Loop& loop, net::HttpClient& http, SettingsPtr setting
                      SnapshotBoard& board, Listeners listeners)
     : loop_(loop),
       http_(http),
-      slow_http_(loop),
+      slow_http_(loop, {}, &http),
       settings_(std::move(settings)),
       info_(std::move(info)),
       board_(board),
@@ -38,18 +47,22 @@ Conductor::Conductor(net::Loop& loop, net::HttpClient& http, SettingsPtr setting
       peers_(loop, http, [this](const auto& peer, const auto& report, Instant asked) {
           take_peer_report(peer, report, asked);
       }) {
-    for (const auto& cluster : settings_->config.clusters) add(cluster);
+    auto starts = loop_.now();
+    for (const auto& cluster : settings_->config.clusters) {
+        add(cluster, starts);
+        if (!settings_->one_round) starts = starts + starts_apart;
+    }
 }
 
 Conductor::~Conductor() = default;
 
-void Conductor::add(const config::Cluster& cluster, WatchedCluster* before) {
+void Conductor::add(const config::Cluster& cluster, Instant starts, WatchedCluster* before) {
     clusters_.emplace_back(
         cluster,
         WatchedCluster::Shared{loop_, http_, slow_http_, settings_, first_rounds_within(*settings_),
                                [this](const auto& report) { count(report); },
                                [this](WatchedCluster& due) { judge_soon(due); }},
-        loop_.now(), before);
+        starts, before);
 }
 
 void Conductor::start() {
@@ -74,6 +87,8 @@ void Conductor::judge_soon(WatchedCluster& cluster) {
             publish(true);
         } else if (news == News::answers) {
             publish_soon();
+        } else if (counters_.evaluations - evaluations_published_ >= published_after_evaluations) {
+            publish(false);
         }
     });
 }
@@ -125,6 +140,7 @@ void Conductor::publish(bool changed) {
     changed = changed || next_publication_;
     next_publication_.reset();
     published_at_ = loop_.now().mono;
+    evaluations_published_ = counters_.evaluations;
     auto snapshot = std::make_shared<Snapshot>(Snapshot{.taken = loop_.now(),
                                                         .started = started_,
                                                         .agent = info_.agent,

@@ -73,7 +73,7 @@ class Conductor {
     void reload_failed(std::vector<std::string> why);
 
   private:
-    void add(const config::Cluster& cluster, WatchedCluster* before = nullptr);
+    void add(const config::Cluster& cluster, Instant starts, WatchedCluster* before = nullptr);
     void set_config_status(ConfigStatus status);
     void set_peers();
     void replace_clusters(const ReloadPlan& plan);
@@ -121,6 +121,7 @@ class Conductor {
     EventDetector event_detector_;
     std::optional<Monotonic> last_answer_;
     Monotonic published_at_{};
+    std::uint64_t evaluations_published_ = 0;
     std::optional<net::Alarm> next_publication_;
     Peers peers_;
     net::TaskHandle every_second_;

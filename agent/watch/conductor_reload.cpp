@@ -68,7 +68,7 @@ void Conductor::replace_clusters(const ReloadPlan& plan) {
         std::erase_if(alerts_of_removed_clusters_, [&](const alerting::Alert& alert) {
             return alert.key.cluster == cluster.name;
         });
-        add(cluster, old == before.end() ? nullptr : &*old);
+        add(cluster, loop_.now(), old == before.end() ? nullptr : &*old);
         clusters_.back().start();
     }
     retire(std::move(before));

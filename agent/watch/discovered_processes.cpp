@@ -1,6 +1,7 @@
 #include "watch/discovered_processes.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "base/endpoint.hpp"
 #include "cluster/discovery.hpp"
@@ -112,33 +113,41 @@ Told by_named_leaders(const ClusterView& view, Instant now) {
     return told_now(std::move(all), now);
 }
 
-bool is_named_as_leader(const cluster::DruidView& druid, const cluster::Master& master,
-                        cluster::Role role, Monotonic now) {
-    return std::ranges::any_of(druid.masters, [&](const cluster::Master& teller) {
-        const auto* answers = teller.role(role);
-        const auto* named = answers ? answers->leader.current(now) : nullptr;
-        return named && master.is_at(named->url);
-    });
+/// The masters that others call the leader of a role that they do not have.
+std::set<const cluster::Master*> leaders_without_role(const cluster::DruidView& druid,
+                                                      Monotonic now) {
+    std::set<const cluster::Master*> found;
+    for (const auto role : cluster::both_roles) {
+        std::string_view last_url;  // nearly always, all masters name the same leader
+        for (const auto& teller : druid.masters) {
+            const auto* named =
+                teller.role(role) ? teller.role(role)->leader.current(now) : nullptr;
+            if (!named || std::exchange(last_url, named->url) == named->url) continue;
+            const auto leader = address_of_url(named->url);
+            for (const auto& master : druid.masters) {
+                if (!master.role(role) && master.is_called(leader)) found.insert(&master);
+            }
+        }
+    }
+    return found;
 }
 
 /// The configured masters and their roles, if others call one of them the leader of a role that the
 /// configuration does not give it. It has that role, too: a Coordinator may also work as Overlord.
 Told by_roles_that_masters_lead(const ClusterView& view, Instant now) {
+    const auto with_both_roles = leaders_without_role(*view.druid, now.mono);
+    if (with_both_roles.empty()) return {};
     Announcements all{.whole = false};
-    bool is_any_new = false;
     for (const auto& master : view.druid->masters) {
         const auto endpoint = endpoint_of_url(master.url);
         if (!endpoint) continue;
         for (const auto role : cluster::both_roles) {
-            const bool is_new =
-                !master.role(role) && is_named_as_leader(*view.druid, master, role, now.mono);
-            is_any_new = is_any_new || is_new;
-            if (!master.role(role) && !is_new) continue;
+            if (!master.role(role) && !with_both_roles.contains(&master)) continue;
             all.processes.push_back(
                 announcement_of(master.url, std::string(announced_name(role)), *endpoint));
         }
     }
-    return is_any_new ? told_now(std::move(all), now) : Told{};
+    return told_now(std::move(all), now);
 }
 
 /// The process that the list has for this node. nullptr if it has none, or several: then the

@@ -20,7 +20,7 @@ std::function<bool()> quorum(const ProbeSetup& setup) {
 
 std::function<bool(Role)> is_led(const ProbeSetup& setup) {
     return [&known = setup.writer.known, &loop = setup.context.loop](Role role) {
-        return !known.view().druid->claimants(role, loop.now().mono).empty();
+        return known.view().druid->is_led(role, loop.now().mono);
     };
 }
 

@@ -33,14 +33,6 @@ bool are_leaders_told_apart(const ClusterView& view) {
     return view.druid && view.druid->names_compared;
 }
 
-bool one_at_most_claims(const Claims& claims) {
-    std::set<std::string_view> claiming;
-    for (const auto& claim : claims) {
-        if (claim.made) claiming.insert(claim.node);
-    }
-    return claiming.size() < 2;
-}
-
 bool multiple_leaders_fires(const Snapshot& snapshot, const std::string& cluster,
                             std::string_view tier) {
     return std::ranges::any_of(snapshot.alerts, [&](const Alert& alert) {
@@ -172,7 +164,7 @@ void EventDetector::note_overlaps(const Snapshot& snapshot, const ClusterView& v
                           .tier = std::string(cluster::name_of(role)),
                           .what = *std::exchange(seen.overlap, {})});
     };
-    if (seen.overlap || !one_at_most_claims(claims)) {
+    if (seen.overlap || has_several_claimants(claims)) {
         Claims so_far;
         for (const auto& claim : claims) {
             so_far.push_back(claim);

@@ -157,7 +157,7 @@ void KnownCluster::count_failovers() {
             durations.observe(Seconds(failover.gap()).count());
         }
     };
-    static const std::deque<cluster::Failover> none_yet;
+    static const std::vector<cluster::Failover> none_yet;
     if (view_.druid) {
         for (const auto role : cluster::both_roles) {
             if (!view_.druid->has(role)) continue;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,7 +22,7 @@ namespace druidwatch::watch {
 /// A histogram in the cumulative form of Prometheus: counts[i] is the number of observations up to
 /// bounds[i].
 struct Histogram {
-    std::vector<double> bounds;  ///< seconds, ascending, without +Inf
+    std::span<const double> bounds;  ///< a constant: seconds, ascending, without +Inf
     std::vector<std::uint64_t> counts;
     std::uint64_t total = 0;
     double sum = 0;  ///< seconds

@@ -13,10 +13,9 @@ MasterProbe::Sinks ViewWriter::sinks_of(cluster::Master& master) const {
     const auto coordinator = name_of(Role::coordinator);
     MasterProbe::Sinks sinks{
         .properties =
-            [keep = sink_into("master", master.properties),
-             told = properties_told](Observation<cluster::DruidProperties> observation) {
-                keep(std::move(observation));
-                told();
+            [this, &master](Observation<cluster::DruidProperties> observation) {
+                sink_into("master", master.properties)(std::move(observation));
+                properties_told();
             },
         .duties = sink_of_duties(master),
         .servers = sink_into(coordinator, master.servers),
@@ -35,8 +34,7 @@ MasterProbe::Sinks ViewWriter::sinks_of(cluster::Master& master) const {
 
 probes::Sink<bool> ViewWriter::sink_of_claims(cluster::Master& master, Role role) const {
     auto& view = *known.view().druid;
-    return [&view, &master, role, ask_masters = ask_masters,
-            changed = changed](Observation<bool> observation) {
+    return [&view, &master, role, this](Observation<bool> observation) {
         const auto now = observation.answered.mono;
         const bool claims = observation.answer && *observation.answer;
         const bool first = !master.role(role)->leads.newest();
@@ -50,7 +48,7 @@ probes::Sink<bool> ViewWriter::sink_of_claims(cluster::Master& master, Role role
 }
 
 probes::Sink<cluster::Duties> ViewWriter::sink_of_duties(cluster::Master& master) const {
-    return [&master, changed = changed](Observation<cluster::Duties> observation) {
+    return [&master, this](Observation<cluster::Duties> observation) {
         const bool first = !master.duties.newest();
         const bool news = master.record_duties(std::move(observation));
         if (news) changed(name_of(Role::coordinator), first);
@@ -71,13 +69,12 @@ RouterProbe::Sinks ViewWriter::sinks_of(cluster::Router& router) const {
 }
 
 BalancerProbe::Sinks ViewWriter::sinks_of(cluster::Balancer& balancer) const {
-    const auto passages = [&balancer, changed = changed](Observation<bool> observation) {
+    const auto passages = [&balancer, this](Observation<bool> observation) {
         const bool first = !balancer.ready.newest();
         const bool news = balancer.record_passage(std::move(observation));
         if (news) changed("balancer", first);
     };
-    const auto answerers = [&balancer,
-                            changed = changed](Observation<cluster::AnsweredBy> observation) {
+    const auto answerers = [&balancer, this](Observation<cluster::AnsweredBy> observation) {
         // A balancer spreads the requests over all Brokers. So it is no sign of trouble if another
         // Broker answers than before.
         if (balancer.record_answerer(std::move(observation))) changed("balancer", true);
@@ -87,7 +84,7 @@ BalancerProbe::Sinks ViewWriter::sinks_of(cluster::Balancer& balancer) const {
 
 probes::Sink<cluster::ServerState> ViewWriter::sink_of_state(std::size_t index) const {
     auto& view = *known.view().zookeeper;
-    return [&view, index, changed = changed](Observation<cluster::ServerState> observation) {
+    return [&view, index, this](Observation<cluster::ServerState> observation) {
         const bool first = !view.members[index].state.newest();
         if (view.record_state(index, std::move(observation))) changed("zookeeper", first);
     };
@@ -96,7 +93,7 @@ probes::Sink<cluster::ServerState> ViewWriter::sink_of_state(std::size_t index) 
 std::function<void(std::uint64_t, Instant, Instant)> ViewWriter::sink_of_zxid(
     std::size_t index) const {
     auto& view = *known.view().zookeeper;
-    return [&view, index, changed = changed](std::uint64_t zxid, Instant asked, Instant told) {
+    return [&view, index, this](std::uint64_t zxid, Instant asked, Instant told) {
         const bool first = !view.members[index].log;
         if (view.record_zxid(index, zxid, asked, told)) changed("zookeeper", first);
     };
@@ -104,8 +101,7 @@ std::function<void(std::uint64_t, Instant, Instant)> ViewWriter::sink_of_zxid(
 
 probes::Sink<cluster::DatabaseState> ViewWriter::sink_of_database(std::size_t index) const {
     auto& view = *known.view().metadata;
-    return [&view, index, changed = changed,
-            found_primary = found_primary](Observation<cluster::DatabaseState> observation) {
+    return [&view, index, this](Observation<cluster::DatabaseState> observation) {
         const bool first = !view.nodes[index].state.newest();
         const auto now = observation.answered.mono;
         const bool had_primary = view.primary(now) != nullptr;
@@ -119,8 +115,7 @@ probes::Sink<cluster::DatabaseState> ViewWriter::sink_of_database(std::size_t in
 
 probes::Sink<cluster::Latch> ViewWriter::sink_of_latch(Role role) const {
     auto& latch = known.view().zookeeper->latch_of(role);
-    return [&latch, role, changed = changed,
-            ask_masters = ask_masters](Observation<cluster::Latch> seen) {
+    return [&latch, role, this](Observation<cluster::Latch> seen) {
         const bool first = !latch.track.newest();
         if (!latch.record(std::move(seen))) return;
         changed(name_of(role), first);
@@ -130,7 +125,7 @@ probes::Sink<cluster::Latch> ViewWriter::sink_of_latch(Role role) const {
 
 probes::Sink<cluster::Announcements> ViewWriter::sink_of_announcements() const {
     auto& view = *known.view().zookeeper;
-    return [&view, changed = changed](Observation<cluster::Announcements> seen) {
+    return [&view, this](Observation<cluster::Announcements> seen) {
         const bool first = !view.announcements.newest();
         if (view.record_announcements(std::move(seen))) changed("zookeeper", first);
     };

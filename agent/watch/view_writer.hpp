@@ -15,7 +15,7 @@ namespace druidwatch::watch {
 /// Records the answers of the probes in the view of their cluster. It makes the sinks that the
 /// probes call. It does no I/O, so the simulation of the tests records its answers by it, too.
 ///
-/// A sink refers to the node in the view, which must outlive it.
+/// A sink refers to this writer and to the node in the view, which must both outlive it.
 struct ViewWriter {
     KnownCluster& known;
     /// Called when an answer has changed the view. `is_harmless`: the change is no sign of trouble,
@@ -30,7 +30,7 @@ struct ViewWriter {
 
     template <class T>
     probes::Sink<T> sink_into(std::string_view tier, cluster::Track<T>& track) const {
-        return [changed = changed, tier, &track](cluster::Observation<T> observation) {
+        return [this, tier, &track](cluster::Observation<T> observation) {
             const bool first = !track.newest();
             if (track.record(std::move(observation))) changed(tier, first);
         };

@@ -13,13 +13,13 @@ constexpr milliseconds names_compared_every{100};
 
 }  // namespace
 
-WatchedCluster::WatchedCluster(const config::Cluster& cluster, Shared shared, Instant now,
+WatchedCluster::WatchedCluster(const config::Cluster& cluster, Shared shared, Instant starts,
                                WatchedCluster* before)
     : config_(cluster),
       shared_(std::move(shared)),
-      known_(cluster, shared_.settings->config.global, shared_.settings->config.alerting, now),
+      known_(cluster, shared_.settings->config.global, shared_.settings->config.alerting, starts),
       setup_(setup()),
-      judged_at_(now.mono) {
+      judged_at_(starts.mono) {
     if (before) {
         missed_before_ = before->missed_rounds();  // a counter never goes down
         known_.take_over(before->known_, before->config_, config_, shared_.settings->config);
@@ -34,6 +34,7 @@ ProbeSetup WatchedCluster::setup() {
     return {.context = {.loop = shared_.loop,
                         .timeout = shared_.settings->config.global.poll_timeout,
                         .first_rounds_within = shared_.first_rounds_within,
+                        .not_before = known_.view().started.mono,
                         .meter =
                             [this](const probes::ProbeReport& report) {
                                 known_.count_answer(report);
@@ -156,7 +157,7 @@ void WatchedCluster::renew_snapshot() {
 
 void WatchedCluster::wait_for_deadline() {
     const auto pause = are_names_compared() ? renewal : names_compared_every;
-    auto next = shared_.loop.in(pause);
+    auto next = std::max(shared_.loop.now().mono, setup_.context.not_before) + pause;
     if (const auto judge_at = known_.next_deadline(judged_at_)) next = std::min(next, *judge_at);
     alarm_.emplace(shared_.loop.wheel(), next, [this] { on_deadline(); });
 }

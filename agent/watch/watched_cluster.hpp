@@ -40,8 +40,9 @@ class WatchedCluster {
     };
 
     /// `cluster` must belong to the settings. `before` is the same cluster under the old settings,
-    /// if there was one. It must be stopped already. What it knows is taken over.
-    WatchedCluster(const config::Cluster& cluster, Shared shared, Instant now,
+    /// if there was one. It must be stopped already. What it knows is taken over. Its first
+    /// questions come after `starts`.
+    WatchedCluster(const config::Cluster& cluster, Shared shared, Instant starts,
                    WatchedCluster* before = nullptr);
     WatchedCluster(const WatchedCluster&) = delete;
     WatchedCluster& operator=(const WatchedCluster&) = delete;

@@ -28,9 +28,7 @@ const Master* latch_holder(const cluster::ClusterView& view, Role role, Monotoni
 std::vector<std::string_view> roles_led(const Master& master, Monotonic now) {
     std::vector<std::string_view> led;
     for (const auto role : cluster::both_roles) {
-        const auto* answers = master.role(role);
-        const auto* leads = answers ? answers->leads.current(now) : nullptr;
-        if (leads && *leads) led.push_back(cluster::name_of(role));
+        if (master.claims(role, now)) led.push_back(cluster::name_of(role));
     }
     return led;
 }

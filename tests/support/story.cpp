@@ -8,6 +8,9 @@
 namespace druidwatch::test {
 namespace {
 
+constexpr std::array answer_bounds{0.01, 0.1, 1.0};
+constexpr std::array failover_bounds{1.0, 10.0, 60.0};
+
 using cluster::Role;
 
 void nothing_new(Scene& scene, seconds at) {
@@ -120,10 +123,10 @@ watch::ClusterSnapshot judged(const cluster::ClusterView& view,
 
 watch::ClusterCounters counted() {
     watch::AnswerTimes sessions{
-        .tier = "zookeeper", .question = "new_session", .duration = {.bounds = {0.01, 0.1, 1}}};
+        .tier = "zookeeper", .question = "new_session", .duration = {.bounds = answer_bounds}};
     sessions.duration.observe(0.02);
     sessions.duration.observe(0.3);
-    watch::Histogram failover{.bounds = {1, 10, 60}};
+    watch::Histogram failover{.bounds = failover_bounds};
     failover.observe(6.7);
     return {.answer_times = {sessions},
             .leader_changes = {{"overlord", 2}},

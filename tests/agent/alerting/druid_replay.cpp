@@ -167,7 +167,7 @@ const Firing& DruidReplay::firing(const std::string& name) const {
     return *std::ranges::find(firings_, name, &Firing::name);
 }
 
-const std::deque<cluster::Failover>& DruidReplay::failovers(Role role) const {
+const std::vector<cluster::Failover>& DruidReplay::failovers(Role role) const {
     return scene_.view().druid->history_of(role).failovers;
 }
 

@@ -43,7 +43,7 @@ class DruidReplay {
     /// The firing of an alert. It must have fired exactly once.
     const Firing& firing(const std::string& name) const;
     /// The failovers of a role, newest first.
-    const std::deque<cluster::Failover>& failovers(cluster::Role role) const;
+    const std::vector<cluster::Failover>& failovers(cluster::Role role) const;
     const DruidTimeline& timeline() const { return timeline_; }
     /// A text with a line for each firing.
     std::string told() const;

@@ -76,4 +76,27 @@ TEST_CASE("observations are kept newest first, as many as the proofs need") {
     CHECK(kept.back().asked.mono == second(3));
 }
 
+TEST_CASE("a shallow track forgets old repetitions, but no change and nothing recent") {
+    auto track = Track<bool>(5s).shallow();
+    for (int n = 1; n <= 8; ++n) track.record(answered_at(seconds(5 * n), true));
+    CHECK(track.observations().size() == Track<bool>::shallow_depth);
+    SECTION("a change") {
+        for (int n = 9; n <= 12; ++n) track.record(answered_at(seconds(5 * n), false));
+        CHECK(track.observations().back().answer == true);
+    }
+    SECTION("recent repetitions") {
+        for (int n = 1; n <= 6; ++n) track.record(answered_at(41s, true));
+        CHECK(track.observations().size() == Track<bool>::depth);
+    }
+}
+
+TEST_CASE("a copy of a track does not see later observations") {
+    Track<bool> track(2s);
+    track.record(answered_at(1s, true));
+    const auto copy = track;
+    track.record(answered_at(2s, refused()));
+    CHECK(copy.newest()->answer == true);
+    CHECK(!copy.failing_since());
+}
+
 }  // namespace test_track
