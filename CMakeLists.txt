@@ -31,7 +31,7 @@ druidwatch_room(history agent/history NEEDS cluster net LINK Boost::json SQLite:
 druidwatch_room(watch agent/watch NEEDS probes invariants alerting history)
 druidwatch_room(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
 druidwatch_room(exporters exporters SELDOM NEEDS recording
-                LINK PkgConfig::cmark_gfm Boost::json Boost::url ZLIB::ZLIB crypt)
+                LINK PkgConfig::cmark_gfm Boost::json Boost::url PkgConfig::libisal crypt)
 druidwatch_embed(druidwatch_exporters embedded_page exporters/web/page
                  index.html page.css runbook.css elements.js time.js node.js tiers.js alerts.js
                  unchecked.js lanes.js timeline.js past.js page.js)
@@ -45,6 +45,10 @@ target_include_directories(druidwatch_cli PRIVATE ${PROJECT_BINARY_DIR})
 
 add_executable(druidwatch agent/main.cpp)
 target_link_libraries(druidwatch PRIVATE druidwatch_cli)
+# With 10,000 masters, glibc's malloc took a quarter of the CPU time. Sanitizers have their own.
+if(NOT DRUIDWATCH_SANITIZE)
+  target_link_libraries(druidwatch PRIVATE PkgConfig::jemalloc)
+endif()
 druidwatch_settle(druidwatch)
 install(TARGETS druidwatch RUNTIME)
 add_subdirectory(packaging)

@@ -110,10 +110,8 @@ void compress(Response& response, const Request& request) {
     else
         vary->second += ", Accept-Encoding";
     if (!accepts_gzip(request.accept_encoding)) return;
-    if (auto packed = gzip(response.body)) {
-        response.body = std::move(*packed);
-        response.headers.emplace_back("Content-Encoding", "gzip");
-    }
+    response.body = gzip(response.body);
+    response.headers.emplace_back("Content-Encoding", "gzip");
 }
 
 void revalidate(Response& response, const Request& request) {

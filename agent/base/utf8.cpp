@@ -18,15 +18,14 @@ const char* end_of_character(const char* at, const char* end) {
 }  // namespace
 
 bool is_utf8(std::string_view text) {
+    // Nearly all texts are ASCII. Without an early end, this loop checks many bytes at once.
+    unsigned char all_bits = 0;
+    for (const char byte : text) all_bits |= static_cast<unsigned char>(byte);
+    if (all_bits < 0x80) return true;
     const char* at = text.data();
     const char* const end = at + text.size();
-    const auto is_ascii = [](char byte) { return static_cast<unsigned char>(byte) < 0x80; };
-    for (at = std::find_if_not(at, end, is_ascii); at != end;
-         at = std::find_if_not(at, end, is_ascii)) {
-        at = end_of_character(at, end);
-        if (at == nullptr) return false;
-    }
-    return true;
+    while (at != nullptr && at != end) at = end_of_character(at, end);
+    return at == end;
 }
 
 std::string as_utf8(std::string text) {

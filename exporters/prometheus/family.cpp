@@ -4,31 +4,41 @@
 #include <cmath>
 #include <stdexcept>
 
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 namespace druidwatch::exporters {
 namespace {
 
 bool must_be_escaped(char c) { return c == '\\' || c == '"' || c == '\n'; }
 
-void append_escaped(std::string_view value, std::string& text) {
-    if (std::ranges::none_of(value, must_be_escaped)) {
-        text += value;
-        return;
-    }
+/// Appends texts to a buffer of fmt. It looks only once whether they fit.
+void append(auto& buffer, const auto&... texts) {
+    const auto before = buffer.size();
+    buffer.resize((before + ... + std::string_view(texts).size()));
+    auto* end = buffer.data() + before;
+    ((end = std::ranges::copy(std::string_view(texts), end).out), ...);
+}
+
+std::string escape_label(std::string_view value) {
+    std::string text;
     for (const char c : value) {
         if (must_be_escaped(c)) text += '\\';
         text += c == '\n' ? 'n' : c;
     }
+    return text;
 }
 
-void append_number(double value, std::string& text) {
+void append_number(auto& text, double value) {
     if (std::isnan(value)) {
-        text += "NaN";
+        append(text, "NaN");
     } else if (std::isinf(value)) {
-        text += value > 0 ? "+Inf" : "-Inf";
+        append(text, value > 0 ? "+Inf" : "-Inf");
+    } else if (std::abs(value) < 1e15 && value == std::trunc(value)) {
+        // Most values are whole numbers, which are written much faster as such.
+        const fmt::format_int whole(static_cast<std::int64_t>(value));
+        append(text, std::string_view(whole.data(), whole.size()));
     } else {
-        fmt::format_to(std::back_inserter(text), "{}", value);
+        fmt::format_to(fmt::appender(text), FMT_COMPILE("{}"), value);
     }
 }
 
@@ -58,7 +68,7 @@ void Samples::add(LabelValues values, const watch::Histogram& histogram) {
     for (std::size_t i = 0; i < histogram.bounds.size(); ++i) {
         // A histogram without observations has bounds but no counts yet.
         const auto count = i < histogram.counts.size() ? histogram.counts[i] : 0;
-        write_line("_bucket", fmt::format(R"(le="{}")", histogram.bounds[i]),
+        write_line("_bucket", fmt::format(FMT_COMPILE(R"(le="{}")"), histogram.bounds[i]),
                    static_cast<double>(count));
     }
     const auto total = static_cast<double>(histogram.total);
@@ -71,9 +81,9 @@ void Samples::add(LabelValues values, const watch::Histogram& histogram) {
 void Samples::begin_family() {
     if (std::exchange(has_series_, true)) return;
     const auto& [name, kind, unit, labels, help, absent, sample] = declared_;
-    const auto until = absent.empty() ? std::string{} : fmt::format(" Absent {}.", absent);
-    fmt::format_to(std::back_inserter(text_), "# HELP {0} {1}{2}\n# TYPE {0} {3}\n", name, help,
-                   until, name_of(kind));
+    append(text_, "# HELP ", name, " ", help);
+    if (!absent.empty()) append(text_, " Absent ", absent, ".");
+    append(text_, "\n# TYPE ", name, " ", name_of(kind), "\n");
 }
 
 void Samples::set_labels(LabelValues values) {
@@ -85,24 +95,30 @@ void Samples::set_labels(LabelValues values) {
     for (const auto value : values) {
         const auto label = *name++;
         if (value.empty()) continue;
-        if (!labels_.empty()) labels_ += ',';
-        labels_.append(label).append("=\"");
-        append_escaped(value, labels_);
-        labels_ += '"';
+        if (labels_.size() > 0) labels_.push_back(',');
+        const bool is_plain = std::ranges::none_of(value, must_be_escaped);
+        append(labels_, label, "=\"", is_plain ? value : escape_label(value), "\"");
     }
 }
 
 /// `last_label` stands behind the labels of the series.
 void Samples::write_line(std::string_view suffix, std::string_view last_label, double value) {
-    text_.append(declared_.name).append(suffix);
-    if (!labels_.empty() || !last_label.empty()) {
-        text_.append("{").append(labels_);
-        if (!labels_.empty() && !last_label.empty()) text_ += ',';
-        text_.append(last_label).append("}");
+    const std::string_view labels(labels_.data(), labels_.size());
+    append(text_, declared_.name, suffix);
+    if (!labels.empty() && !last_label.empty()) {
+        append(text_, "{", labels, ",", last_label, "}");
+    } else if (!labels.empty() || !last_label.empty()) {
+        append(text_, "{", labels, last_label, "}");
     }
-    text_ += ' ';
-    append_number(value, text_);
-    text_ += '\n';
+    text_.push_back(' ');
+    append_number(text_, value);
+    text_.push_back('\n');
+    if (text_.size() >= part_size) flush();
+}
+
+void Samples::flush() {
+    take_({text_.data(), text_.size()});
+    text_.clear();
 }
 
 }  // namespace druidwatch::exporters

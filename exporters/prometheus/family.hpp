@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::exporters {
@@ -32,7 +34,10 @@ struct Family {
     std::function<void(const Scrape& scrape, Samples& samples)> sample{};
 };
 
-/// Appends the series of one family to a text in Prometheus's format 0.0.4:
+/// Takes a part of a text. The part ends with a whole line.
+using TakeLines = std::function<void(std::string_view)>;
+
+/// Writes the series of one family in Prometheus's format 0.0.4:
 ///
 ///     # HELP druid_ha_leader Whether the node leads.
 ///     # TYPE druid_ha_leader gauge
@@ -42,7 +47,11 @@ struct Family {
 /// which takes several times as much CPU time and memory.
 class Samples {
   public:
-    Samples(const Family& declared, std::string& text) : declared_(declared), text_(text) {}
+    /// `take` gets the text in parts, and must outlive this object.
+    Samples(const Family& declared, const TakeLines& take) : declared_(declared), take_(take) {}
+
+    /// Passes on what was added since the last part. Call it after the last series.
+    void flush();
 
     using LabelValues = std::initializer_list<std::string_view>;
 
@@ -58,13 +67,16 @@ class Samples {
     }
 
   private:
+    static constexpr std::size_t part_size = 16 * 1024;
+
     void begin_family();
     void set_labels(LabelValues values);
     void write_line(std::string_view suffix, std::string_view last_label, double value);
 
     const Family& declared_;
-    std::string& text_;
-    std::string labels_;  ///< of the current series, as in the text
+    const TakeLines& take_;
+    fmt::basic_memory_buffer<char, 2 * part_size> text_;
+    fmt::memory_buffer labels_;  ///< of the current series, as in the text
     bool has_series_ = false;
 };
 

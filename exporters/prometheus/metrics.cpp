@@ -23,14 +23,20 @@ std::vector<Declared> families_by_name() {
 
 /// Writes the families for which `is_wanted(about, family)` is true.
 template <class IsWanted>
-std::string write_families(const Scrape& scrape, IsWanted is_wanted) {
+void write_families(const Scrape& scrape, IsWanted is_wanted, const TakeLines& take) {
     static const auto all = families_by_name();
-    std::string text;
     for (const auto& [about, family] : all) {
         if (!is_wanted(about, *family)) continue;
-        Samples samples(*family, text);
+        Samples samples(*family, take);
         family->sample(scrape, samples);
+        samples.flush();
     }
+}
+
+template <class IsWanted>
+std::string write_families(const Scrape& scrape, IsWanted is_wanted) {
+    std::string text;
+    write_families(scrape, is_wanted, [&](std::string_view lines) { text += lines; });
     return text;
 }
 
@@ -45,10 +51,17 @@ bool needs_one_node(const Family& declared) {
 
 }  // namespace
 
-std::string write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {
+void write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
+                   const TakeLines& take) {
     auto scrape = scrape_of(snapshot);
     scrape.usage = usage;
-    return write_families(scrape, [](About about, const Family&) { return about != About::probe; });
+    write_families(scrape, [](About about, const Family&) { return about != About::probe; }, take);
+}
+
+std::string write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {
+    std::string text;
+    write_metrics(snapshot, usage, [&](std::string_view lines) { text += lines; });
+    return text;
 }
 
 std::string write_agent_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "exporters/process_usage.hpp"
+#include "exporters/prometheus/family.hpp"
 #include "exporters/prometheus/scrape.hpp"
 #include "watch/snapshot.hpp"
 
@@ -12,6 +13,9 @@ namespace druidwatch::exporters {
 /// Writes all metrics, at the time of the snapshot. What was not known then is left out: a scrape
 /// must never show an old value as a new one.
 std::string write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage);
+/// The same, in parts.
+void write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
+                   const TakeLines& take);
 
 /// Writes only the metrics of the agent and its process. Use this if the snapshot is too old,
 /// because its values about the clusters may be wrong by then.

@@ -2,15 +2,19 @@
 
 #include <fmt/format.h>
 
+#include "base/utf8.hpp"
 #include "cluster/every_track.hpp"
 #include "exporters/prometheus/metrics.hpp"
 #include "exporters/prometheus/probe_request.hpp"
 #include "exporters/prometheus/probe_runner.hpp"
 #include "exporters/prometheus/service_discovery.hpp"
 #include "exporters/rows/node_rows.hpp"
+#include "exporters/web/gzip.hpp"
 
 namespace druidwatch::exporters {
 namespace {
+
+constexpr const char* type_of_metrics = "text/plain; version=0.0.4; charset=utf-8";
 
 template <class T>
 std::string outcome(const cluster::Track<T>& track) {
@@ -62,20 +66,34 @@ boost::asio::awaitable<Response> probed(ProbeRunner& runner, ProbeRequest reques
     if (!something_was_asked(seen->clusters.front().view)) {
         co_return error_response(503, "the agent had no time to ask the target");
     }
-    Response response{.content_type = request.debug ? "text/plain; charset=utf-8"
-                                                    : "text/plain; version=0.0.4; charset=utf-8",
+    Response response{.content_type = request.debug ? "text/plain; charset=utf-8" : type_of_metrics,
                       .body = answer_of(request, *seen, asked)};
     co_return response;
 }
 
+/// Compresses the metrics while they are written. Their text is half as large as all else that the
+/// agent has in memory.
+Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {
+    Gzip packer;
+    write_metrics(snapshot, usage,
+                  [&](std::string_view lines) { packer.add(as_utf8(std::string(lines))); });
+    return {.content_type = type_of_metrics,
+            .body = std::move(packer).finish(),
+            .headers = {{"Vary", "Accept-Encoding"}, {"Content-Encoding", "gzip"}},
+            .is_binary = true};
+}
+
 }  // namespace
 
-Response metrics(const Request&, const Context& context, std::string_view) {
+Response metrics(const Request& request, const Context& context, std::string_view) {
     const auto usage = context.usage();
+    if (context.snapshot && !context.is_too_old() && accepts_gzip(request.accept_encoding)) {
+        return compressed_metrics(*context.snapshot, usage);
+    }
     auto text = !context.snapshot      ? write_process_metrics(usage)
                 : context.is_too_old() ? write_agent_metrics(*context.snapshot, usage)
                                        : write_metrics(*context.snapshot, usage);
-    return {.content_type = "text/plain; version=0.0.4; charset=utf-8", .body = std::move(text)};
+    return {.content_type = type_of_metrics, .body = std::move(text)};
 }
 
 Response discovered(const Request&, const Context& context, std::string_view) {

@@ -1,9 +1,11 @@
 #include "exporters/web/gzip.hpp"
 
 #include <algorithm>
+#include <optional>
+#include <stdexcept>
 
 #include <boost/beast/http/rfc7230.hpp>
-#include <zlib.h>
+#include <isa-l/igzip_lib.h>
 
 namespace druidwatch::exporters {
 namespace {
@@ -32,24 +34,46 @@ bool accepts_gzip(std::string_view accept_encoding) {
     return any.value_or(false);
 }
 
-std::optional<std::string> gzip(std::string_view body) {
-    constexpr int gzip_window = 15 + 16;
-    z_stream stream{};
-    if (deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, gzip_window, 8, Z_DEFAULT_STRATEGY) !=
-        Z_OK) {
-        return {};
+struct Gzip::State {
+    isal_zstream stream;
+    std::uint8_t tables[ISAL_DEF_LVL1_SMALL];
+    char output[16 * 1024];
+};
+
+Gzip::Gzip() : state_(std::make_unique<State>()) {
+    auto& stream = state_->stream;
+    isal_deflate_init(&stream);
+    stream.gzip_flag = IGZIP_GZIP;
+    stream.level = 1;
+    stream.level_buf = state_->tables;
+    stream.level_buf_size = sizeof state_->tables;
+}
+
+Gzip::~Gzip() = default;
+
+void Gzip::add(std::string_view text) {
+    auto& [stream, tables, output] = *state_;
+    // ISA-L only reads through this pointer, but its interface has no const.
+    stream.next_in = reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
+    stream.avail_in = static_cast<std::uint32_t>(text.size());
+    while (stream.end_of_stream ? stream.internal_state.state != ZSTATE_END : stream.avail_in > 0) {
+        stream.next_out = reinterpret_cast<std::uint8_t*>(output);
+        stream.avail_out = sizeof output;
+        if (isal_deflate(&stream) != COMP_OK) throw std::logic_error("ISA-L refuses its settings");
+        packed_.append(output, sizeof output - stream.avail_out);
     }
-    std::string packed(deflateBound(&stream, body.size()), '\0');
-    // zlib only reads through this pointer, but its interface has no const.
-    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(body.data()));
-    stream.avail_in = static_cast<uInt>(body.size());
-    stream.next_out = reinterpret_cast<Bytef*>(packed.data());
-    stream.avail_out = static_cast<uInt>(packed.size());
-    const bool done = deflate(&stream, Z_FINISH) == Z_STREAM_END;
-    packed.resize(stream.total_out);
-    deflateEnd(&stream);
-    if (!done) return {};
-    return packed;
+}
+
+std::string Gzip::finish() && {
+    state_->stream.end_of_stream = 1;
+    add("");
+    return std::move(packed_);
+}
+
+std::string gzip(std::string_view text) {
+    Gzip packer;
+    packer.add(text);
+    return std::move(packer).finish();
 }
 
 }  // namespace druidwatch::exporters

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <optional>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -9,8 +9,24 @@ namespace druidwatch::exporters {
 /// Whether an Accept-Encoding header allows gzip: by its name or by *, and without q=0.
 bool accepts_gzip(std::string_view accept_encoding);
 
-/// Compresses at the fastest level: 1.3 MB of metrics become 59 kB in 3 ms. nullopt if zlib has no
-/// memory.
-std::optional<std::string> gzip(std::string_view body);
+/// Compresses a text piece by piece, so that the whole text need not be in memory. It uses ISA-L,
+/// because zlib takes as long to compress metrics as the agent takes to write them.
+class Gzip {
+  public:
+    Gzip();
+    ~Gzip();
+
+    void add(std::string_view text);
+    /// Returns all that was added, in the format of gzip.
+    std::string finish() &&;
+
+  private:
+    struct State;
+
+    std::unique_ptr<State> state_;
+    std::string packed_;
+};
+
+std::string gzip(std::string_view text);
 
 }  // namespace druidwatch::exporters

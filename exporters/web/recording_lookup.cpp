@@ -24,10 +24,9 @@ std::expected<std::string, std::string> packed(const std::string& folder, WallTi
     answer.reserve(longest_answer + enough_text);
     std::string text;
     const auto pack = [&] {
-        const auto zipped = gzip(text);
+        answer += gzip(text);
         text.clear();
-        if (zipped) answer += *zipped;
-        return zipped && answer.size() <= longest_answer && !stop.stop_requested();
+        return answer.size() <= longest_answer && !stop.stop_requested();
     };
     for (const auto& file : wanted) {
         // Packed anew, because the end of a file may be damaged.

@@ -53,12 +53,15 @@ TEST_CASE("a family is written with its help, its type and its series") {
     const Family declared{
         .name = "druid_ha_lag", .labels = {"node", "slot"}, .help = "The lag.", .absent = "if new"};
     std::string text;
-    Samples samples(declared, text);
+    const TakeLines take = [&](std::string_view lines) { text += lines; };
+    Samples samples(declared, take);
+    samples.flush();
     CHECK(text.empty());  // a family without series has no lines
     samples.add({"pg1:5432", ""}, 166969344);
     samples.add({"pg2:5432", "a \"b\\c\"\nd"}, 0.25);
     samples.add({"", ""}, std::numeric_limits<double>::infinity());
     samples.add({"pg3:5432", ""}, std::optional<double>{});
+    samples.flush();
     CHECK(text == R"(# HELP druid_ha_lag The lag. Absent if new.
 # TYPE druid_ha_lag gauge
 druid_ha_lag{node="pg1:5432"} 166969344
@@ -165,7 +168,8 @@ TEST_CASE("counters begin at zero for every reason and every tier with leaders")
 }
 
 TEST_CASE("the buckets of a histogram are cumulative") {
-    watch::Histogram histogram{.bounds = {0.1, 1}};
+    static constexpr std::array bounds{0.1, 1.0};
+    watch::Histogram histogram{.bounds = bounds};
     histogram.observe(0.05);
     histogram.observe(5);
     watch::Snapshot snapshot;

@@ -1,3 +1,5 @@
+#include <random>
+
 #include <zlib.h>
 
 #include "exporters/web/gzip.hpp"
@@ -41,10 +43,22 @@ TEST_CASE("gzip is used if the client names it with a weight above zero") {
 TEST_CASE("compressed text can be read again") {
     const std::string metrics(100'000, 'x');
     const auto packed = gzip(metrics);
-    REQUIRE(packed);
-    CHECK(packed->size() < 1'000);
-    CHECK(unpacked(*packed) == metrics);
-    CHECK(unpacked(*gzip("")) == "");
+    CHECK(packed.size() < 1'000);
+    CHECK(unpacked(packed) == metrics);
+    CHECK(unpacked(gzip("")) == "");
+}
+
+TEST_CASE("a text can be compressed in pieces of any size") {
+    Gzip packer;
+    std::string whole;
+    std::minstd_rand random_bytes;
+    for (const std::size_t size : {1U, 0U, 100'000U, 17U, 300'000U, 5U}) {
+        std::string piece(size, ' ');
+        std::ranges::generate(piece, [&] { return static_cast<char>(random_bytes()); });
+        packer.add(piece);
+        whole += piece;
+    }
+    CHECK((unpacked(std::move(packer).finish()) == whole));
 }
 
 }  // namespace test_gzip
