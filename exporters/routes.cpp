@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "base/utf8.hpp"
+#include "exporters/gzip.hpp"
 #include "exporters/prometheus/routes.hpp"
-#include "exporters/web/gzip.hpp"
 #include "exporters/web/handlers.hpp"
 #include "exporters/web/past_routes.hpp"
 

@@ -4,12 +4,12 @@
 
 #include "base/utf8.hpp"
 #include "cluster/every_track.hpp"
+#include "exporters/gzip.hpp"
 #include "exporters/prometheus/metrics.hpp"
 #include "exporters/prometheus/probe_request.hpp"
 #include "exporters/prometheus/probe_runner.hpp"
 #include "exporters/prometheus/service_discovery.hpp"
 #include "exporters/rows/node_rows.hpp"
-#include "exporters/web/gzip.hpp"
 
 namespace druidwatch::exporters {
 namespace {

@@ -1,8 +1,8 @@
 #include "exporters/web/recording_lookup.hpp"
 
 #include "exporters/counted.hpp"
+#include "exporters/gzip.hpp"
 #include "exporters/web/awaited.hpp"
-#include "exporters/web/gzip.hpp"
 #include "recording/past.hpp"
 
 namespace druidwatch::exporters {

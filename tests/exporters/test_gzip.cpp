@@ -2,7 +2,7 @@
 
 #include <zlib.h>
 
-#include "exporters/web/gzip.hpp"
+#include "exporters/gzip.hpp"
 #include "support/catch.hpp"
 
 namespace test_gzip {

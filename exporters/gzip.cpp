@@ -1,4 +1,4 @@
-#include "exporters/web/gzip.hpp"
+#include "exporters/gzip.hpp"
 
 #include <algorithm>
 #include <optional>
