@@ -24,9 +24,9 @@ constexpr std::size_t kept_per_origin = 3;
 // balancer does so after 4 minutes. A request on such a connection would only time out.
 constexpr milliseconds longest_idle = 2min;
 
-// A process that seems to be dying is asked again after 5, 10, 20, 40 and 80 ms.
-constexpr milliseconds first_pause{5};
-constexpr milliseconds last_pause{80};
+// A process that seems to be dying is asked again after these pauses. Mostly the first try is
+// enough, because the reset came when the kernel closed the listening socket.
+constexpr milliseconds pauses_while_dying[] = {0ms, 5ms, 20ms, 50ms, 80ms};
 
 /// Which connection a request may use.
 enum class Connection {
@@ -268,9 +268,9 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask_address(PendingRequest& pe
     }
     // When a process is killed, the kernel closes its connections first and its listening socket
     // last. A client that connects in between gets a reset. A moment later it gets a refusal.
-    for (auto pause = first_pause; lost && attempt.dropped() && pause <= last_pause; pause *= 2) {
-        if (loop_.in(pause) >= pending.deadline) break;
-        co_await loop_.wheel().sleep_until(loop_.in(pause));
+    for (const auto pause : pauses_while_dying) {
+        if (!lost || !attempt.dropped() || loop_.in(pause) >= pending.deadline) break;
+        if (pause > 0ms) co_await loop_.wheel().sleep_until(loop_.in(pause));
         attempt = co_await ask(pending, address, Connection::fresh);
     }
     co_return attempt;

@@ -22,7 +22,8 @@ constexpr std::uint64_t published_after_evaluations = 40;
 
 // Thousands of first questions at the same moment would wait for each other, and each needs memory
 // meanwhile. So a thousand clusters start within 20 s.
-constexpr milliseconds starts_apart{20};
+constexpr std::size_t started_together = 10;
+constexpr milliseconds starts_apart{200};
 
 /// Over how much time the first questions are spread. If thousands of nodes were asked everything
 /// in the first second, many answers would come too late.
@@ -50,7 +51,8 @@ Conductor::Conductor(net::Loop& loop, net::HttpClient& http, SettingsPtr setting
     auto starts = loop_.now();
     for (const auto& cluster : settings_->config.clusters) {
         add(cluster, starts);
-        if (!settings_->one_round) starts = starts + starts_apart;
+        const bool is_group_full = clusters_.size() % started_together == 0;
+        if (is_group_full && !settings_->one_round) starts = starts + starts_apart;
     }
 }
 
@@ -84,7 +86,7 @@ void Conductor::judge_soon(WatchedCluster& cluster) {
         const auto news = judge_what_is_due();
         if (news == News::alerts) {
             distribute_alerts();
-            publish(true);
+            loop_.post([this] { publish(true); });  // the senders of alerts go first
         } else if (news == News::answers) {
             publish_soon();
         } else if (counters_.evaluations - evaluations_published_ >= published_after_evaluations) {

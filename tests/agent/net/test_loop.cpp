@@ -119,4 +119,21 @@ TEST_CASE("work posted from another thread runs on the loop") {
     CHECK(ran_on == std::this_thread::get_id());
 }
 
+TEST_CASE("a task that begins while the loop ends is cancelled, too") {
+    Loop loop;
+    bool has_begun = false;
+    const auto late = [&]() -> Task<void> {
+        has_begun = true;
+        co_await loop.wheel().sleep_until(loop.in(1h));
+    };
+    const auto first = [&]() -> Task<void> {
+        loop.stop();
+        loop.post([&] { loop.spawn(late()); });
+        co_await loop.wheel().sleep_until(loop.in(1h));
+    };
+    loop.spawn(first());
+    loop.run();
+    CHECK(has_begun);
+}
+
 }  // namespace test_loop
