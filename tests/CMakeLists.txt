@@ -84,6 +84,11 @@ set_tests_properties(${unit_tests} PROPERTIES LABELS unit TIMEOUT 300)
 # The same seeds each time. All alerts in their stories must be right.
 add_test(NAME simulation COMMAND simulate --seeds 1000)
 set_tests_properties(simulation PROPERTIES LABELS simulation TIMEOUT 600 PROCESSORS 2)
+# Later seeds that once had a mistake.
+foreach(seed 3757 4087 5199 504900)
+  add_test(NAME simulation_${seed} COMMAND simulate --first ${seed} --seeds 1)
+  set_tests_properties(simulation_${seed} PROPERTIES LABELS simulation TIMEOUT 60)
+endforeach()
 
 # druidwatch_python_tests(LABEL SECONDS PATHS...): one test per file or folder of unittests. Those
 # with real servers run in three lanes, one after the other in each: they measure the agent and not

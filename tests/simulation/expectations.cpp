@@ -406,8 +406,14 @@ void Expectations::add_hosts() {
             const auto tier = std::ranges::find_if(
                 tiers, [&](const auto& one) { return server->name.starts_with(one.first); });
             const auto alert = fmt::format("{} HostDown {}", tier->second, server->name);
+            const auto is_watched = [this, server] {
+                return std::ranges::none_of(world_.druid.brokers(), [&](const Broker& broker) {
+                    return &broker.server == server && !broker.is_watched;
+                });
+            };
             add(
-                alert, [this, none_works] { return none_works() && world_.ensemble.writes(); },
+                alert,
+                [=, this] { return none_works() && world_.ensemble.writes() && is_watched(); },
                 Deadline{world_.session_timeout + 30s, needs, true});
             add(alert, none_works);
         }

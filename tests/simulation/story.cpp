@@ -189,6 +189,8 @@ class Story {
             if (sent.starts_with("agent ")) continue;
             // It looks back ten minutes, so it may fire for longer than its cause.
             if (sent.contains(" LeaderFlapping")) continue;
+            // Its cause is the reload that has removed the second Broker.
+            if (removes_broker_ && sent.starts_with("broker NoRedundancy")) continue;
             const bool is_lost_host = faults_.size() == 1 && faults_.front().is_lost_host;
             if (is_lost_host && !notified_.empty()) {
                 complain({fmt::format("a second notification for one lost host: {}, after {}", sent,
