@@ -69,9 +69,14 @@ class MariaDBSide:
         self.store.start().await_streaming()
         self.store.first.query(f"CREATE USER exporter IDENTIFIED BY '{READER_PASSWORD}'; "
                                "GRANT PROCESS, SLAVE MONITOR, SELECT ON *.* TO exporter")
-        self.exporters = [Exporter(self.lab, f"{node.name}-exporter", "prometheus-mysqld-exporter", [], {
-            "DATA_SOURCE_NAME": f"exporter:{READER_PASSWORD}@({node.address})/"}) for node in self.store.nodes]
+        self.exporters = [self.exporter_of(node) for node in self.store.nodes]
         return self
+
+    def exporter_of(self, node):
+        """The login is in a file, because the version of Debian 13 does not read DATA_SOURCE_NAME."""
+        login = self.lab.root / f"{node.name}-exporter.cnf"
+        login.write_text(f"[client]\nuser=exporter\npassword={READER_PASSWORD}\nhost=127.0.0.1\nport={node.port}\n")
+        return Exporter(self.lab, f"{node.name}-exporter", "prometheus-mysqld-exporter", [f"--config.my-cnf={login}"], {})
 
     def yardsticks(self, sessions, interval):
         return {}

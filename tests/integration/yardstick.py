@@ -14,11 +14,13 @@ ALL_DAY = 100_000
 
 
 class Curl(Server):
-    """Asks one process of Druid, on one kept connection, the question that the agent asks it most often."""
+    """Asks one process of Druid, on one kept connection, a question like the one that the agent asks most often."""
 
     def __init__(self, lab, druid, tls):
         super().__init__(lab, f"curl-{druid.name}")
         _, path, _ = QUESTIONS[druid.role][0]
+        if druid.role == "broker":
+            path = "/status/health"  # the readiness has no body, and after that curl 8.14 takes a TLS connection for dead
         self.url = f"{druid.url}{path}?[1-{ALL_DAY}]"
         self.tls = ["--cacert", tls["ca_file"], "--cert", tls["cert_file"], "--key", tls["key_file"]]
 

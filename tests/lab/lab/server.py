@@ -84,10 +84,15 @@ class Server:
         return self
 
     def restart(self):
-        return self.terminate().start()
+        """Restarts it as fast as possible, because a test may expect that it is back before an alert fires."""
+        self.terminate().start()
+        return self._give_share_of_ready_server()
 
     def await_ready(self):
         wait.for_server(self._ready_or_dead, f"{self.name} is ready (its log: {self.log})")
+        return self._give_share_of_ready_server()
+
+    def _give_share_of_ready_server(self):
         if not self.nice and (process := self.process):
             set_session_nice(process.pid, self.nice_when_ready)
         return self
