@@ -71,8 +71,8 @@ boost::asio::awaitable<Response> probed(ProbeRunner& runner, ProbeRequest reques
     co_return response;
 }
 
-/// Compresses the metrics while they are written. Their text is half as large as all else that the
-/// agent has in memory.
+/// Compresses the metrics while they are written. As one text, they would need several MB for each
+/// thousand nodes.
 Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {
     Gzip packer;
     write_metrics(snapshot, usage,

@@ -19,10 +19,10 @@ NEVER = "1h"  # for the questions that the other watcher does not ask
 
 
 class StandIn(Server):
-    def __init__(self, lab, name, leads, address="127.0.0.1"):
+    def __init__(self, lab, name, leads, address):
         super().__init__(lab, name)
-        self.leads, self.address, self.port = leads, address, lab.port(name)
-        self.node = f"127.0.0.1:{self.port}"
+        self.leads, self.address, self.port = leads, address, lab.port(leads)  # a lab has too few ports to give one to each
+        self.node = f"{address.replace('0.0.0.0', '127.0.0.1')}:{self.port}"
 
     def command(self):
         return [sys.executable, "-SE", HERE / "standin.py", self.address, self.port, self.leads]
@@ -34,16 +34,20 @@ class StandIn(Server):
         return ask.get(f"http://{self.node}/counts").json
 
 
-def agent(lab, clusters, seconds, receiver):
-    """`clusters` has the Coordinators and the Overlords of each cluster, as host:port."""
+def describe_clusters(clusters):
+    """The section `clusters` of the agent. `clusters` has the Coordinators and the Overlords of each cluster, as host:port."""
     def urls(nodes):
         return [f"http://{node}" for node in nodes]
 
+    return [{"name": f"cluster-{number}",
+             "druid": {"discovery": "static", "coordinators": urls(coordinators), "overlords": urls(overlords)}}
+            for number, (coordinators, overlords) in enumerate(clusters)]
+
+
+def agent(lab, clusters, seconds, receiver):
     configuration = {
         "global": {"poll": {"master": f"{seconds}s", "master_slow": NEVER, "duties": NEVER, "properties": NEVER}},
-        "clusters": [{"name": f"cluster-{number}",
-                      "druid": {"discovery": "static", "coordinators": urls(coordinators), "overlords": urls(overlords)}}
-                     for number, (coordinators, overlords) in enumerate(clusters)],
+        "clusters": describe_clusters(clusters),
         "alerting": {"alertmanagers": [receiver.url.rstrip("/")],
                      "overrides": [{"alert": "DruidHaNodeDown", "match": {"tier": "master"}, "hold": "0s"}]},
     }
@@ -83,11 +87,12 @@ def nodes_up(watcher):
             if line.startswith("druid_ha_node_up{") and line.endswith(" 1")}
 
 
-def await_all_seen(watcher, stack, nodes, seconds):
-    """Waits until both watchers have found every node up. The comparison must not begin before that."""
+def await_all_seen(watcher, stack, nodes, seconds, others=0):
+    """Waits until both watchers have found every node up. The comparison must not begin before that. Only druidwatch asks the
+    `others`."""
     # Each node must be up once, but not all at the same moment: on a busy machine, one of hundreds is always late.
     stack.await_value(f"count(max_over_time(probe_success[1m]) == 1) == {nodes}")
-    wait.until(lambda: len(nodes_up(watcher)) == nodes, 5 + seconds, f"druidwatch has found {nodes} nodes up")
+    wait.until(lambda: len(nodes_up(watcher)) == nodes + others, 5 + seconds, "druidwatch has found all nodes up")
 
 
 def arguments_of(parser, **short):

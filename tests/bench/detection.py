@@ -13,6 +13,7 @@ import statistics
 import time
 
 import contest
+import scale
 from lab import wait
 from lab.place import Lab, in_parallel
 from lab.webhook import Webhook
@@ -36,25 +37,27 @@ def kill(leader):
     return at
 
 
-def measure(interval, leaders):
-    """For every leader: the seconds from its end to the alert of each watcher."""
+def measure(interval, leaders, others):
+    """For every leader: the seconds from its end to the alert of each watcher. druidwatch also asks `others` more masters."""
     with Lab() as lab, Webhook(lab) as receiver:
         standby = contest.StandIn(lab, "standby", "never", "0.0.0.0")
-        masters = [contest.StandIn(lab, f"leader-{number}", "always") for number in range(leaders)]
+        masters = [contest.StandIn(lab, f"leader-{number}", "always", f"127.200.{number}.1") for number in range(leaders)]
         in_parallel([server.start for server in [standby, *masters]])
         in_parallel([server.await_ready for server in [standby, *masters]])
         clusters = [([master.node, f"127.1.{number}.2:{standby.port}"], []) for number, master in enumerate(masters)]
 
         exporter = contest.blackbox(lab)
         stack = contest.prometheus(lab, clusters, interval, receiver, exporter)
-        watcher = contest.agent(lab, clusters, interval, receiver)
-        for server in (exporter, stack, watcher):
+        crowd = scale.Masters(lab, "others")
+        watcher = contest.agent(lab, clusters + scale.clusters_of(others, crowd.port), interval, receiver)
+        for server in (exporter, stack, crowd):
             server.start().await_ready()
-        contest.await_all_seen(watcher, stack, 2 * leaders, interval)
+        watcher.start().await_ready(60)
+        contest.await_all_seen(watcher, stack, 2 * leaders, interval, others)
 
         killed = {}
         for master in random.sample(masters, leaders):
-            wait.let_pass(random.uniform(0, min(interval, 2)))
+            wait.let_pass(random.uniform(0.1, 0.5))
             killed[master.node] = kill(master)
 
         patience = 60 + 4 * interval
@@ -66,22 +69,24 @@ def measure(interval, leaders):
     return samples
 
 
-def describe(interval, samples):
+def describe(interval, others, samples):
     median = {name: statistics.median(taken) for name, taken in samples.items()}
     for name, taken in samples.items():
         print(f"  {name:<11} median {median[name] * 1000:9.1f} ms   max {max(taken) * 1000:9.1f} ms   of {len(taken)}")
-    print(f"  median ratio {median['prometheus'] / median['druidwatch']:.0f}x at an interval of {interval} s")
-    return {"interval_seconds": interval, "seconds": samples, "median_seconds": median,
+    print(f"  median ratio {median['prometheus'] / median['druidwatch']:.0f}x at an interval of {interval} s, beside {others} other masters")
+    return {"interval_seconds": interval, "others": others, "seconds": samples, "median_seconds": median,
             "ratio": median["prometheus"] / median["druidwatch"]}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--intervals", type=int, nargs="+", default=[1, 15], metavar="SECONDS")
-    parser.add_argument("--leaders", type=int, default=10, help="how many are killed, at each interval")
-    arguments = contest.arguments_of(parser, intervals=[1], leaders=2)
+    parser.add_argument("--intervals", type=int, nargs="*", default=[1, 15], metavar="SECONDS")
+    parser.add_argument("--leaders", type=int, default=100, help="how many are killed, at each interval")
+    parser.add_argument("--others", type=int, default=5000, help="masters that druidwatch also asks every second, in a last run")
+    arguments = contest.arguments_of(parser, intervals=[], leaders=2, others=10)
     print("SIGKILL of a leader's process → alert at the receiver")
-    results = [describe(interval, measure(interval, arguments.leaders)) for interval in arguments.intervals]
+    runs = [(interval, 0) for interval in arguments.intervals] + ([(1, arguments.others)] if arguments.others else [])
+    results = [describe(interval, others, measure(interval, arguments.leaders, others)) for interval, others in runs]
     contest.keep("detection", arguments, rounds=results)
 
 

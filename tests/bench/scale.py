@@ -1,21 +1,24 @@
-"""Measures how many masters one agent can ask: its CPU time for each probe, and whether it asks them in time.
+"""Measures how many masters one agent can ask: its CPU time for each probe, whether it asks them in time, and what a scrape costs.
 
 HAProxy imitates the masters, because it answers tens of thousands of requests a second with little CPU time. Each cluster has five
-Coordinators and five Overlords, and is healthy: one of each role leads, and the others redirect to it.
+Coordinators and five Overlords, and is healthy: one of each role leads, and the others redirect to it. HAProxy's CPU time is
+the floor: it reads and writes the same messages, and does nearly nothing else.
 """
 import argparse
+import gzip
 import json
 import re
 import time
 
 import contest
-from lab import wait
+from lab import ask, wait
 from lab.agent import Agent
 from lab.haproxy import HAProxy
 from lab.place import Lab
-from lab.usage import lifetime_cpu_seconds, peak_bytes
+from lab.usage import anonymous_bytes, cpu_by_thread, cpu_seconds, peak_bytes
 
 CLUSTER = 10  # masters in a cluster: five Coordinators and five Overlords
+SCRAPE_SECONDS = 5
 
 
 def addresses(cluster, role):
@@ -27,7 +30,7 @@ def addresses(cluster, role):
 class Masters(HAProxy):
     """Answers as Druid's masters do. Each address of 127.0.0.0/8 is another master."""
 
-    max_connections = 12000
+    max_connections = 18000
 
     def configuration(self):
         def answer(status, text, condition):
@@ -47,7 +50,7 @@ defaults
   timeout connect 1s
 frontend masters
   maxconn {self.max_connections}
-  bind 0.0.0.0:{self.port} backlog {self.max_connections}
+  bind 0.0.0.0:{self.port} interface lo backlog {self.max_connections}
   acl leads dst -m end .0
   acl asks_who_leads path_end /isLeader
 """ + "".join([
@@ -67,19 +70,22 @@ frontend masters
         return int(next(row for row in rows if row[:2] == ["masters", "FRONTEND"])[rows[0].index("req_tot")])
 
 
+def clusters_of(masters, port):
+    """The Coordinators and the Overlords of each cluster, as host:port."""
+    return [[[f"{address}:{port}" for address in addresses(number, role)] for role in (0, 1)] for number in range(masters // CLUSTER)]
+
+
 def configuration_of(masters, port, interval):
-    def urls(cluster, role):
-        return [f"http://{address}:{port}" for address in addresses(cluster, role)]
-
-    return json.dumps({
-        "global": {"poll": {"master": interval}},
-        "clusters": [{"name": f"cluster-{number}",
-                      "druid": {"discovery": "static", "coordinators": urls(number, 0), "overlords": urls(number, 1)}}
-                     for number in range(masters // CLUSTER)]})
+    return json.dumps({"global": {"poll": {"master": interval}}, "clusters": contest.describe_clusters(clusters_of(masters, port))})
 
 
-def metric(agent, name):
-    return sum(float(value) for value in re.findall(rf"^{name}(?:{{.*}})? (\S+)$", agent.metrics(), re.MULTILINE))
+def scrape(agent):
+    """The compressed metrics, as Prometheus asks for them."""
+    return ask.get(agent.url + "/metrics", timeout=10, headers={"Accept-Encoding": "gzip"}).body
+
+
+def missed_rounds(metrics):
+    return float(re.search(rb"\ndruidwatch_missed_rounds_total (\S+)", gzip.decompress(metrics))[1])
 
 
 def measure(masters, interval, settle, seconds):
@@ -87,27 +93,39 @@ def measure(masters, interval, settle, seconds):
         druid = Masters(lab, "masters").start().await_ready()
         agent = Agent(lab, configuration_of(masters, druid.port, f"{interval}s")).start().await_ready(60)
         wait.let_pass(settle)  # the agent asks all other questions once soon after its start
-        before = (time.monotonic(), lifetime_cpu_seconds(agent), druid.answered(), metric(agent, "druidwatch_missed_rounds_total"))
-        wait.let_pass(seconds)
-        after = (time.monotonic(), lifetime_cpu_seconds(agent), druid.answered(), metric(agent, "druidwatch_missed_rounds_total"))
-        took, cpu, answered, missed = (end - begin for begin, end in zip(before, after, strict=True))
+
+        def counters():
+            threads = cpu_by_thread(agent)
+            asking = threads.pop(str(agent.process.pid))
+            return time.monotonic(), asking, sum(threads.values()), cpu_seconds(druid), druid.answered()
+
+        first = scrape(agent)
+        scrapes = max(1, seconds // SCRAPE_SECONDS)
+        before = counters()
+        for _ in range(scrapes):
+            wait.let_pass(seconds / scrapes)
+            last = scrape(agent)
+        took, asking, serving, floor, answered = (end - begin for begin, end in zip(before, counters(), strict=True))
+        cpu = asking + serving
         return {"masters": masters, "probes_per_second": answered / took, "cores": cpu / took, "us_per_probe": cpu / answered * 1e6,
-                "missed_rounds": missed, "peak_bytes": peak_bytes(agent), "alerts": len(agent.alerts())}
+                "times_haproxy": cpu / floor, "ms_per_scrape": serving / scrapes * 1e3, "private_bytes": anonymous_bytes(agent),
+                "missed_rounds": missed_rounds(last) - missed_rounds(first), "peak_bytes": peak_bytes(agent), "alerts": len(agent.alerts())}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--masters", type=int, nargs="+", default=[100, 1000])
+    parser.add_argument("--masters", type=int, nargs="+", default=[100, 1000, 10000])
     parser.add_argument("--interval", type=int, default=1, metavar="SECONDS")
     parser.add_argument("--settle", type=int, default=15, metavar="SECONDS", help="from the start of the agent until it is measured")
     parser.add_argument("--seconds", type=int, default=20, help="how long it is measured")
     arguments = contest.arguments_of(parser, masters=[100], settle=1, seconds=3)
-    print(f"isLeader of every master every {arguments.interval} s")
+    print(f"isLeader of every master every {arguments.interval} s, a scrape every {SCRAPE_SECONDS} s")
     rows = [measure(masters, arguments.interval, arguments.settle, arguments.seconds) for masters in arguments.masters]
     for row in rows:
         print(f"  {row['masters']:6} masters  {row['probes_per_second']:6.0f} probes/s  {row['cores']:5.0%} of a core  "
-              f"{row['us_per_probe']:5.0f} µs a probe  {row['missed_rounds']:6.0f} rounds missed  "
-              f"{row['peak_bytes'] / 2**20:4.0f} MiB  {row['alerts']} alerts")
+              f"{row['us_per_probe']:4.0f} µs a probe ({row['times_haproxy']:.1f}x HAProxy)  {row['missed_rounds']:.0f} rounds missed\n"
+              f"{'':18}{row['ms_per_scrape']:.1f} ms a scrape  {row['private_bytes'] / 1e6:.0f} MB private  "
+              f"{row['peak_bytes'] / 1e6:.0f} MB at most, with libraries  {row['alerts']} alerts")
     contest.keep("scale", arguments, rows=rows)
 
 
