@@ -11,8 +11,6 @@ PROVIDER = "/usr/lib/galera/libgalera_smm.so"
 # By default, a member suspects a silent one after 5 s, and goes on without it after 15 s.
 HASTY = "evs.keepalive_period=PT0.5S;evs.inactive_check_period=PT0.5S;evs.suspect_timeout=PT2S;evs.inactive_timeout=PT5S"
 
-GATHER_SECONDS = 90  # members that have not found each other by then never will
-
 
 class Member(MariaDB):
     """One server of a Galera cluster. Set `begins` before its start if it is the first one, which begins a new cluster."""
@@ -56,7 +54,7 @@ class Galera:
         return self.nodes[0]
 
     def start(self):
-        """Starts the members. The others get a copy of the first one's data, so that it need not be sent to them."""
+        """Starts the first member; `await_streaming` starts the others. They get a copy of its data, so that it need not be sent."""
         if not self.first.data.exists():
             self.first.begins = True
             self.first.initialize().terminate()
@@ -65,7 +63,6 @@ class Galera:
                 for path in [node.data, *node.data.rglob("*")] if node.user else []:
                     shutil.chown(path, node.user)
         self._begin(self.first)
-        in_parallel([node.start for node in self.nodes[1:]])
         return self
 
     def _begin(self, node):
@@ -76,32 +73,35 @@ class Galera:
         node.begins = False
 
     @property
-    def votes(self):
-        return len(self.nodes)
+    def voters(self):
+        return self.nodes
 
     def whole(self):
-        return all(node.synced and node.status("cluster_size") == str(self.votes) for node in self.nodes)
+        return all(node.synced and node.status("cluster_size") == str(len(self.voters)) for node in self.nodes)
 
     def await_streaming(self):
         """Waits until every member is connected and has the data of the others."""
-        if not wait.perhaps(self._gather, GATHER_SECONDS, poll=0.2):
-            self._begin_anew()
-            wait.for_server(self._gather, f"{self.first.name} and its {len(self.nodes) - 1} peers are synced", poll=0.2)
+        wait.for_server(self._gather, f"{self.first.name} and its {len(self.nodes) - 1} peers are synced", poll=0.2)
         return self
 
     def _gather(self):
-        """Restarts members that have ended, and tells whether the cluster is whole. A member ends if it finds no primary component
-        within half a minute (`pc.wait_prim_timeout`)."""
+        """Starts the next voter that does not run, and tells whether the cluster is whole.
+
+        They must join one after the other. Otherwise the primary component may break up during a state transfer. Then the donor logs
+        "sst sent called when not SST donor", and stays Donor/Desynced (seen with MariaDB 10.11).
+        """
         for node in self.nodes:
-            if not node.running:
-                node.start()
-        return self.whole()
+            if node.running and not node.synced:
+                raise OSError(f"{node.name} is {node.status('local_state_comment')}; the end of its log:\n{node.log_tail()}")
+        missing = [voter for voter in self.voters if not voter.running]
+        if missing:
+            missing[0].start()
+        return not missing and self.whole()
 
     def _begin_anew(self):
-        """Restarts the whole cluster. Members that lose each other during their start may wait for each other for ever."""
-        in_parallel([node.kill for node in self.nodes])
+        """Ends the whole cluster, and starts its first member."""
+        in_parallel([voter.kill for voter in self.voters])
         self._begin(self.first)
-        in_parallel([node.start for node in self.nodes[1:]])
 
     def repair(self):
         for node in self.nodes:
@@ -119,14 +119,12 @@ class Galera:
 class ArbitratedGalera(Galera):
     """Two members and an arbitrator (garbd). It has a vote, but no data, and clients can't connect to it."""
 
-    votes = 3
-
     def __init__(self, lab: Lab, prefix: str = "galera") -> None:
         super().__init__(lab, 2, prefix=prefix)
         name = f"{prefix}garbd"
         self.arbitrator = Client(lab, name, ["garbd", "--group=lab", f"--address={self.first.base_settings()['wsrep_cluster_address']}",
                                              f"--options=gmcast.listen_addr=tcp://127.0.0.1:{lab.port(name)};{HASTY}"])
 
-    def _gather(self) -> bool:
-        self.arbitrator.start()
-        return super()._gather()
+    @property
+    def voters(self):
+        return [*self.nodes, self.arbitrator]

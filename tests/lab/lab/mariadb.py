@@ -46,7 +46,9 @@ def empty_data(lab):
         if not (folder / "data" / "mysql").exists():
             if user := as_server():
                 shutil.chown(folder, user)
-            subprocess.run(["mariadb-install-db", "--no-defaults", f"--datadir={folder}/data", "--auth-root-authentication-method=normal",
+            # A server that starts removes the temporary tables in its tmpdir, also those of another lab.
+            subprocess.run(["mariadb-install-db", "--no-defaults", f"--datadir={folder}/data", f"--tmpdir={folder}",
+                            "--auth-root-authentication-method=normal",
                             "--skip-test-db", "--skip-name-resolve", "--innodb-log-file-size=4M", *([f"--user={user}"] if user else [])],
                            check=True, stdin=subprocess.DEVNULL, capture_output=True, cwd=folder)
     return folder / "data"
