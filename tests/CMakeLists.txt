@@ -21,6 +21,9 @@ druidwatch_settle(page_server)
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/simulation/*.cpp)
 add_executable(simulate ${sources})
 target_link_libraries(simulate PRIVATE druidwatch_recording druidwatch_test_support Boost::program_options)
+if(NOT DRUIDWATCH_SANITIZE)
+  target_link_libraries(simulate PRIVATE PkgConfig::jemalloc)
+endif()
 druidwatch_settle(simulate)
 
 # What exporters/prometheus/METRICS.md has to say.

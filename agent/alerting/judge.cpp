@@ -1,6 +1,6 @@
 #include "alerting/judge.hpp"
 
-#include <set>
+#include <algorithm>
 
 #include "alerting/maintenance.hpp"
 #include "invariants/moment.hpp"
@@ -89,10 +89,11 @@ std::vector<Judgement> make_judgements(const std::string& cluster,
                                        const std::vector<JudgedInvariant>& judged,
                                        const std::vector<config::Override>& overrides,
                                        const Lifecycle* alerts) {
-    const auto open = alerts ? alerts->open_rows() : std::set<InvariantId>{};
+    const auto open = alerts ? alerts->open_rows() : std::vector<InvariantId>{};
     std::vector<Judgement> all;
+    all.reserve(judged.size() / 3);  // enough during most outages
     for (const auto& [invariant, verdicts] : judged) {
-        const bool may_end_an_alert = !alerts || open.contains(invariant->id);
+        const bool may_end_an_alert = !alerts || std::ranges::count(open, invariant->id) > 0;
         for (const auto& verdict : verdicts) {
             if (verdict.state == State::holds && !may_end_an_alert) continue;
             const bool is_wrong = verdict.state == State::violated;

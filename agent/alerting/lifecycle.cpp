@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <boost/container_hash/hash.hpp>
 #include <fmt/format.h>
 
 namespace druidwatch::alerting {
@@ -13,6 +14,10 @@ namespace {
 
 /// For how long it is remembered that a verdict was unknown. Usual holds are much shorter.
 constexpr milliseconds unknown_remembered = 24h;
+
+std::size_t hash_of(const AlertKey& key) {
+    return boost::hash_value(std::tie(key.cluster, key.tier, key.name, key.node));
+}
 
 }  // namespace
 
@@ -25,8 +30,9 @@ bool Lifecycle::step(std::span<const Judgement> judgements, Instant now) {
         if (entry.unseen_until && now.mono < *entry.unseen_until) continue;
         changed = resolve(entry, now) || changed;
     }
-    std::erase_if(last_unknown_,
-                  [&](const auto& one) { return now.mono - one.second > unknown_remembered; });
+    const auto too_old = std::ranges::remove_if(
+        last_unknown_, [&](const auto& one) { return now.mono - one.second > unknown_remembered; });
+    last_unknown_.erase(too_old.begin(), too_old.end());
     flapping_.forget_old(now.mono);
     std::erase_if(entries_, [&](const auto& item) {
         const auto& entry = item.second;
@@ -42,7 +48,7 @@ void Lifecycle::leave_out(Monotonic::duration time) {
 bool Lifecycle::apply(const Judgement& judgement, Instant now) {
     auto found = entries_.find(judgement.key);
     const bool alive = found != entries_.end() && found->second.alert.state != AlertState::resolved;
-    if (judgement.state == State::unknown) last_unknown_[judgement.key] = now.mono;
+    if (judgement.state == State::unknown) last_unknown_[hash_of(judgement.key)] = now.mono;
     if (!alive && judgement.state != State::violated) return false;
     if (!alive) found = entries_.insert_or_assign(judgement.key, begin(judgement, now)).first;
     auto& entry = found->second;
@@ -85,7 +91,7 @@ bool Lifecycle::resolve_if_proved(Entry& entry, const Judgement& judgement, Inst
 
 Lifecycle::Entry Lifecycle::begin(const Judgement& judgement, Instant now) const {
     const auto since = judgement.since.value_or(now);
-    const auto unknown = last_unknown_.find(judgement.key);
+    const auto unknown = last_unknown_.find(hash_of(judgement.key));
     const auto counted_from =
         unknown == last_unknown_.end() ? since.mono : std::max(since.mono, unknown->second);
     auto past_cause = cause_in_the_past(judgement);
@@ -177,6 +183,7 @@ bool Lifecycle::resolve(Entry& entry, Instant now) {
 
 std::vector<Alert> Lifecycle::alerts() const {
     std::vector<Alert> all;
+    all.reserve(entries_.size());
     for (const auto& [key, entry] : entries_) {
         if (entry.alert.state == AlertState::pending && !entry.is_pending()) continue;
         auto& alert = all.emplace_back(entry.alert);
@@ -198,10 +205,10 @@ std::vector<AlertKey> Lifecycle::pending() const {
     return keys;
 }
 
-std::set<invariants::InvariantId> Lifecycle::open_rows() const {
-    std::set<invariants::InvariantId> rows;
+std::vector<invariants::InvariantId> Lifecycle::open_rows() const {
+    std::vector<invariants::InvariantId> rows;
     for (const auto& [key, entry] : entries_) {
-        if (entry.alert.state != AlertState::resolved) rows.insert({key.tier, key.name});
+        if (entry.alert.state != AlertState::resolved) rows.push_back({key.tier, key.name});
     }
     return rows;
 }

@@ -2,10 +2,11 @@
 
 #include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <string_view>
 #include <vector>
+
+#include <boost/container/flat_map.hpp>
 
 #include "alerting/alert.hpp"
 #include "alerting/flapping.hpp"
@@ -77,7 +78,7 @@ class Lifecycle {
 
     /// The rows of the catalog that have an alert which has not resolved. The result points into
     /// the alerts: use it before the next `step`.
-    std::set<invariants::InvariantId> open_rows() const;
+    std::vector<invariants::InvariantId> open_rows() const;
 
     /// Everything that `restore` needs after a restart.
     std::vector<RememberedAlert> remember(Instant now) const;
@@ -125,7 +126,10 @@ class Lifecycle {
     static bool resolve(Entry& entry, Instant now);
 
     std::map<AlertKey, Entry> entries_;
-    std::map<AlertKey, Monotonic> last_unknown_;
+    /// When each verdict was last unknown. Most verdicts are unknown after a start, so only a hash
+    /// of the key is kept. If two keys had the same hash, an alert would at worst wait its whole
+    /// hold.
+    boost::container::flat_map<std::size_t, Monotonic> last_unknown_;
     Flapping flapping_;
 };
 

@@ -37,7 +37,14 @@ struct Group {
     bool is_down = false;      ///< it is certain that no Broker of it serves
     bool may_be_busy = false;  ///< a Broker is ready, but silent to queries
     std::vector<std::string> unclear;
-    EvidenceList evidence;
+    std::vector<const Broker*> brokers;
+
+    EvidenceList evidence() const {
+        EvidenceList all;
+        for (const auto* one : brokers)
+            std::ranges::move(evidence_of(*one), std::back_inserter(all));
+        return all;
+    }
 };
 
 /// Groups the Brokers by service. If any Broker has another service than the usual one, a Broker
@@ -56,7 +63,7 @@ std::vector<Group> groups_of(const ClusterView& view, Monotonic now) {
         if (group == groups.end()) {
             group = groups.insert(group, {.service = service, .is_down = true});
         }
-        for (auto& line : evidence_of(broker)) group->evidence.push_back(std::move(line));
+        group->brokers.push_back(&broker);
         const auto serving = serves(view, broker, now);
         if (serving == true) ++group->serving;
         group->is_down = group->is_down && serving == false;
@@ -93,10 +100,10 @@ Verdict worst_of(const std::vector<Group>& groups, const Rule& rule) {
 Verdict unclear(const Group& group) {
     if (group.service.empty()) {
         return unknown(fmt::format("{} does not tell its druid.service.", group.unclear.front()),
-                       group.evidence);
+                       group.evidence());
     }
     return unknown(fmt::format("It is not known whether {} can serve.", enumerate(group.unclear)),
-                   group.evidence);
+                   group.evidence());
 }
 
 /// The verdict of NoneServing if the agent knows no Broker, see `are_missing`.
@@ -269,7 +276,7 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
         if (!group.unclear.empty()) return unclear(group);
         auto none_serves = violated(
             fmt::format("No {} is ready and answers SELECT 1: Druid answers no queries.", title),
-            group.evidence);
+            group.evidence());
         return group.may_be_busy ? std::move(none_serves).after(busy_hold) : none_serves;
     });
     const auto* router = router_without_broker(view, now);
@@ -292,23 +299,23 @@ Verdict no_redundancy(const ClusterView& view, Monotonic now) {
         if (!group.unclear.empty()) return unclear(group);
         if (replaced != brokers.end())
             return unknown(fmt::format("A new Broker may have replaced {}.", replaced->node),
-                           group.evidence);
+                           group.evidence());
         if (group.serving == 0)
-            return violated(fmt::format("No {} serves.", title), group.evidence);
+            return violated(fmt::format("No {} serves.", title), group.evidence());
         if (!view.druid->knows_all_masters)
-            return unknown("The agent was not told yet which Brokers there are.", group.evidence);
+            return unknown("The agent was not told yet which Brokers there are.", group.evidence());
         if (auto others = unwatched_brokers(view, now))
             return unknown("Druid has Brokers that are not watched.", {*std::move(others)});
         return violated(
             fmt::format("Only one {} serves. If it fails, Druid answers no queries.", title),
-            group.evidence);
+            group.evidence());
     });
 }
 
 Verdicts node_down(const ClusterView& view, Monotonic now) {
     return judge_each(view.druid->brokers, [&](const Broker& broker) {
         const auto life = life_of(view, broker, now);
-        if (life == Life::down && was_removed(view, broker)) return holds();
+        if (life == Life::up || (life == Life::down && was_removed(view, broker))) return holds();
         return process_down(life, "Broker", broker.node, broker.reached_by(now),
                             evidence_of(broker));
     });

@@ -70,7 +70,6 @@ Verdict reached_by_peer(const std::string& node, const cluster::PeerWord& word,
 
 Verdict process_down(Life life, std::string_view kind, const std::string& node,
                      const cluster::PeerWord* by_peer, cluster::EvidenceList evidence) {
-    if (life == Life::up) return holds();
     if (by_peer) return reached_by_peer(node, *by_peer, std::move(evidence));
     if (life == Life::down) {
         return violated(fmt::format("{} {} is down.", kind, node), std::move(evidence));

@@ -47,7 +47,8 @@ bool may_be_replaced(const cluster::ClusterView& view, const cluster::Process& p
 Verdict reached_by_peer(const std::string& node, const cluster::PeerWord& word,
                         cluster::EvidenceList evidence);
 
-/// The verdict of NodeDown for a Druid process. `kind` is what a person calls it: "Broker".
+/// The verdict of NodeDown for a Druid process that is not up. `kind` is what a person calls it:
+/// "Broker".
 Verdict process_down(Life life, std::string_view kind, const std::string& node,
                      const cluster::PeerWord* by_peer, cluster::EvidenceList evidence);
 

@@ -218,7 +218,7 @@ Verdict configuration_diverges(const ClusterView& view, Monotonic now) {
 Verdicts node_down(const ClusterView& view, Monotonic now) {
     return judge_each(view.druid->masters, [&](const Master& master) {
         const auto life = life_of(view, master, now);
-        if (life == Life::down && was_removed(view, master)) return holds();
+        if (life == Life::up || (life == Life::down && was_removed(view, master))) return holds();
         return process_down(life, "Master", master.node, master.reached_by(now),
                             evidence_of(master));
     });

@@ -189,6 +189,19 @@ bool druid_may_keep_its_sessions(const MetadataView& view, const DatabaseNode& e
     });
 }
 
+/// Which server answers at each host of the endpoint, and at each node.
+EvidenceList evidence_of_servers(const MetadataView& view, Monotonic now) {
+    EvidenceList evidence;
+    const auto add = [&](const DatabaseNode& node) {
+        const auto* state = node.state.current(now);
+        auto lines = state ? evidence_from(node, "server " + state->identity) : evidence_from(node);
+        std::ranges::move(lines, std::back_inserter(evidence));
+    };
+    std::ranges::for_each(view.endpoint->hosts, add);
+    std::ranges::for_each(view.nodes, add);
+    return evidence;
+}
+
 }  // namespace
 
 Verdict no_primary(const MetadataView& view, Monotonic now) {
@@ -328,20 +341,12 @@ Verdict no_failover_candidate(const MetadataView& view, Monotonic now) {
 
 Verdict endpoint_not_primary(const MetadataView& view, Monotonic now) {
     const auto& endpoint = host_of_druid(view, now);
-    EvidenceList evidence;
-    const auto add = [&](const DatabaseNode& node) {
-        const auto* state = node.state.current(now);
-        auto lines = state ? evidence_from(node, "server " + state->identity) : evidence_from(node);
-        std::ranges::move(lines, std::back_inserter(evidence));
-    };
-    std::ranges::for_each(view.endpoint->hosts, add);
-    std::ranges::for_each(view.nodes, add);
     if (may_be_another_server_for_druid(view, endpoint)) {
         return unknown(
             fmt::format("On the agent's host, {} does not lead to a node of the metadata "
                         "store. Druid may reach another server by this name.",
                         endpoint.node),
-            evidence);
+            evidence_of_servers(view, now));
     }
     const auto* state = endpoint.state.current(now);
     const auto* primary = view.primary(now);
@@ -349,7 +354,7 @@ Verdict endpoint_not_primary(const MetadataView& view, Monotonic now) {
         state && primary && is_same_server(*state, *primary->state.current(now));
     if (state && !takes_writes(view, *state, now) && !is_primary) {
         return violated(fmt::format("Druid connects to {}, which is not writable.", endpoint.node),
-                        evidence);
+                        evidence_of_servers(view, now));
     }
     const auto& first = view.endpoint->hosts.front();
     if (state && &endpoint != &first &&
@@ -358,33 +363,33 @@ Verdict endpoint_not_primary(const MetadataView& view, Monotonic now) {
             fmt::format("Druid's driver can't connect to {}. It uses {} instead, where it can only "
                         "read. Set failOverReadOnly=false in its connectURI.",
                         first.node, endpoint.node),
-            evidence);
+            evidence_of_servers(view, now));
     }
     if (state && primary && !is_primary &&
         !is_one_of_several_primaries(*state, *primary->state.current(now))) {
         return violated(
             fmt::format("Druid connects to {}, which is writable but is not the primary {}.",
                         endpoint.node, primary->node),
-            evidence);
+            evidence_of_servers(view, now));
     }
     if (state && (primary || view.nodes.empty())) return holds();
     if (state) {
         return unknown(
             "Druid's database address is writable, but it is not known which node is the primary.",
-            evidence);
+            evidence_of_servers(view, now));
     }
     if (druid_may_keep_its_sessions(view, endpoint, now)) {
         return unknown(
             fmt::format("{} accepts no new session of the agent, but Druid may still use "
                         "those that it has.",
                         endpoint.node),
-            evidence);
+            evidence_of_servers(view, now));
     }
     const auto reached = reach(endpoint.state, now);
     if (reached == Reach::down || reached == Reach::rejected) {
         return violated(
             fmt::format("Druid connects to {}, which accepts no connection.", endpoint.node),
-            evidence);
+            evidence_of_servers(view, now));
     }
     // If there is no primary, the endpoint cannot lead to one. This must be said although the
     // endpoint is silent: a proxy that looks for a dead server may not answer for a while (HAProxy
@@ -393,10 +398,10 @@ Verdict endpoint_not_primary(const MetadataView& view, Monotonic now) {
         return violated(
             fmt::format("Druid connects to {}, but there is no primary that it could lead to.",
                         endpoint.node),
-            evidence);
+            evidence_of_servers(view, now));
     }
     return unknown(fmt::format("The agent gets no answer from {}, but Druid may.", endpoint.node),
-                   evidence);
+                   evidence_of_servers(view, now));
 }
 
 Verdict commits_stalled(const MetadataView& view, Monotonic now) {

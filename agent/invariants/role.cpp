@@ -291,12 +291,9 @@ Verdict multiple_leaders(const ClusterView& view, Role role, Monotonic now) {
 }
 
 Verdicts leader_unhealthy(const ClusterView& view, Role role, Monotonic now) {
-    Verdicts verdicts;
-    for (const auto& master : view.druid->masters) {
-        if (!master.role(role)) continue;
-        verdicts.push_back(leader_health(view, role, master, now).of(master.node));
-    }
-    return verdicts;
+    return judge_each_master(view, role, [&](const cluster::Master& master) {
+        return leader_health(view, role, master, now);
+    });
 }
 
 Verdict no_standby(const ClusterView& view, Role role, Monotonic now) {

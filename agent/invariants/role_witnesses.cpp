@@ -195,22 +195,15 @@ Verdict latch_mismatch(const ClusterView& view, Role role, Monotonic now) {
 }
 
 Verdicts redirect_broken(const ClusterView& view, Role role, Monotonic now) {
-    Verdicts verdicts;
-    for (const auto& master : view.druid->masters) {
-        const auto* answers = master.role(role);
-        if (!answers) continue;
-        verdicts.push_back(redirect_of(view, role, master, *answers, now).of(master.node));
-    }
-    return verdicts;
+    return judge_each_master(view, role, [&](const cluster::Master& master) {
+        return redirect_of(view, role, master, *master.role(role), now);
+    });
 }
 
 Verdicts standby_not_candidate(const ClusterView& view, Role role, Monotonic now) {
-    Verdicts verdicts;
-    for (const auto& master : view.druid->masters) {
-        if (!master.role(role)) continue;
-        verdicts.push_back(candidacy_of(view, role, master, now).of(master.node));
-    }
-    return verdicts;
+    return judge_each_master(view, role, [&](const cluster::Master& master) {
+        return candidacy_of(view, role, master, now);
+    });
 }
 
 }  // namespace druidwatch::invariants::role

@@ -204,21 +204,14 @@ Verdict duties_of(const Master& master, Monotonic now) {
 }  // namespace
 
 Verdicts leader_not_initialized(const ClusterView& view, Role role, Monotonic now) {
-    Verdicts verdicts;
-    for (const auto& master : view.druid->masters) {
-        if (!master.role(role)) continue;
-        verdicts.push_back(initialized(view, role, master, now).of(master.node));
-    }
-    return verdicts;
+    return judge_each_master(view, role, [&](const cluster::Master& master) {
+        return initialized(view, role, master, now);
+    });
 }
 
 Verdicts duties_stale(const ClusterView& view, Role role, Monotonic now) {
-    Verdicts verdicts;
-    for (const auto& master : view.druid->masters) {
-        if (!master.role(role)) continue;
-        verdicts.push_back(duties_of(master, now).of(master.node));
-    }
-    return verdicts;
+    return judge_each_master(view, role,
+                             [&](const cluster::Master& master) { return duties_of(master, now); });
 }
 
 }  // namespace druidwatch::invariants::role

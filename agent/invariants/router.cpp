@@ -55,7 +55,7 @@ Verdicts node_down(const ClusterView& view, Monotonic now) {
         const auto* by_peer = router.reached_by(now);
         const auto reached = cluster::reach(router.healthy, now);
         const auto life = unless_reached(life_of(view, router, reached, now), by_peer);
-        if (life == Life::down && was_removed(view, router)) return holds();
+        if (life == Life::up || (life == Life::down && was_removed(view, router))) return holds();
         return process_down(life, "Router", router.node, by_peer, evidence_of(router));
     });
 }

@@ -16,8 +16,6 @@ std::string_view name_of(State state) {
     std::unreachable();
 }
 
-Verdict holds() { return {.state = State::holds}; }
-
 Verdict violated(std::string text, cluster::EvidenceList evidence) {
     return {.state = State::violated, .text = std::move(text), .evidence = std::move(evidence)};
 }

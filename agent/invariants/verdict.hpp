@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -44,7 +45,7 @@ struct Verdict {
     }
 };
 
-Verdict holds();
+inline Verdict holds() { return {.state = State::holds}; }
 Verdict violated(std::string text, cluster::EvidenceList evidence);
 Verdict unknown(std::string text, cluster::EvidenceList evidence = {});
 
@@ -55,7 +56,20 @@ template <class Nodes, class Judge>
 Verdicts judge_each(const Nodes& nodes, Judge judge) {
     Verdicts all;
     all.reserve(nodes.size());
-    for (const auto& node : nodes) all.push_back(Verdict(judge(node)).of(node.node));
+    for (const auto& node : nodes) all.emplace_back(judge(node)).node = node.node;
+    return all;
+}
+
+/// Does the same for every master that has the role.
+template <class Judge>
+Verdicts judge_each_master(const cluster::ClusterView& view, cluster::Role role, Judge judge) {
+    const auto& masters = view.druid->masters;
+    const auto has_role = [role](const cluster::Master& one) { return one.role(role) != nullptr; };
+    Verdicts all;
+    all.reserve(static_cast<std::size_t>(std::ranges::count_if(masters, has_role)));
+    for (const auto& master : masters) {
+        if (has_role(master)) all.emplace_back(judge(master)).node = master.node;
+    }
     return all;
 }
 

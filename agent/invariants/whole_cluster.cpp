@@ -23,8 +23,23 @@ using cluster::ClusterView;
 using cluster::EvidenceList;
 using cluster::Reach;
 
+namespace {
+
+/// Returns a function that does `by_node[node]`. It searches only once for the questions of a node,
+/// which `for_each_track` visits one after the other.
+template <class Value>
+auto entry_finder(std::map<std::string, Value>& by_node) {
+    return [&by_node, last = by_node.end()](const std::string& node) mutable -> Value& {
+        if (last == by_node.end() || last->first != node) last = by_node.try_emplace(node).first;
+        return last->second;
+    };
+}
+
+}  // namespace
+
 std::map<std::string, NewestResult> newest_results(const ClusterView& view, Monotonic now) {
     std::map<std::string, NewestResult> words;
+    auto word_of = entry_finder(words);
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
         const auto* newest = track.newest();
         // The ensemble is no node: latches are read through members, which are asked themselves.
@@ -38,7 +53,7 @@ std::map<std::string, NewestResult> newest_results(const ClusterView& view, Mono
             at = {};
             if (reached != Reach::silent) reached = Reach::unknown;
         }
-        auto& word = words[asked.node];
+        auto& word = word_of(asked.node);
         if (at < word.at) return;
         word = {.reach = reached,
                 .at = at,
@@ -126,8 +141,10 @@ constexpr milliseconds znodes_found_within = 30s;
 
 Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now) {
     Gaps gaps;
+    auto gaps_of = entry_finder(gaps);
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
-        auto& list = gaps[asked.node];
+        auto& list = gaps_of(asked.node);
+        if (!track.failing_since()) return;
         // By default, Routers forward nothing to masters. Then there is nothing to watch.
         if (asked.tier == "router" && asked.irregularly) return;
         // They matter only to ViewDiverges, which says then that they are not known.
@@ -136,7 +153,6 @@ Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now)
         // With a quorum, latches and announcements can be read through any member. After its start,
         // and after a lost session, the agent needs some seconds for that.
         const bool is_unread = asked.node == cluster::whole_ensemble && !quorum_lost &&
-                               track.failing_since() &&
                                now - *track.failing_since() >= znodes_found_within;
         if (reached == Reach::not_allowed || is_unread) {
             list.push_back(said(asked.node, *track.newest(), {}));
@@ -252,6 +268,7 @@ Verdicts target_unknown(const Moment& moment) {
     if (view.metadata) add_gaps(*view.metadata, now, gaps);
     add_gaps(view, now, gaps);
     Verdicts verdicts;
+    verdicts.reserve(gaps.size());
     std::set<std::string> reached_only_by_peers;
     for_each_node(view, [&](const auto& node) {
         const auto* by_peer = node.reached_by(now);

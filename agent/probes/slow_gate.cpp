@@ -83,6 +83,7 @@ net::Task<std::optional<HttpExchange>> SlowGate::ask(net::HttpRequest request) {
         question_limit_.overdue(loop_.now().mono);
         co_return silence();
     }
+    open_.reset();
     question_limit_.settled();
     question_limit_.in_time();
     co_return HttpExchange{.attempted = attempted,

@@ -63,7 +63,7 @@ class SlowGate {
     SlowQuestionLimit question_limit_;
     net::ConcurrencyLimit concurrency_limit_;
     std::unique_ptr<net::Alarm> next_look_;  ///< set while a question that was turned away waits
-    std::shared_ptr<Question> open_;         ///< the last question that was asked
+    std::shared_ptr<Question> open_;         ///< the last question, unless it was answered in time
     net::TaskHandle request_;
 };
 

@@ -106,7 +106,8 @@ Cadence Agent::cadence(std::string_view what, config::Pace pace) const {
 
 Question& Agent::add(std::string_view tier, std::string_view what, config::Pace pace,
                      Exchange exchange, milliseconds patience) {
-    return questions_.emplace_back(tier, cadence(what, pace), std::move(exchange), patience);
+    return *questions_.emplace_back(
+        std::make_unique<Question>(tier, cadence(what, pace), std::move(exchange), patience));
 }
 
 SlowRound& Agent::add_slow(std::string_view tier, std::string_view what, config::Pace pace,
@@ -378,7 +379,7 @@ void Agent::step(Instant now, Time time) {
     hold_sessions();
     watch_tree();
     for (auto& gate : gates_) gate.step(now);
-    for (auto& question : questions_) question.step(now);
+    for (auto& question : questions_) question->step(now);
     for (auto& round : slow_) round.step(now);
     judge();
 }
@@ -458,8 +459,7 @@ void Agent::judge() {
     due_ = false;
     // The answers of this step have come by then.
     const auto now = now_ + 3ms;
-    known_->evaluate(now);
-    ++judgements_;
+    have_alerts_changed_ |= known_->evaluate(now);
     judged_at_ = now.mono;
     alarm_ = std::min(known_->next_deadline(judged_at_).value_or(Monotonic::max()),
                       now.mono + WatchedCluster::renewal);
@@ -468,10 +468,16 @@ void Agent::judge() {
     };
     const bool masters =
         suspicious("master") || suspicious("coordinator") || suspicious("overlord");
+    // The questions of a tier follow each other.
+    std::string_view tier = "master";
+    bool is_hurried = masters;
     const auto hurry = [&](auto& asked) {
-        asked.set_suspicious(asked.tier() == "master" ? masters : suspicious(asked.tier()), now_);
+        if (std::exchange(tier, asked.tier()) != asked.tier()) {
+            is_hurried = tier == "master" ? masters : suspicious(tier);
+        }
+        asked.set_suspicious(is_hurried, now_);
     };
-    std::ranges::for_each(questions_, hurry);
+    for (auto& question : questions_) hurry(*question);
     std::ranges::for_each(slow_, hurry);
 }
 

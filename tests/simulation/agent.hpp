@@ -1,8 +1,9 @@
 #pragma once
 
 #include <array>
-#include <list>
+#include <deque>
 #include <memory>
+#include <utility>
 
 #include "simulation/answers.hpp"
 #include "watch/view_writer.hpp"
@@ -31,8 +32,8 @@ class Agent {
     void restart(Instant now);
 
     const watch::KnownCluster& known() const { return *known_; }
-    /// How often it has judged the cluster.
-    std::uint64_t judgements() const { return judgements_; }
+    /// Whether an alert has fired or resolved since the last call.
+    bool take_alert_change() { return std::exchange(have_alerts_changed_, false); }
     /// Whether nothing is suspected and no alert is pending.
     bool is_calm() const;
 
@@ -95,9 +96,9 @@ class Agent {
     Time time_{0};
     std::unique_ptr<watch::KnownCluster> known_;
     std::unique_ptr<watch::ViewWriter> writer_;
-    std::list<Question> questions_;
-    std::list<SlowGate> gates_;
-    std::list<SlowRound> slow_;
+    std::vector<std::unique_ptr<Question>> questions_;
+    std::deque<SlowGate> gates_;
+    std::deque<SlowRound> slow_;
     std::vector<HeldSession> held_;
     std::vector<Node> nodes_;
     std::vector<Question*> asks_who_leads_;
@@ -111,7 +112,7 @@ class Agent {
     std::size_t turn_ = 0;                            ///< of the Brokers behind the load balancer
     bool due_ = true;                                 ///< an answer means something new
     std::optional<bool> may_ask_blocking_questions_;  ///< in this step
-    std::uint64_t judgements_ = 0;
+    bool have_alerts_changed_ = false;
     Monotonic judged_at_{};
     Monotonic alarm_{};
 };

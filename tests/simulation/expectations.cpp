@@ -421,15 +421,15 @@ void Expectations::add_hosts() {
 }
 
 /// After some seconds without an obstacle, the agent must know who is in charge.
-void Expectations::notice(Noticed& noticed, const std::string& node,
+void Expectations::notice(Noticed& noticed, const Server* node,
                           const std::vector<const Server*>& needs) {
     constexpr milliseconds noticed_within = 5s;
     if (noticed.node != node || !is_reached(needs)) {
         noticed.node = node;
         noticed.since = now_;
     }
-    if (node.empty() || now_ - noticed.since < noticed_within) return;
-    if (!noticed.before.empty() && noticed.before != node) noticed.change = now_;
+    if (!node || now_ - noticed.since < noticed_within) return;
+    if (noticed.before && noticed.before != node) noticed.change = now_;
     noticed.before = node;
 }
 
@@ -447,16 +447,15 @@ void Expectations::note_leaders(Time now) {
             std::erase_if(changes_[slot], [&](Time at) { return now - at > flapping_within; });
         }
         const auto* leader = druid.leader(role);
-        notice(noticed_leaders_[slot], leader ? leader->server.name : "", masters_);
+        notice(noticed_leaders_[slot], leader ? &leader->server : nullptr, masters_);
         if (!leader) continue;
-        const auto& name = leader->server.name;
-        if (!leaders_[slot].empty() && leaders_[slot] != name) {
+        if (leaders_[slot] && leaders_[slot] != leader) {
             failover_[slot] = now;
             // The agent counts from its last proof, which may be two seconds older.
             const bool is_slow = now - *led_until_[slot] > world_.session_timeout + 2s;
             if (is_slow) slow_failover_[slot] = now;
         }
-        leaders_[slot] = name;
+        leaders_[slot] = leader;
         led_until_[slot] = now;
     }
     for (std::size_t i = 0; i < writable_.size(); ++i) {
@@ -466,7 +465,7 @@ void Expectations::note_leaders(Time now) {
     }
     const bool one_leads = writable_[0] != writable_[1];
     const auto& primary = world_.databases.servers()[writable_[0] ? 0 : 1];
-    notice(noticed_primary_, one_leads && primary.works() ? primary.name : "", databases_);
+    notice(noticed_primary_, one_leads && primary.works() ? &primary : nullptr, databases_);
 }
 
 void Expectations::note_restart(Time now) {
@@ -476,7 +475,7 @@ void Expectations::note_restart(Time now) {
     restarted_at_ = now;
     for (auto* noticed : {&noticed_leaders_[0], &noticed_leaders_[1], &noticed_primary_}) {
         noticed->since = now;
-        noticed->before.clear();
+        noticed->before = nullptr;
     }
 }
 
@@ -494,7 +493,7 @@ void Expectations::step(Time now) {
     for (auto& one : all_) {
         const auto& deadline = one.expectation.deadline;
         if (!one.expectation.is_wrong()) {
-            if (is_reached(deadline ? deadline->needs : nobody)) {
+            if (!one.was_seen_right && is_reached(deadline ? deadline->needs : nobody)) {
                 one.was_seen_right = true;
             }
             one.wrong_since.reset();

@@ -73,9 +73,9 @@ class Expectations {
     };
     /// A node that is in charge, as the agent must have noticed it.
     struct Noticed {
-        std::string node;              ///< it is in charge now
-        Time since{0};                 ///< since then it is, and the agent reaches everybody
-        std::string before;            ///< who was in charge and was noticed last
+        const Server* node = nullptr;    ///< it is in charge now
+        Time since{0};                   ///< since then it is, and the agent reaches everybody
+        const Server* before = nullptr;  ///< who was in charge and was noticed last
         std::optional<Time> change{};  ///< when the agent must have noticed that it is another node
     };
 
@@ -87,7 +87,7 @@ class Expectations {
     void add_role(Role role);
     void add_query_nodes();
     void add_hosts();
-    void notice(Noticed& noticed, const std::string& node, const std::vector<const Server*>& needs);
+    void notice(Noticed& noticed, const Server* node, const std::vector<const Server*>& needs);
     bool is_reached(const std::vector<const Server*>& servers) const;
     bool is_justified(const std::string& alert, Time now) const;
     bool was_right(const std::string& alert, Time at) const;
@@ -103,7 +103,7 @@ class Expectations {
     std::set<std::string> firing_;
     std::set<std::string> kept_;  ///< firing, although the agent knows that all is right
     // What happened once and is reported for a quarter of an hour.
-    std::array<std::string, 2> leaders_;              ///< by Role: who led last
+    std::array<const Master*, 2> leaders_{};          ///< by Role: who led last
     std::array<std::optional<Time>, 2> led_until_{};  ///< by Role
     std::array<std::vector<Time>, 2> changes_{};      ///< by Role: of the first entry in the latch
     std::array<std::uint64_t, 2> first_entries_{};

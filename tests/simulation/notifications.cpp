@@ -50,6 +50,11 @@ bool Notifications::is_inhibited(const Alert& alert, const std::vector<Alert>& a
     });
 }
 
+bool Notifications::is_due(Time now) const {
+    return std::ranges::any_of(groups_,
+                               [&](const auto& one) { return now >= one.second.next_flush; });
+}
+
 std::vector<std::string> Notifications::step(const std::vector<Alert>& alerts, Time now) {
     std::map<std::string, std::vector<const Alert*>> firing;
     for (const auto& alert : alerts) {

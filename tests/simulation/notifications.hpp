@@ -20,6 +20,9 @@ class Notifications {
     /// names of its alerts.
     std::vector<std::string> step(const std::vector<alerting::Alert>& alerts, Time now);
 
+    /// Whether the wait of any group is over.
+    bool is_due(Time now) const;
+
   private:
     struct Group {
         Time next_flush{0};

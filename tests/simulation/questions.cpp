@@ -27,13 +27,10 @@ void Question::ask_now(cluster::Trigger trigger) {
     trigger_ = trigger;
 }
 
-void Question::step(Instant now) {
-    if (attempt_ && could_not_listen(attempt_->asked, patience_, now)) {
-        attempt_.reset();
-        is_due_now_ = true;
-    }
+void Question::ask(Instant now) {
+    if (attempt_ && could_not_listen(attempt_->asked, patience_, now)) attempt_.reset();
     if (!attempt_) {
-        if (!std::exchange(is_due_now_, false) && now.mono < cadence_.due()) return;
+        is_due_now_ = false;
         cadence_.begun(now.mono);
         attempt_ = {now, now, std::exchange(trigger_, cluster::Trigger::poll)};
     }
@@ -55,11 +52,12 @@ void SlowGate::step(Instant now) {
     open.reset();
 }
 
-void SlowRound::step(Instant now) {
+void SlowRound::ask_parts(Instant now) {
     if (!runs_) {
-        const bool may_try_again = turned_away_ &&
-                                   now.mono - turned_away_->mono >= probes::SlowGate::look_every &&
-                                   may_ask(now);
+        const bool looks_again =
+            turned_away_ && now.mono - turned_away_->mono >= probes::SlowGate::look_every;
+        if (looks_again) turned_away_ = now;
+        const bool may_try_again = looks_again && may_ask(now);
         const bool is_due = std::exchange(is_due_now_, false) || now.mono >= cadence_.due();
         if (!is_due && !may_try_again) return;
         turned_away_.reset();

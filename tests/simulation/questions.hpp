@@ -61,12 +61,16 @@ class Question {
              milliseconds patience = usual_patience)
         : tier_(tier), cadence_(cadence), exchange_(std::move(exchange)), patience_(patience) {}
 
-    void step(Instant now);
+    void step(Instant now) {
+        if (attempt_ || is_due_now_ || now.mono >= cadence_.due()) ask(now);
+    }
     void ask_now(cluster::Trigger trigger = cluster::Trigger::poll);
     void set_suspicious(bool so, Instant now) { cadence_.suspicious(so, now.mono); }
     std::string_view tier() const { return tier_; }
 
   private:
+    void ask(Instant now);
+
     std::string_view tier_;
     probes::Cadence cadence_;
     Exchange exchange_;
@@ -106,7 +110,9 @@ class SlowRound {
           quorum_(std::move(quorum)),
           parts_(std::move(parts)) {}
 
-    void step(Instant now);
+    void step(Instant now) {
+        if (runs_ || turned_away_ || is_due_now_ || now.mono >= cadence_.due()) ask_parts(now);
+    }
     void ask_now() { is_due_now_ = true; }
     void set_suspicious(bool so, Instant now) { cadence_.suspicious(so, now.mono); }
     std::string_view tier() const { return tier_; }
@@ -116,6 +122,7 @@ class SlowRound {
         // To know whether there is a quorum takes longer than the rest.
         return !gate_.open && gate_.limit.allows(now.mono, true) && quorum_(now);
     }
+    void ask_parts(Instant now);
     /// Asks the part, or goes on to wait for its answer. True when it is over.
     bool ask(const Part& part, Instant now);
 

@@ -19,6 +19,8 @@ constexpr milliseconds watched_after = 35s;
 /// An agent that is not calm after this time never will be.
 constexpr milliseconds calm_within = 10min;
 constexpr milliseconds compared_every = 250ms;
+/// Alerts are read when one fires or resolves, and this often for their other changes.
+constexpr milliseconds alerts_read_every = 10s;
 /// Of so many seeds, one plays a whole hour, for alerts that last for minutes.
 constexpr std::uint64_t whole_hour_every = 500;
 /// Of so many seeds, one is recorded and replayed.
@@ -125,13 +127,14 @@ class Story {
 
     void compare() {
         expectations_.step(now_);
-        if (std::exchange(judgements_, agent_.judgements()) != agent_.judgements()) {
+        if (agent_.take_alert_change() || notifications_.is_due(now_) ||
+            now_ % alerts_read_every == 0ms) {
             const auto alerts = agent_.known().alerts();
             tell_alerts(alerts);
             complain(expectations_.false_alerts(alerts, now_));
+            note_notifications(alerts);
         }
         complain(expectations_.missed_alerts(now_));
-        note_notifications();
         if (!is_healed_for(alerts_end_within)) return;
         for (auto& left : expectations_.left_alerts()) {
             if (told_left_.insert(left).second) complain({left});
@@ -182,8 +185,8 @@ class Story {
     }
 
     /// A lost host is one notification, although a server of each tier is down.
-    void note_notifications() {
-        for (auto& sent : notifications_.step(agent_.known().alerts(), now_)) {
+    void note_notifications(const std::vector<alerting::Alert>& alerts) {
+        for (auto& sent : notifications_.step(alerts, now_)) {
             tell("    notification: " + sent);
             // What the agent may not ask is no part of the fault.
             if (sent.starts_with("agent ")) continue;
@@ -220,7 +223,6 @@ class Story {
     std::optional<Time> restart_at_;
     std::optional<Time> last_end_;
     Time now_{0};
-    std::uint64_t judgements_ = 0;
     std::set<std::string> firing_;
     std::set<std::string> told_left_;
     Notifications notifications_;
