@@ -14,6 +14,7 @@
 #include "invariants/master.hpp"
 #include "invariants/metadata.hpp"
 #include "invariants/router.hpp"
+#include "invariants/standbys.hpp"
 #include "invariants/whole_cluster.hpp"
 #include "invariants/zookeeper.hpp"
 
@@ -86,6 +87,37 @@ std::set<std::string> silent_without_witness(const ClusterView& view,
     return silent;
 }
 
+/// The nodes that do not count as a spare of their tier. A node that starts answers earlier than it
+/// counts: a Broker may need minutes to become ready. If HostDown ended meanwhile, somebody would
+/// be notified of the missing spare.
+std::set<std::string> nodes_not_in_service(const ClusterView& view,
+                                           const std::optional<Ensemble>& ensemble, Monotonic now) {
+    std::set<std::string> nodes;
+    if (ensemble) {
+        for (const auto& member : ensemble->members) {
+            if (!member.serves) nodes.insert(member.asked->node);
+        }
+    }
+    const auto add_unless_ready = [&](const std::string& node, Readiness readiness) {
+        if (readiness == Readiness::unfit || readiness == Readiness::unclear) nodes.insert(node);
+    };
+    if (view.metadata) {
+        for (const auto& node : view.metadata->nodes)
+            add_unless_ready(node.node, readiness_of(*view.metadata, node, now));
+    }
+    if (!view.druid) return nodes;
+    for (const auto& master : view.druid->masters) {
+        for (const auto role : cluster::both_roles) {
+            if (master.role(role))
+                add_unless_ready(master.node, readiness_of(view, role, master, now));
+        }
+    }
+    for (const auto& one : view.druid->brokers) {
+        if (broker::serves(view, one, now) != true) nodes.insert(one.node);
+    }
+    return nodes;
+}
+
 /// What the nodes of one host tell.
 struct HostState {
     LostHost found;
@@ -94,7 +126,8 @@ struct HostState {
     bool any_up_for_us = false;  ///< not only for a peer
     bool any_down = false;
     bool any_unclear = false;
-    bool any_silent = false;  ///< without a witness
+    bool any_silent = false;    ///< without a witness
+    bool any_starting = false;  ///< it is up for us, but not in service
 
     void add(std::string_view tier, const Verdict& verdict, bool is_silent_without_witness) {
         found.nodes.push_back({std::string(tier), verdict.node});
@@ -119,12 +152,15 @@ std::map<std::string, HostState> states_of_hosts(const ClusterView& view,
                                                  const std::map<std::string_view, Verdicts>& tiers,
                                                  Monotonic now) {
     const auto silent = silent_without_witness(view, ensemble, now);
+    const auto not_in_service = nodes_not_in_service(view, ensemble, now);
     std::map<std::string, HostState> hosts;
     for (const auto& [tier, verdicts] : tiers) {
         for (const auto& verdict : verdicts) {
             const auto name = view.host_of(verdict.node);
             if (name.empty()) continue;
-            hosts[name].add(tier, verdict, silent.contains(verdict.node));
+            auto& host = hosts[name];
+            host.add(tier, verdict, silent.contains(verdict.node));
+            host.any_starting |= !verdict.by_peer && not_in_service.contains(verdict.node);
         }
     }
     if (!view.druid) return hosts;
@@ -148,7 +184,8 @@ LostHost renewed(LostHost host, HostState state, Monotonic now) {
     }
     if (!state.all_up()) {
         host.well_since.reset();
-    } else if (!host.well_since) {
+    } else if (!host.well_since &&
+               (!state.any_starting || now - *host.answers_since >= nodes_start_within)) {
         host.well_since = now;
     }
     host.by_peer = state.any_up && !state.any_up_for_us;

@@ -189,6 +189,15 @@ TEST_CASE("after a host is back, its nodes have time to start") {
         scene.at(100s + invariants::nodes_start_within).again();
         CHECK(all_are(State::holds));
     }
+    SECTION("a node that answers may still be starting") {
+        scene.at(130s).all_is_well();
+        SECTION("a Broker") { scene.broker_not_ready("b2"); }
+        SECTION("a master") { scene.shows_latch(cluster::Role::overlord, {"m1"}); }
+        SECTION("a standby") { scene.is_standby("pg2", 0x3000000, ""); }
+        CHECK(all_are(State::unknown));
+        scene.at(140s).all_is_well();
+        CHECK(all_are(State::holds));
+    }
     SECTION("it is over when all are up") {
         scene.at(130s).all_is_well();
         CHECK(all_are(State::holds));
