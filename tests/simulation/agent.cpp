@@ -316,6 +316,8 @@ template <class T>
 Exchange Agent::through_balancer(probes::Sink<T> sink, std::function<T(const Broker&)> answer) {
     const auto sent = std::make_shared<std::optional<const Broker*>>();
     auto request = make_exchange(std::move(sink), [this, sent, answer]() -> Reply<T> {
+        if (world_.druid.balancer().has_no_address)
+            return std::unexpected(failure(Reason::unreachable));
         const auto contact = contact_with(world_.druid.balancer());
         if (contact == Contact::silent) return std::nullopt;
         if (contact == Contact::refuses) return std::unexpected(failure(Reason::refused));

@@ -14,6 +14,7 @@ using test::Scene;
 /// The result of `answer()`, if the agent reaches a working process.
 template <class Answer>
 auto from(const Server& server, Answer answer) -> decltype(answer()) {
+    if (server.has_no_address) return std::unexpected(failure(Reason::unreachable));
     switch (contact_with(server)) {
         case Contact::silent:
             return std::nullopt;

@@ -37,6 +37,9 @@ void Client::watch_connection(const Server& owner, Time now) {
         ensemble_.hear(session_);
         return;
     }
+    // Its pings keep the session alive until it gives up, so the session ends much later.
+    if (owner.is_cut_one_way && !member.server.is_silent() && ensemble_.serves(*member_))
+        ensemble_.hear(session_);
     if (is_silent && !silent_since_) silent_since_ = now;
     if (is_closed && !closes_at_) closes_at_ = now + chance_.between(0ms, 150ms);
     const bool gives_up = is_silent && now - *silent_since_ >= 2 * timeout_ / 3;

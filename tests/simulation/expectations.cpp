@@ -360,6 +360,11 @@ void Expectations::add_query_nodes() {
     add(
         "balancer Down lb",
         [=, &balancer] { return !balancer.works() && serving() > 0 && none_silent(); },
+        Deadline{80s, brokers_and_balancer});
+    // While a Broker is down, the refusal may come from it: a Service of Kubernetes passes it on.
+    add(
+        "balancer Down lb",
+        [=, &balancer] { return !balancer.works() && serving() == 2 && none_silent(); },
         Deadline{20s, brokers_and_balancer});
     add("balancer Down lb", [=, &balancer] { return gives_no_answer(balancer) || serving() == 0; });
     // If it stands still now and then, requests through it fail now and then, too.

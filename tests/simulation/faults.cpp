@@ -60,23 +60,34 @@ Fault host_lost(const std::vector<std::string>& names) {
                 }};
 }
 
-Fault hidden(const std::vector<std::string>& names) {
-    const auto set = [names](World& world, bool is_cut_off) {
-        for (const auto& name : names) world.server(name).is_cut_off_from_agent = is_cut_off;
+/// The agent keeps the last address of each name. So it needs a name server only after its start.
+Fault hidden(const std::vector<std::string>& names, Cuts cuts) {
+    const bool by_name = cuts == Cuts::unusual;
+    const auto set = [=](World& world, bool is_cut_off) {
+        for (const auto& name : names) {
+            world.server(name).is_cut_off_from_agent = is_cut_off;
+            world.server(name).has_no_address = is_cut_off && by_name;
+        }
     };
-    return {.text = fmt::format("{} {} cut off from the agent", fmt::join(names, ", "),
-                                names.size() == 1 ? "is" : "are"),
-            .servers = names,
-            .begin = [set](World& world) { set(world, true); },
-            .end = [set](World& world, Time) { set(world, false); }};
+    return {
+        .text = fmt::format("{} {}", by_name ? "no name server knows" : "the agent is cut off from",
+                            fmt::join(names, ", ")),
+        .servers = names,
+        .restarts_agent = by_name,
+        .begin = [set](World& world) { set(world, true); },
+        .end = [set](World& world, Time) { set(world, false); }};
 }
 
-Fault isolated(const std::string& name) {
-    return {
-        .text = name + " is cut off from the ensemble",
-        .servers = {name},
-        .begin = [name](World& world) { world.server(name).is_cut_off_from_ensemble = true; },
-        .end = [name](World& world, Time) { world.server(name).is_cut_off_from_ensemble = false; }};
+Fault isolated(const std::string& name, Cuts cuts) {
+    const bool is_one_way = cuts == Cuts::unusual && !name.starts_with("zk");
+    const auto set = [=](World& world, bool is_cut_off) {
+        world.server(name).is_cut_off_from_ensemble = is_cut_off;
+        world.server(name).is_cut_one_way = is_cut_off && is_one_way;
+    };
+    return {.text = name + (is_one_way ? " gets no packets" : " is cut off") + " from the ensemble",
+            .servers = {name},
+            .begin = [set](World& world) { set(world, true); },
+            .end = [set](World& world, Time) { set(world, false); }};
 }
 
 /// Two of three members log nothing, so nothing is committed. All of them go on answering reads.
@@ -130,12 +141,6 @@ Fault replication_cut() {
             .end = [](World& world, Time) { world.databases.cut(false); }};
 }
 
-Fault network_lost() {
-    auto fault = hidden({std::begin(every_server), std::end(every_server)});
-    fault.text = "the agent loses its network";
-    return fault;
-}
-
 Fault agent_starved() {
     return {.text = "the agent gets no CPU time",
             .servers = {"agent"},
@@ -143,11 +148,11 @@ Fault agent_starved() {
             .end = [](World& world, Time) { world.is_agent_starved = false; }};
 }
 
-Fault draw(Chance& chance) {
+Fault draw(Chance& chance, Cuts cuts) {
     const auto& any = chance.any_of<std::string>(every_server);
     switch (chance.below(25)) {
         case 0:
-            return network_lost();
+            return hidden({std::begin(every_server), std::end(every_server)}, cuts);
         case 1:
             return split_brain();
         case 2:
@@ -156,11 +161,11 @@ Fault draw(Chance& chance) {
         case 4:
         case 5:
         case 6:
-            return hidden({any});
+            return hidden({any}, cuts);
         case 7:
         case 8:
         case 9:
-            return isolated(chance.any_of<std::string>(with_a_session));
+            return isolated(chance.any_of<std::string>(with_a_session), cuts);
         case 10:
         case 11:
             return host_lost({any});
@@ -180,7 +185,7 @@ Fault draw(Chance& chance) {
         case 20:
             return host_lost(chance.any_of<std::vector<std::string>>(shared_hosts));
         case 21:
-            return hidden(chance.any_of<std::vector<std::string>>(shared_hosts));
+            return hidden(chance.any_of<std::vector<std::string>>(shared_hosts), cuts);
         default:
             return killed(any);
     }
@@ -209,7 +214,7 @@ Fault at(Time begins, milliseconds duration, Fault fault) {
 /// Faults that belong together and follow each other. One in eight times it is a rolling restart, a
 /// process that crashes again and again, or one that stands still again and again, as a JVM with
 /// too little memory does. Otherwise it is a single fault.
-std::vector<Fault> draw_series(Time begins, Chance& chance) {
+std::vector<Fault> draw_series(Time begins, Chance& chance, Cuts cuts) {
     std::vector<Fault> series;
     const auto pause = chance.between(10s, 40s);
     switch (chance.below(24)) {
@@ -233,16 +238,16 @@ std::vector<Fault> draw_series(Time begins, Chance& chance) {
             return series;
         }
         default:
-            return {at(begins, draw_duration(chance), draw(chance))};
+            return {at(begins, draw_duration(chance), draw(chance, cuts))};
     }
 }
 
 /// Adds faults that begin at `begins`, unless one of their servers is still concerned by another
 /// one.
-void add_faults(std::vector<Fault>& faults, Time begins, Chance& chance) {
+void add_faults(std::vector<Fault>& faults, Time begins, Chance& chance, Cuts cuts) {
     /// From the end of a fault until the server is as before: it starts, joins, and is asked.
     constexpr milliseconds recovery = 20s;
-    const auto series = draw_series(begins, chance);
+    const auto series = draw_series(begins, chance, cuts);
     const bool is_free = std::ranges::none_of(series, [&](const Fault& fault) {
         return std::ranges::any_of(faults, [&](const Fault& other) {
             return concern_one_server(fault, other) && fault.begins < other.ends + recovery;
@@ -253,12 +258,12 @@ void add_faults(std::vector<Fault>& faults, Time begins, Chance& chance) {
 
 }  // namespace
 
-std::vector<Fault> draw_story(Chance& chance) {
+std::vector<Fault> draw_story(Chance& chance, Cuts cuts) {
     std::vector<Fault> faults;
     auto at = chance.between(15s, 60s);
     const auto count = 1 + chance.below(4);
     for (std::size_t i = 0; i < count; ++i) {
-        add_faults(faults, at, chance);
+        add_faults(faults, at, chance, cuts);
         at += chance.between(0s, 30s);
     }
     return faults;
@@ -268,7 +273,7 @@ std::vector<Fault> draw_hour(Chance& chance) {
     std::vector<Fault> faults;
     auto at = chance.between(1min, 5min);
     while (at < 30min) {
-        add_faults(faults, at, chance);
+        add_faults(faults, at, chance, Cuts::both_ways);
         at += chance.one_in(2) ? chance.between(0s, 40s) : chance.between(2min, 5min);
     }
     return faults;

@@ -15,12 +15,19 @@ struct Fault {
     std::string text;                  ///< "m1 is killed"
     std::vector<std::string> servers;  ///< no two faults at the same time concern one server
     bool is_lost_host = false;         ///< of servers of several tiers
+    bool restarts_agent = false;       ///< when it begins
     std::function<void(World&)> begin;
     std::function<void(World&, Time)> end;
 };
 
+/// How servers are cut off in a story.
+enum class Cuts {
+    both_ways,  ///< no packet arrives
+    unusual,    ///< from the agent by name servers that fail; from the ensemble in one direction
+};
+
 /// Draws one to four faults. They begin after a short calm, one soon after the other.
-std::vector<Fault> draw_story(Chance& chance);
+std::vector<Fault> draw_story(Chance& chance, Cuts cuts);
 
 /// Draws the faults of the first half of an hour. Some come alone, some while another still lasts.
 /// In the second half, all alerts end.

@@ -23,6 +23,11 @@ struct Server {
     /// The path between it and the other ZooKeeper members is broken; for a process of Druid, the
     /// path between it and all members.
     bool is_cut_off_from_ensemble = false;
+    /// Of a process of Druid that is cut off from the ensemble: its own packets still arrive.
+    bool is_cut_one_way = false;
+    /// It is cut off from the agent because no name server tells its address. Questions fail at
+    /// once.
+    bool has_no_address = false;
 
     /// Its disk takes no writes; of a ZooKeeper member: it logs no transaction, but answers reads.
     bool is_disk_stalled = false;

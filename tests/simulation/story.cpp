@@ -26,6 +26,9 @@ constexpr std::uint64_t whole_hour_every = 500;
 /// Of so many seeds, one is recorded and replayed.
 constexpr std::uint64_t recorded_every = 50;
 
+/// One of ten seeds has unusual cuts. It is never a recorded one, because its agent may restart.
+Cuts cuts_of(std::uint64_t seed) { return seed % 10 == 3 ? Cuts::unusual : Cuts::both_ways; }
+
 const Instant start{Monotonic{1h},
                     WallTime{std::chrono::sys_days{std::chrono::year{2026} / 12 / 18}}};
 
@@ -38,7 +41,7 @@ class Story {
           agent_(world_, chance_, start, srvr_only_),
           expectations_(world_, srvr_only_, start.wall),
           is_whole_hour_(seed % whole_hour_every == 0),
-          faults_(is_whole_hour_ ? draw_hour(chance_) : draw_story(chance_)) {
+          faults_(is_whole_hour_ ? draw_hour(chance_) : draw_story(chance_, cuts_of(seed))) {
         if (chance_.one_in(3)) reload_at_ = chance_.between(0s, faults_.back().ends);
         if (seed % recorded_every == 0) {
             recorded_.emplace(test::small_cluster(), config::Global{}, start);
@@ -103,6 +106,7 @@ class Story {
             if (fault.begin && now_ >= fault.begins) {
                 tell(fmt::format("{}, for {}", fault.text, human(fault.ends - fault.begins)));
                 std::exchange(fault.begin, nullptr)(world_);
+                if (fault.restarts_agent) restart_at_ = now_;
             }
             if (fault.end && now_ >= fault.ends) {
                 tell("over: " + fault.text);
