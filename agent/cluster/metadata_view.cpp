@@ -215,6 +215,7 @@ bool MetadataView::record(std::size_t index, Observation<DatabaseState> observat
         if (state.standby && primary(now)) node.lag = lag_of(state, now);
     }
     const bool changed = node.state.record(std::move(observation));
+    confirm_guessed_primary(now);
     if (node.led_before && node.state.current(now) && is_streaming(*node.state.current(now))) {
         const auto errant = errant_transactions(node, now);
         node.led_before = !errant || !errant->empty();
@@ -460,6 +461,16 @@ void MetadataView::note_primary(const DatabaseNode& node,
         if (told->druid_sessions.value_or(0) > 0) other.had_druid_beside_primary = true;
         if (is_found && may_lack_a_source(*told)) other.is_rebuilt = true;
     }
+}
+
+/// A server without a source is the primary if all other nodes replicate. This must not wait for
+/// its next answer: if it died before, the failover would not be reported.
+void MetadataView::confirm_guessed_primary(Monotonic now) {
+    if (!head_ || !head_->is_guess || !may_lack_a_source(head_->state)) return;
+    head_->is_guess = !std::ranges::all_of(nodes, [&](const DatabaseNode& node) {
+        const auto* state = node.state.current(now);
+        return node.node == head_->node || (state && !state->writable && is_streaming(*state));
+    });
 }
 
 void MetadataView::note_failover(const DatabaseNode& node,

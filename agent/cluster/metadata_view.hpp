@@ -159,6 +159,7 @@ struct MetadataView {
     void note_writes_beside_another(const DatabaseNode& node, const DatabaseState& state,
                                     Monotonic now);
     void note_primary(const DatabaseNode& node, const Observation<DatabaseState>& observation);
+    void confirm_guessed_primary(Monotonic now);
     void note_failover(const DatabaseNode& node, const Observation<DatabaseState>& observation);
     Lag lag_of(const DatabaseState& standby, Monotonic now) const;
     std::vector<bool> figures_of(const DatabaseNode& node) const;

@@ -858,6 +858,15 @@ TEST_CASE("an old primary that comes back after a failover is no rebuilt replica
     CHECK(store(scene, "SplitBrain").state == State::violated);
 }
 
+TEST_CASE("a failover counts although the old primary has answered only once") {
+    Scene scene;  // as after a restart of the agent
+    scene.at(1s).says_database("pg1", mysql(uuid_a, uuid_a + ":1-10", true));
+    scene.says_database("pg2", mysql(uuid_b, uuid_a + ":1-10", false));
+    scene.at(2s).fails_database("pg1", Reason::refused);
+    scene.at(3s).says_database("pg2", mysql(uuid_b, uuid_a + ":1-10", true));
+    CHECK(store(scene, "FailedOver").state == State::violated);
+}
+
 TEST_CASE("replicas of a primary that never answered are no primaries") {
     Scene scene;  // as after a restart of the agent
     auto& nodes = scene.view().metadata->nodes;
