@@ -302,7 +302,9 @@ class MariaDBTraps(StoreStage):
             self.replica.query("STOP ALL SLAVES; RESET SLAVE ALL")
             self.replica.settings["innodb_read_only"], self.replica.read_only = 1, False
             self.replica.restart().await_ready()
-        self.provoke("make the replica a reader", become_a_reader, {NO_CANDIDATE: ""}, healing=self.rebuild_reader)
+        # This server is no Aurora, so it gets no changes. The hold of that alert pauses during the restart, so it fires a little later.
+        self.provoke("make the replica a reader", become_a_reader, {NO_CANDIDATE: ""}, may=[of("ReplicationBroken", self.replica)],
+                     healing=self.rebuild_reader)
 
     def rebuild_reader(self):
         del self.replica.settings["innodb_read_only"]
