@@ -91,7 +91,7 @@ std::vector<Judgement> make_judgements(const std::string& cluster,
                                        const Lifecycle* alerts) {
     const auto open = alerts ? alerts->open_rows() : std::vector<InvariantId>{};
     std::vector<Judgement> all;
-    all.reserve(judged.size() / 3);  // enough during most outages
+    all.reserve(judged.size() / 3);  // an estimate: most rows hold, and are left out
     for (const auto& [invariant, verdicts] : judged) {
         const bool may_end_an_alert = !alerts || std::ranges::count(open, invariant->id) > 0;
         for (const auto& verdict : verdicts) {

@@ -76,7 +76,7 @@ class Lifecycle {
     /// The alerts whose hold runs now.
     std::vector<AlertKey> pending() const;
 
-    /// The rows of the catalog that have an alert which has not resolved. The result points into
+    /// The row of the catalog for each alert that has not resolved. The result points into
     /// the alerts: use it before the next `step`.
     std::vector<invariants::InvariantId> open_rows() const;
 
@@ -126,8 +126,8 @@ class Lifecycle {
     static bool resolve(Entry& entry, Instant now);
 
     std::map<AlertKey, Entry> entries_;
-    /// When each verdict was last unknown. Most verdicts are unknown after a start, so only a hash
-    /// of the key is kept. If two keys had the same hash, an alert would at worst wait its whole
+    /// When each verdict was last unknown. Most verdicts are unknown after a start, so the key is a
+    /// hash, to save memory. If two keys had the same hash, an alert would at worst wait its whole
     /// hold.
     boost::container::flat_map<std::size_t, Monotonic> last_unknown_;
     Flapping flapping_;

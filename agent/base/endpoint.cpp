@@ -106,10 +106,9 @@ bool is_numeric(std::string_view host) {
 bool is_loopback(std::string_view host) { return is_localhost(host) || host.starts_with("127."); }
 
 std::string to_string(const Endpoint& endpoint) {
-    auto text = endpoint.host.contains(':') ? "[" + endpoint.host + "]" : endpoint.host;
-    text += ':';
-    text += std::to_string(endpoint.port);
-    return text;
+    const auto port = std::to_string(endpoint.port);
+    return endpoint.host.contains(':') ? "[" + endpoint.host + "]:" + port
+                                       : endpoint.host + ":" + port;
 }
 
 std::optional<Endpoint> parse_endpoint(std::string_view text,
@@ -148,9 +147,7 @@ std::optional<Endpoint> endpoint_of_url(std::string_view url) {
     } else {
         return {};
     }
-    // `find_first_of` is several times slower, because it calls memchr for each character.
-    const auto ends_address = [](char c) { return c == '/' || c == '?' || c == '#'; };
-    url = {url.begin(), std::ranges::find_if(url, ends_address)};
+    url = url.substr(0, url.find_first_of("/?#"));
     if (const auto at = url.rfind('@'); at != std::string_view::npos) url.remove_prefix(at + 1);
     return parse_endpoint(url, port);
 }

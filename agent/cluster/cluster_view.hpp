@@ -25,7 +25,7 @@ struct LostHost {
     bool are_all_down = false;
     EvidenceList evidence;                     ///< a line for each node, from when all were down
     std::optional<Monotonic> answers_since{};  ///< since when a node there is up again
-    std::optional<Monotonic> well_since{};     ///< since when all nodes there are up again
+    std::optional<Monotonic> well_since{};     ///< since when all nodes there have started
     bool by_peer = false;                      ///< only other agents reach a node there
 };
 

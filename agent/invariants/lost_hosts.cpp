@@ -87,9 +87,8 @@ std::set<std::string> silent_without_witness(const ClusterView& view,
     return silent;
 }
 
-/// The nodes that do not count as a spare of their tier. A node that starts answers earlier than it
-/// counts: a Broker may need minutes to become ready. If HostDown ended meanwhile, somebody would
-/// be notified of the missing spare.
+/// The nodes that are not known to serve, or to be able to take over. A Broker answers minutes
+/// before it is ready. If HostDown ended in that time, Alertmanager would send NoRedundancy.
 std::set<std::string> nodes_not_in_service(const ClusterView& view,
                                            const std::optional<Ensemble>& ensemble, Monotonic now) {
     std::set<std::string> nodes;
@@ -126,8 +125,8 @@ struct HostState {
     bool any_up_for_us = false;  ///< not only for a peer
     bool any_down = false;
     bool any_unclear = false;
-    bool any_silent = false;    ///< without a witness
-    bool any_starting = false;  ///< it is up for us, but not in service
+    bool any_silent = false;          ///< without a witness
+    bool any_out_of_service = false;  ///< see `nodes_not_in_service`
 
     void add(std::string_view tier, const Verdict& verdict, bool is_silent_without_witness) {
         found.nodes.push_back({std::string(tier), verdict.node});
@@ -160,7 +159,7 @@ std::map<std::string, HostState> states_of_hosts(const ClusterView& view,
             if (name.empty()) continue;
             auto& host = hosts[name];
             host.add(tier, verdict, silent.contains(verdict.node));
-            host.any_starting |= !verdict.by_peer && not_in_service.contains(verdict.node);
+            host.any_out_of_service |= !verdict.by_peer && not_in_service.contains(verdict.node);
         }
     }
     if (!view.druid) return hosts;
@@ -182,10 +181,11 @@ LostHost renewed(LostHost host, HostState state, Monotonic now) {
     } else if (state.any_up && !host.answers_since) {
         host.answers_since = now;
     }
+    const bool may_be_starting = state.any_out_of_service && host.answers_since &&
+                                 now - *host.answers_since < nodes_start_within;
     if (!state.all_up()) {
         host.well_since.reset();
-    } else if (!host.well_since &&
-               (!state.any_starting || now - *host.answers_since >= nodes_start_within)) {
+    } else if (!host.well_since && !may_be_starting) {
         host.well_since = now;
     }
     host.by_peer = state.any_up && !state.any_up_for_us;

@@ -40,7 +40,7 @@ bool QuorumSystem::has_quorum(const ServerIds& alive) const {
     };
     const auto lives = [&](ServerId id) { return alive.contains(id); };
     if (asks_oracle()) return std::ranges::any_of(voters_, lives);
-    if (!weighted()) return 2 * std::ranges::count_if(voters_, lives) > std::ssize(voters_);
+    if (!weighted()) return std::ranges::count_if(voters_, lives) >= majority();
     std::map<int, Group> groups;
     for (const auto id : voters_) {
         const auto named = group_.find(id);

@@ -302,7 +302,7 @@ class MariaDBTraps(StoreStage):
             self.replica.query("STOP ALL SLAVES; RESET SLAVE ALL")
             self.replica.settings["innodb_read_only"], self.replica.read_only = 1, False
             self.replica.restart().await_ready()
-        # This server is no Aurora, so it gets no changes. The hold of that alert pauses during the restart, so it fires a little later.
+        # Unlike a reader of Aurora, it gets no changes. So ReplicationBroken is true, and fires before the repair if the restart is fast.
         self.provoke("make the replica a reader", become_a_reader, {NO_CANDIDATE: ""}, may=[of("ReplicationBroken", self.replica)],
                      healing=self.rebuild_reader)
 

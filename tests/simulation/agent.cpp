@@ -470,7 +470,7 @@ void Agent::judge() {
     };
     const bool masters =
         suspicious("master") || suspicious("coordinator") || suspicious("overlord");
-    // The questions of a tier follow each other.
+    // The questions of a tier follow each other, so one look at `suspicious` serves them all.
     std::string_view tier = "master";
     bool is_hurried = masters;
     const auto hurry = [&](auto& asked) {

@@ -28,7 +28,7 @@ bool happened(const std::optional<Time>& at, milliseconds within, Time now) {
 
 /// "master NodeDown m1" for the alert about node1:8081.
 std::string name_of(const alerting::AlertKey& key, const World& world) {
-    const auto servers = world.servers();
+    const auto& servers = world.servers();
     const auto about = std::ranges::find(
         servers, key.node, [](const Server* server) { return test::Scene::node(server->name); });
     const auto& node = about == servers.end() ? key.node : (*about)->name;
@@ -364,7 +364,11 @@ void Expectations::add_query_nodes() {
     // While a Broker is down, the refusal may come from it: a Service of Kubernetes passes it on.
     add(
         "balancer Down lb",
-        [=, &balancer] { return !balancer.works() && serving() == 2 && none_silent(); },
+        [=, &balancer, &brokers] {
+            return !balancer.works() &&
+                   serving() == std::ranges::count_if(brokers, &Broker::is_watched) &&
+                   none_silent();
+        },
         Deadline{20s, brokers_and_balancer});
     add("balancer Down lb", [=, &balancer] { return gives_no_answer(balancer) || serving() == 0; });
     // If it stands still now and then, requests through it fail now and then, too.

@@ -50,7 +50,7 @@ class Expectations {
     /// Notes what is wrong. Call it before the functions below.
     void step(Time now);
 
-    /// Takes the alerts whenever the agent has judged. Returns what is wrong with them: an alert
+    /// Takes the alerts whenever they have changed. Returns what is wrong with them: an alert
     /// fires that nothing justifies, or it says that it was violated while all was right.
     std::vector<std::string> false_alerts(const std::vector<alerting::Alert>& alerts, Time now);
 

@@ -62,7 +62,7 @@ Fault host_lost(const std::vector<std::string>& names) {
 
 /// The agent keeps the last address of each name. So it needs a name server only after its start.
 Fault hidden(const std::vector<std::string>& names, Cuts cuts) {
-    const bool by_name = cuts == Cuts::unusual;
+    const bool by_name = cuts == Cuts::by_name_or_one_way;
     const auto set = [=](World& world, bool is_cut_off) {
         for (const auto& name : names) {
             world.server(name).is_cut_off_from_agent = is_cut_off;
@@ -79,7 +79,7 @@ Fault hidden(const std::vector<std::string>& names, Cuts cuts) {
 }
 
 Fault isolated(const std::string& name, Cuts cuts) {
-    const bool is_one_way = cuts == Cuts::unusual && !name.starts_with("zk");
+    const bool is_one_way = cuts == Cuts::by_name_or_one_way && !name.starts_with("zk");
     const auto set = [=](World& world, bool is_cut_off) {
         world.server(name).is_cut_off_from_ensemble = is_cut_off;
         world.server(name).is_cut_one_way = is_cut_off && is_one_way;

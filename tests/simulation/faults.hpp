@@ -23,7 +23,8 @@ struct Fault {
 /// How servers are cut off in a story.
 enum class Cuts {
     both_ways,  ///< no packet arrives
-    unusual,    ///< from the agent by name servers that fail; from the ensemble in one direction
+    /// The agent gets no address for a name, or a process of Druid gets no packets from ZooKeeper.
+    by_name_or_one_way,
 };
 
 /// Draws one to four faults. They begin after a short calm, one soon after the other.

@@ -19,15 +19,17 @@ constexpr milliseconds watched_after = 35s;
 /// An agent that is not calm after this time never will be.
 constexpr milliseconds calm_within = 10min;
 constexpr milliseconds compared_every = 250ms;
-/// Alerts are read when one fires or resolves, and this often for their other changes.
+/// Alerts are read when one fires or resolves. Their other changes are read in this interval.
 constexpr milliseconds alerts_read_every = 10s;
 /// Of so many seeds, one plays a whole hour, for alerts that last for minutes.
 constexpr std::uint64_t whole_hour_every = 500;
 /// Of so many seeds, one is recorded and replayed.
 constexpr std::uint64_t recorded_every = 50;
 
-/// One of ten seeds has unusual cuts. It is never a recorded one, because its agent may restart.
-Cuts cuts_of(std::uint64_t seed) { return seed % 10 == 3 ? Cuts::unusual : Cuts::both_ways; }
+/// The remainder is 3 to leave out the recorded seeds, whose agent must not restart.
+Cuts cuts_of(std::uint64_t seed) {
+    return seed % 10 == 3 ? Cuts::by_name_or_one_way : Cuts::both_ways;
+}
 
 const Instant start{Monotonic{1h},
                     WallTime{std::chrono::sys_days{std::chrono::year{2026} / 12 / 18}}};

@@ -164,7 +164,7 @@ class PostgreSQL(Server):
                     "wal_retrieve_retry_interval": "1s",
                     # By default, a standby notices only after a minute that its primary is frozen.
                     "wal_receiver_timeout": "5s",
-                    # In the data directory. By default, each killed server leaves files in /dev/shm.
+                    # mmap uses files in the data directory. By default, each killed server leaves files in /dev/shm.
                     "dynamic_shared_memory_type": "mmap",
                     "cluster_name": self.name, **self.settings}
         self.configure(**settings)
