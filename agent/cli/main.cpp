@@ -17,6 +17,7 @@
 #include "cli/version.hpp"
 #include "net/mariadb.hpp"
 #include "net/postgres.hpp"
+#include "net/system_authorities.hpp"
 #include "net/tls_client.hpp"
 
 namespace druidwatch::cli {
@@ -51,6 +52,7 @@ int main(int argc, char** argv) {
     if (is_for_service(options.config_file)) use_variables(read_service_unit().variables);
     net::forget_postgres_environment();
     net::forget_mariadb_environment();
+    net::hide_system_authorities_from_libraries();
     net::never_ask_for_pass_phrases();
     switch (options.command) {
         case Command::run:

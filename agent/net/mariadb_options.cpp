@@ -2,11 +2,12 @@
 
 #include <array>
 #include <cstdlib>
+#include <filesystem>
 
 #include <fmt/format.h>
 
 #include "net/mariadb_certificate.hpp"
-#include "net/tls_files.hpp"
+#include "net/system_authorities.hpp"
 
 namespace druidwatch::net {
 namespace {
@@ -20,6 +21,14 @@ void set_flag(MYSQL* session, mysql_option option, bool on) {
     mysql_optionsv(session, option, &value);
 }
 
+void use_system_authorities(MYSQL* session) {
+    const auto& file = system_authorities_file();
+    std::error_code ignored;
+    // A missing CA file is an error for the library, but the folder alone may be enough.
+    if (std::filesystem::exists(file, ignored)) set_text(session, MYSQL_OPT_SSL_CA, file.c_str());
+    set_text(session, MYSQL_OPT_SSL_CAPATH, system_authorities_folder().c_str());
+}
+
 std::string set_tls(MYSQL* session, const MariadbTarget& target) {
     const auto mode = tls_of(target);
     if (!mode)
@@ -27,7 +36,9 @@ std::string set_tls(MYSQL* session, const MariadbTarget& target) {
             "sslmode={} does not exist: write disable, prefer, require, verify-ca or verify-full",
             parameter_or_null(target, "sslmode"));
     const auto* authorities = parameter_or_null(target, "sslrootcert");
-    if (authorities && authorities == std::string_view("system")) authorities = system_authorities;
+    if (authorities && authorities == std::string_view("system")) {
+        authorities = system_authorities_file().c_str();
+    }
     if (*mode == MariadbTls::verify_ca && !authorities) {
         return "sslmode=verify-ca needs sslrootcert";
     }
@@ -37,6 +48,7 @@ std::string set_tls(MYSQL* session, const MariadbTarget& target) {
     if (*mode == MariadbTls::disable) return {};
     if (*mode != MariadbTls::prefer) set_text(session, MYSQL_OPT_SSL_CA, authorities);
     if (*mode == MariadbTls::verify_full) {
+        if (!authorities) use_system_authorities(session);
         verify_certificate(session, Verified::chain_and_name);
     } else if (*mode != MariadbTls::prefer && authorities) {
         verify_certificate(session, Verified::chain);

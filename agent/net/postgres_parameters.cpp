@@ -5,20 +5,19 @@
 
 #include <libpq-fe.h>
 
-#include "net/tls_files.hpp"
+#include "net/system_authorities.hpp"
 
 namespace druidwatch::net {
 
 namespace {
 
-/// `sslrootcert=system` means the authorities that the system trusts. libpq knows this since
-/// version 16, and only with sslmode=verify-full.
+/// `sslrootcert=system` means the authorities that the system trusts. libpq gets the name of their
+/// file: it knows `system` only since version 16, and the agent hides that file from libraries.
 void use_authorities_of_system(std::map<std::string, std::string>& parameters, bool has_mode) {
-    constexpr int first_that_knows = 160000;
     const auto authorities = parameters.find("sslrootcert");
     if (authorities == parameters.end() || authorities->second != "system") return;
     if (!has_mode) parameters["sslmode"] = "verify-full";
-    if (PQlibVersion() < first_that_knows) authorities->second = system_authorities;
+    authorities->second = system_authorities_file();
 }
 
 }  // namespace

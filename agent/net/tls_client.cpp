@@ -9,6 +9,7 @@
 #include <openssl/x509v3.h>
 
 #include "config/pem.hpp"
+#include "net/system_authorities.hpp"
 #include "net/tls_certificate.hpp"
 
 namespace druidwatch::net {
@@ -61,8 +62,7 @@ std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files) {
     error_code error;
     ERR_clear_error();
     if (files.ca_file.empty()) {
-        context->set_default_verify_paths(error);
-        if (error) return std::unexpected(error.message());
+        trust_system_authorities(context->native_handle());
     } else {
         context->load_verify_file(files.ca_file, error);
         if (error) {

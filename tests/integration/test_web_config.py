@@ -136,6 +136,21 @@ class WebConfig(unittest.TestCase):
             self.assertIn(reason, refused.stderr)
             self.assertNotIn(PASSWORD, refused.stderr)
 
+    def test_without_a_ca_file_client_and_server_trust_the_authorities_of_the_system(self):
+        variables = {"SSL_CERT_FILE": str(self.authority.pem)}
+        self.configure()
+        status = subprocess.run([self.agent.binary, "status", f"--url={self.url}", "--format=json"], env={**os.environ, **variables},
+                                capture_output=True, text=True, timeout=20)
+        self.assertIn('"name":"production"', status.stdout, status.stderr)
+
+        self.configure({"client_auth_type": "RequireAndVerifyClientCert"})
+        trusting = Secured(self.lab, self.agent.configuration, self.agent.flags, name="trusting", variables=variables).start().await_ready()
+        self.addCleanup(trusting.kill)
+        url = f"https://127.0.0.1:{trusting.port}/metrics"
+        self.assertEqual(ask.get(url, context=self.context(self.client)).status, 200)
+        with self.assertRaises(OSError):
+            ask.get(url, context=self.context(self.stranger))
+
     def test_peers_and_alertmanagers_that_want_a_login_get_the_one_of_the_configuration(self):
         self.configure(basic_auth_users={"alice": HASH})
         (self.lab.root / "alice.password").write_text(PASSWORD + "\n")

@@ -13,6 +13,7 @@
 #include <openssl/x509v3.h>
 
 #include "config/pem.hpp"
+#include "net/system_authorities.hpp"
 #include "net/tls_certificate.hpp"
 
 namespace druidwatch::exporters {
@@ -96,11 +97,11 @@ std::string words() {
 }
 
 std::optional<std::string> load_client_ca(ssl::context& context, const TlsServer& settings) {
-    error_code error;
     if (!settings.has_client_ca()) {
-        if (settings.verifies_clients()) context.set_default_verify_paths(error);
+        if (settings.verifies_clients()) net::trust_system_authorities(context.native_handle());
         return {};
     }
+    error_code error;
     const config::Pem authorities{settings.client_ca_file, settings.client_ca, "client_ca"};
     if (authorities.is_file()) {
         context.load_verify_file(authorities.file, error);

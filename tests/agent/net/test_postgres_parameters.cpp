@@ -1,6 +1,5 @@
 #include <cstdlib>
-
-#include <libpq-fe.h>
+#include <filesystem>
 
 #include "net/postgres_parameters.hpp"
 #include "support/catch.hpp"
@@ -44,7 +43,7 @@ TEST_CASE("sslrootcert=system works with every version of libpq") {
     const auto parameters = parameters_of({{"sslrootcert", "system"}});
     CHECK(parameters.at("sslmode") == "verify-full");
     CHECK(complaint_of_libpq(parameters).empty());
-    CHECK((parameters.at("sslrootcert") == "system") == (PQlibVersion() >= 160000));
+    CHECK(std::filesystem::is_regular_file(parameters.at("sslrootcert")));
 }
 
 TEST_CASE("the PG variables are removed from the environment") {
