@@ -161,7 +161,8 @@ endforeach()
 druidwatch_python_tests(checks 120 ${CMAKE_CURRENT_SOURCE_DIR}/checks ${CMAKE_CURRENT_SOURCE_DIR}/scripts
                         ${CMAKE_CURRENT_SOURCE_DIR}/dashboards ${CMAKE_CURRENT_SOURCE_DIR}/alerts)
 druidwatch_python_tests(checks 300 ${CMAKE_CURRENT_SOURCE_DIR}/packaging)
-druidwatch_python_tests(lab 300 ${CMAKE_CURRENT_SOURCE_DIR}/lab/tests)
+# The lab waits 300 s for a server. After that, it needs time to say what it has waited for.
+druidwatch_python_tests(lab 600 ${CMAKE_CURRENT_SOURCE_DIR}/lab/tests)
 foreach(label browser integration)
   file(GLOB files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${label}/test_*.py)
   druidwatch_python_tests(${label} 1500 ${files})

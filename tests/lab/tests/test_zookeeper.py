@@ -81,10 +81,11 @@ class Ensembles(unittest.TestCase):
 
     @unittest.skipUnless(disk.possible(), "no mounts in a namespace here")
     def test_a_full_disk_makes_a_member_that_runs_and_does_not_serve(self):
-        sites = {3: disk.SmallDisk(self.lab.folder("zk3") / "data" / "version-2")}
+        sites = {number: disk.SmallDisk(self.lab.folder(f"zk{number}") / "data" / "version-2") for number in (1, 2, 3)}
         ensemble = self.up(3, settings={"preAllocSize": 64}, sites=sites)
-        ensemble[3].site.fill(ensemble[3].process)
-        ensemble.write_until(lambda: ensemble[3].mode() is None)
-        wait.for_server(lambda: ensemble[3].word("ruok") == "imok", "it is alive")
+        full = ensemble.followers()[0]  # a leader may be elected again; then it can't write a snapshot, and ends with exit code 10
+        full.site.fill(full.process)
+        ensemble.write_until(lambda: full.mode() is None)
+        wait.for_server(lambda: full.word("ruok") == "imok", "it is alive")
         self.assertTrue(ensemble.await_leader())
-        ensemble[3].kill().start().await_ready()
+        full.kill().start().await_ready()
