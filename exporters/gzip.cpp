@@ -40,7 +40,7 @@ struct Gzip::State {
     char output[16 * 1024];
 };
 
-Gzip::Gzip() : state_(std::make_unique<State>()) {
+Gzip::Gzip() : state_(std::make_unique_for_overwrite<State>()) {
     auto& stream = state_->stream;
     isal_deflate_init(&stream);
     stream.gzip_flag = IGZIP_GZIP;

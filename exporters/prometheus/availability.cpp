@@ -9,13 +9,12 @@ using invariants::Severity;
 using invariants::State;
 
 void verdicts(const ClusterScrape& cluster, Samples& samples) {
+    static const std::array states{name_of(State::holds), name_of(State::violated),
+                                   name_of(State::unknown)};
     for (const auto& [invariant, verdicts] : cluster.snapshot.judged) {
         for (const auto& verdict : verdicts) {
-            for (const auto state : {State::holds, State::violated, State::unknown}) {
-                samples.add({cluster.name(), invariant->id.name, verdict.node,
-                             invariants::name_of(state), invariant->id.tier},
-                            verdict.state == state ? 1 : 0);
-            }
+            samples.add_states({cluster.name(), invariant->id.name, verdict.node}, states,
+                               name_of(verdict.state), {invariant->id.tier});
         }
     }
 }

@@ -11,6 +11,15 @@ namespace {
 
 bool must_be_escaped(char c) { return c == '\\' || c == '"' || c == '\n'; }
 
+bool needs_escapes(std::string_view value) {
+    // Without an early end, this loop checks many bytes at once.
+    bool needs = false;
+    for (const char c : value) needs |= must_be_escaped(c);
+    return needs;
+}
+
+std::string_view text_of(const auto& buffer) { return {buffer.data(), buffer.size()}; }
+
 /// Appends texts to a buffer of fmt. It looks only once whether they fit.
 void append(auto& buffer, const auto&... texts) {
     const auto before = buffer.size();
@@ -56,68 +65,92 @@ std::string_view name_of(Kind kind) {
     std::unreachable();
 }
 
-void Samples::add(LabelValues values, double value) {
-    begin_family();
-    set_labels(values);
-    write_line("", "", value);
-}
-
-void Samples::add(LabelValues values, const watch::Histogram& histogram) {
-    begin_family();
-    set_labels(values);
-    for (std::size_t i = 0; i < histogram.bounds.size(); ++i) {
-        // A histogram without observations has bounds but no counts yet.
-        const auto count = i < histogram.counts.size() ? histogram.counts[i] : 0;
-        write_line("_bucket", fmt::format(FMT_COMPILE(R"(le="{}")"), histogram.bounds[i]),
-                   static_cast<double>(count));
-    }
-    const auto total = static_cast<double>(histogram.total);
-    write_line("_bucket", R"(le="+Inf")", total);
-    write_line("_sum", "", histogram.sum);
-    write_line("_count", "", total);
-}
-
-/// Writes what stands above the first series. A family without series is not in the text.
-void Samples::begin_family() {
-    if (std::exchange(has_series_, true)) return;
-    const auto& [name, kind, unit, labels, help, absent, sample] = declared_;
-    append(text_, "# HELP ", name, " ", help);
-    if (!absent.empty()) append(text_, " Absent ", absent, ".");
-    append(text_, "\n# TYPE ", name, " ", name_of(kind), "\n");
-}
-
-void Samples::set_labels(LabelValues values) {
-    if (values.size() != declared_.labels.size()) {
-        throw std::logic_error(fmt::format("{} has other labels than declared", declared_.name));
-    }
-    labels_.clear();
-    auto name = declared_.labels.begin();
-    for (const auto value : values) {
-        const auto label = *name++;
-        if (value.empty()) continue;
-        if (labels_.size() > 0) labels_.push_back(',');
-        const bool is_plain = std::ranges::none_of(value, must_be_escaped);
-        append(labels_, label, "=\"", is_plain ? value : escape_label(value), "\"");
-    }
-}
-
-/// `last_label` stands behind the labels of the series.
-void Samples::write_line(std::string_view suffix, std::string_view last_label, double value) {
-    const std::string_view labels(labels_.data(), labels_.size());
-    append(text_, declared_.name, suffix);
-    if (!labels.empty() && !last_label.empty()) {
-        append(text_, "{", labels, ",", last_label, "}");
-    } else if (!labels.empty() || !last_label.empty()) {
-        append(text_, "{", labels, last_label, "}");
-    }
+/// Writes one series. Each of `labels` is empty or ends with a comma.
+void Samples::write_line(double value, std::string_view suffix, const auto&... labels) {
+    append(text_, declared_.name, suffix, "{", labels...);
+    const bool has_labels = text_of(text_).ends_with(',');
+    text_.resize(text_.size() - 1);  // removes the last comma, or else the brace
+    if (has_labels) text_.push_back('}');
     text_.push_back(' ');
     append_number(text_, value);
     text_.push_back('\n');
     if (text_.size() >= part_size) flush();
 }
 
+void Samples::add(LabelValues values, double value) {
+    begin_series(values.size());
+    add_labels(values, 0);
+    write_line(value, "", text_of(labels_));
+}
+
+void Samples::add(LabelValues values, const watch::Histogram& histogram) {
+    begin_series(values.size());
+    add_labels(values, 0);
+    const auto labels = text_of(labels_);
+    const auto buckets = labels_of_buckets(histogram.bounds);
+    for (std::size_t i = 0; i < buckets.size(); ++i) {
+        // A histogram without observations has bounds but no counts yet.
+        const auto count = i < histogram.counts.size() ? histogram.counts[i] : 0;
+        write_line(static_cast<double>(count), "_bucket", labels, buckets[i]);
+    }
+    const auto total = static_cast<double>(histogram.total);
+    write_line(total, "_bucket", labels, R"(le="+Inf",)");
+    write_line(histogram.sum, "_sum", labels);
+    write_line(total, "_count", labels);
+}
+
+void Samples::add_states(LabelValues before, std::span<const std::string_view> states,
+                         std::string_view current, LabelValues after) {
+    begin_series(before.size() + 1 + after.size());
+    add_labels(before, 0);
+    append(labels_, declared_.labels[before.size()], "=\"");
+    const auto state_at = labels_.size();
+    append(labels_, "\",");
+    add_labels(after, before.size() + 1);
+    const auto labels = text_of(labels_);
+    for (const auto state : states) {
+        write_line(state == current ? 1 : 0, "", labels.substr(0, state_at), state,
+                   labels.substr(state_at));
+    }
+}
+
+/// Before the first series, it writes the help and the type. So a family without series is not in
+/// the text.
+void Samples::begin_series(std::size_t label_count) {
+    const auto& [name, kind, unit, labels, help, absent, sample] = declared_;
+    if (label_count != labels.size()) {
+        throw std::logic_error(fmt::format("{} has other labels than declared", name));
+    }
+    labels_.clear();
+    if (std::exchange(has_series_, true)) return;
+    append(text_, "# HELP ", name, " ", help);
+    if (!absent.empty()) append(text_, " Absent ", absent, ".");
+    append(text_, "\n# TYPE ", name, " ", name_of(kind), "\n");
+}
+
+/// `first_label` is the index of the declared label that gets the first value.
+void Samples::add_labels(LabelValues values, std::size_t first_label) {
+    auto index = first_label;
+    for (const auto value : values) {
+        const auto name = declared_.labels[index++];
+        if (value.empty()) continue;
+        append(labels_, name, "=\"", needs_escapes(value) ? escape_label(value) : value, "\",");
+    }
+}
+
+/// Returns `le="0.005",` and so on. The histograms of a family mostly have the same bounds, so it
+/// keeps the last result.
+std::span<const std::string> Samples::labels_of_buckets(std::span<const double> bounds) {
+    if (!std::ranges::equal(bounds, bounds_)) {
+        bounds_.assign(bounds.begin(), bounds.end());
+        bucket_labels_.clear();
+        for (const auto bound : bounds) bucket_labels_.push_back(fmt::format(R"(le="{}",)", bound));
+    }
+    return bucket_labels_;
+}
+
 void Samples::flush() {
-    take_({text_.data(), text_.size()});
+    take_(text_of(text_));
     text_.clear();
 }
 

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <initializer_list>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -60,6 +61,12 @@ class Samples {
     void add(LabelValues values, double value);
     void add(LabelValues values, const watch::Histogram& histogram);
 
+    /// Adds a series for each of `states`, which are the values of one label. They must need no
+    /// escapes. `current` gets 1, and the others get 0. `before` and `after` are the values of the
+    /// labels before and after that one.
+    void add_states(LabelValues before, std::span<const std::string_view> states,
+                    std::string_view current, LabelValues after);
+
     /// Adds nothing if the value is not known.
     template <class Number>
     void add(LabelValues values, const std::optional<Number>& value) {
@@ -69,14 +76,18 @@ class Samples {
   private:
     static constexpr std::size_t part_size = 16 * 1024;
 
-    void begin_family();
-    void set_labels(LabelValues values);
-    void write_line(std::string_view suffix, std::string_view last_label, double value);
+    void begin_series(std::size_t label_count);
+    void add_labels(LabelValues values, std::size_t first_label);
+    std::span<const std::string> labels_of_buckets(std::span<const double> bounds);
+    void write_line(double value, std::string_view suffix, const auto&... labels);
 
     const Family& declared_;
     const TakeLines& take_;
     fmt::basic_memory_buffer<char, 2 * part_size> text_;
-    fmt::memory_buffer labels_;  ///< of the current series, as in the text
+    /// The labels that the current series share, each with a comma at its end.
+    fmt::memory_buffer labels_;
+    std::vector<double> bounds_;              ///< of the last histogram
+    std::vector<std::string> bucket_labels_;  ///< for `bounds_`
     bool has_series_ = false;
 };
 

@@ -59,10 +59,9 @@ void requests(const ClusterScrape& cluster, Role role, const Master& master,
     using enum LeaderRequest::Fate;
     const auto* request = answers.request.current(cluster.now);
     if (!request) return;
-    for (const auto fate : {answered, redirected, nowhere}) {
-        samples.add({cluster.name(), name_of(fate), master.node, cluster::name_of(role)},
-                    request->fate == fate ? 1 : 0);
-    }
+    static const std::array fates{name_of(answered), name_of(redirected), name_of(nowhere)};
+    samples.add_states({cluster.name()}, fates, name_of(request->fate),
+                       {master.node, cluster::name_of(role)});
 }
 
 /// Calls `value(progress)` for every group of duties that the leading Coordinator tells.

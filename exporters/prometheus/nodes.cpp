@@ -25,13 +25,12 @@ std::optional<double> up(std::string_view, const NodeRow& row) {
 
 void states(const ClusterScrape& cluster, std::string_view tier, const NodeRow& row,
             Samples& samples) {
-    constexpr NodeState all[] = {NodeState::up,          NodeState::leading,  NodeState::degraded,
-                                 NodeState::down,        NodeState::rejected, NodeState::silent,
-                                 NodeState::not_allowed, NodeState::unknown};
-    if (!row.of_tier) return;
-    for (const auto state : all) {
-        samples.add({cluster.name(), row.node, name_of(state), tier}, row.state == state ? 1 : 0);
-    }
+    static const std::array all{name_of(NodeState::up),          name_of(NodeState::leading),
+                                name_of(NodeState::degraded),    name_of(NodeState::down),
+                                name_of(NodeState::rejected),    name_of(NodeState::silent),
+                                name_of(NodeState::not_allowed), name_of(NodeState::unknown)};
+    if (row.of_tier)
+        samples.add_states({cluster.name(), row.node}, all, name_of(row.state), {tier});
 }
 
 void last_answers(const ClusterScrape& cluster, std::string_view tier, const NodeRow& row,

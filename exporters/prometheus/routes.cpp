@@ -75,8 +75,9 @@ boost::asio::awaitable<Response> probed(ProbeRunner& runner, ProbeRequest reques
 /// thousand nodes.
 Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {
     Gzip packer;
-    write_metrics(snapshot, usage,
-                  [&](std::string_view lines) { packer.add(as_utf8(std::string(lines))); });
+    write_metrics(snapshot, usage, [&](std::string_view lines) {
+        packer.add(is_utf8(lines) ? lines : as_utf8(std::string(lines)));
+    });
     return {.content_type = type_of_metrics,
             .body = std::move(packer).finish(),
             .headers = {{"Vary", "Accept-Encoding"}, {"Content-Encoding", "gzip"}},

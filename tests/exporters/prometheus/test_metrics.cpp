@@ -70,6 +70,40 @@ druid_ha_lag +Inf
 )");
 }
 
+TEST_CASE("each state has a series, and only the current one is 1") {
+    const Family declared{.name = "is", .labels = {"node", "state", "tier"}, .help = "The state."};
+    constexpr std::string_view states[] = {"up", "down"};
+    std::string text;
+    const TakeLines take = [&](std::string_view lines) { text += lines; };
+    Samples samples(declared, take);
+    samples.add_states({"a\"b"}, states, "down", {"broker"});
+    samples.add_states({""}, states, "up", {""});
+    samples.flush();
+    CHECK(text == R"(# HELP is The state.
+# TYPE is gauge
+is{node="a\"b",state="up",tier="broker"} 0
+is{node="a\"b",state="down",tier="broker"} 1
+is{state="up"} 1
+is{state="down"} 0
+)");
+    CHECK_THROWS(samples.add_states({"b1"}, states, "up", {}));
+}
+
+TEST_CASE("each histogram of a family has its own bounds") {
+    const Family declared{.name = "took", .kind = Kind::histogram, .labels = {"node"}};
+    constexpr double short_times[] = {0.5};
+    constexpr double long_times[] = {60};
+    std::string text;
+    const TakeLines take = [&](std::string_view lines) { text += lines; };
+    Samples samples(declared, take);
+    samples.add({"a"}, watch::Histogram{.bounds = short_times});
+    samples.add({""}, watch::Histogram{.bounds = long_times});
+    samples.flush();
+    CHECK_THAT(text, has(R"(took_bucket{node="a",le="0.5"} 0)"));
+    CHECK_THAT(text, has(R"(took_bucket{le="60"} 0)"));
+    CHECK_THAT(text, has("took_count 0"));
+}
+
 TEST_CASE("families are sorted, and each is there once") {
     const auto text = text_of("two-leaders", 100s);
     std::vector<std::string> families;
