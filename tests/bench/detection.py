@@ -5,20 +5,37 @@ API. There is no hold, no `for` and no group_wait. Each leader is killed once, a
 
 druidwatch is faster because it keeps a connection, which the kernel closes. A host that disappears, or a process that hangs, is found
 only by polling, by both.
+
+The floor is close_watcher.py. It watches the same leaders, and shows how much of the time the kernel and the receiver need.
 """
 import argparse
 import random
 import signal
 import statistics
+import sys
 import time
 
+import close_watcher
 import contest
 import scale
 from lab import wait
 from lab.place import Lab, in_parallel
+from lab.server import Server
 from lab.webhook import Webhook
 
-ALERTS = {"druidwatch": "DruidHaNodeDown", "prometheus": "MasterDown"}
+ALERTS = {"druidwatch": "DruidHaNodeDown", "floor": close_watcher.ALERT, "prometheus": "MasterDown"}
+
+
+class Floor(Server):
+    def __init__(self, lab, receiver, masters):
+        super().__init__(lab, "floor")
+        self.arguments = [receiver.port, *(master.node for master in masters)]
+
+    def command(self):
+        return [sys.executable, "-SE", close_watcher.__file__, *self.arguments]
+
+    def ready(self):
+        return "watching" in self.log.read_text()
 
 
 def says_down(watcher, node):
@@ -50,7 +67,7 @@ def measure(interval, leaders, others):
         stack = contest.prometheus(lab, clusters, interval, receiver, exporter)
         crowd = scale.Masters(lab, "others")
         watcher = contest.agent(lab, clusters + scale.clusters_of(others, crowd.port), interval, receiver)
-        for server in (exporter, stack, crowd):
+        for server in (exporter, stack, crowd, Floor(lab, receiver, masters)):
             server.start().await_ready()
         watcher.start().await_ready(60)
         contest.await_all_seen(watcher, stack, 2 * leaders, interval, others)
@@ -73,9 +90,11 @@ def describe(interval, others, samples):
     median = {name: statistics.median(taken) for name, taken in samples.items()}
     for name, taken in samples.items():
         print(f"  {name:<11} median {median[name] * 1000:9.1f} ms   max {max(taken) * 1000:9.1f} ms   of {len(taken)}")
-    print(f"  median ratio {median['prometheus'] / median['druidwatch']:.0f}x at an interval of {interval} s, beside {others} other masters")
-    return {"interval_seconds": interval, "others": others, "seconds": samples, "median_seconds": median,
-            "ratio": median["prometheus"] / median["druidwatch"]}
+    ratio, times_floor = median["prometheus"] / median["druidwatch"], median["druidwatch"] / median["floor"]
+    print(f"  druidwatch: {ratio:.0f}x as fast as Prometheus, {times_floor:.1f}x the time of the floor; at an interval of {interval} s, "
+          f"beside {others} other masters")
+    return {"interval_seconds": interval, "others": others, "seconds": samples, "median_seconds": median, "ratio": ratio,
+            "times_floor": times_floor}
 
 
 def main():
