@@ -114,7 +114,9 @@ class MariaDBTraps(StoreStage):
             self.replica.promote()
             self.await_event("FailedOver")
             self.primary.start().await_ready()
-        self.provoke("come back", come_back, {"metadata SplitBrain": ""}, within=0, may=[NO_CANDIDATE, NO_PRIMARY], healing=self.rebuild)
+        # The old primary is down until it has started, which may take longer than the hold of NodeDown.
+        self.provoke("come back", come_back, {"metadata SplitBrain": ""}, within=0,
+                     may=[NO_CANDIDATE, NO_PRIMARY, of("NodeDown", self.primary)], healing=self.rebuild)
 
     def rebuild(self):
         self.store.build(self.replica)
