@@ -5,10 +5,6 @@
 
 namespace druidwatch::net {
 
-/// The authorities that Debian trusts. In the connection parameters of PostgreSQL and MariaDB,
-/// `sslrootcert=system` means them.
-inline constexpr const char* system_authorities = "/etc/ssl/certs/ca-certificates.crt";
-
 /// Paths of PEM files; empty if not configured. Without a ca_file the agent trusts the system's
 /// CAs. It checks the server's certificate and name unless `verify` is false.
 struct TlsFiles {
