@@ -18,7 +18,7 @@ bool needs_escapes(std::string_view value) {
     return needs;
 }
 
-std::string_view text_of(const auto& buffer) { return {buffer.data(), buffer.size()}; }
+std::string_view contents_of(const auto& buffer) { return {buffer.data(), buffer.size()}; }
 
 /// Appends texts to a buffer of fmt. It looks only once whether they fit.
 void append(auto& buffer, const auto&... texts) {
@@ -68,7 +68,7 @@ std::string_view name_of(Kind kind) {
 /// Writes one series. Each of `labels` is empty or ends with a comma.
 void Samples::write_line(double value, std::string_view suffix, const auto&... labels) {
     append(text_, declared_.name, suffix, "{", labels...);
-    const bool has_labels = text_of(text_).ends_with(',');
+    const bool has_labels = contents_of(text_).ends_with(',');
     text_.resize(text_.size() - 1);  // removes the last comma, or else the brace
     if (has_labels) text_.push_back('}');
     text_.push_back(' ');
@@ -80,13 +80,13 @@ void Samples::write_line(double value, std::string_view suffix, const auto&... l
 void Samples::add(LabelValues values, double value) {
     begin_series(values.size());
     add_labels(values, 0);
-    write_line(value, "", text_of(labels_));
+    write_line(value, "", contents_of(labels_));
 }
 
 void Samples::add(LabelValues values, const watch::Histogram& histogram) {
     begin_series(values.size());
     add_labels(values, 0);
-    const auto labels = text_of(labels_);
+    const auto labels = contents_of(labels_);
     const auto buckets = labels_of_buckets(histogram.bounds);
     for (std::size_t i = 0; i < buckets.size(); ++i) {
         // A histogram without observations has bounds but no counts yet.
@@ -107,7 +107,7 @@ void Samples::add_states(LabelValues before, std::span<const std::string_view> s
     const auto state_at = labels_.size();
     append(labels_, "\",");
     add_labels(after, before.size() + 1);
-    const auto labels = text_of(labels_);
+    const auto labels = contents_of(labels_);
     for (const auto state : states) {
         write_line(state == current ? 1 : 0, "", labels.substr(0, state_at), state,
                    labels.substr(state_at));
@@ -150,7 +150,7 @@ std::span<const std::string> Samples::labels_of_buckets(std::span<const double> 
 }
 
 void Samples::flush() {
-    take_(text_of(text_));
+    take_(contents_of(text_));
     text_.clear();
 }
 
