@@ -159,8 +159,9 @@ foreach(document metrics configuration)
   set_tests_properties(checks_${document}_reference PROPERTIES LABELS checks)
 endforeach()
 druidwatch_python_tests(checks 120 ${CMAKE_CURRENT_SOURCE_DIR}/checks ${CMAKE_CURRENT_SOURCE_DIR}/scripts
-                        ${CMAKE_CURRENT_SOURCE_DIR}/dashboards ${CMAKE_CURRENT_SOURCE_DIR}/alerts)
-druidwatch_python_tests(checks 300 ${CMAKE_CURRENT_SOURCE_DIR}/packaging)
+                        ${CMAKE_CURRENT_SOURCE_DIR}/dashboards)
+# Each of these takes up to a minute of CPU time, and shares the cores with tests on real servers.
+druidwatch_python_tests(checks 400 ${CMAKE_CURRENT_SOURCE_DIR}/alerts ${CMAKE_CURRENT_SOURCE_DIR}/packaging)
 # The lab waits 300 s for a server. After that, it needs time to say what it has waited for.
 druidwatch_python_tests(lab 600 ${CMAKE_CURRENT_SOURCE_DIR}/lab/tests)
 foreach(label browser integration)
