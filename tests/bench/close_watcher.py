@@ -32,8 +32,14 @@ def await_refusal(node):
                 connection.recv(1)
 
 
+def read_answer(receiver):
+    """The body of the receiver's answer is {}."""
+    while (part := receiver.recv(4096)) and not part.endswith(b"}"):
+        pass
+
+
 def watch(receiver_port, nodes):
-    """Runs until it is stopped. It does not read the receiver's answers, which are small."""
+    """Runs until it is stopped."""
     receiver = connect(f"127.0.0.1:{receiver_port}")
     receiver.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     kept = selectors.DefaultSelector()
@@ -45,6 +51,7 @@ def watch(receiver_port, nodes):
             node, request = ended.data
             await_refusal(node)
             receiver.sendall(request)
+            read_answer(receiver)
             kept.unregister(ended.fileobj)
 
 
