@@ -65,7 +65,7 @@ std::string_view name_of(Kind kind) {
     std::unreachable();
 }
 
-/// Writes one series. Each of `labels` is empty or ends with a comma.
+/// Writes one series. Joined together, `labels` are empty or end with a comma.
 void Samples::write_line(double value, std::string_view suffix, const auto&... labels) {
     append(text_, declared_.name, suffix, "{", labels...);
     const bool has_labels = contents_of(text_).ends_with(',');
