@@ -1,18 +1,14 @@
 # A room's sources compile before the rooms below are archived: only linking needs those.
 set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 
-# In a unity build so many sources are compiled as one. Nearly all of the time goes into the headers
-# of libraries, and fewer and larger units would leave one of two cores idle at the end.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
-
-# The std and Asio headers that nearly every file needs, compiled once; and once more for what is
-# compiled without optimisation: that takes less than half as long.
+# The headers of libraries that most files need, compiled once; and once more for what is compiled
+# without optimisation: that takes less than half as long.
 function(druidwatch_precompile name)
   add_library(${name} STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled.cpp)
   target_compile_options(${name} PRIVATE ${ARGN})
   target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.hpp)
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR}/agent ${PROJECT_SOURCE_DIR})
-  target_link_libraries(${name} PUBLIC Boost::headers OpenSSL::SSL Threads::Threads)
+  target_link_libraries(${name} PUBLIC Boost::json fmt::fmt OpenSSL::SSL Threads::Threads)
 endfunction()
 druidwatch_precompile(druidwatch_precompiled)
 druidwatch_precompile(druidwatch_precompiled_unoptimised -O0)

@@ -10,6 +10,10 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
+# A unity build compiles all sources of a target as one file (0: no limit). Each further file would
+# read the same headers and compile the same templates again.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+
 find_program(DRUIDWATCH_CCACHE ccache)
 if(DRUIDWATCH_CCACHE)
   # A precompiled header defeats ccache unless it may ignore the macros and times within.
