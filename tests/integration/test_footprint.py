@@ -13,6 +13,7 @@ from lab.zookeeper import Ensemble
 MEMBERS = 5
 HANDSHAKES = 30  # how many handshakes are measured; one comes every 2 s
 SECONDS_APART = 2
+SUSPICIOUS_SECONDS = 10  # for so long after a change, the agent asks more often
 # For each member and minute, with the default intervals, as in docs/costs.md:
 WORDS = 12.2  # ruok and mntr every 10 s, conf every 5 min
 HANDSHAKE_LINES = 30  # lines of log: every member logs each session
@@ -28,6 +29,13 @@ def handshakes(agent):
     """How many new sessions the agent has asked for since its start."""
     return sum(sample.value for sample in Metrics(agent)["druid_ha_probe_duration_seconds_count"]
                if sample.labels["question"] == "new_session")
+
+
+def asks_in_usual_interval(agent):
+    """After a change, the agent asks for ten sessions a second. An ensemble that has just started may still change."""
+    before = handshakes(agent)
+    wait.let_pass(SECONDS_APART)
+    return handshakes(agent) - before <= 2
 
 
 class Count:
@@ -54,7 +62,8 @@ class Footprint(unittest.TestCase):
         cls.ensemble.await_leader()
         watched = {"name": "zookeeper", "zookeeper": {"ensemble": [member.address for member in cls.ensemble.members]}}
         cls.agent = Agent(cls.lab, yaml.dump({"clusters": [watched]})).start().await_ready()
-        wait.until(lambda: not cls.agent.alerts(state="pending"), 10, "nothing is suspicious")
+        wait.until(lambda: not cls.agent.alerts(state="pending"), 10, "no alert is pending")
+        wait.until(lambda: asks_in_usual_interval(cls.agent), SUSPICIOUS_SECONDS + 2 * SECONDS_APART, "the usual interval")
         cls.measure()
 
     @classmethod
