@@ -27,36 +27,37 @@ void close_socket(Tcp& socket) {
 }  // namespace
 
 struct ClientStream::Impl {
-    explicit Impl(Tcp socket)
-        : tcp(std::make_shared<Tcp>(std::move(socket))), timer(tcp->get_executor()) {}
+    explicit Impl(Tcp socket) : tcp(std::move(socket)), timer(tcp.get_executor()) {}
 
-    std::shared_ptr<Tcp> tcp;  ///< shared, because the timer's handler may run after the end
+    Tcp tcp;
     asio::steady_timer timer;
     std::optional<asio::ssl::stream<Tcp&>> tls{};
 };
 
-ClientStream::ClientStream(Tcp socket) : impl_(std::make_unique<Impl>(std::move(socket))) {}
+ClientStream::ClientStream(Tcp socket) : impl_(std::make_shared<Impl>(std::move(socket))) {}
 ClientStream::~ClientStream() = default;
 
 void ClientStream::set_limit(milliseconds from_now) {
     impl_->timer.expires_after(from_now);
-    impl_->timer.async_wait([weak = std::weak_ptr(impl_->tcp)](const error_code& replaced) {
-        const auto tcp = weak.lock();
-        if (tcp && !replaced) close_socket(*tcp);
+    // Once the time is over, Asio calls this handler without an error, even if another limit has
+    // been set meanwhile. So the handler looks at the limit that counts now.
+    impl_->timer.async_wait([weak = std::weak_ptr(impl_)](const error_code&) {
+        const auto impl = weak.lock();
+        if (impl && impl->timer.expiry() <= Monotonic::clock::now()) close_socket(impl->tcp);
     });
 }
 
-void ClientStream::remove_limit() { impl_->timer.cancel(); }
+void ClientStream::remove_limit() { impl_->timer.expires_at(Monotonic::max()); }
 
 asio::awaitable<bool> ClientStream::begins_tls() {
     char first = 0;
-    const auto [error, count] = co_await impl_->tcp->async_receive(
+    const auto [error, count] = co_await impl_->tcp.async_receive(
         asio::buffer(&first, 1), Tcp::message_peek, net::with_error);
     co_return !error && first == tls_handshake;
 }
 
 asio::awaitable<error_code> ClientStream::start_tls(asio::ssl::context& context) {
-    impl_->tls.emplace(*impl_->tcp, context);
+    impl_->tls.emplace(impl_->tcp, context);
     error_code error;
     co_await impl_->tls->async_handshake(asio::ssl::stream_base::server, net::to_error(error));
     co_return error;
@@ -69,7 +70,7 @@ asio::awaitable<ClientStream::Transferred> ClientStream::read_some(std::span<cha
     if (impl_->tls) {
         count = co_await impl_->tls->async_read_some(buffer, net::to_error(error));
     } else {
-        count = co_await impl_->tcp->async_read_some(buffer, net::to_error(error));
+        count = co_await impl_->tcp.async_read_some(buffer, net::to_error(error));
     }
     co_return Transferred(error, count);
 }
@@ -81,7 +82,7 @@ asio::awaitable<ClientStream::Transferred> ClientStream::write_some(std::string_
     if (impl_->tls) {
         count = co_await impl_->tls->async_write_some(buffer, net::to_error(error));
     } else {
-        count = co_await impl_->tcp->async_write_some(buffer, net::to_error(error));
+        count = co_await impl_->tcp.async_write_some(buffer, net::to_error(error));
     }
     co_return Transferred(error, count);
 }
@@ -91,18 +92,18 @@ asio::awaitable<void> ClientStream::finish() {
     error_code error;
     // Without the TLS close message, the client could not be sure that the answer is complete.
     if (impl_->tls) co_await impl_->tls->async_shutdown(net::to_error(error));
-    impl_->tcp->shutdown(Tcp::shutdown_send, error);
+    impl_->tcp.shutdown(Tcp::shutdown_send, error);
     std::array<char, 16 << 10> sink;
     for (int i = 0; i < 16 && !error; ++i) {
-        co_await impl_->tcp->async_read_some(asio::buffer(sink), net::to_error(error));
+        co_await impl_->tcp.async_read_some(asio::buffer(sink), net::to_error(error));
     }
 }
 
 bool ClientStream::is_left_by_client() const {
-    pollfd asked{.fd = impl_->tcp->native_handle(), .events = POLLRDHUP, .revents = 0};
+    pollfd asked{.fd = impl_->tcp.native_handle(), .events = POLLRDHUP, .revents = 0};
     return poll(&asked, 1, 0) > 0;
 }
 
-void ClientStream::close() { close_socket(*impl_->tcp); }
+void ClientStream::close() { close_socket(impl_->tcp); }
 
 }  // namespace druidwatch::exporters

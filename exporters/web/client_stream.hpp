@@ -53,7 +53,7 @@ class ClientStream {
 
   private:
     struct Impl;
-    std::unique_ptr<Impl> impl_;
+    std::shared_ptr<Impl> impl_;  ///< shared, because the timer's handler may run after the end
 };
 
 }  // namespace druidwatch::exporters
