@@ -58,6 +58,7 @@ void EnsembleProbe::on_start() {
     std::vector<Endpoint> endpoints;
     for (const auto& member : members_) endpoints.push_back(member.endpoint);
     const auto& one = members_.front();
+    first_session_due_ = deadline();
     session_ = std::make_unique<net::ZooKeeperSession>(
         loop(), std::move(endpoints), client_session_timeout,
         net::ZooKeeperCredentials{.digest = one.digest, .tls = one.tls});
@@ -91,6 +92,7 @@ void EnsembleProbe::choose_members() {
 }
 
 void EnsembleProbe::on_watch_event(const net::ZooKeeperEvent& event) {
+    if (event.kind == net::ZooKeeperEvent::Kind::connected) first_session_due_ = {};
     const bool everything = event.kind != net::ZooKeeperEvent::Kind::node_changed;
     for (std::size_t role = 0; role < latches_.size(); ++role) {
         if (everything || event.path == latch_paths_[role]) latches_[role]->ask_now(Trigger::watch);
@@ -101,6 +103,7 @@ void EnsembleProbe::on_watch_event(const net::ZooKeeperEvent& event) {
 
 net::Task<void> EnsembleProbe::ask_latch(Role role, Round& round) {
     const auto index = static_cast<std::size_t>(role);
+    if (postpone_until_first_session(*latches_[index])) co_return;
     Observation<cluster::Latch> seen{.asked = loop().now()};
     seen.answer = co_await read_latch(latch_paths_[index]);
     seen.answered = loop().now();
@@ -109,6 +112,7 @@ net::Task<void> EnsembleProbe::ask_latch(Role role, Round& round) {
 }
 
 net::Task<void> EnsembleProbe::ask_announcements(Round& round) {
+    if (postpone_until_first_session(*announced_)) co_return;
     Observation<cluster::Announcements> seen{.asked = loop().now()};
     // After a watch event, only new announcements are read. A regular round reads all again,
     // because a process may have ended and announced itself anew between two readings.
@@ -120,11 +124,22 @@ net::Task<void> EnsembleProbe::ask_announcements(Round& round) {
 }
 
 net::Task<void> EnsembleProbe::ask_config(Round& round) {
+    if (postpone_until_first_session(*config_)) co_return;
     Observation<cluster::Membership> seen{.asked = loop().now()};
     seen.answer = co_await read_config();
     seen.answered = loop().now();
     if (!seen.answer) retry_after(seen.answer.error(), *config_);
     report("config", round, std::move(seen), sinks_.config_node);
+}
+
+/// After a start or a reload, a question may be due before the session is open. That is no failure
+/// of the ensemble. Returns true if the question is postponed: it is asked when the session is
+/// open, or when the timeout for that has passed.
+bool EnsembleProbe::postpone_until_first_session(Poller& question) {
+    const auto now = loop().now().mono;
+    if (now >= first_session_due_) return false;
+    question.ask_again_within(std::chrono::ceil<milliseconds>(first_session_due_ - now));
+    return true;
 }
 
 /// Asks again soon after a failure, with two exceptions. If a person must correct something, asking

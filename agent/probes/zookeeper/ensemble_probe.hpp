@@ -48,6 +48,7 @@ class EnsembleProbe final : public Probe {
     Failure not_connected() const;
     Failure moved_away() const;
     void choose_members();
+    bool postpone_until_first_session(Poller& question);
     void retry_after(const Failure& failure, Poller& question);
     void on_watch_event(const net::ZooKeeperEvent& event);
     void on_start() override;
@@ -57,6 +58,7 @@ class EnsembleProbe final : public Probe {
     std::string discovery_path_;
     Sinks sinks_;
     std::unique_ptr<net::ZooKeeperSession> session_;
+    Monotonic first_session_due_{};  ///< in the past once a session was open
     std::vector<Endpoint> avoided_;
     std::array<Poller*, 2> latches_{};
     Poller* announced_ = nullptr;

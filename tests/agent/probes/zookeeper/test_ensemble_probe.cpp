@@ -15,7 +15,8 @@ namespace {
 struct Stage {
     std::shared_ptr<EnsembleProbe> start(std::vector<Member> members) {
         auto probe = make_probe<EnsembleProbe>(
-            ProbeContext{.loop = loop}, "zk1:2181", std::move(members), "/druid",
+            ProbeContext{.loop = loop, .first_rounds_within = 0ms}, "zk1:2181", std::move(members),
+            "/druid",
             EnsembleProbe::Sinks{.latch = {coordinator.sink(), overlord.sink()},
                                  .announcements = announced.sink(),
                                  .config_node = config.sink()});
@@ -62,6 +63,18 @@ TEST_CASE("without a member to read from, latches and announcements fail with th
         }
         CHECK(!(co_await stage.announced.next()).answer);
         CHECK(!(co_await stage.config.next()).answer);
+    });
+}
+
+TEST_CASE("no question fails because the first session is not open yet") {
+    Stage stage;
+    net::ZooKeeperStandIn member(stage.loop);
+    net::run(stage.loop, [&]() -> Task<void> {
+        const auto probe = stage.start({Member{.endpoint = member.endpoint()}});
+        CHECK((co_await stage.coordinator.next()).answer);
+        CHECK((co_await stage.overlord.next()).answer);
+        CHECK((co_await stage.announced.next()).answer);
+        CHECK((co_await stage.config.next()).answer);
     });
 }
 
