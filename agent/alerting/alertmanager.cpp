@@ -76,6 +76,11 @@ class AlertmanagerClient::AlertmanagerSender {
         wakeup_.wake();
     }
 
+    void add_firing(std::span<const Alert> alerts) {
+        outbox_.add_firing(alerts, now());
+        wakeup_.wake();
+    }
+
     bool waits_for_peers() const { return outbox_.waits_for_peers(); }
 
     void set_credentials(std::shared_ptr<const net::HttpCredentials> credentials) {
@@ -179,6 +184,10 @@ void AlertmanagerClient::set_alertmanagers(
 
 void AlertmanagerClient::update(std::span<const Alert> alerts, const PeerAlerts& of_peers) {
     for (const auto& running : senders_) running.sender->update(alerts, of_peers);
+}
+
+void AlertmanagerClient::add_firing(std::span<const Alert> alerts) {
+    for (const auto& running : senders_) running.sender->add_firing(alerts);
 }
 
 bool AlertmanagerClient::waits_for_peers() const {

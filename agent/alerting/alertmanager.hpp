@@ -35,6 +35,9 @@ class AlertmanagerClient {
     /// end of an alert only when no other agent sends this alert as firing.
     void update(std::span<const Alert> alerts, const PeerAlerts& of_peers = {});
 
+    /// Takes some of the current alerts, and sends those at once that have begun to fire.
+    void add_firing(std::span<const Alert> alerts);
+
     /// Whether the end of an alert waits for other agents.
     bool waits_for_peers() const;
 

@@ -30,9 +30,8 @@ bool in_maintenance(const std::vector<config::Maintenance>& windows, const Alert
                     WallTime now) {
     if (is_watchdog(alert)) return false;
     const auto at = alert.happened_at.value_or(now);
-    const auto labels = labels_of(alert);
     return std::ranges::any_of(windows, [&](const auto& window) {
-        return is_open(window, at) && has_labels(labels, window.match);
+        return is_open(window, at) && has_labels(labels_of(alert), window.match);
     });
 }
 

@@ -17,28 +17,34 @@ bool another_state(const Alert& before, const Alert& now) {
 }  // namespace
 
 void Outbox::update(std::span<const Alert> alerts, const PeerAlerts& of_peers, Instant now) {
-    std::set<LabelSet> present;
     for (const auto& alert : alerts) {
         if (alert.state == AlertState::pending || alert.in_maintenance || alert.unproved) continue;
-        const auto labels = *present.insert(labels_of(alert)).first;
         if (alert.ends_elsewhere) {
-            entries_.erase(labels);
+            entries_.erase(labels_of(alert));
             continue;
         }
-        put(alert, entries_[labels], now);
+        auto& entry = entries_[labels_of(alert)];
+        entry.is_present = true;
+        put(alert, entry, now);
     }
     for (auto& [labels, entry] : entries_) {
-        if (present.contains(labels) || entry.alert.state == AlertState::resolved) continue;
-        auto resolved = entry.alert;
-        resolved.state = AlertState::resolved;
-        resolved.resolved_at = now.wall;
-        put(std::move(resolved), entry, now);
-    }
-    for (auto& [labels, entry] : entries_) {
+        const bool is_missing = !std::exchange(entry.is_present, false);
+        if (is_missing && entry.alert.state != AlertState::resolved) {
+            auto resolved = entry.alert;
+            resolved.state = AlertState::resolved;
+            resolved.resolved_at = now.wall;
+            put(std::move(resolved), entry, now);
+        }
         const bool asked_before = of_peers.asked && *of_peers.asked <= entry.changed_at;
         entry.may_fire_elsewhere = asked_before || of_peers.labels.contains(labels);
     }
     forget(now.mono);
+}
+
+void Outbox::add_firing(std::span<const Alert> alerts, Instant now) {
+    for (const auto& alert : alerts) {
+        if (is_sent_as_firing(alert)) put(alert, entries_[labels_of(alert)], now);
+    }
 }
 
 /// Whether the alert has resolved here, but another agent may still send it as firing. The entry

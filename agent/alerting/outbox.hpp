@@ -57,6 +57,10 @@ class Outbox {
     /// also waits until every other agent was asked after it.
     void update(std::span<const Alert> alerts, const PeerAlerts& of_peers, Instant now);
 
+    /// Takes those of `alerts` that must be sent as firing. All other alerts stay as they are, so
+    /// the time for this does not grow with their number.
+    void add_firing(std::span<const Alert> alerts, Instant now);
+
     /// The alerts to send now, at most `batch_limit`: first those that changed, the most urgent
     /// first, then those that were sent longest ago. nullopt while the result of the last batch has
     /// not been reported.
@@ -85,6 +89,7 @@ class Outbox {
         std::uint64_t taken = 0;    ///< the version last taken; 0 once a later request failed
         bool refused = false;  ///< it was refused when it was sent alone, so it is sent alone again
         bool may_fire_elsewhere = false;  ///< another agent sends it as firing, or may do so
+        bool is_present = false;          ///< during `update`: it is among the current alerts
         Monotonic sent_at;
         Monotonic changed_at;                ///< when its state changed
         std::optional<Monotonic> forget_at;  ///< if it has resolved

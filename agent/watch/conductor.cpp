@@ -11,8 +11,8 @@ namespace {
 // it.
 constexpr milliseconds retired_stays = 10s;
 
-// After an answer that changes no alert, the next snapshot may be this much later. A snapshot has
-// all clusters, and after a start thousands of answers are new within a second.
+// After a change, the next snapshot may be this much later. A snapshot has all clusters and all
+// alerts, and after a start or in a large outage thousands of answers are new within a second.
 constexpr milliseconds published_within{50};
 
 // The last snapshot keeps the old copy of each cluster that has a new one. With a thousand
@@ -85,8 +85,7 @@ void Conductor::judge_soon(WatchedCluster& cluster) {
         // What is not urgent, such as a pending alert, is distributed in the next second.
         const auto news = judge_what_is_due();
         if (news == News::alerts) {
-            distribute_alerts();
-            loop_.post([this] { publish(true); });  // the senders of alerts go first
+            loop_.post([this] { publish_soon(); });  // the senders of alerts go first
         } else if (news == News::answers) {
             publish_soon();
         } else if (counters_.evaluations - evaluations_published_ >= published_after_evaluations) {
@@ -110,10 +109,31 @@ News Conductor::judge_what_is_due() {
     auto news = News::nothing;
     for (auto* cluster : std::exchange(due_, {})) {
         if (cluster->stopped_at()) continue;
-        news = std::max(news, cluster->judge());
+        const auto its_news = cluster->judge();
         ++counters_.evaluations;
+        if (its_news == News::alerts) {
+            send_firing_alerts(*cluster);
+            has_undistributed_alerts_ = true;
+        }
+        news = std::max(news, its_news);
     }
     return news;
+}
+
+/// A new alert does not wait for `distribute_alerts`, which handles the alerts of all clusters.
+void Conductor::send_firing_alerts(const WatchedCluster& cluster) {
+    if (!listeners_.alertmanagers) return;
+    auto alerts = cluster.known().alerts();
+    mark_alerts_in_maintenance(alerts);
+    listeners_.alertmanagers->add_firing(alerts);
+}
+
+void Conductor::mark_alerts_in_maintenance(std::vector<alerting::Alert>& alerts) const {
+    const auto now = loop_.now().wall;
+    const auto all_windows = windows();
+    for (auto& alert : alerts) {
+        alert.in_maintenance = alerting::in_maintenance(all_windows, alert, now);
+    }
 }
 
 void Conductor::count(const probes::ProbeReport& report) {
@@ -123,22 +143,19 @@ void Conductor::count(const probes::ProbeReport& report) {
 }
 
 void Conductor::collect_alerts() {
-    const auto now = loop_.now().wall;
-    note_maintenance(now);
+    note_maintenance(loop_.now().wall);
     alerts_ = own_alerts_.alerts();
     alerts_.insert(alerts_.end(), alerts_of_removed_clusters_.begin(),
                    alerts_of_removed_clusters_.end());
     for (const auto& cluster : clusters_) {
         for (auto& alert : cluster.known().alerts()) alerts_.push_back(std::move(alert));
     }
-    const auto all_windows = windows();
-    for (auto& alert : alerts_) {
-        alert.in_maintenance = alerting::in_maintenance(all_windows, alert, now);
-    }
+    mark_alerts_in_maintenance(alerts_);
     alerting::sort_worst_first(alerts_);
 }
 
 void Conductor::publish(bool changed) {
+    if (has_undistributed_alerts_) distribute_alerts();
     changed = changed || next_publication_;
     next_publication_.reset();
     published_at_ = loop_.now().mono;
@@ -176,6 +193,7 @@ bool Conductor::is_working() const {
 }
 
 void Conductor::distribute_alerts() {
+    has_undistributed_alerts_ = false;
     collect_alerts();
     auto* alertmanagers = listeners_.alertmanagers;
     if (alertmanagers) alertmanagers->update(alerts_, sent_by_peers_);

@@ -83,6 +83,8 @@ class Conductor {
     void take_peer_report(const std::string& peer, const PeerReport& report, Instant asked);
     void judge_soon(WatchedCluster& cluster);
     News judge_what_is_due();
+    void send_firing_alerts(const WatchedCluster& cluster);
+    void mark_alerts_in_maintenance(std::vector<alerting::Alert>& alerts) const;
     void count(const probes::ProbeReport& report);
     void publish(bool changed);
     void publish_soon();
@@ -110,8 +112,10 @@ class Conductor {
     std::list<WatchedCluster> retired_;
     std::set<WatchedCluster*> due_;        ///< to be judged in this turn of the loop
     std::vector<alerting::Alert> alerts_;  ///< of all clusters and of the agent itself, worst first
-    std::vector<alerting::Alert>
-        alerts_of_removed_clusters_;  ///< resolved alerts of clusters that were removed
+    /// An alert has fired or resolved since `alerts_` was collected.
+    bool has_undistributed_alerts_ = false;
+    /// Resolved alerts of clusters that were removed.
+    std::vector<alerting::Alert> alerts_of_removed_clusters_;
     alerting::Lifecycle own_alerts_;
     std::vector<config::Maintenance> open_windows_;
     std::map<std::string, std::vector<config::Maintenance>> windows_of_peers_;

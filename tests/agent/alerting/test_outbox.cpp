@@ -71,6 +71,34 @@ TEST_CASE("an alert that fires is sent at once, and then every ten seconds") {
     CHECK(scene.due_in() == 10s);
 }
 
+TEST_CASE("an added alert is sent at once, and the others go on firing") {
+    Scene scene;
+    scene.update({firing("NoLeader")});
+    scene.sent_and(Delivery::accepted);
+    scene.outbox.add_firing(std::vector{firing("NoStandby")}, scene.now);
+    CHECK(scene.sent_and(Delivery::accepted) == Names{"firing NoStandby"});
+    SECTION("the next update does not send it again") {
+        scene.update({firing("NoLeader"), firing("NoStandby")});
+        CHECK(scene.sent().empty());
+    }
+    SECTION("the next update ends it if it is missing") {
+        scene.update({firing("NoLeader")});
+        CHECK(scene.sent() == Names{"resolved NoStandby"});
+    }
+}
+
+TEST_CASE("only an alert that must be sent as firing is added") {
+    Scene scene;
+    auto in_maintenance = firing("NoLeader");
+    in_maintenance.in_maintenance = true;
+    auto unproved = firing("NoStandby");
+    unproved.unproved = true;
+    scene.outbox.add_firing(std::vector{in_maintenance, unproved, resolved("FailoverSlow"),
+                                        alert("LeadersDisagree", AlertState::pending)},
+                            scene.now);
+    CHECK(scene.sent().empty());
+}
+
 TEST_CASE("a pending alert is never sent") {
     Scene scene;
     scene.update({alert("NoLeader", AlertState::pending)});

@@ -78,4 +78,50 @@ TEST_CASE("a Service that leads the agent to a standby soon leads it to the lead
     });
 }
 
+TEST_CASE("a new alert is sent and shown, and one in a maintenance window is only shown") {
+    net::Loop loop;
+    net::HttpClient http{loop};
+    probes::HttpStandIn leader{loop};
+    probes::HttpStandIn dead{loop};
+    probes::HttpStandIn alertmanager{loop};
+    leader.answer("/druid/coordinator/v1/isLeader", 200, R"({"leader":true})");
+    leader.answer("/druid/indexer/v1/isLeader", 200, R"({"leader":true})");
+    alertmanager.answer("/api/v2/alerts", 200, "");
+    const config::Druid druid{.discovery = config::Discovery::fixed,
+                              .coordinators = {leader.url(), dead.url()}};
+    dead.die();
+    const auto settings = std::make_shared<const Settings>(Settings{
+        {.global = {.poll = {.master = {.interval = 20ms, .suspicious = 20ms}}},
+         .clusters = {{.name = "in-repair", .druid = druid}, {.name = "in-use", .druid = druid}},
+         .alerting = {.overrides = {{.alert = "DruidHaNodeDown", .hold = 0s}},
+                      .maintenance = {{.match = {{"druid_cluster", "in-repair"}},
+                                       .to = WallTime::max()}}}},
+        {}});
+    alerting::AlertmanagerClient client(loop, http, {});
+    client.set_alertmanagers({alertmanager.url()});
+    SnapshotBoard board;
+    Conductor conductor(loop, http, settings, {"agent:9095", "1"}, board,
+                        {.alertmanagers = &client});
+    const auto is_sent = [&](std::string_view text) {
+        return std::ranges::any_of(alertmanager.requests,
+                                   [&](const auto& request) { return request.contains(text); });
+    };
+    const auto shown = [&] {
+        const auto snapshot = board.latest();
+        return std::ranges::count_if(snapshot->alerts, [](const alerting::Alert& alert) {
+            return alert.key.name == "NodeDown" && alert.state == alerting::AlertState::firing;
+        });
+    };
+    net::run(loop, [&]() -> net::Task<void> {
+        conductor.start();
+        const auto patience = loop.in(10s);
+        while ((shown() < 2 || client.status().front().waiting > 0) && loop.now().mono < patience) {
+            co_await loop.wheel().sleep_until(loop.in(10ms));
+        }
+        CHECK(shown() == 2);
+        CHECK(is_sent("in-use"));
+        CHECK(!is_sent("in-repair"));
+    });
+}
+
 }  // namespace test_conductor
