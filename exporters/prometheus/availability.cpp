@@ -1,3 +1,6 @@
+#include <map>
+#include <tuple>
+
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
 
@@ -29,16 +32,16 @@ void headroom(const ClusterScrape& cluster, Samples& samples) {
 /// Counts alerts, without those in a maintenance window, which need nobody. The series exist from
 /// the start with 0, so that Prometheus sees an alert as an increase.
 void active_alerts(const Scrape& scrape, Samples& samples) {
+    std::map<std::tuple<std::string_view, Severity, AlertState>, int> counts;
+    for (const auto& alert : scrape.snapshot.alerts) {
+        if (!alert.in_maintenance) ++counts[{alert.key.cluster, alert.severity, alert.state}];
+    }
     for (const auto& cluster : scrape.clusters) {
         for (const auto severity : {Severity::critical, Severity::warning, Severity::info}) {
             for (const auto state : {AlertState::pending, AlertState::firing}) {
-                const auto count =
-                    std::ranges::count_if(scrape.snapshot.alerts, [&](const auto& alert) {
-                        return alert.key.cluster == cluster.name() && alert.severity == severity &&
-                               alert.state == state && !alert.in_maintenance;
-                    });
+                const auto count = counts.find({cluster.name(), severity, state});
                 samples.add({cluster.name(), invariants::name_of(severity), name_of(state)},
-                            static_cast<double>(count));
+                            count == counts.end() ? 0 : count->second);
             }
         }
     }

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <set>
 
 #include "alerting/maintenance.hpp"
 #include "cluster/every_track.hpp"
@@ -88,15 +89,20 @@ json::array refused_questions_json(const watch::ClusterSnapshot& cluster, Monoto
     return array;
 }
 
-/// Whether this agent keeps the alert of a verdict that holds. Its peers must not end it before.
-bool is_kept(const watch::Snapshot& snapshot, const alerting::AlertKey& key) {
-    return std::ranges::any_of(snapshot.alerts, [&](const alerting::Alert& alert) {
-        return alert.kept && alert.key == key;
-    });
+/// The alerts of a cluster that this agent keeps although their verdicts hold. Its peers must not
+/// end them before.
+std::set<alerting::AlertKey> kept_alerts(const watch::Snapshot& snapshot,
+                                         std::string_view cluster) {
+    std::set<alerting::AlertKey> kept;
+    for (const auto& alert : snapshot.alerts) {
+        if (alert.kept && alert.key.cluster == cluster) kept.insert(alert.key);
+    }
+    return kept;
 }
 
 json::array invariants_json(const watch::Snapshot& snapshot,
                             const watch::ClusterSnapshot& cluster) {
+    const auto kept = kept_alerts(snapshot, cluster.view.name);
     json::array array;
     for (const auto& [invariant, verdicts] : cluster.judged) {
         for (const auto& verdict : verdicts) {
@@ -107,8 +113,8 @@ json::array invariants_json(const watch::Snapshot& snapshot,
                 {"state", invariants::name_of(verdict.state)},
                 {"text", verdict.text},
                 {"by_peer", verdict.by_peer},
-                {"kept", is_kept(snapshot, {cluster.view.name, std::string(invariant->id.tier),
-                                            std::string(invariant->id.name), verdict.node})},
+                {"kept", kept.contains({cluster.view.name, std::string(invariant->id.tier),
+                                        std::string(invariant->id.name), verdict.node})},
                 {"evidence", evidence_json(verdict.evidence)}});
         }
     }

@@ -90,6 +90,29 @@ TEST_CASE("every declared metric is exported, and no other") {
     CHECK(names_in(exported(all_there_is())) == declared);
 }
 
+TEST_CASE("alerts are counted by cluster, severity and state, without those in maintenance") {
+    auto snapshot = test::story("healthy").until(1s).snapshot();
+    const auto add = [&](const char* cluster, alerting::AlertState state, bool in_maintenance) {
+        snapshot.alerts.push_back({.key = {cluster, "broker", "NodeDown", "b1:8082"},
+                                   .severity = invariants::Severity::warning,
+                                   .state = state,
+                                   .in_maintenance = in_maintenance});
+    };
+    add("production", alerting::AlertState::firing, false);
+    add("production", alerting::AlertState::firing, false);
+    add("production", alerting::AlertState::firing, true);
+    add("production", alerting::AlertState::pending, false);
+    add("staging", alerting::AlertState::firing, false);
+    const auto text = exported(snapshot);
+    const auto has = [](std::string_view rest) {
+        return Catch::Contains(
+            fmt::format(R"(druid_ha_alerts{{druid_cluster="production",{})", rest));
+    };
+    CHECK_THAT(text, has(R"(severity="warning",state="firing"} 2)"));
+    CHECK_THAT(text, has(R"(severity="warning",state="pending"} 1)"));
+    CHECK_THAT(text, has(R"(severity="critical",state="firing"} 0)"));
+}
+
 TEST_CASE("an alert has a metric for its maintenance until it has resolved") {
     auto snapshot = test::story("healthy").until(1s).snapshot();
     using alerting::AlertState;
