@@ -44,24 +44,26 @@ Master& NodeMaker::add_role(DruidView& view, const Process& process, Role role) 
             Master{
                 process, {}, Track<DruidProperties>(poll.properties.interval, timeout).shallow()});
         master->duties = Track<Duties>(poll.duties.interval, timeout).shallow();
-        master->servers = Track<ServersSeen>(poll.broker_view.interval, timeout).shallow();
+        master->servers =
+            Track<ServersSeen>(poll.broker_view.interval, timeout).shallow(server_lists_compared);
         master->cluster = Track<Announcements>(cluster_interval, timeout).shallow();
     }
-    master->roles[static_cast<std::size_t>(role)] =
-        RoleAnswers{.leads = Track<bool>(poll.master.interval, timeout).shallow(),
-                    .leader = Track<NamedLeader>(poll.master_slow.interval, timeout).shallow(),
-                    .request = Track<LeaderRequest>(poll.master_slow.interval, timeout).shallow()};
+    master->roles[static_cast<std::size_t>(role)] = RoleAnswers{
+        .leads = Track<bool>(poll.master.interval, timeout).shallow(),
+        .leader =
+            Track<NamedLeader>(poll.master_slow.interval, timeout).shallow(leader_answers_compared),
+        .request = Track<LeaderRequest>(poll.master_slow.interval, timeout).shallow()};
     return *master;
 }
 
 Broker& NodeMaker::add_broker(DruidView& view, const Process& process) const {
     const auto& poll = global_.poll;
     const auto timeout = global_.poll_timeout;
-    return view.brokers.emplace_back(
-        Broker{process, Track<bool>(poll.broker.interval, timeout).shallow(),
-               Track<bool>(poll.broker_query.interval, timeout).shallow(),
-               Track<ServersSeen>(poll.broker_view.interval, timeout).shallow(),
-               Track<BrokerSettings>(poll.properties.interval, timeout).shallow()});
+    return view.brokers.emplace_back(Broker{
+        process, Track<bool>(poll.broker.interval, timeout).shallow(),
+        Track<bool>(poll.broker_query.interval, timeout).shallow(),
+        Track<ServersSeen>(poll.broker_view.interval, timeout).shallow(server_lists_compared),
+        Track<BrokerSettings>(poll.properties.interval, timeout).shallow()});
 }
 
 Balancer& NodeMaker::add_balancer(DruidView& view, const Process& process) const {

@@ -28,6 +28,11 @@ inline constexpr milliseconds suspicious_cluster_interval = 5s;
 /// always the same one answered.
 inline constexpr milliseconds answerer_interval = 16s;
 
+/// How many answers in a row the rules compare: to `/leader`, and about the servers that a node
+/// knows. Of all other answers of Druid, they read only the newest one.
+inline constexpr std::size_t leader_answers_compared = 3;
+inline constexpr std::size_t server_lists_compared = 2;
+
 /// A Druid process and all names by which it is known.
 struct Process {
     /// Its label: the configured host:port, or the announced one if the process is not configured.

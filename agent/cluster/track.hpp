@@ -17,7 +17,6 @@ template <class T>
 class Track {
   public:
     static constexpr std::size_t depth = 6;
-    static constexpr std::size_t shallow_depth = 3;
 
     Track() = default;
     /// `interval` is the usual time between two answers, `timeout` the deadline of one question.
@@ -25,10 +24,10 @@ class Track {
     explicit Track(milliseconds interval, milliseconds timeout = 2s)
         : stale_after_(std::max(3 * interval, interval + 2 * timeout)) {}
 
-    /// For a question whose rules read no more than the last `shallow_depth` observations. The
-    /// track then forgets older ones that say nothing new.
-    Track shallow() && {
-        is_shallow_ = true;
+    /// For a question whose rules read only the last `needed` observations. The track then forgets
+    /// older ones that say nothing new.
+    Track shallow(std::size_t needed = 1) && {
+        needed_ = needed;
         return std::move(*this);
     }
 
@@ -50,7 +49,7 @@ class Track {
         auto& all = next->observations;
         if (all.size() == depth) all.pop_back();
         all.insert(all.begin(), std::move(kept));
-        while (is_shallow_ && is_oldest_a_repetition(all)) all.pop_back();
+        while (all.size() > needed_ && is_oldest_a_repetition(all)) all.pop_back();
         past_ = std::move(next);
         return changed;
     }
@@ -124,7 +123,6 @@ class Track {
     static bool is_oldest_a_repetition(const Observations& all) {
         // The recording reads each observation from a snapshot, so it must stay for this time.
         constexpr milliseconds recorded_within{3500};
-        if (all.size() <= shallow_depth) return false;
         const auto& oldest = *all.back();
         return all.front()->answered.mono - oldest.answered.mono > recorded_within &&
                same_meaning<T>(oldest.answer, all[all.size() - 2]->answer);
@@ -138,7 +136,7 @@ class Track {
 
     std::shared_ptr<const Past> past_;
     milliseconds stale_after_{6s};
-    bool is_shallow_ = false;
+    std::size_t needed_ = depth;
 };
 
 }  // namespace druidwatch::cluster

@@ -189,7 +189,8 @@ bool fails_query(const Broker& broker, Monotonic now) {
 /// Whether the last two answers agree about this server.
 bool is_steady(const cluster::Track<cluster::ServersSeen>& track, const std::string& server,
                bool listed) {
-    return std::ranges::all_of(track.observations() | std::views::take(2), [&](const auto& seen) {
+    const auto last = track.observations() | std::views::take(cluster::server_lists_compared);
+    return std::ranges::all_of(last, [&](const auto& seen) {
         return seen.answer &&
                std::ranges::binary_search(seen.answer->historicals, server) == listed;
     });

@@ -17,12 +17,10 @@ namespace {
 
 using cluster::ClusterView;
 using cluster::EvidenceList;
+using cluster::leader_answers_compared;
 using cluster::LeaderRequest;
 using cluster::Master;
 using cluster::NamedLeader;
-
-constexpr std::size_t rounds_that_settle = 3;
-static_assert(rounds_that_settle <= cluster::Track<cluster::NamedLeader>::shallow_depth);
 
 std::string_view scheme_of(std::string_view url) { return url.substr(0, url.find("://")); }
 
@@ -38,12 +36,12 @@ EvidenceList evidence_of_named_leaders(const ClusterView& view, Role role) {
     return list;
 }
 
-/// The leader that a master names, if it named the same one in the last `rounds_that_settle`
+/// The leader that a master names, if it named the same one in the last `leader_answers_compared`
 /// answers.
 std::optional<std::string> settled_word(const cluster::Track<NamedLeader>& track, Monotonic now) {
     const auto* newest = track.current(now);
-    const auto rounds = track.observations() | std::views::take(rounds_that_settle);
-    if (!newest || newest->url.empty() || rounds.size() < rounds_that_settle) return {};
+    const auto rounds = track.observations() | std::views::take(leader_answers_compared);
+    if (!newest || newest->url.empty() || rounds.size() < leader_answers_compared) return {};
     const bool always = std::ranges::all_of(rounds, [&](const auto& observation) {
         return observation.answer && observation.answer->url == newest->url;
     });

@@ -77,9 +77,10 @@ TEST_CASE("observations are kept newest first, as many as the proofs need") {
 }
 
 TEST_CASE("a shallow track forgets old repetitions, but no change and nothing recent") {
-    auto track = Track<bool>(5s).shallow();
+    const std::size_t needed = GENERATE(1U, 3U);
+    auto track = Track<bool>(5s).shallow(needed);
     for (int n = 1; n <= 8; ++n) track.record(answered_at(seconds(5 * n), true));
-    CHECK(track.observations().size() == Track<bool>::shallow_depth);
+    CHECK(track.observations().size() == needed);
     SECTION("a change") {
         for (int n = 9; n <= 12; ++n) track.record(answered_at(seconds(5 * n), false));
         CHECK(track.observations().back().answer == true);
