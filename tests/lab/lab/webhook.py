@@ -36,6 +36,8 @@ class Webhook:
 
         class Handler(http.server.BaseHTTPRequestHandler):
             protocol_version = "HTTP/1.1"
+            # As Alertmanager does. Otherwise, the body of each answer waits 40 ms for an acknowledgement, and so does the next request.
+            disable_nagle_algorithm = True
 
             def answer(self):
                 body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
