@@ -52,10 +52,11 @@ Verdict failover_slow(const ClusterView& view, Role role, Monotonic now) {
     const auto took = last->first_proof_of_new.mono - last->last_proof_of_old.mono;
     const auto budget = failover_budget(view);
     if (took <= budget || took - last->proved_gap > between_answers) return holds();
-    return violated(
-               fmt::format("The failover of the {} from {} to {} took {}, longer than {}.",
-                           display_name(role), last->from, last->to, human(took), human(budget)),
-               evidence_of(*last))
+    // `human` leaves out parts of a second, so both times may read the same.
+    const auto how_long = human(took) == human(budget) ? "a little" : human(took) + ",";
+    return violated(fmt::format("The failover of the {} from {} to {} took {} longer than {}.",
+                                display_name(role), last->from, last->to, how_long, human(budget)),
+                    evidence_of(*last))
         .from(last->ended);
 }
 

@@ -46,6 +46,14 @@ TEST_CASE("a failover that took longer than the budget is slow, and one within i
     CHECK(state(scene, "coordinator", "FailoverSlow") == State::holds);
 }
 
+TEST_CASE("the text about a failover just above the budget does not name the same time twice") {
+    auto scene = healthy();
+    fails_over(scene, 35'300ms);
+    CHECK(
+        judged(scene, "coordinator", "FailoverSlow").text ==
+        "The failover of the Coordinator from m1:8081 to m2:8081 took a little longer than 35 s.");
+}
+
 TEST_CASE("a failover that was not seen is not slow") {
     auto scene = healthy();
     for (const auto when : {1s, 20s, 60s}) {
