@@ -25,6 +25,11 @@ def of_both_roles(name):
     return [f"{role} {name}" for role in ("coordinator", "overlord")]
 
 
+def of_a_slow_failover(cluster, role):
+    """The alerts that are right if the role has no leader for longer than `BUDGET`. On a busy machine, Druid may need that long."""
+    return [f"{role} FailoverSlow", f"{role} NoLeader", *(f"router NoLeaderRoute {node(router)}" for router in cluster.routers)]
+
+
 class Masters:
     def told_durations(self, role):
         """What the agent tells about the role's failovers: how many there were, and how many seconds they took together."""
@@ -38,6 +43,8 @@ class Masters:
         old, (new,) = self.cluster.leader(), self.cluster.standbys()
         roles = [role for role in ("coordinator", "overlord") if self.cluster.leaders(role) == [old]]
         gaps = {}
+        may = [*may, *of_both_roles(f"StandbyNotCandidate {node(old)}")]  # until it is back in the latch
+        at_most = APART_SECONDS if optimised(self.agent.binary) else APART_UNDER_SANITIZERS
 
         def breaking():
             before = {role: self.told_durations(role) for role in roles}
@@ -51,13 +58,13 @@ class Masters:
             for role, reign in reigns.items():
                 gaps[role] = measured, told = reign.gap(old.name, new.name), self.told_durations(role)[1] - before[role][1]
                 print(f"{fault}: no {role} for {measured:.3f} s by the lab's clock, for {told:.3f} s by druidwatch's", flush=True)
+                if measured + at_most > BUDGET:
+                    may.extend(of_a_slow_failover(self.cluster, role))
             return touched
 
         expected = must(node(old))
-        returning = of_both_roles(f"StandbyNotCandidate {node(old)}")  # until it is back in the latch
-        self.see_through(fault, breaking, self.cluster.repair, expected, within, [*may, *returning])
+        self.see_through(fault, breaking, self.cluster.repair, expected, within, may)
         self.held_by_alertmanager(expected)
-        at_most = APART_SECONDS if optimised(self.agent.binary) else APART_UNDER_SANITIZERS
         for role, (measured, told) in gaps.items():
             self.assertLess(abs(measured - told), at_most, role)
 

@@ -2,11 +2,11 @@
 other."""
 import unittest
 
+from druid_masters import TAKE_OVER, of_a_slow_failover
 from stage import FAULTS, TIMEOUT, DruidCluster, Unavailable, Watched, troubles, wait
 
 HOLD = 2
 POLL = 1
-TAKE_OVER = 9  # as in druid_masters.py
 CALM = 10
 FOUND_WITHIN = 5
 
@@ -59,7 +59,8 @@ class DruidByTls(Watched):
     def test_a_killed_leader_is_a_master_down_and_no_standby(self):
         old = self.node(self.cluster.leader())
         must = {f"master NodeDown {old}": "", "coordinator NoStandby": "master NodeDown", "overlord NoStandby": "master NodeDown"}
-        self.see_through("leader", lambda: FAULTS["leader"](self.cluster), self.cluster.repair, must, HOLD + POLL + TIMEOUT + TAKE_OVER)
+        self.see_through("leader", lambda: FAULTS["leader"](self.cluster), self.cluster.repair, must, HOLD + POLL + TIMEOUT + TAKE_OVER,
+                         may=[*of_a_slow_failover(self.cluster, "coordinator"), *of_a_slow_failover(self.cluster, "overlord")])
 
 
 if __name__ == "__main__":
