@@ -2,6 +2,7 @@
 
 `python3 -m lab.artifacts` fetches them before they are needed.
 """
+import hashlib
 import shutil
 import sys
 import zipfile
@@ -19,10 +20,13 @@ def cache():
 
 
 def _build_extension(folder):
+    """Returns the jar. Its name depends on the text of its sources, not on their time: otherwise each new clone would build it again,
+    and with it all archives of classes."""
     sources = sorted((maven.HERE / "extension").glob("*.java"))
-    built = folder / "extension.jar"
-    if built.exists() and built.stat().st_mtime > max(source.stat().st_mtime for source in sources):
-        return
+    digest = hashlib.sha256(b"".join(source.read_bytes() for source in sources)).hexdigest()
+    built = folder / f"extension-{digest[:16]}.jar"
+    if built.exists():
+        return built
     classes = folder / "extension.partial"
     shutil.rmtree(classes, ignore_errors=True)
     classes.mkdir()
@@ -33,6 +37,7 @@ def _build_extension(folder):
         jar.writestr(SERVICE, "".join(f"druidwatch.lab.{module}\n" for module in MODULES))
     (folder / "extension.jar.partial").rename(built)
     shutil.rmtree(classes)
+    return built
 
 
 def druid_classpath():
@@ -41,8 +46,8 @@ def druid_classpath():
     folder = cache()
     with download.locked(folder):
         jars = maven.fetch(folder, f"Druid {DRUID_VERSION} (about 190 MB)", "druid/pom.xml")
-        _build_extension(folder)
-    return ":".join(map(str, [folder / "extension.jar", *jars]))
+        extension = _build_extension(folder)
+    return ":".join(map(str, [extension, *jars]))
 
 
 if __name__ == "__main__":
