@@ -46,7 +46,7 @@ def optimised(binary):
 def missed_rounds(agent):
     """How many rounds could not begin in time, and how many of them are allowed. A busy machine may delay the agent, because two cores
     also run a whole cluster. If the agent itself delayed its probes by waiting, it would miss a round of each target in every interval,
-    which is more than this."""
+    which is more than this. The host of a virtual machine may stop it for seconds, and the rounds of that time are allowed, too."""
     metrics = Metrics(agent)
-    share = 0.01 if optimised(agent.binary) else 0.05
+    share = (0.01 if optimised(agent.binary) else 0.05) + agent.stolen_share()
     return metrics.value("druidwatch_missed_rounds_total"), share * metrics.value("druidwatch_probes_total")

@@ -126,7 +126,7 @@ class BadTargets(unittest.TestCase):
 
     def test_the_others_are_asked_in_time_and_nothing_of_it_costs_more_than_its_share(self):
         # For a while after a change, the agent asks nodes four times a second. A silent node can't be asked so often, so rounds would be
-        # missed. The first successful read of a latch is such a change.
+        # missed.
         wait.until(lambda: all(11 <= self.asked_lately(behaviour, 12) <= 14 for behaviour in BEHAVIOURS), SUSPICIOUS_SECONDS + 12,
                    "suspicion is over", poll=0.2)
         asked = {behaviour: len(self.asked_to_lead(behaviour)) for behaviour in BEHAVIOURS}

@@ -30,11 +30,6 @@ AT_ONCE = [{"alert": "DruidHaMemberDown", "hold": "0s"}]  # overrides; this aler
 class Start:
     """The tests for any cluster. Subclasses make the cluster. Their `watch(alertmanagers)` returns an agent that is not started yet."""
 
-    def ready_after(self, agent):
-        began = time.monotonic()
-        agent.start().await_ready()
-        return time.monotonic() - began
-
     def stopped(self, agent):
         """Stops the agent. Returns its exit status, and how long that took."""
         process = agent.process
@@ -42,26 +37,31 @@ class Start:
         process.signal_alone(signal.SIGTERM)
         return process.exit_status(STOP_SECONDS), time.monotonic() - began
 
-    def targets(self, agent):
-        return {node["node"] for cluster in agent.clusters() for tier in cluster["tiers"] for node in tier["nodes"]}
+    def nodes(self, agent):
+        return [node for cluster in agent.clusters() for tier in cluster["tiers"] for node in tier["nodes"]]
+
+    def sees_everything_after(self, agent):
+        """Starts the agent. Returns the seconds until it is ready and each node has answered."""
+        began = time.monotonic()
+        agent.start().await_ready()
+        wait.until(lambda: all(node["state"] in ("up", "leading") for node in self.nodes(agent)), READY_SECONDS, "each node is up")
+        return time.monotonic() - began
 
     def test_everything_is_seen_soon_after_the_start(self):
         took = []
         for _ in range(STARTS):
             agent = self.watch()
-            took.append(self.ready_after(agent))
-            self.assertGreaterEqual(len(self.targets(agent)), TARGETS)
-            self.assertEqual([node for cluster in agent.clusters() for tier in cluster["tiers"] for node in tier["nodes"]
-                              if node["state"] not in ("up", "leading")], [])
+            took.append(self.sees_everything_after(agent))
+            self.assertGreaterEqual(len({node["node"] for node in self.nodes(agent)}), TARGETS)
             self.assertEqual(self.stopped(agent)[0], 0)
         print(f"{TARGETS} targets or more, ready after", *(f"{seconds:.2f}" for seconds in took), "s")
         if optimised(agent.binary):
-            # The fastest of several starts, because a JVM that has just started may answer its first question too late.
+            # The fastest of several starts, because a server may answer its first question too late: a JVM has just started, or the
+            # host has stopped this virtual machine.
             self.assertLess(min(took), READY_SECONDS)
 
     def test_it_stays_small(self):
-        agent = self.watch()
-        self.ready_after(agent)
+        agent = self.watch().start().await_ready()
         self.addCleanup(agent.kill)
         rounds = POLLS * len(self.masters)
 
@@ -78,8 +78,7 @@ class Start:
 
     def test_stopping_ends_well_and_resolves_nothing(self):
         with Webhook(self.lab, "receiver") as receiver:
-            agent = self.watch([receiver.url.rstrip("/")])
-            self.ready_after(agent)
+            agent = self.watch([receiver.url.rstrip("/")]).start().await_ready()
             self.addCleanup(agent.kill)
             member = self.ensemble.followers()[0]
             self.addCleanup(lambda: member.start().await_ready())

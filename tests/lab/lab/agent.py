@@ -1,10 +1,12 @@
 """Runs druidwatch as a server of the lab."""
 import os
+import time
 from pathlib import Path
 
 from . import ask, wait
 from .postgresql import DRUIDWATCH_PASSWORD
 from .server import Ended, Server
+from .usage import stolen_seconds
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 READY_SECONDS = 10  # every question was asked once by then, and a silent server has used up its timeout
@@ -39,6 +41,16 @@ class Agent(Server):
             raise FileNotFoundError(f"there is no {self.binary}: build druidwatch, or name one in DRUIDWATCH_BINARY")
         if self.configuration is not None:  # None: keep the file that is there
             self.config_file.write_text(self.configuration)
+
+    def start(self):
+        if not self.running:
+            self._at_start = time.monotonic(), stolen_seconds()
+        return super().start()
+
+    def stolen_share(self):
+        """The part of the time since its start in which the host of this virtual machine may have stopped it."""
+        began, stolen = self._at_start
+        return (stolen_seconds() - stolen) / (time.monotonic() - began)
 
     def command(self):
         command = [str(self.binary), "run", f"--config.file={self.config_file}", f"--web.listen-address=127.0.0.1:{self.port}",

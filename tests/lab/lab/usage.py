@@ -20,6 +20,12 @@ def _seconds_if_named(thread, beginnings):
         return 0
 
 
+def stolen_seconds():
+    """For how long the host of this virtual machine has run something else, since the boot; the sum of all cores."""
+    ticks = Path("/proc/stat").read_text().split()[8]  # cpu user nice system idle iowait irq softirq steal
+    return int(ticks) / os.sysconf("SC_CLK_TCK")
+
+
 def cpu_by_thread(server):
     """The CPU seconds of each running thread by its number, exact to the nanosecond."""
     return {thread.name: _seconds(thread) for thread in _threads(server)}
