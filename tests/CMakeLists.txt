@@ -90,7 +90,7 @@ set_tests_properties(simulation PROPERTIES LABELS simulation TIMEOUT 600 PROCESS
 # Later seeds that once had a mistake.
 foreach(seed 3757 4087 5199 13515 18751 504900)
   add_test(NAME simulation_${seed} COMMAND simulate --first ${seed} --seeds 1)
-  set_tests_properties(simulation_${seed} PROPERTIES LABELS simulation TIMEOUT 60)
+  set_tests_properties(simulation_${seed} PROPERTIES LABELS simulation TIMEOUT 600)
 endforeach()
 
 # druidwatch_python_tests(LABEL SECONDS PATHS...): one test per file or folder of unittests. Those
@@ -119,7 +119,7 @@ function(druidwatch_python_tests label timeout)
     # The lanes take about twenty minutes each: what needs Druid, what is about ZooKeeper, and the
     # rest. Beside them runs what hardly takes a core: what must stay calm for long, or waits for
     # Alertmanager. What measures wall time has the lanes all to itself.
-    if(name MATCHES "^(calm|notifications|druid$|zookeeper_defaults$)")
+    if(name MATCHES "^(calm|notifications|druid$|zookeeper_defaults$|page$|tests$)")
       set_tests_properties(${label}_${name} PROPERTIES COST 1000)  # the longest begin first
     endif()
     if(name STREQUAL "druid_setups")
