@@ -20,7 +20,7 @@ class GaleraTraps(StoreStage):
     def test_one_member_may_go_or_freeze_and_the_last_two_each_take_writes(self):
         one, two, _ = self.store.nodes
         self.provoke("kill one member", one.kill, {of("NodeDown", one): ""}, within=10)
-        self.provoke("freeze one member", two.freeze, {of("NodeDown", two): ""}, within=10 + NOTICES)
+        self.provoke("freeze one member", two.freeze, {of("NodeDown", two): ""}, within=10 + NOTICES, may=[silent(two)])
         self.bear("restart one member", lambda: two.restart().await_ready(), lambda: wait.for_server(self.store.whole, "all are back"))
 
     @on("arbitrated", ArbitratedGalera)

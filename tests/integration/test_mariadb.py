@@ -51,7 +51,7 @@ class MariaDBTraps(StoreStage):
 
     @on("frozen", store())
     def test_a_frozen_primary_is_down_once_its_replica_has_lost_it(self):
-        self.provoke("freeze the primary", self.primary.freeze, self.without_a_primary(), within=15 + 4)
+        self.provoke("freeze the primary", self.primary.freeze, self.without_a_primary(), within=15 + 4, may=[silent(self.primary)])
 
     # replication that has stopped, but looks healthy
 

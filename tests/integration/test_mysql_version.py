@@ -81,7 +81,7 @@ class MySQL(StoreStage):
         cause = "metadata NoPrimary"
         self.provoke("freeze the primary", primary.freeze,
                      {cause: "", of("NodeDown", primary): cause, of("ReplicationBroken", replica): cause, NO_CANDIDATE: cause},
-                     within=15 + 4)
+                     within=15 + 4, may=[silent(primary)])
 
     @on("without-gtids", lambda lab, prefix: PlainMySQLReplication(lab, prefix=prefix), max_lag={"time": "3s"})
     def test_without_gtids_a_replica_whose_applier_waits_lags(self):

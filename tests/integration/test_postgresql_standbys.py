@@ -19,7 +19,7 @@ class Standbys(PostgreSQLStage):
                                                  "-U", SUPERUSER, "-D", folder]).start()
         wait.for_server(lambda: self.primary.query("SELECT count(*) FROM pg_stat_replication") == "2", "both are clients")
         self.provoke("freeze the standby beside pg_receivewal", self.standby.freeze,
-                     {of("NodeDown", self.standby): "", NO_CANDIDATE: ""}, within=15 + 4)
+                     {of("NodeDown", self.standby): "", NO_CANDIDATE: ""}, within=15 + 4, may=[silent(self.standby)])
 
     @on("unreached", BehindAPath, nodes=lambda store: store.watched)
     def test_a_standby_that_only_the_agent_does_not_reach_is_not_down(self):

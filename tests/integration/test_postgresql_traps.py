@@ -3,7 +3,7 @@ import signal
 import unittest
 
 from postgresql_stores import Exhaustible, Pooled, PostgreSQLStage, store
-from stores import ENDPOINT_POLL, LONGEST_HOLD, POLL, TIMEOUT, of, on, wait
+from stores import ENDPOINT_POLL, LONGEST_HOLD, POLL, TIMEOUT, of, on, silent, wait
 from lab.postgresql import SUPERUSER
 
 NO_PRIMARY = "metadata NoPrimary"
@@ -24,7 +24,8 @@ class PostgreSQLTraps(PostgreSQLStage):
 
     @on("standby-frozen", store())
     def test_a_frozen_standby_is_down_once_its_primary_has_lost_it(self):
-        self.provoke("freeze the standby", self.standby.freeze, {of("NodeDown", self.standby): "", NO_CANDIDATE: ""}, within=15 + 4)
+        self.provoke("freeze the standby", self.standby.freeze, {of("NodeDown", self.standby): "", NO_CANDIDATE: ""}, within=15 + 4,
+                     may=[silent(self.standby)])
 
     @on("receiver-frozen", store())
     def test_a_standby_that_says_that_it_streams_while_its_primary_knows_better_is_broken(self):
