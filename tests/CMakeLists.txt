@@ -119,7 +119,7 @@ function(druidwatch_python_tests label timeout)
     # The lanes take about twenty minutes each: what needs Druid, what is about ZooKeeper, and the
     # rest. Beside them runs what hardly takes a core: what must stay calm for long, or waits for
     # Alertmanager. What measures wall time has the lanes all to itself.
-    if(name MATCHES "^(calm|notifications|druid$|zookeeper_defaults$|page$|tests$)")
+    if(name MATCHES "^(calm|notifications|druid$|zookeeper_defaults$)")
       set_tests_properties(${label}_${name} PROPERTIES COST 1000)  # the longest begin first
     endif()
     if(name STREQUAL "druid_setups")
