@@ -74,7 +74,7 @@ class GroupReplication:
         primary = next(node for node in self.nodes if node.is_primary())
         return primary, [node for node in self.nodes if node is not primary]
 
-    def has_replaced_the_dead(self) -> bool:
+    def is_ready_for_joins(self) -> bool:
         """Whether no running member lists one that has ended, and one of them is the primary. True if all run."""
         running = [node for node in self.nodes if node.running]
         ended = [node for node in self.nodes if node not in running]
@@ -86,6 +86,6 @@ class GroupReplication:
         for node in self.nodes:
             node.thaw()
         # A member that joins while the group still lists it from before, or has no primary, may hang for more than a minute.
-        wait.for_server(self.has_replaced_the_dead, "the group has removed its dead members, and has a primary", poll=0.2)
+        wait.for_server(self.is_ready_for_joins, "the group has removed the members that ended, and has a primary", poll=0.2)
         in_parallel([lambda node=node: node.start().await_ready().join() for node in self.nodes])
         return self.await_streaming()
