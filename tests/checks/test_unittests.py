@@ -1,3 +1,4 @@
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -25,6 +26,18 @@ class Unittests(unittest.TestCase):
         self.assertEqual(self.run_file("def test_a(self): pass", "def test_b(self): self.fail()")[0], 1)
         self.assertEqual(self.run_file("def test_a(self): raise OSError")[0], 1)
         self.assertEqual(self.run_file("@classmethod", "def setUpClass(cls): raise OSError", "def test_a(self): pass")[0], 1)
+
+    def test_the_logs_of_servers_stay_only_after_a_failure(self):
+        with_a_server = ["def test_a(self):",
+                         f"    import sys; sys.path.append('{RUNNER.parents[1] / 'lab'}')",
+                         "    from lab.place import Lab",
+                         "    with Lab() as lab: (lab.folder('zk1') / 'log').write_text('no quorum')"]
+        self.assertNotIn("logs", self.run_file(*with_a_server)[1])
+
+        said = self.run_file(*with_a_server, "    self.fail()")[1]
+        folder = Path(said.partition("the logs of the servers: ")[2].splitlines()[0])
+        self.addCleanup(shutil.rmtree, folder)
+        self.assertEqual([log.read_text() for log in folder.glob("*-zk1.log")], ["no quorum"])
 
     def test_no_test_at_all_is_1(self):
         self.assertEqual(self.run_file()[0], 1)

@@ -1,12 +1,15 @@
 """Runs the unittests of one file or one folder for ctest: python3 unittests.py FILE|FOLDER.
 
 Ends with 0 when all passed, with 77 when all were skipped, and with 1 also when there was none. A
-lab that can't be had (lab.download.Unavailable: no registry to fetch a server from) is a skip.
+lab that can't be had (lab.download.Unavailable: no registry to fetch a server from) is a skip. If a
+test fails, the logs of its servers stay in a temporary folder.
 """
 import contextlib
 import os
 import resource
+import shutil
 import sys
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -37,8 +40,13 @@ def take_a_share_of_the_cpu():
 
 
 def main(arguments, stream=None):
+    logs = os.environ["DRUIDWATCH_LAB_LOGS"] = tempfile.mkdtemp(prefix="druidwatch-logs-")
     result = unittest.TextTestRunner(stream, verbosity=2, buffer=True, resultclass=Result).run(
         load(Path(arguments[0]).resolve()))
+    if result.wasSuccessful() or not os.listdir(logs):
+        shutil.rmtree(logs)
+    else:
+        print(f"the logs of the servers: {logs}")
     used = [resource.getrusage(who) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)]
     print(f"CPU, with that of its servers: {sum(one.ru_utime + one.ru_stime for one in used):.0f} s")
     for test, reason in result.skipped:

@@ -82,7 +82,14 @@ class Lab:
 
     def remove(self):
         self.end()
+        if folder := os.environ.get("DRUIDWATCH_LAB_LOGS"):
+            self.move_logs_to(Path(folder))
         shutil.rmtree(self.root, ignore_errors=True)
+
+    def move_logs_to(self, folder: Path) -> None:
+        for log in self.root.glob("*/log"):
+            if log.is_file():
+                shutil.move(log, folder / f"{self.root.name}-{log.parent.name}.log")
 
     def __enter__(self):
         return self
