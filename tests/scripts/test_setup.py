@@ -60,6 +60,11 @@ class Setup(unittest.TestCase):
         self.assertNotIn("postgresql", packages)
         self.assertNotIn("chromium", packages)
 
+    def test_the_demo_gets_its_servers_but_no_tools_of_tests(self):
+        packages = everything(self, "--demo")
+        self.assertLessEqual({"clang-19", "zookeeper", "postgresql", "prometheus-alertmanager"}, set(packages))
+        self.assertNotIn("chromium", packages)
+
     def test_boost_and_java_have_the_version_of_the_release(self):
         of_12, of_13 = set(everything(self, release=12)), set(everything(self, release=13))
         self.assertEqual(of_12 - of_13, {
