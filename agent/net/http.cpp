@@ -90,9 +90,13 @@ struct Origin {
     }
 
     void report_idle_close(Monotonic now) {
+        if (watcher && *watcher) report(close_detector.closed(now));
+    }
+
+    void report(Loss loss) const {
         if (!watcher || !*watcher) return;
         const auto on_lost = *watcher;  // a copy, because the callback may call `forget`
-        on_lost(close_detector.closed(now));
+        on_lost(loss);
     }
 
     Endpoint host;
@@ -100,6 +104,7 @@ struct Origin {
     std::shared_ptr<const HttpCredentials> credentials{};  ///< of the last request
     IdleCloseDetector close_detector{};
     std::optional<boost::asio::ip::address> last_good{};
+    milliseconds connect_time{};  ///< of the newest connection, without TLS
     std::vector<Kept> idle{};
 };
 
@@ -153,6 +158,7 @@ class HttpClient::Impl {
         Monotonic deadline;
         std::optional<Endpoint> proxy{};
         std::string bytes{};
+        bool may_be_dying = false;  ///< the server has closed a connection, and not answered since
 
         bool is_https() const { return request.url.starts_with("https:"); }
         const Endpoint& first_hop() const { return proxy ? *proxy : origin->host; }
@@ -175,6 +181,7 @@ class HttpClient::Impl {
         bool never_connected = false;
 
         bool dropped() const { return !result && is_disconnect(result.error().reason); }
+        bool refused() const { return !result && result.error().reason == Reason::refused; }
     };
 
     Task<Result<HttpResponse>> ask_each_address(PendingRequest& pending, Addresses addresses);
@@ -182,6 +189,7 @@ class HttpClient::Impl {
     Task<Attempt> ask(PendingRequest& pending, boost::asio::ip::address address, Connection choice);
     Task<Result<std::shared_ptr<HttpConnection>>> open(PendingRequest& pending,
                                                        boost::asio::ip::address address);
+    Task<Result<Stream>> connect(PendingRequest& pending, boost::asio::ip::address address);
     Task<Result<void>> start_tls(PendingRequest& pending, Stream& stream);
 
     /// Returns nullptr if the URL is not http or https.
@@ -258,21 +266,25 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask_address(PendingRequest& pe
                                                               boost::asio::ip::address address) {
     const auto first_choice =
         pending.request.new_connection ? Connection::single : Connection::kept;
-    bool lost = pending.origin->close_detector.has_unexplained_close();
+    pending.may_be_dying = pending.origin->close_detector.has_unexplained_close();
     auto attempt = co_await ask(pending, address, first_choice);
-    if (attempt.dropped() && attempt.reused_connection) {
+    const bool has_lost_kept = attempt.dropped() && attempt.reused_connection;
+    if (has_lost_kept) {
         // The server closed the connection between two requests. That does not tell how the server
         // is now.
-        lost = true;
+        pending.may_be_dying = true;
         attempt = co_await ask(pending, address, Connection::fresh);
     }
     // When a process is killed, the kernel closes its connections first and its listening socket
     // last. A client that connects in between gets a reset. A moment later it gets a refusal.
     for (const auto pause : pauses_while_dying) {
-        if (!lost || !attempt.dropped() || loop_.in(pause) >= pending.deadline) break;
+        if (!pending.may_be_dying || !attempt.dropped() || loop_.in(pause) >= pending.deadline)
+            break;
         if (pause > 0ms) co_await loop_.wheel().sleep_until(loop_.in(pause));
         attempt = co_await ask(pending, address, Connection::fresh);
     }
+    // The watcher may have other questions for this server, and their answers are old now.
+    if (has_lost_kept && attempt.refused()) pending.origin->report(Loss::unexpected);
     co_return attempt;
 }
 
@@ -312,8 +324,7 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask(PendingRequest& pending,
 
 Task<Result<std::shared_ptr<HttpConnection>>> HttpClient::Impl::open(
     PendingRequest& pending, boost::asio::ip::address address) {
-    const Endpoint hop{address.to_string(), pending.first_hop().port};
-    auto stream = co_await Stream::connect(loop_, hop, nullptr, pending.deadline, {});
+    auto stream = co_await connect(pending, address);
     if (!stream) co_return pending.failure(stream.error());
     if (pending.is_https()) {
         const auto started = co_await start_tls(pending, *stream);
@@ -324,6 +335,24 @@ Task<Result<std::shared_ptr<HttpConnection>>> HttpClient::Impl::open(
         if (const auto origin = kept_by.lock()) origin->report_idle_close(loop.now().mono);
     });
     co_return connection;
+}
+
+/// Linux may drop a SYN that comes while it closes the listening socket, and it repeats a SYN only
+/// after a second. So the first try with a process that may be dying is short.
+Task<Result<Stream>> HttpClient::Impl::connect(PendingRequest& pending,
+                                               boost::asio::ip::address address) {
+    const Endpoint hop{address.to_string(), pending.first_hop().port};
+    auto& usual = pending.origin->connect_time;
+    auto until = pending.deadline;
+    if (pending.may_be_dying) until = std::min(until, loop_.in(2 * usual + TimerWheel::slot));
+    for (;;) {
+        const auto begun = loop_.now().mono;
+        auto stream = co_await Stream::connect(loop_, hop, nullptr, until, {});
+        if (stream) usual = std::chrono::round<milliseconds>(loop_.now().mono - begun);
+        const bool is_silent = !stream && stream.error().reason == Reason::timed_out;
+        if (!is_silent || until == pending.deadline) co_return stream;
+        until = pending.deadline;
+    }
 }
 
 /// Begins TLS with the server. If there is a proxy, it first connects to the server.

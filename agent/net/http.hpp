@@ -77,7 +77,8 @@ class HttpClient {
     Task<Result<HttpResponse>> send(HttpRequest request);
 
     /// Calls `on_lost` when the server closes a kept, idle connection to `origin`
-    /// (http://host:port).
+    /// (http://host:port). Also calls it if a kept connection ends during a request, and the
+    /// server refuses a new one.
     void watch_connection(std::string origin, std::function<void(Loss)> on_lost);
     /// Ends the watch and closes the kept connections to `origin`.
     void forget(const std::string& origin);

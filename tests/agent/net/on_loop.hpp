@@ -9,6 +9,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
+#include <linux/filter.h>
 
 #include "base/endpoint.hpp"
 #include "net/loop.hpp"
@@ -59,6 +60,14 @@ class ScriptedServer {
 
     /// Stops listening. New connections are refused.
     void close() { state_->acceptor.close(); }
+
+    /// From now on, the kernel does not answer a SYN.
+    void drop_packets() {
+        sock_filter drop = BPF_STMT(BPF_RET | BPF_K, 0);
+        const sock_fprog filter{1, &drop};
+        REQUIRE(setsockopt(state_->acceptor.native_handle(), SOL_SOCKET, SO_ATTACH_FILTER, &filter,
+                           sizeof filter) == 0);
+    }
 
   private:
     struct State {

@@ -142,6 +142,51 @@ TEST_CASE(
     });
 }
 
+TEST_CASE("if a dying process drops the SYN, the client does not wait a second for the next one") {
+    Loop loop;
+    HttpClient client(loop);
+    Waiter end;
+    Losses losses;
+    ScriptedServer dying(loop, [&](Socket& socket, int) -> Task<void> {
+        co_await hear(socket, "\r\n\r\n");
+        co_await say(socket, yes);
+        co_await end.wait();
+    });
+    run(loop, [&]() -> Task<void> {
+        const auto url = dying.url("/");
+        client.watch_connection(dying.url(""), losses.recorder());
+        co_await client.send({.url = url});
+        end.wake();
+        co_await losses.next.wait();
+        dying.drop_packets();
+        loop.post([&] { dying.close(); });  // after the first SYN
+        const auto dead = co_await client.send({.url = url, .deadline = 900ms});
+        REQUIRE_FALSE(dead);
+        CHECK(dead.error().reason == Reason::refused);
+    });
+}
+
+TEST_CASE("the end of a connection during a request is reported only if the server is gone") {
+    const bool is_gone = GENERATE(false, true);
+    Loop loop;
+    HttpClient client(loop);
+    Losses losses;
+    std::optional<ScriptedServer> server;
+    server.emplace(loop, [&](Socket& socket, int) -> Task<void> {
+        co_await hear(socket, "\r\n\r\n");
+        co_await say(socket, yes);
+        co_await hear(socket, "\r\n\r\n");
+        if (is_gone) server->close();
+    });
+    run(loop, [&]() -> Task<void> {
+        client.watch_connection(server->url(""), losses.recorder());
+        co_await client.send({.url = server->url("/")});
+        const auto second = co_await client.send({.url = server->url("/")});
+        CHECK(second.has_value() == !is_gone);
+        CHECK(losses.seen == std::vector<Loss>(is_gone ? 1 : 0, Loss::unexpected));
+    });
+}
+
 TEST_CASE("if a server resets every connection, the client gives up after six attempts") {
     Loop loop;
     HttpClient client(loop);
