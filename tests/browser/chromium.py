@@ -15,6 +15,8 @@ from pathlib import Path
 
 from fetched import playwright
 from lab import wait  # found because fetched.py has added tests/lab to sys.path
+from lab.process import set_session_nice
+from lab.server import Server
 
 CHROMIUM = shutil.which("chromium") or shutil.which("chromium-browser")
 SHOWN = 10  # seconds: what a test awaits is at most 6 s ahead in its story, and the page shows it at once
@@ -132,7 +134,15 @@ def _chromium():
     browser = driver.chromium.launch(executable_path=CHROMIUM, args=["--hide-scrollbars"], timeout=wait.SERVER_SECONDS * 1000)
     atexit.register(driver.stop)
     atexit.register(browser.close)
+    _give_share_of_a_server(browser)
     return browser
+
+
+def _give_share_of_a_server(browser):
+    """Playwright starts Chromium in a session of its own, which gets much less CPU time than the other tests. But a page that gets no
+    CPU time for six seconds says that it is stale."""
+    for process in browser.new_browser_cdp_session().send("SystemInfo.getProcessInfo")["processInfo"]:
+        set_session_nice(process["id"], Server.nice_when_ready)
 
 
 @contextmanager
