@@ -170,10 +170,11 @@ foreach(label browser integration)
 endforeach()
 
 # The one benchmark whose figure is a promise; of another build than the shipped one it says nothing.
+# It runs alone. Beside three other tests, a poll cost 1.7 times as much as one of pgbench.
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT DRUIDWATCH_SANITIZE)
   add_test(NAME bench_databases
-           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/bench/databases.py)
+           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/bench/databases.py --without-mariadb)
   set_tests_properties(bench_databases PROPERTIES
-    LABELS "figures;footprint" TIMEOUT 300 RESOURCE_LOCK servers
+    LABELS figures TIMEOUT 300 RESOURCE_LOCK servers
     ENVIRONMENT "DRUIDWATCH_BINARY=$<TARGET_FILE:druidwatch>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/lab")
 endif()

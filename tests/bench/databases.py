@@ -174,11 +174,12 @@ def measure(side, clusters, interval, seconds, steady):
     if steady:
         wait.until(lambda: settled(watcher, in_an_interval, interval), 60, "druidwatch asks in its usual interval")
     watchers = {"druidwatch": [watcher], **side.yardsticks(clusters, interval), side.exporter: side.exporters}
-    before = {name: sum(map(cpu_seconds, servers)) for name, servers in watchers.items()}
+    # `polls` scrapes the agent. That takes CPU time, so it comes before and after the measurement.
     asked, told = polls(watcher), side.statements()
+    before = {name: sum(map(cpu_seconds, servers)) for name, servers in watchers.items()}
     scrapes = scrape_for(side.exporters, interval, seconds)
-    asked, now = polls(watcher) - asked, side.statements()
     spent = {name: sum(map(cpu_seconds, servers)) - before[name] for name, servers in watchers.items()}
+    asked, now = polls(watcher) - asked, side.statements()
     result = {}
     for name, user in {**{name: name for name in watchers}, side.exporter: "exporter"}.items():
         calls, in_server = (after - first for after, first in zip(now[user], told.get(user, (0, 0))))
@@ -212,9 +213,10 @@ def main():
     parser.add_argument("--clusters", type=int, default=10, help="that druidwatch watches, all of the same pair")
     parser.add_argument("--interval", type=int, default=1, metavar="SECONDS")
     parser.add_argument("--seconds", type=int, default=30, help="how long it is measured")
+    parser.add_argument("--without-mariadb", action="store_true", help="only PostgreSQL has a limit")
     arguments = contest.arguments_of(parser, clusters=2, seconds=3)
     kept = {}
-    for make in (PostgreSQLSide, MariaDBSide):
+    for make in [PostgreSQLSide] if arguments.without_mariadb else [PostgreSQLSide, MariaDBSide]:
         with Lab(in_memory=True) as lab:
             side = make(lab)
             result = measure(side, arguments.clusters, arguments.interval, arguments.seconds, steady=not arguments.short)
