@@ -164,6 +164,7 @@ druidwatch_python_tests(checks 120 ${CMAKE_CURRENT_SOURCE_DIR}/checks ${CMAKE_CU
 druidwatch_python_tests(checks 400 ${CMAKE_CURRENT_SOURCE_DIR}/alerts ${CMAKE_CURRENT_SOURCE_DIR}/packaging)
 # The lab waits 300 s for a server. After that, it needs time to say what it has waited for.
 druidwatch_python_tests(lab 600 ${CMAKE_CURRENT_SOURCE_DIR}/lab/tests)
+set_tests_properties(lab_tests PROPERTIES COST 1000)  # the longest begin first
 foreach(label browser integration)
   file(GLOB files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${label}/test_*.py)
   druidwatch_python_tests(${label} 1500 ${files})
