@@ -164,6 +164,18 @@ def settled(watcher, expected, interval):
     return 1.5 * expected < polls(watcher) - before < 2.5 * expected
 
 
+def read_counters(side, watchers):
+    """The polls of druidwatch, the CPU time of each watcher, and the statements. On a busy machine, the server's client may need seconds
+    to start. Then the counters are of different moments, so this reads them again."""
+    def read():
+        began = time.monotonic()
+        counters = (polls(watchers["druidwatch"][0]), {name: sum(map(cpu_seconds, servers)) for name, servers in watchers.items()},
+                    side.statements())
+        return counters if time.monotonic() - began < 1 else None
+
+    return wait.for_server(read, "all counters are read within a second")
+
+
 def measure(side, clusters, interval, seconds, steady):
     """Measures all of them over the same time. With `steady`, waits until druidwatch asks in its usual interval. That can take a
     minute."""
@@ -174,12 +186,11 @@ def measure(side, clusters, interval, seconds, steady):
     if steady:
         wait.until(lambda: settled(watcher, in_an_interval, interval), 60, "druidwatch asks in its usual interval")
     watchers = {"druidwatch": [watcher], **side.yardsticks(clusters, interval), side.exporter: side.exporters}
-    # `polls` scrapes the agent. That takes CPU time, so it comes before and after the measurement.
-    asked, told = polls(watcher), side.statements()
-    before = {name: sum(map(cpu_seconds, servers)) for name, servers in watchers.items()}
+    polls_before, cpu_before, told = read_counters(side, watchers)
     scrapes = scrape_for(side.exporters, interval, seconds)
-    spent = {name: sum(map(cpu_seconds, servers)) - before[name] for name, servers in watchers.items()}
-    asked, now = polls(watcher) - asked, side.statements()
+    polls_after, cpu_after, now = read_counters(side, watchers)
+    asked = polls_after - polls_before
+    spent = {name: cpu_after[name] - cpu_before[name] for name in watchers}
     result = {}
     for name, user in {**{name: name for name in watchers}, side.exporter: "exporter"}.items():
         calls, in_server = (after - first for after, first in zip(now[user], told.get(user, (0, 0))))
