@@ -224,7 +224,7 @@ def main():
     parser.add_argument("--clusters", type=int, default=10, help="that druidwatch watches, all of the same pair")
     parser.add_argument("--interval", type=int, default=1, metavar="SECONDS")
     parser.add_argument("--seconds", type=int, default=30, help="how long it is measured")
-    parser.add_argument("--without-mariadb", action="store_true", help="only PostgreSQL has a limit")
+    parser.add_argument("--without-mariadb", action="store_true", help="measures only PostgreSQL; MariaDB has no limit")
     arguments = contest.arguments_of(parser, clusters=2, seconds=3)
     kept = {}
     for make in [PostgreSQLSide] if arguments.without_mariadb else [PostgreSQLSide, MariaDBSide]:

@@ -80,7 +80,7 @@ def measure(interval, leaders, others):
         patience = 60 + 4 * interval
         samples = {name: [receiver.await_request(says_down(name, node), patience, f"{name} on {node}").at - at
                           for node, at in killed.items()] for name in ALERTS}
-    # On a busy machine, Prometheus may call a master down that still runs. Such an alert has no time to measure.
+    # On a busy machine, Prometheus may report a running master as down. Such a false alert is left out.
     after_kill = [sample for sample in samples["prometheus"] if sample >= 0]
     if len(after_kill) < leaders:
         print(f"  left out: {leaders - len(after_kill)} alerts of Prometheus that came before the kill")
