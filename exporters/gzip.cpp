@@ -40,7 +40,8 @@ struct Gzip::State {
     char output[16 * 1024];
 };
 
-Gzip::Gzip() : state_(std::make_unique_for_overwrite<State>()) {
+Gzip::Gzip(std::size_t expected_bytes) : state_(std::make_unique_for_overwrite<State>()) {
+    packed_.reserve(expected_bytes);
     auto& stream = state_->stream;
     isal_deflate_init(&stream);
     stream.gzip_flag = IGZIP_GZIP;

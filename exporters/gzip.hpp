@@ -13,7 +13,8 @@ bool accepts_gzip(std::string_view accept_encoding);
 /// because zlib takes as long to compress metrics as the agent takes to write them.
 class Gzip {
   public:
-    Gzip();
+    /// If the result has at most `expected_bytes`, it is never moved to a larger place in memory.
+    explicit Gzip(std::size_t expected_bytes = 0);
     ~Gzip();
 
     void add(std::string_view text);

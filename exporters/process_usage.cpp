@@ -1,11 +1,15 @@
 #include "exporters/process_usage.hpp"
 
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <string>
 #include <vector>
 
+#include <fcntl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -14,18 +18,25 @@ namespace druidwatch::exporters {
 namespace {
 
 /// The fields of /proc/self/stat from the third on. The second is the program's name, which may
-/// have spaces.
+/// have spaces. A field that is no number counts as 0.
+///
+///     4711 (druidwatch) S 1 4711 4711 0 -1 4194560 1923 0 0 0 52 31 0 0 20 0 5 0 81520 ...
 std::vector<double> stat_fields() {
-    std::ifstream file("/proc/self/stat");
-    std::string line;
-    std::getline(file, line);
-    const auto name_end = line.rfind(')');
-    if (name_end == std::string::npos) return {};
-    std::istringstream rest(line.substr(name_end + 1));
-    std::string state;
-    rest >> state;
-    std::vector<double> fields{0};  // in the place of the state, which is a letter
-    for (double value = 0; rest >> value;) fields.push_back(value);
+    std::array<char, 1024> bytes{};
+    const int file = open("/proc/self/stat", O_RDONLY | O_CLOEXEC);
+    if (file < 0) return {};
+    const auto count = read(file, bytes.data(), bytes.size());
+    close(file);
+    const std::string_view line(bytes.data(),
+                                static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+    const auto name_end = line.rfind(") ");
+    if (name_end == std::string_view::npos) return {};
+    std::vector<double> fields;
+    for (auto at = name_end + 1; at != std::string_view::npos; at = line.find(' ', at + 1)) {
+        std::uint64_t number = 0;
+        std::from_chars(line.data() + at + 1, line.data() + line.size(), number);
+        fields.push_back(static_cast<double>(number));
+    }
     return fields;
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <boost/container/small_vector.hpp>
+
 #include "alerting/maintenance.hpp"
 #include "invariants/moment.hpp"
 #include "invariants/whole_cluster.hpp"
@@ -13,6 +15,7 @@ using invariants::Invariant;
 using invariants::InvariantId;
 using invariants::State;
 using invariants::Verdict;
+using invariants::Verdicts;
 
 constexpr InvariantId unreachable{"cluster", "Unreachable"};
 constexpr InvariantId target_unknown{"agent", "TargetUnknown"};
@@ -55,6 +58,22 @@ void apply_overrides(Judgement& judgement, const std::vector<config::Override>& 
     }
 }
 
+/// Lets rows share their verdicts, if all of these hold and are about the same nodes.
+class VerdictPool {
+  public:
+    SharedVerdicts share(Verdicts verdicts) {
+        const auto is_holding = [](const Verdict& one) { return one.state == State::holds; };
+        if (!std::ranges::all_of(verdicts, is_holding)) return verdicts;
+        const auto same = std::ranges::find_if(holding_, [&](const SharedVerdicts& earlier) {
+            return std::ranges::equal(earlier, verdicts);
+        });
+        return same != holding_.end() ? *same : holding_.emplace_back(std::move(verdicts));
+    }
+
+  private:
+    boost::container::small_vector<SharedVerdicts, 16> holding_;
+};
+
 }  // namespace
 
 std::vector<JudgedInvariant> judge(const cluster::ClusterView& view, Monotonic now) {
@@ -64,24 +83,28 @@ std::vector<JudgedInvariant> judge(const cluster::ClusterView& view, Monotonic n
     const auto heard = invariants::whole_cluster::last_heard(moment);
     bool out_of_reach = false;
     bool reached_by_peer = false;
+    VerdictPool pool;
     for (const auto& invariant : invariants::catalog()) {
-        all.push_back({&invariant, invariant.evaluate(moment)});
-        if (invariant.id == unreachable) {
-            reached_by_peer = std::ranges::any_of(all.back().verdicts,
-                                                  [](const Verdict& one) { return one.by_peer; });
-            out_of_reach = reached_by_peer || is_violated(all.back());
-            continue;
-        }
+        auto verdicts = invariant.evaluate(moment);
+        if (verdicts.empty()) continue;
         // If another agent reaches the cluster, only TargetUnknown tells of the broken network.
-        if (reached_by_peer && invariant.id == target_unknown) continue;
+        const bool is_about_network =
+            invariant.id == unreachable || (reached_by_peer && invariant.id == target_unknown);
         // If a violation began after the last answer of any node, perhaps only the network between
         // the agent and the cluster is broken. Then Unreachable will fire, but it needs more time.
-        for (auto& verdict : all.back().verdicts) {
-            if (out_of_reach || (verdict.since && (!heard || verdict.since->mono > *heard))) {
-                verdict = invariants::unknown("No node of this cluster answers.").of(verdict.node);
-            }
+        for (auto& verdict : verdicts) {
+            const bool is_after_last_answer =
+                verdict.since && (!heard || verdict.since->mono > *heard);
+            if (is_about_network || !(out_of_reach || is_after_last_answer)) continue;
+            verdict = invariants::unknown("No node of this cluster answers.").of(verdict.node);
+        }
+        const auto& row = all.emplace_back(&invariant, pool.share(std::move(verdicts)));
+        if (invariant.id == unreachable) {
+            reached_by_peer = std::ranges::any_of(row.verdicts, &Verdict::by_peer);
+            out_of_reach = reached_by_peer || is_violated(row);
         }
     }
+    all.shrink_to_fit();
     return all;
 }
 

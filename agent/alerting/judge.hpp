@@ -4,18 +4,37 @@
 #include <vector>
 
 #include "alerting/lifecycle.hpp"
+#include "base/shared.hpp"
 #include "config/config.hpp"
 #include "invariants/catalog.hpp"
 
 namespace druidwatch::alerting {
 
+/// Holds the verdicts of one row. Copies share them, because in a healthy cluster most rows have
+/// the same verdicts: `holds`, once or for each node.
+class SharedVerdicts {
+  public:
+    SharedVerdicts() = default;
+    SharedVerdicts(invariants::Verdicts verdicts) : verdicts_(std::move(verdicts)) {}
+    SharedVerdicts(std::initializer_list<invariants::Verdict> verdicts)
+        : verdicts_(invariants::Verdicts(verdicts)) {}
+
+    const invariants::Verdict* begin() const { return verdicts_ ? verdicts_->data() : nullptr; }
+    const invariants::Verdict* end() const { return begin() + size(); }
+    std::size_t size() const { return verdicts_ ? verdicts_->size() : 0; }
+    bool empty() const { return size() == 0; }
+
+  private:
+    Shared<invariants::Verdicts> verdicts_;
+};
+
 /// One row of the catalog with its verdicts about a cluster.
 struct JudgedInvariant {
     const invariants::Invariant* invariant;
-    invariants::Verdicts verdicts;
+    SharedVerdicts verdicts;
 };
 
-/// All rows of the catalog, judged at one moment. Copies share the rows, because each snapshot
+/// The rows of the catalog, judged at one moment. Copies share the rows, because each snapshot
 /// keeps them.
 class JudgedCatalog {
   public:
@@ -31,9 +50,9 @@ class JudgedCatalog {
     std::shared_ptr<const std::vector<JudgedInvariant>> rows_;
 };
 
-/// Judges every row of the catalog on one view. While nothing of the cluster answers, only
-/// Unreachable is violated, and all other rows are unknown. If another agent reaches the cluster
-/// then, TargetUnknown is violated instead.
+/// Judges every row of the catalog on one view, and leaves out rows without a verdict. While
+/// nothing of the cluster answers, only Unreachable is violated, and all other rows are unknown. If
+/// another agent reaches the cluster then, TargetUnknown is violated instead.
 std::vector<JudgedInvariant> judge(const cluster::ClusterView& view, Monotonic now);
 
 /// Turns verdicts into what the lifecycle takes: applies the overrides of the configuration, and

@@ -8,6 +8,7 @@
 #include <boost/url/grammar/ci_string.hpp>
 
 #include "base/text.hpp"
+#include "base/url.hpp"
 
 namespace druidwatch {
 namespace {
@@ -24,7 +25,7 @@ std::optional<std::uint16_t> parse_port(std::string_view text) {
 bool is_host(std::string_view text) {
     return !text.empty() && std::ranges::all_of(text, [](char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               std::string_view("-._:%").contains(c);
+               c == '.' || c == '-' || c == '_' || c == ':' || c == '%';
     });
 }
 
@@ -137,6 +138,7 @@ std::optional<Endpoint> parse_endpoint(std::string_view text,
 }
 
 std::optional<Endpoint> endpoint_of_url(std::string_view url) {
+    url.remove_suffix(path_of_url(url).size());
     std::uint16_t port = 0;
     if (url.starts_with("http://")) {
         port = 80;
@@ -147,7 +149,6 @@ std::optional<Endpoint> endpoint_of_url(std::string_view url) {
     } else {
         return {};
     }
-    url = url.substr(0, url.find_first_of("/?#"));
     if (const auto at = url.rfind('@'); at != std::string_view::npos) url.remove_prefix(at + 1);
     return parse_endpoint(url, port);
 }

@@ -14,7 +14,9 @@ std::size_t authority_of(std::string_view url) {
 }  // namespace
 
 std::string_view path_of_url(std::string_view url) {
-    return url.substr(std::min(url.find_first_of("/?#", authority_of(url)), url.size()));
+    // This is several times as fast as `find_first_of`, which calls memchr for each character.
+    const auto begins_path = [](char c) { return c == '/' || c == '?' || c == '#'; };
+    return {std::ranges::find_if(url.substr(authority_of(url)), begins_path), url.end()};
 }
 
 std::string without_login(std::string_view url) {

@@ -27,9 +27,22 @@ bool before(const Claim& earlier, const Claim& later) {
     return earlier.answered.mono <= later.asked.mono;
 }
 
+/// Makes room for `next`, by removing the oldest of the same answers of its node.
+void forget_repetition(Claims& claims, const Claim& next) {
+    // Another node may have been asked before the newest claim, and answer after it. Then the proof
+    // of an overlap needs an earlier claim.
+    const auto needed = next.made ? 3 : 1;
+    const auto is_same = [&](const Claim& one) {
+        return one.made == next.made && one.node == next.node;
+    };
+    auto too_many = std::ranges::count_if(claims, is_same) + 1 - needed;
+    for (; too_many > 0; --too_many) claims.erase(std::ranges::find_if(claims, is_same));
+}
+
 }  // namespace
 
 void remember(Claims& claims, Claim claim) {
+    if (!has_several_claimants(claims)) forget_repetition(claims, claim);
     if (claims.size() == claims_kept) claims.erase(claims.begin());
     claims.push_back(std::move(claim));
 }

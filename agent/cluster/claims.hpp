@@ -24,6 +24,8 @@ using Claims = std::vector<Claim>;
 
 inline constexpr std::size_t claims_kept = 64;
 
+/// Adds an answer. While at most one node has made a claim, it keeps only the newest denial and the
+/// newest three claims of each node.
 void remember(Claims& claims, Claim claim);
 
 /// Whether more than one node has made a claim.

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/boxed.hpp"
 #include "cluster/druid_view.hpp"
 #include "cluster/evidence.hpp"
 #include "cluster/metadata_view.hpp"
@@ -32,8 +33,8 @@ struct LostHost {
 /// Everything that is known of one cluster: plain values, each with the time of its answer.
 struct ClusterView {
     std::string name;
-    std::optional<ZooKeeperView> zookeeper;
-    std::optional<MetadataView> metadata;
+    Boxed<ZooKeeperView> zookeeper;
+    Boxed<MetadataView> metadata;
     std::optional<DruidView> druid;
     /// As configured; nullopt: derived from Druid's session timeout.
     std::optional<milliseconds> failover_budget;

@@ -16,13 +16,6 @@ namespace {
 /// Masters are asked every second, and need time to answer.
 constexpr milliseconds one_round{1100};
 
-/// While only one master claims to lead, the answers before its last round prove nothing.
-void forget_undisputed(Claims& claims) {
-    if (!claims.back().made || has_several_claimants(claims)) return;
-    const auto needed_from = claims.back().asked.mono - one_round;
-    std::erase_if(claims, [&](const Claim& one) { return one.answered.mono < needed_from; });
-}
-
 Instant between(Instant earlier, Instant later) {
     return earlier + std::chrono::round<milliseconds>((later.mono - earlier.mono) / 2);
 }
@@ -161,7 +154,6 @@ bool DruidView::record_claim(Master& master, Role role, Observation<bool> observ
     if (observation.answer) {
         claim = Claim{master.node, *observation.answer, observation.asked, observation.answered};
         remember(past.claims, *claim);
-        forget_undisputed(past.claims);
         auto& since = master.role(role)->leads_since;
         if (!claim->made) since.reset();
         if (claim->made && !since) since = claim->asked;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/boxed.hpp"
 #include "cluster/claims.hpp"
 #include "cluster/druid_answers.hpp"
 #include "cluster/peer_word.hpp"
@@ -38,15 +39,15 @@ struct Process {
     /// Its label: the configured host:port, or the announced one if the process is not configured.
     /// If a gateway has several processes behind one host:port, the label also has the path.
     std::string node;
-    std::string url;  ///< where the agent asks it
-    bool configured = true;
+    std::string url;                               ///< where the agent asks it
     std::vector<std::string> also;                 ///< further host:port by which it was announced
     std::optional<Monotonic> unannounced_since{};  ///< since when it is not announced
     /// When it was found beside others, if it has not replaced one of them yet.
     std::optional<Monotonic> added_at{};
-    std::optional<PeerWord> peer_word{};
+    Boxed<PeerWord> peer_word{};
     std::string service{};   ///< druid.service, as it announces it
     std::string own_name{};  ///< host:port by which it calls itself; empty if not known
+    bool configured = true;
     bool was_announced = false;
     /// True if this is a configured address that may lead to a process which the agent also knows
     /// by another name. Then it is no node of its own. An example is a Service of Kubernetes.
@@ -99,7 +100,7 @@ struct DutyProgress {
 };
 
 struct Master : Process {
-    std::array<std::optional<RoleAnswers>, 2> roles{};  ///< by Role; a combined master has both
+    std::array<Boxed<RoleAnswers>, 2> roles{};  ///< by Role; a combined master has both
     Track<DruidProperties> properties{};
     Track<Duties> duties{};        ///< of the leading Coordinator
     Track<ServersSeen> servers{};  ///< of the leading Coordinator
@@ -120,13 +121,9 @@ struct Master : Process {
     };
 
     const RoleAnswers* role(Role which) const {
-        const auto& answers = roles[static_cast<std::size_t>(which)];
-        return answers ? &*answers : nullptr;
+        return roles[static_cast<std::size_t>(which)].get();
     }
-    RoleAnswers* role(Role which) {
-        auto& answers = roles[static_cast<std::size_t>(which)];
-        return answers ? &*answers : nullptr;
-    }
+    RoleAnswers* role(Role which) { return roles[static_cast<std::size_t>(which)].get(); }
 
     /// Whether its newest answer is that it leads, and is not too old.
     bool claims(Role which, Monotonic now) const;

@@ -1,9 +1,10 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <optional>
+#include <vector>
 
+#include "base/shared.hpp"
 #include "base/time.hpp"
 
 namespace druidwatch::cluster {
@@ -35,8 +36,8 @@ class LogPositions {
     void sample(Monotonic at, LogPosition position);
     /// To be called when another log begins, because its positions cannot be compared with the old
     /// ones.
-    void forget() { samples_.clear(); }
-    bool empty() const { return samples_.empty(); }
+    void forget() { samples_ = {}; }
+    bool empty() const { return !samples_; }
 
     struct Behind {
         std::optional<milliseconds> time;
@@ -59,7 +60,8 @@ class LogPositions {
 
     std::size_t depth_;
     milliseconds spacing_;
-    std::deque<Sample> samples_;  ///< ascending in time and in position
+    /// Ascending in time and in position. They are shared, because each snapshot copies them.
+    Shared<std::vector<Sample>> samples_;
 };
 
 }  // namespace druidwatch::cluster

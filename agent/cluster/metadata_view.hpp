@@ -21,7 +21,7 @@ struct DatabaseNode {
     std::string node;  ///< host:port as configured
     Track<DatabaseState> state;
     Lag lag{};
-    std::optional<PeerWord> peer_word{};
+    Boxed<PeerWord> peer_word{};
     /// While it is silent: what proves that its whole host is lost.
     std::optional<Evidence> lost_host{};
     std::optional<Monotonic> received_at{};  ///< when it last told that it receives changes

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "base/boxed.hpp"
 #include "cluster/reach.hpp"
 
 namespace druidwatch::cluster {
@@ -43,7 +44,7 @@ class Unreached {
 
     /// Returns `word` if it is fresh and the node answered the peer after it had stopped answering
     /// us; else nullptr. An older answer proves nothing: the node may have died after it.
-    const PeerWord* but_reached_by(const std::optional<PeerWord>& word, Monotonic now) const {
+    const PeerWord* but_reached_by(const Boxed<PeerWord>& word, Monotonic now) const {
         const bool counts = word && !reached_ && since_ && word->answered.mono > *since_ &&
                             now - word->heard <= PeerWord::fresh_for;
         return counts ? &*word : nullptr;

@@ -1,18 +1,19 @@
 #pragma once
 
-#include <memory>
+#include <cstdint>
 #include <optional>
 #include <ranges>
 
 #include <boost/container/static_vector.hpp>
 
+#include "base/shared.hpp"
 #include "cluster/failure_log.hpp"
 #include "cluster/observation.hpp"
 
 namespace druidwatch::cluster {
 
 /// Remembers the last observations of one question to one target, as many as a proof needs. A copy
-/// costs one pointer, because a snapshot copies every track.
+/// shares the observations, because a snapshot copies every track.
 template <class T>
 class Track {
   public:
@@ -27,7 +28,7 @@ class Track {
     /// For a question whose rules read only the last `needed` observations. The track then forgets
     /// older ones that say nothing new.
     Track shallow(std::size_t needed = 1) && {
-        needed_ = needed;
+        needed_ = static_cast<std::uint8_t>(needed);
         return std::move(*this);
     }
 
@@ -35,22 +36,17 @@ class Track {
     bool record(Observation<T> observation) {
         const auto* before = newest();
         const bool changed = !before || !same_meaning<T>(before->answer, observation.answer);
-        auto kept = std::make_shared<const Observation<T>>(std::move(observation));
-        auto next = std::make_shared<Past>(past());
+        Kept kept(std::move(observation));
+        auto& [all, last_answer, trouble] = past_.edit();
         if (kept->answer) {
-            next->last_answer = kept;
-            next->failing_since.reset();
+            last_answer = kept;
+            if (failing_since()) trouble.edit().failing_since.reset();
         } else {
-            const auto reason = kept->answer.error().reason;
-            if (!next->failing_since) next->failing_since = kept->asked.mono;
-            next->failures.note(reason, kept->answered);
-            if (reason == Reason::timed_out) next->silent_at = kept->answered.mono;
+            trouble.edit().note(kept->answer.error().reason, kept->asked, kept->answered);
         }
-        auto& all = next->observations;
         if (all.size() == depth) all.pop_back();
         all.insert(all.begin(), std::move(kept));
         while (all.size() > needed_ && is_oldest_a_repetition(all)) all.pop_back();
-        past_ = std::move(next);
         return changed;
     }
 
@@ -89,13 +85,13 @@ class Track {
     }
 
     /// The failures of the last hour, which go further back than the observations.
-    const FailureLog& failures() const { return past().failures; }
+    const FailureLog& failures() const { return trouble().failures; }
 
     /// If the newest observation is a failure: when the first of the failures in a row was asked.
-    std::optional<Monotonic> failing_since() const { return past().failing_since; }
+    std::optional<Monotonic> failing_since() const { return trouble().failing_since; }
 
     /// When the question last got no answer before its deadline; nullopt if it always got one.
-    std::optional<Monotonic> silent_at() const { return past().silent_at; }
+    std::optional<Monotonic> silent_at() const { return trouble().silent_at; }
 
     /// Takes over the observations of `before`, but keeps its own limit for when they are too old.
     void continue_from(const Track& before) { past_ = before.past_; }
@@ -108,16 +104,25 @@ class Track {
     }
 
   private:
-    using Kept = std::shared_ptr<const Observation<T>>;
+    using Kept = Shared<Observation<T>>;
     using Observations = boost::container::static_vector<Kept, depth>;
 
-    /// What copies of a track share. It never changes, so any thread may read it.
-    struct Past {
-        Observations observations;  ///< newest first
-        Kept last_answer;
+    struct Trouble {
         FailureLog failures;
         std::optional<Monotonic> failing_since;
         std::optional<Monotonic> silent_at;
+
+        void note(Reason reason, Instant asked, Instant ended) {
+            if (!failing_since) failing_since = asked.mono;
+            failures.note(reason, ended);
+            if (reason == Reason::timed_out) silent_at = ended.mono;
+        }
+    };
+
+    struct Past {
+        Observations observations;  ///< newest first
+        Kept last_answer;
+        Shared<Trouble> trouble;  ///< empty if the question has never failed
     };
 
     static bool is_oldest_a_repetition(const Observations& all) {
@@ -134,9 +139,16 @@ class Track {
         return never_asked;
     }
 
-    std::shared_ptr<const Past> past_;
-    milliseconds stale_after_{6s};
-    std::size_t needed_ = depth;
+    const Trouble& trouble() const {
+        if (past_ && past_->trouble) return *past_->trouble;
+        static const Trouble never_failed;
+        return never_failed;
+    }
+
+    Shared<Past> past_;
+    /// 32 bits are enough for 24 days. The longest interval in a configuration is one hour.
+    std::chrono::duration<std::int32_t, std::milli> stale_after_{6s};
+    std::uint8_t needed_ = depth;
 };
 
 }  // namespace druidwatch::cluster

@@ -135,8 +135,10 @@ bool ZooKeeperView::backlogged(const ZooKeeperMember& member, Monotonic now) con
 bool ZooKeeperView::belongs(const std::string& node, Monotonic now) const {
     const auto member = std::ranges::find(members, node, &ZooKeeperMember::node);
     if (member == members.end()) return true;
-    const auto all = compare_memberships(*this, now).of;
-    return has_the_ensembles_data(all[static_cast<std::size_t>(member - members.begin())]);
+    const auto index = static_cast<std::size_t>(member - members.begin());
+    const bool is_compared = compared && compared->at == now;
+    return has_the_ensembles_data(is_compared ? compared->of[index]
+                                              : compare_memberships(*this, now).of[index]);
 }
 
 bool ZooKeeperView::is_without_druid(Monotonic now) const {

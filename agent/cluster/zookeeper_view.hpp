@@ -59,7 +59,7 @@ struct ZooKeeperMember {
     /// The server in the ensemble's list that this member was when it last answered. The list may
     /// name its host by another name than `node`.
     std::optional<ListedServer> listed_as;
-    std::optional<PeerWord> peer_word;
+    Boxed<PeerWord> peer_word;
 
     static constexpr auto questions = std::tuple{
         Question{"zookeeper", "new session",

@@ -203,7 +203,7 @@ std::optional<cluster::Evidence> proof_of_lost_host(const ClusterView& view,
     };
     const auto results = whole_cluster::newest_results(view, now);
     for (const auto& [other, newest] : results) {
-        if (newest.reach != Reach::silent && is_neighbour(other)) return {};
+        if (newest.reach != Reach::silent && is_neighbour(std::string(other))) return {};
     }
     std::map<std::string, bool> is_lost;  // by node: whether others have lost it, too
     if (view.druid) {

@@ -1,8 +1,6 @@
 #pragma once
 
-#include <map>
 #include <optional>
-#include <string>
 
 #include "cluster/cluster_view.hpp"
 #include "invariants/ensemble.hpp"
@@ -23,7 +21,7 @@ struct Moment {
     const cluster::ClusterView& view;
     Monotonic now;
     std::optional<Ensemble> ensemble;  ///< nullopt without ZooKeeper
-    std::map<std::string, whole_cluster::NewestResult> newest_results;
+    whole_cluster::NewestResults newest_results;
 };
 
 }  // namespace druidwatch::invariants

@@ -1,5 +1,6 @@
 #include "invariants/whole_cluster.hpp"
 
+#include <map>
 #include <set>
 
 #include <fmt/format.h>
@@ -25,21 +26,20 @@ using cluster::Reach;
 
 namespace {
 
-/// Returns a function that does `by_node[node]`. It searches only once for the questions of a node,
-/// which `for_each_track` visits one after the other.
-template <class Value>
-auto entry_finder(std::map<std::string, Value>& by_node) {
-    return [&by_node, last = by_node.end()](const std::string& node) mutable -> Value& {
-        if (last == by_node.end() || last->first != node) last = by_node.try_emplace(node).first;
-        return last->second;
-    };
-}
+constexpr std::size_t usual_number_of_nodes = 16;
 
 }  // namespace
 
-std::map<std::string, NewestResult> newest_results(const ClusterView& view, Monotonic now) {
-    std::map<std::string, NewestResult> words;
-    auto word_of = entry_finder(words);
+NewestResults newest_results(const ClusterView& view, Monotonic now) {
+    NewestResults words;
+    words.reserve(usual_number_of_nodes);
+    // The questions of a node follow each other, so one search serves them all.
+    auto last = words.end();
+    const auto word_of = [&](std::string_view node) -> NewestResult& {
+        if (last == words.end() || last->first.data() != node.data())
+            last = words.try_emplace(node).first;
+        return last->second;
+    };
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
         const auto* newest = track.newest();
         // The ensemble is no node: latches are read through members, which are asked themselves.
@@ -75,7 +75,9 @@ std::map<std::string, NewestResult> newest_results(const ClusterView& view, Mono
         }
     }
     // An answer to a rarer question may still count as evidence, but is even older.
-    std::erase_if(words, [](const auto& one) { return !one.second.is_evidence; });
+    const auto too_old =
+        std::ranges::remove_if(words, [](const auto& one) { return !one.second.is_evidence; });
+    words.erase(too_old.begin(), too_old.end());
     return words;
 }
 
@@ -94,9 +96,9 @@ bool primary_is_lost(const cluster::MetadataView& view, Monotonic now) {
 /// NodeDown is unknown for them, so no other alert would report them. Also the verdicts of
 /// MemberNotServing for ZooKeeper members that run and may not serve. While the quorum or the
 /// primary is lost, the nodes that depend on it are left out, because there is an alert for that.
-std::map<std::string, Verdict> unclear_nodes(const Moment& moment, bool quorum_lost) {
+std::map<std::string, Verdict, std::less<>> unclear_nodes(const Moment& moment, bool quorum_lost) {
     const auto& [view, now, ensemble, words] = moment;
-    std::map<std::string, Verdict> unclear;
+    std::map<std::string, Verdict, std::less<>> unclear;
     const auto add = [&](Verdicts verdicts, auto is_unclear) {
         for (auto& verdict : verdicts) {
             if (verdict.state != State::unknown) continue;
@@ -132,18 +134,29 @@ std::map<std::string, Verdict> unclear_nodes(const Moment& moment, bool quorum_l
     return unclear;
 }
 
-/// What each node does not tell, although a person could change that. Every node that is asked has
-/// a list, which is empty if the node tells everything.
-using Gaps = std::map<std::string, EvidenceList>;
+/// What each node does not tell, although a person could change that. Nodes that tell everything
+/// are left out.
+using Gaps = std::map<std::string, EvidenceList, std::less<>>;
+
+/// All nodes that are asked or have a gap, sorted. The result refers to `view` and `gaps`.
+std::vector<std::string_view> nodes_to_judge(const ClusterView& view, const Gaps& gaps) {
+    std::vector<std::string_view> nodes;
+    nodes.reserve(usual_number_of_nodes);
+    for_each_track(view, [&](const cluster::Asked& asked, const auto&) {
+        if (nodes.empty() || nodes.back().data() != asked.node.data()) nodes.push_back(asked.node);
+    });
+    for (const auto& [node, list] : gaps) nodes.push_back(node);
+    std::ranges::sort(nodes);
+    nodes.erase(std::ranges::unique(nodes).begin(), nodes.end());
+    return nodes;
+}
 
 /// For this time, the agent may find no latches and announcements without an alert.
 constexpr milliseconds znodes_found_within = 30s;
 
 Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now) {
     Gaps gaps;
-    auto gaps_of = entry_finder(gaps);
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
-        auto& list = gaps_of(asked.node);
         if (!track.failing_since()) return;
         // By default, Routers forward nothing to masters. Then there is nothing to watch.
         if (asked.tier == "router" && asked.irregularly) return;
@@ -155,7 +168,7 @@ Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now)
         const bool is_unread = asked.node == cluster::whole_ensemble && !quorum_lost &&
                                now - *track.failing_since() >= znodes_found_within;
         if (reached == Reach::not_allowed || is_unread) {
-            list.push_back(said(asked.node, *track.newest(), {}));
+            gaps[asked.node].push_back(said(asked.node, *track.newest(), {}));
         }
     });
     return gaps;
@@ -212,10 +225,10 @@ void add_gaps(const ClusterView& view, Monotonic now, Gaps& gaps) {
 
 /// One verdict for all nodes, if only a peer reaches the cluster. `unreachable` says so. What else
 /// the nodes do not tell is not known then.
-Verdicts one_for_all(Verdict all, const Gaps& gaps) {
+Verdicts one_for_all(Verdict all, const std::vector<std::string_view>& nodes) {
     Verdicts verdicts{violated(std::move(all.text), std::move(all.evidence)).of("cluster")};
-    for (const auto& [node, list] : gaps) {
-        verdicts.push_back(unknown("No node of this cluster answers.").of(node));
+    for (const auto node : nodes) {
+        verdicts.push_back(unknown("No node of this cluster answers.").of(std::string(node)));
     }
     return verdicts;
 }
@@ -228,7 +241,7 @@ Verdict unreachable(const Moment& moment) {
     for (const auto& [node, word] : words) {
         if (word.reach == Reach::unknown) continue;
         if (word.reach != Reach::silent) return holds();
-        evidence.push_back({node, describe(*word.failure), word.told});
+        evidence.push_back({std::string(node), describe(*word.failure), word.told});
     }
     if (words.empty()) return unknown("Nothing was asked yet.");
     if (evidence.empty()) return unknown("Every login waits for its next try.");
@@ -267,9 +280,10 @@ Verdicts target_unknown(const Moment& moment) {
     if (ensemble) add_gaps(*ensemble, now, gaps);
     if (view.metadata) add_gaps(*view.metadata, now, gaps);
     add_gaps(view, now, gaps);
+    const auto nodes = nodes_to_judge(view, gaps);
     Verdicts verdicts;
-    verdicts.reserve(gaps.size());
-    std::set<std::string> reached_only_by_peers;
+    verdicts.reserve(nodes.size());
+    std::set<std::string_view> reached_only_by_peers;
     for_each_node(view, [&](const auto& node) {
         const auto* by_peer = node.reached_by(now);
         if (!by_peer || !reached_only_by_peers.insert(node.node).second) return;
@@ -281,20 +295,20 @@ Verdicts target_unknown(const Moment& moment) {
     });
     if (!reached_only_by_peers.empty()) {
         auto all = unreachable(moment);
-        if (all.by_peer) return one_for_all(std::move(all), gaps);
+        if (all.by_peer) return one_for_all(std::move(all), nodes);
     }
     const auto unclear = unclear_nodes(moment, quorum_lost);
-    for (auto& [node, list] : gaps) {
+    for (const auto node : nodes) {
         if (reached_only_by_peers.contains(node)) continue;
-        if (list.empty() && unclear.contains(node)) {
-            const auto& told = unclear.at(node);
-            verdicts.push_back(violated(told.text, told.evidence).of(node));
-        } else if (list.empty()) {
-            verdicts.push_back(holds().of(node));
-        } else {
+        auto& verdict = verdicts.emplace_back(holds());
+        if (const auto gap = gaps.find(node); gap != gaps.end()) {
+            auto& list = gap->second;
             auto text = fmt::format("{} can be watched only in part: {}.", node, list.front().said);
-            verdicts.push_back(violated(std::move(text), std::move(list)).of(node));
+            verdict = violated(std::move(text), std::move(list));
+        } else if (const auto told = unclear.find(node); told != unclear.end()) {
+            verdict = violated(told->second.text, told->second.evidence);
         }
+        verdict.node = node;
     }
     return verdicts;
 }

@@ -1,7 +1,8 @@
 #pragma once
 
-#include <map>
-#include <string>
+#include <string_view>
+
+#include <boost/container/flat_map.hpp>
 
 #include "cluster/cluster_view.hpp"
 #include "invariants/verdict.hpp"
@@ -25,8 +26,11 @@ struct NewestResult {
     bool is_evidence = true;           ///< false if it is too old
 };
 
-/// By node, without nodes whose newest result is too old to be evidence.
-std::map<std::string, NewestResult> newest_results(const cluster::ClusterView& view, Monotonic now);
+/// By node. The keys refer to the view.
+using NewestResults = boost::container::flat_map<std::string_view, NewestResult>;
+
+/// Leaves out nodes whose newest result is too old to be evidence.
+NewestResults newest_results(const cluster::ClusterView& view, Monotonic now);
 
 /// When a node of the cluster last answered any question; a refusal counts, too. Nodes that are
 /// silent now are left out. If a violation began after this time, perhaps only the network between

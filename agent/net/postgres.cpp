@@ -34,7 +34,8 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
     ~Impl() { close(); }
 
     Task<Result<void>> connect(PostgresTarget target, Monotonic deadline);
-    Task<Result<Rows>> query(std::string sql, std::vector<std::string> params, Monotonic deadline);
+    Task<Result<Rows>> query(const std::string& sql, std::vector<std::string> params,
+                             Monotonic deadline);
     bool awaits_login() const { return awaits_login_; }
     bool awaits_answer() const { return awaits_answer_; }
     bool connected() const {
@@ -73,7 +74,7 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
     void give_up_statement();
     void cancel_statement();
     bool has_received_all() const;
-    Task<Result<PgResult>> exchange(std::string sql, std::vector<std::string> params);
+    Task<Result<PgResult>> exchange(const std::string& sql, std::vector<std::string> params);
     Task<Result<void>> flush();
     Task<Result<PgResult>> next_result();
     bool borrow_socket();
@@ -269,21 +270,22 @@ bool PostgresConnection::Impl::is_too_much() {
     return received_ > largest_rows;
 }
 
-Task<Result<Rows>> PostgresConnection::Impl::query(std::string sql, std::vector<std::string> params,
+Task<Result<Rows>> PostgresConnection::Impl::query(const std::string& sql,
+                                                   std::vector<std::string> params,
                                                    Monotonic deadline) {
     begin("query", deadline);
     if (!connected()) co_return std::unexpected(failure(Reason::closed, "not connected"));
     SessionUse use(*this, busy_);
     boost::system::error_code ignored;
     socket_.cancel(ignored);  // stops watching the idle session: what comes now is the answer
-    auto result = co_await exchange(std::move(sql), std::move(params));
+    auto result = co_await exchange(sql, std::move(params));
     if (connected() || awaits_answer_) use.answer_complete();
     if (connected()) watch_idle();
     if (!result) co_return std::unexpected(std::move(result.error()));
     co_return read_rows(result->get());
 }
 
-Task<Result<PgResult>> PostgresConnection::Impl::exchange(std::string sql,
+Task<Result<PgResult>> PostgresConnection::Impl::exchange(const std::string& sql,
                                                           std::vector<std::string> params) {
     std::vector<const char*> values;
     for (const auto& param : params) values.push_back(param.c_str());
@@ -364,10 +366,10 @@ Task<Result<void>> PostgresConnection::connect(PostgresTarget target, Monotonic 
     co_return co_await impl->connect(std::move(target), deadline);
 }
 
-Task<Result<Rows>> PostgresConnection::query(std::string sql, std::vector<std::string> params,
-                                             Monotonic deadline) {
+Task<Result<Rows>> PostgresConnection::query(const std::string& sql,
+                                             std::vector<std::string> params, Monotonic deadline) {
     const auto impl = impl_;
-    co_return co_await impl->query(std::move(sql), std::move(params), deadline);
+    co_return co_await impl->query(sql, std::move(params), deadline);
 }
 
 bool PostgresConnection::connected() const { return impl_->connected(); }

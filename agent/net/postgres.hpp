@@ -54,8 +54,9 @@ class PostgresConnection {
     bool awaits_answer() const;
 
     /// Runs one statement at a time. At the deadline the statement is cancelled and its answer is
-    /// lost. The session can't be used again.
-    Task<Result<Rows>> query(std::string sql, std::vector<std::string> params, Monotonic deadline);
+    /// lost. The session can't be used again. `sql` must live until the task ends.
+    Task<Result<Rows>> query(const std::string& sql, std::vector<std::string> params,
+                             Monotonic deadline);
 
     bool connected() const;
 

@@ -12,9 +12,8 @@ constexpr milliseconds shortest{1};
 Cadence::Cadence(config::Pace pace, milliseconds phase, Monotonic start, milliseconds first_within)
     : pace_{std::max(pace.interval, shortest), std::max(pace.suspicious, shortest)},
       phase_(phase),
-      interval_(pace_.interval),
       on_grid_(first_after(start)),
-      wanted_by_(start + phase % std::clamp(first_within, shortest, interval_)) {}
+      wanted_by_(start + phase % std::clamp(first_within, shortest, interval())) {}
 
 milliseconds Cadence::phase_of(std::string_view target) {
     // A range of some days is enough, because a phase is only used modulo an interval.
@@ -23,8 +22,8 @@ milliseconds Cadence::phase_of(std::string_view target) {
 }
 
 Monotonic Cadence::first_after(Monotonic now) const {
-    const auto into_interval = (now.time_since_epoch() - phase_ % interval_) % interval_;
-    return now - into_interval + interval_;
+    const auto into_interval = (now.time_since_epoch() - phase_ % interval()) % interval();
+    return now - into_interval + interval();
 }
 
 void Cadence::begun(Monotonic now) {
@@ -35,14 +34,14 @@ void Cadence::begun(Monotonic now) {
 void Cadence::finished(Monotonic now) {
     if (now <= on_grid_) return;
     const auto next = first_after(now);
-    missed_ += static_cast<std::uint64_t>((next - on_grid_) / interval_);
+    missed_ += static_cast<std::uint32_t>((next - on_grid_) / interval());
     on_grid_ = next;
 }
 
 bool Cadence::suspicious(bool so, Monotonic now) {
-    const auto interval = so ? pace_.suspicious : pace_.interval;
-    if (interval == interval_) return false;
-    interval_ = interval;
+    const auto before = interval();
+    is_suspicious_ = so;
+    if (interval() == before) return false;
     on_grid_ = first_after(now);
     return true;
 }

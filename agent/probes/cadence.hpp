@@ -36,17 +36,20 @@ class Cadence {
     /// already.
     bool suspicious(bool so, Monotonic now);
 
+    /// Counts a round as missed, although it began in time.
+    void count_missed_round() { ++missed_; }
     std::uint64_t missed_rounds() const { return missed_; }
 
   private:
+    milliseconds interval() const { return is_suspicious_ ? pace_.suspicious : pace_.interval; }
     Monotonic first_after(Monotonic now) const;
 
     config::Pace pace_;
     milliseconds phase_;
-    milliseconds interval_;
+    bool is_suspicious_ = false;
+    std::uint32_t missed_ = 0;
     Monotonic on_grid_;    ///< the next round by the interval
     Monotonic wanted_by_;  ///< the latest time for the next round; max(): no limit
-    std::uint64_t missed_ = 0;
 };
 
 }  // namespace druidwatch::probes

@@ -7,6 +7,7 @@
 namespace druidwatch::probes {
 
 boost::json::value parse_json(std::string_view text) {
+    if (text.empty()) return nullptr;
     boost::json::error_code ignored;  // without it, `parse` throws
     return boost::json::parse(text, ignored);
 }

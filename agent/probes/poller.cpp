@@ -51,7 +51,7 @@ net::Task<void> Poller::run_round(std::shared_ptr<void> /*owner*/) {
     round_.detach();
     cadence_.finished(loop_.now().mono);
     if (round.missed) {
-        ++missed_;
+        cadence_.count_missed_round();
         cadence_.due_by(loop_.in(retry));
     }
     state_ = State::waiting;

@@ -47,7 +47,7 @@ class Poller {
     void set_suspicious(bool so);
 
     /// Counts the rounds that could not start in time, and those whose `missed` is true.
-    std::uint64_t missed_rounds() const { return cadence_.missed_rounds() + missed_; }
+    std::uint64_t missed_rounds() const { return cadence_.missed_rounds(); }
 
   private:
     enum class State : std::uint8_t { stopped, waiting, asking };
@@ -65,7 +65,6 @@ class Poller {
     State state_ = State::stopped;
     bool is_due_now_ = false;                            ///< somebody wants an answer now
     cluster::Trigger trigger_ = cluster::Trigger::poll;  ///< of the next round
-    std::uint64_t missed_ = 0;
 };
 
 }  // namespace druidwatch::probes

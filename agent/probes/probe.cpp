@@ -9,11 +9,12 @@ net::Task<void> keeping(std::shared_ptr<Probe>, net::Task<void> task) { co_await
 
 }  // namespace
 
-Probe::Probe(ProbeContext context, std::string tier, std::string target)
-    : context_(std::move(context)), tier_(std::move(tier)), target_(std::move(target)) {}
+Probe::Probe(ProbeContext context, std::string_view tier, std::string target)
+    : context_(std::move(context)), tier_(tier), target_(std::move(target)) {}
 
 void Probe::start() {
     on_start();
+    started_ = true;
     for (auto& poller : pollers_) poller.start(weak_from_this());
 }
 
@@ -25,6 +26,7 @@ void Probe::stop() {
 }
 
 void Probe::set_suspicious(bool so) {
+    is_suspicious_ = so;
     for (auto& poller : pollers_) poller.set_suspicious(so);
 }
 
@@ -43,7 +45,10 @@ Poller& Probe::ask_every(config::Pace pace, milliseconds phase, Poller::Ask ask)
     auto& loop = context_.loop;
     const Cadence cadence(pace, phase, std::max(loop.now().mono, context_.not_before),
                           context_.first_rounds_within);
-    return pollers_.emplace_back(loop, cadence, std::move(ask));
+    auto& poller = pollers_.emplace_back(loop, cadence, std::move(ask));
+    poller.set_suspicious(is_suspicious_);
+    if (started_ && !stopped_) poller.start(weak_from_this());
+    return poller;
 }
 
 void Probe::spawn(net::Task<void> task) {

@@ -18,8 +18,8 @@ namespace druidwatch::probes {
 
 /// One question that was asked, for the metrics.
 struct ProbeReport {
-    std::string_view tier;
-    std::string_view question;
+    std::string_view tier;      ///< a constant
+    std::string_view question;  ///< a constant
     std::string_view target;
     std::chrono::nanoseconds duration;
     std::optional<Reason> failure;
@@ -63,12 +63,14 @@ class Probe : public std::enable_shared_from_this<Probe> {
     const std::string& target() const { return target_; }
 
   protected:
-    Probe(ProbeContext context, std::string tier, std::string target);
+    /// `tier` must be a constant.
+    Probe(ProbeContext context, std::string_view tier, std::string target);
 
     virtual void on_start() {}
     virtual void on_stop() {}
 
-    /// Adds a question that is asked again and again. The poller lives as long as the probe.
+    /// Adds a question that is asked again and again. The poller lives as long as the probe. If the
+    /// probe runs already, the poller starts at once.
     Poller& ask_every(config::Pace pace, std::string_view question, Poller::Ask ask);
     Poller& ask_every(config::Pace pace, milliseconds phase, Poller::Ask ask);
 
@@ -120,11 +122,13 @@ class Probe : public std::enable_shared_from_this<Probe> {
                  std::optional<Reason> failed) const;
 
     ProbeContext context_;
-    std::string tier_;
+    std::string_view tier_;
     std::string target_;
     std::list<Poller> pollers_;
     std::vector<net::TaskHandle> tasks_;
+    bool started_ = false;
     bool stopped_ = false;
+    bool is_suspicious_ = false;
 };
 
 /// Makes a probe that is stopped when its last owner releases it. A cancelled coroutine ends only

@@ -239,7 +239,8 @@ struct Replay::Cluster {
     void take(const Told&, const RecordedPeerWord& word) {
         cluster::for_each_node(known.view(), [&](auto& node) {
             if (node.node != word.node) return;
-            node.peer_word = {.peer = word.peer, .answered = word.answered, .heard = word.heard};
+            node.peer_word = cluster::PeerWord{
+                .peer = word.peer, .answered = word.answered, .heard = word.heard};
         });
         due = true;
     }

@@ -47,14 +47,14 @@ MasterProbe::Paces paces_of_masters(const ProbeSetup& setup) {
 }
 
 std::shared_ptr<MasterProbe> make_master(const ProbeSetup& setup, const HttpTarget& http,
+                                         std::shared_ptr<const MasterProbe::Common> common,
                                          cluster::Master& master) {
     std::vector<Role> roles;
     for (const auto role : cluster::both_roles) {
         if (master.role(role)) roles.push_back(role);
     }
-    return probes::make_probe<MasterProbe>(setup.context, http, setup.slow_http, std::move(roles),
-                                           paces_of_masters(setup), quorum(setup), is_led(setup),
-                                           is_any_missing(setup), setup.writer.sinks_of(master));
+    return probes::make_probe<MasterProbe>(setup.context, http, std::move(common), std::move(roles),
+                                           setup.writer.sinks_of(master));
 }
 
 std::shared_ptr<BrokerProbe> make_broker(const ProbeSetup& setup, const HttpTarget& http,
@@ -102,10 +102,13 @@ void add_druid_probes(const ProbeSetup& setup, TierProbes& probes) {
         return HttpTarget{setup.http, url, credentials};
     };
 
+    const auto of_masters = std::make_shared<const MasterProbe::Common>(
+        paces_of_masters(setup), setup.slow_http, quorum(setup), is_led(setup),
+        is_any_missing(setup));
     for (auto& master : view.masters) {
         if (is_asked(probes, "master", master)) continue;
-        auto probe = make_master(setup, target(master.url), master);
-        probes.push_back({"master", probe, master.node,
+        auto probe = make_master(setup, target(master.url), of_masters, master);
+        probes.push_back({"master", probe, master.node, Occasion::leader_in_doubt,
                           [&probe = *probe] { probe.ask_now(cluster::Trigger::word_of_another); }});
     }
     for (auto& broker : view.brokers) {

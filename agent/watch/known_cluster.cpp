@@ -133,8 +133,9 @@ void KnownCluster::count_answer(const probes::ProbeReport& report) {
         return one.question == report.question && one.tier == report.tier;
     });
     if (of_question == all.end()) {
-        all.push_back({.tier = std::string(report.tier),
-                       .question = std::string(report.question),
+        all.reserve(all.size() + 1);  // saves memory: a new question is rare
+        all.push_back({.tier = report.tier,
+                       .question = report.question,
                        .duration = {.bounds = answer_bounds}});
         of_question = std::prev(all.end());
     }

@@ -36,7 +36,8 @@ TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target
     auto probe = make(setup, target, kind, std::move(sink));
     TierProbe made{.tier = metadata_tier, .probe = probe};
     if (kind == Kind::endpoint) {
-        made.follow_primary = [probe] { probe->look_for_primary(); };
+        made.waits_for = Occasion::primary_found;
+        made.react = [probe] { probe->look_for_primary(); };
     }
     return made;
 }

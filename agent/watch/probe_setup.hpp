@@ -24,17 +24,21 @@ struct ProbeSetup {
     ViewWriter writer;
 };
 
+/// Something that one probe has found, and that others react to.
+enum class Occasion {
+    nothing,
+    leader_in_doubt,  ///< a latch has changed, or two masters say that they lead
+    properties_told,  ///< a master has told Druid's properties
+    primary_found,    ///< the metadata store has a new primary, or has one again
+};
+
 /// A probe with its tier. While the tier is suspicious, the probe asks in its short interval.
 struct TierProbe {
     std::string_view tier;
     std::shared_ptr<probes::Probe> probe;
-    std::string node{};                 ///< for Druid: the label of the node that it asks
-    std::function<void()> ask_again{};  ///< for masters: asks again at once
-    /// Called when Druid's properties are known, for probes that depend on them.
-    std::function<void()> follow_druid{};
-    /// For Druid's database address: called when the metadata store has a new primary, or has one
-    /// again.
-    std::function<void()> follow_primary{};
+    std::string node{};  ///< for Druid: the label of the node that it asks
+    Occasion waits_for = Occasion::nothing;
+    std::function<void()> react{};  ///< called at that occasion
 };
 
 using TierProbes = std::vector<TierProbe>;

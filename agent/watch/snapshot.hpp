@@ -32,8 +32,8 @@ struct Histogram {
 
 /// How long the answers to one question took.
 struct AnswerTimes {
-    std::string tier;
-    std::string question;
+    std::string_view tier;      ///< a constant
+    std::string_view question;  ///< a constant
     Histogram duration;
 };
 

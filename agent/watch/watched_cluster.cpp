@@ -27,6 +27,7 @@ WatchedCluster::WatchedCluster(const config::Cluster& cluster, Shared shared, In
     add_zookeeper_probes(setup_, probes_);
     add_metadata_probes(setup_, probes_);
     add_druid_probes(setup_, probes_);
+    probes_.shrink_to_fit();
     renew_snapshot();
 }
 
@@ -56,20 +57,8 @@ ProbeSetup WatchedCluster::setup() {
                         shared_.due(*this);
                     },
                 .properties_told = [this] { follow_druid(); },
-                .ask_masters =
-                    [this] {
-                        for (const auto& one : probes_) {
-                            if (one.ask_again) one.ask_again();
-                        }
-                    },
-                .found_primary =
-                    [this] {
-                        for (const auto* probes : {&probes_, &of_told_endpoint_}) {
-                            for (const auto& one : *probes) {
-                                if (one.follow_primary) one.follow_primary();
-                            }
-                        }
-                    },
+                .ask_masters = [this] { tell_probes(Occasion::leader_in_doubt); },
+                .found_primary = [this] { tell_probes(Occasion::primary_found); },
             }};
 }
 
@@ -87,12 +76,18 @@ void WatchedCluster::stop() {
     probes_.clear();
 }
 
+void WatchedCluster::tell_probes(Occasion occasion) {
+    for (const auto* probes : {&probes_, &of_told_endpoint_}) {
+        for (const auto& one : *probes) {
+            if (one.waits_for == occasion) one.react();
+        }
+    }
+}
+
 /// Uses what Druid's masters tell of themselves: where their latch is, and which database they
 /// connect to.
 void WatchedCluster::follow_druid() {
-    for (const auto& one : probes_) {
-        if (one.follow_druid) one.follow_druid();
-    }
+    tell_probes(Occasion::properties_told);
     // The probes write into the old endpoint, so they must be gone before it changes.
     const auto remove_probes = [this] {
         for (const auto& one : of_told_endpoint_) missed_before_ += one.probe->missed_rounds();

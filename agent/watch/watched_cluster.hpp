@@ -75,6 +75,7 @@ class WatchedCluster {
     void wait_for_deadline();
     void on_deadline();
     std::uint64_t missed_rounds() const;
+    void tell_probes(Occasion occasion);
     void follow_druid();
     void look_up_balancers();
     void change_nodes(const cluster::NodeChanges& changes);

@@ -175,8 +175,9 @@ void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes) {
     for (const auto& member : ensemble->members) add(zookeeper_tier, member.get());
     if (!ensemble->tree) return;
     add("coordinator", ensemble->tree.get());
-    probes.back().follow_druid = [&tree = *ensemble->tree, &view = setup.writer.known.view(),
-                                  &base_path = setup.cluster.zookeeper->base_path] {
+    probes.back().waits_for = Occasion::properties_told;
+    probes.back().react = [&tree = *ensemble->tree, &view = setup.writer.known.view(),
+                           &base_path = setup.cluster.zookeeper->base_path] {
         if (!view.druid) return;
         const auto path = view.druid->coordinator_path(base_path);
         if (!path.empty()) tree.read_coordinator_latch_below(path);

@@ -1,6 +1,7 @@
 #include "exporters/prometheus/family.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <stdexcept>
 
@@ -9,12 +10,17 @@
 namespace druidwatch::exporters {
 namespace {
 
-bool must_be_escaped(char c) { return c == '\\' || c == '"' || c == '\n'; }
+constexpr bool must_be_escaped(char c) { return c == '\\' || c == '"' || c == '\n'; }
 
 bool needs_escapes(std::string_view value) {
-    // Without an early end, this loop checks many bytes at once.
+    static constexpr auto table = [] {
+        std::array<bool, 256> all{};
+        for (std::size_t c = 0; c < all.size(); ++c) all[c] = must_be_escaped(static_cast<char>(c));
+        return all;
+    }();
+    // Labels are short. So a table is faster than instructions that check many bytes at once.
     bool needs = false;
-    for (const char c : value) needs |= must_be_escaped(c);
+    for (const char c : value) needs |= table[static_cast<unsigned char>(c)];
     return needs;
 }
 
@@ -38,7 +44,9 @@ std::string escape_label(std::string_view value) {
 }
 
 void append_number(auto& text, double value) {
-    if (std::isnan(value)) {
+    if (value == 0 || value == 1) {
+        text.push_back(value == 0 ? '0' : '1');
+    } else if (std::isnan(value)) {
         append(text, "NaN");
     } else if (std::isinf(value)) {
         append(text, value > 0 ? "+Inf" : "-Inf");

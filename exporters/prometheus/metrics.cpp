@@ -60,6 +60,7 @@ void write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
 
 std::string write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {
     std::string text;
+    text.reserve(256 * 1024);  // enough for a usual cluster
     write_metrics(snapshot, usage, [&](std::string_view lines) { text += lines; });
     return text;
 }

@@ -74,7 +74,8 @@ boost::asio::awaitable<Response> probed(ProbeRunner& runner, ProbeRequest reques
 /// Compresses the metrics while they are written. As one text, they would need several MB for each
 /// thousand nodes.
 Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {
-    Gzip packer;
+    constexpr std::size_t usual_bytes_of_a_cluster = 12 * 1024;
+    Gzip packer(snapshot.clusters.size() * usual_bytes_of_a_cluster);
     write_metrics(snapshot, usage, [&](std::string_view lines) {
         packer.add(is_utf8(lines) ? lines : as_utf8(std::string(lines)));
     });

@@ -33,14 +33,15 @@ std::vector<std::string_view> roles_led(const Master& master, Monotonic now) {
     return led;
 }
 
-NodeRow row_of(const cluster::ClusterView& view, const Master& master, Role role, Monotonic now) {
+/// `holder` is the master that holds the latch, or nullptr.
+NodeRow row_of(const cluster::ClusterView& view, const Master& master, Role role,
+               const Master* holder, Monotonic now) {
     const auto& track = master.role(role)->leads;
     const auto summary = NodeReachSummary(now).add(track);
     auto row = summary.row(master.node);
     row.leads = roles_led(master, now);
     if (!summary.answers()) return row;
 
-    const auto* holder = latch_holder(view, role, now);
     row.claims = *track.current(now);
     row.said = *row.claims ? "isLeader: yes" : "isLeader: no";
     if (*row.claims) {
@@ -72,9 +73,10 @@ NodeRow ready_row(const std::string& node, const Track<bool>& track, Monotonic n
 }  // namespace
 
 std::vector<NodeRow> master_rows(const cluster::ClusterView& view, Role role, Monotonic now) {
+    const auto* holder = latch_holder(view, role, now);
     std::vector<NodeRow> rows;
     for (const auto& master : view.druid->masters) {
-        if (master.role(role)) rows.push_back(row_of(view, master, role, now));
+        if (master.role(role)) rows.push_back(row_of(view, master, role, holder, now));
     }
     return rows;
 }

@@ -32,6 +32,7 @@ std::string_view name_of(NodeState state) {
 std::vector<TierRows> node_rows(const cluster::ClusterView& view, Monotonic now) {
     std::vector<TierRows> tiers;
     const auto add = [&tiers](std::string_view tier, std::vector<NodeRow> rows) {
+        rows.shrink_to_fit();  // a scrape keeps the rows of all clusters
         if (!rows.empty()) tiers.push_back({tier, std::move(rows)});
     };
     if (view.zookeeper) add("zookeeper", zookeeper_rows(*view.zookeeper, now));

@@ -112,9 +112,9 @@ class Session {
 
     /// Sends an answer. True if the connection may stay open.
     asio::awaitable<bool> answer(Response response, bool head_only, bool keep_alive) {
-        auto text = head_of(response, access_->config, keep_alive);
-        if (!head_only && response.status != 304) text += response.body;
-        response.body = {};
+        const auto head = head_of(response, access_->config, keep_alive);
+        auto text = head_only || response.status == 304 ? std::string() : std::move(response.body);
+        text.insert(0, head);  // a copy of the body would need several MB for large metrics
         const UnsentAnswers::Answer unsent(service_.unsent, text.size(),
                                            [this] { stream_.close(); });
         co_return co_await send(text) && keep_alive;

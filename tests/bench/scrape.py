@@ -2,16 +2,20 @@
 
 During all of this, the agent watches three real ZooKeeper members and twelve stand-ins of Druid. The CPU time that it uses without
 scrapes in the same time is subtracted. The thread that serves is also measured alone.
+
+Prometheus asks for gzip and keeps its connection. Other clients may open a new connection for each scrape, so that is measured, too.
 """
 import argparse
 import contextlib
+import functools
+import http.client
 import re
 import socket
 import statistics
 import time
 
 import contest
-from lab import ask, wait, yaml
+from lab import wait, yaml
 from lab.agent import Agent
 from lab.place import Lab
 from lab.standin_druid import StandInDruid
@@ -20,6 +24,8 @@ from lab.zookeeper import Ensemble
 
 LIMIT_MS = 5.0
 NODES = 15
+# By the name in the result: the encoding, and whether the connection is kept.
+CLIENTS = {"as Prometheus": ("gzip", True), "gzip": ("gzip", False), "plain": ("identity", False)}
 
 
 def used(server, doing):
@@ -37,12 +43,17 @@ def connect(port, count, stack):
             plain.sendall(b"GET /metr")
 
 
-def scrape(url, gzip):
-    return ask.get(url + "/metrics", headers={"Accept-Encoding": "gzip"} if gzip else {})
+def scrape(connection: http.client.HTTPConnection, encoding: str, keeps_connection: bool) -> int:
+    """Returns the size of the answer in bytes."""
+    connection.request("GET", "/metrics", headers={"Accept-Encoding": encoding})
+    size = len(connection.getresponse().read())
+    if not keeps_connection:
+        connection.close()  # the next request opens it again
+    return size
 
 
-def nodes_shown(url):
-    return len(set(re.findall(r'druid_ha_node_up\{.*?node="(.*?)"', str(scrape(url, gzip=False).body))))
+def nodes_shown(agent):
+    return len(set(re.findall(r'druid_ha_node_up\{.*?node="(.*?)"', agent.metrics())))
 
 
 def paced(count, seconds, action):
@@ -63,20 +74,21 @@ def measure(idle, scrapes, seconds, samples):
         cluster = {"name": "production", "zookeeper": {"ensemble": [member.address for member in ensemble.members]},
                    "druid": {"coordinators": druid.masters, "brokers": druid.brokers, "routers": druid.routers}}
         agent = Agent(lab, yaml.dump({"clusters": [cluster]})).start().await_ready(30)
-        wait.until(lambda: nodes_shown(agent.url) == NODES, 30, f"{NODES} nodes are shown", poll=0.2)
+        wait.until(lambda: nodes_shown(agent) == NODES, 30, f"{NODES} nodes are shown", poll=0.2)
         connect(agent.port, idle, stack)
         result = {}
-        for gzip in (True, False):
+        for name, client in CLIENTS.items():
+            connection = stack.enter_context(contextlib.closing(http.client.HTTPConnection("127.0.0.1", agent.port, timeout=2)))
+            scrape_once = functools.partial(scrape, connection, *client)
             taken = []
             for _ in range(samples):
                 without, _ = used(agent, lambda: paced(0, seconds, None))
-                with_scrapes, _ = used(agent, lambda: paced(scrapes, seconds, lambda: scrape(agent.url, gzip)))
+                with_scrapes, _ = used(agent, lambda: paced(scrapes, seconds, scrape_once))
                 of_process = (sum(with_scrapes.values()) - sum(without.values())) / scrapes * 1e3
                 serving = max(with_scrapes[thread] - without.get(thread, 0) for thread in with_scrapes) / scrapes * 1e3
                 taken.append((of_process, serving))
-            answer = scrape(agent.url, gzip)
-            result["gzip" if gzip else "plain"] = {
-                "bytes": len(answer.body), "process_ms": statistics.median(sample[0] for sample in taken),
+            result[name] = {
+                "bytes": scrape_once(), "process_ms": statistics.median(sample[0] for sample in taken),
                 "serving_thread_ms": statistics.median(sample[1] for sample in taken), "samples": taken}
         return result
 
@@ -92,7 +104,7 @@ def main():
           f"{arguments.scrapes} scrapes")
     result = measure(arguments.idle, arguments.scrapes, arguments.seconds, arguments.samples)
     for name, row in result.items():
-        print(f"  {name:<6} {row['process_ms']:5.2f} ms of the process, {row['serving_thread_ms']:5.2f} ms of the thread that serves; "
+        print(f"  {name:<13} {row['process_ms']:5.2f} ms of the process, {row['serving_thread_ms']:5.2f} ms of the thread that serves; "
               f"{row['bytes'] / 1024:.0f} KiB   (limit {LIMIT_MS:g} ms)")
     contest.keep("scrape", arguments, limit_ms=LIMIT_MS, **result)
     return 0 if arguments.short or max(row["process_ms"] for row in result.values()) < LIMIT_MS else 1

@@ -199,7 +199,8 @@ class Search {
         probes::HttpTarget target{http_, std::move(url), nullptr};
         auto seen =
             co_await probes::ask_once(loop_, std::move(target), path, limit, question, read);
-        co_return std::move(seen.answer);
+        if (!seen.answer) co_return std::unexpected(std::move(seen.answer.error()));
+        co_return std::move(*seen.answer);
     }
 
     void gap(std::string what, std::string remedy) {

@@ -24,7 +24,7 @@ Result<bool> parse_forwarded_query(int status, std::string_view body) {
 BalancerProbe::BalancerProbe(ProbeContext context, HttpTarget http, Paces paces, Sinks sinks)
     : Probe(std::move(context), "balancer", http.node()),
       http_(std::move(http)),
-      scheme_(loop(), http_.url),
+      scheme_(loop()),
       sinks_(std::move(sinks)),
       readiness_(ask_every(paces.readiness, "readiness",
                            [this](Round& round) { return ask_readiness(round); })) {
@@ -37,7 +37,7 @@ net::Task<void> BalancerProbe::ask_readiness(Round& round) {
     auto request = http_.get(druid::readiness_path, timeout());
     request.new_connection = true;
     auto went = co_await exchange(loop(), http_.client, std::move(request));
-    co_await scheme_.explain(went);
+    co_await scheme_.explain(http_.url, went);
     if (went.response && went.response->status == not_found) {
         co_await ask_select_one(round);
         co_return;

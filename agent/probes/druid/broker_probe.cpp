@@ -11,7 +11,7 @@ BrokerProbe::BrokerProbe(ProbeContext context, HttpTarget http, net::HttpClient&
                          std::function<bool()> quorum, Sinks sinks)
     : Probe(std::move(context), "broker", http.node()),
       http_(std::move(http)),
-      scheme_(loop(), http_.url),
+      scheme_(loop()),
       slow_(loop(), slow, paces.servers.interval, std::move(quorum),
             [this] { servers_.ask_now(); }),
       sinks_(std::move(sinks)),
@@ -37,7 +37,7 @@ void BrokerProbe::on_stop() {
 
 net::Task<void> BrokerProbe::ask_readiness(Round& round) {
     auto went = co_await exchange(loop(), http_.client, http_.get(readiness_path, timeout()));
-    co_await scheme_.explain(went);
+    co_await scheme_.explain(http_.url, went);
     if (went.response) slow_.node_answered();
     report("readiness", round, observe(std::move(went), parse_readiness), sinks_.ready);
 }

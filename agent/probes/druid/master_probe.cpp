@@ -27,32 +27,24 @@ Result<cluster::Duties> parse_refusal(int status, std::string_view body) {
 
 }  // namespace
 
-MasterProbe::MasterProbe(ProbeContext context, HttpTarget http, net::HttpClient& slow,
-                         std::vector<Role> roles, Paces paces, std::function<bool()> quorum,
-                         std::function<bool(Role)> is_led, std::function<bool()> is_any_missing,
-                         Sinks sinks)
+MasterProbe::MasterProbe(ProbeContext context, HttpTarget http,
+                         std::shared_ptr<const Common> common, std::vector<Role> roles, Sinks sinks)
     : Probe(std::move(context), "master", http.node()),
+      common_(std::move(common)),
       http_(std::move(http)),
-      scheme_(loop(), http_.url),
-      slow_(loop(), slow, paces.slow.interval, std::move(quorum),
+      scheme_(loop()),
+      slow_(loop(), common_->slow_client, common_->paces.slow.interval, common_->has_quorum,
             [this] { hurry_slow_questions(); }),
-      is_led_(std::move(is_led)),
-      is_any_missing_(std::move(is_any_missing)),
       sinks_(std::move(sinks)),
       roles_(std::move(roles)),
-      properties_(ask_every(paces.properties, "properties",
+      properties_(ask_every(common_->paces.properties, "properties",
                             [this](Round& round) { return ask_properties(round); })),
-      slow_round_(
-          ask_every(paces.slow, "leader", [this](Round& round) { return ask_slow_round(round); })) {
+      slow_round_(ask_every(common_->paces.slow, "leader",
+                            [this](Round& round) { return ask_slow_round(round); })) {
     for (const auto role : roles_) {
-        leads_.push_back(&ask_every(paces.leads, leads_questions[index_of(role)],
+        leads_.push_back(&ask_every(common_->paces.leads, leads_questions[index_of(role)],
                                     [this, role](Round& round) { return ask_leads(role, round); }));
-        slow_questions_.emplace_back(
-            [this, role](Round& round) { return ask_leader(role, round); });
-        slow_questions_.emplace_back(
-            [this, role](Round& round) { return ask_request(role, round); });
     }
-    if (std::ranges::count(roles_, Role::coordinator) > 0) add_questions_to_leader(paces);
 }
 
 void MasterProbe::ask_now(Trigger trigger) {
@@ -68,7 +60,7 @@ void MasterProbe::on_stop() {
 
 net::Task<void> MasterProbe::ask_leads(Role role, Round& round) {
     auto went = co_await exchange(loop(), http_.client, http_.get(is_leader_path(role), timeout()));
-    co_await scheme_.explain(went);
+    co_await scheme_.explain(http_.url, went);
     const bool answered = went.response.has_value();
     auto seen = observe(std::move(went), parse_is_leader);
     notice_restart(seen.answer);
@@ -87,12 +79,12 @@ void MasterProbe::watch_connection() {
 void MasterProbe::reconnect_if_leader_is_missing(Role role) {
     const bool is_standby = std::ranges::all_of(
         roles_, [&](Role one) { return newest_is_leader_[index_of(one)] == false; });
-    if (!is_standby || is_led_(role)) return;
+    if (!is_standby || common_->is_led(role)) return;
     http_.unwatch_connection();
     watch_connection();
 }
 
-void MasterProbe::record_is_leader(Role role, bool answered, const Result<bool>& word) {
+void MasterProbe::record_is_leader(Role role, bool answered, const cluster::Outcome<bool>& word) {
     const auto before = newest_is_leader_[index_of(role)];
     const auto says = word ? std::optional(*word) : std::nullopt;
     newest_is_leader_[index_of(role)] = says;
@@ -111,7 +103,7 @@ void MasterProbe::record_is_leader(Role role, bool answered, const Result<bool>&
     }
 }
 
-void MasterProbe::notice_restart(const Result<bool>& answer) {
+void MasterProbe::notice_restart(const cluster::Outcome<bool>& answer) {
     if (answer) {
         if (properties_recheck_.take_due(loop().now().mono)) properties_.ask_now();
     } else if (answer.error().reason == Reason::refused) {
@@ -130,10 +122,13 @@ net::Task<void> MasterProbe::ask_properties(Round& round) {
 }
 
 net::Task<void> MasterProbe::ask_slow_round(Round& round) {
-    for (const auto& question : slow_questions_) co_await question(round);
-    // The first question may have closed the gate for the others, so another one is first next
-    // time.
-    std::ranges::rotate(slow_questions_, std::next(slow_questions_.begin()));
+    // The first question may close the gate for the others. So each round begins with another one.
+    const auto first = slow_rounds_++;
+    const auto count = 2 * roles_.size();
+    for (auto turn = first; turn < first + count; ++turn) {
+        const auto role = roles_[turn % count / 2];
+        co_await (turn % 2 == 0 ? ask_leader(role, round) : ask_request(role, round));
+    }
 }
 
 net::Task<void> MasterProbe::ask_leader(Role role, Round& round) {
@@ -161,7 +156,8 @@ net::Task<void> MasterProbe::ask_request(Role role, Round& round) {
            sinks_.request[index_of(role)]);
 }
 
-void MasterProbe::add_questions_to_leader(const Paces& paces) {
+void MasterProbe::add_questions_to_leader() {
+    const auto& paces = common_->paces;
     while_leading_ = {
         &ask_every(paces.duties, "duties", [this](Round& round) { return ask_duties(round); }),
         &ask_every(paces.servers, "servers", [this](Round& round) {
@@ -184,7 +180,7 @@ void MasterProbe::add_cluster_question(config::Pace pace) {
     // This round asks nobody. It looks whether the list is wanted before its usual time.
     const config::Pace hurried{pace.suspicious, pace.suspicious};
     ask_every(hurried, "cluster", [this, &listing](Round&) -> net::Task<void> {
-        if (is_leading_coordinator() && is_any_missing_()) listing.ask_now();
+        if (is_leading_coordinator() && common_->is_any_missing()) listing.ask_now();
         co_return;
     });
 }
@@ -237,6 +233,7 @@ void MasterProbe::hurry_slow_questions() {
 
 void MasterProbe::ask_what_leaders_tell() {
     if (!is_leading_coordinator()) return;
+    if (while_leading_.empty()) add_questions_to_leader();
     for (auto* poller : while_leading_) poller->ask_now();
 }
 

@@ -56,22 +56,29 @@ class MasterProbe final : public Probe {
         Sink<cluster::Announcements> cluster;
     };
 
-    /// `roles` must not be empty. `slow` is the client for slow questions. It is a client of its
-    /// own, so that long requests do not delay the others. `quorum` says whether ZooKeeper has a
-    /// quorum, as far as we know. `is_led` says whether any master is known to lead in a role.
-    /// `is_any_missing` says whether any process of Druid stopped answering lately.
-    MasterProbe(ProbeContext context, HttpTarget http, net::HttpClient& slow,
-                std::vector<cluster::Role> roles, Paces paces, std::function<bool()> quorum,
-                std::function<bool(cluster::Role)> is_led, std::function<bool()> is_any_missing,
-                Sinks sinks);
+    /// What the probes of all masters of one cluster share.
+    struct Common {
+        Paces paces;
+        /// Slow questions have a client of their own, so that they do not delay the others.
+        net::HttpClient& slow_client;
+        std::function<bool()> has_quorum;  ///< whether ZooKeeper has a quorum, as far as we know
+        /// Whether any master is known to lead in this role.
+        std::function<bool(cluster::Role)> is_led;
+        /// Whether any process of Druid has stopped answering lately.
+        std::function<bool()> is_any_missing;
+    };
+
+    /// `roles` must not be empty.
+    MasterProbe(ProbeContext context, HttpTarget http, std::shared_ptr<const Common> common,
+                std::vector<cluster::Role> roles, Sinks sinks);
 
     /// Asks `isLeader` at once, for every role.
     void ask_now(cluster::Trigger trigger = cluster::Trigger::poll);
 
   private:
     net::Task<void> ask_leads(cluster::Role role, Round& round);
-    void record_is_leader(cluster::Role role, bool answered, const Result<bool>& word);
-    void notice_restart(const Result<bool>& answer);
+    void record_is_leader(cluster::Role role, bool answered, const cluster::Outcome<bool>& word);
+    void notice_restart(const cluster::Outcome<bool>& answer);
     void watch_connection();
     void reconnect_if_leader_is_missing(cluster::Role role);
     net::Task<void> ask_properties(Round& round);
@@ -80,7 +87,7 @@ class MasterProbe final : public Probe {
     net::Task<void> ask_slow_round(Round& round);
     net::Task<void> ask_leader(cluster::Role role, Round& round);
     net::Task<void> ask_request(cluster::Role role, Round& round);
-    void add_questions_to_leader(const Paces& paces);
+    void add_questions_to_leader();
     void add_cluster_question(config::Pace pace);
     net::Task<void> ask_duties(Round& round);
     template <class T>
@@ -94,11 +101,10 @@ class MasterProbe final : public Probe {
     void on_start() override;
     void on_stop() override;
 
+    std::shared_ptr<const Common> common_;
     HttpTarget http_;
     UrlScheme scheme_;
     SlowGate slow_;
-    std::function<bool(cluster::Role)> is_led_;
-    std::function<bool()> is_any_missing_;
     Sinks sinks_;
     std::vector<cluster::Role> roles_;
     std::vector<Poller*> leads_;
@@ -109,9 +115,10 @@ class MasterProbe final : public Probe {
     std::array<unsigned, 2> terms_{};     ///< by Role: changes whenever the master does not lead
     Poller& properties_;
     EarlyRepeat properties_recheck_;
-    std::vector<Poller::Ask> slow_questions_;
+    std::size_t slow_rounds_ = 0;  ///< how many have begun
     Poller& slow_round_;
-    std::vector<Poller*> while_leading_;  ///< asked of the leading Coordinator only
+    /// The questions to the leading Coordinator. Empty until this master leads for the first time.
+    std::vector<Poller*> while_leading_;
 };
 
 }  // namespace druidwatch::probes::druid

@@ -20,7 +20,7 @@ RouterProbe::RouterProbe(ProbeContext context, HttpTarget http, net::HttpClient&
                          Sinks sinks)
     : Probe(std::move(context), "router", http.node()),
       http_(std::move(http)),
-      scheme_(loop(), http_.url),
+      scheme_(loop()),
       slow_(loop(), slow, routed.interval, std::move(quorum), [this] { routed_.ask_now(); }),
       sinks_(std::move(sinks)),
       health_(ask_every(health, "health", [this](Round& round) { return ask_health(round); })),
@@ -42,7 +42,7 @@ void RouterProbe::on_stop() {
 
 net::Task<void> RouterProbe::ask_health(Round& round) {
     auto went = co_await exchange(loop(), http_.client, http_.get(health_path, timeout()));
-    co_await scheme_.explain(went);
+    co_await scheme_.explain(http_.url, went);
     // The first answer must tell of the Brokers, too. Otherwise an alert that fired before the
     // agent restarted would end and fire again.
     if (went.response && !was_asked_for_brokers_) co_await ask_brokers();

@@ -34,7 +34,7 @@ bool may_be_wrong_scheme(Reason reason) {
 
 }  // namespace
 
-net::Task<void> UrlScheme::explain(HttpExchange& went) {
+net::Task<void> UrlScheme::explain(const std::string& url, HttpExchange& went) {
     const auto now = loop_.now().mono;
     if (went.response) {
         understood_at_ = now;
@@ -44,9 +44,9 @@ net::Task<void> UrlScheme::explain(HttpExchange& went) {
     if (is_trusted || !may_be_wrong_scheme(went.response.error().reason)) co_return;
     if (now >= next_look_) {
         next_look_ = now + look_every;
-        speaks_tls_ = co_await speaks_tls(loop_, url_);
+        speaks_tls_ = co_await speaks_tls(loop_, url);
     }
-    const bool is_https = url_.starts_with("https:");
+    const bool is_https = url.starts_with("https:");
     if (!speaks_tls_ || *speaks_tls_ == is_https) co_return;
     auto& failure = went.response.error();
     failure.reason = Reason::tls;

@@ -19,15 +19,14 @@ class UrlScheme {
     static constexpr milliseconds trusted_for{5min};
     static constexpr milliseconds look_every{10s};
 
-    UrlScheme(net::Loop& loop, std::string url) : loop_(loop), url_(std::move(url)) {}
+    explicit UrlScheme(net::Loop& loop) : loop_(loop) {}
 
-    /// Call it after each request. If the scheme is wrong, it changes the failure of the request,
-    /// so that the failure says what to write.
-    net::Task<void> explain(HttpExchange& went);
+    /// Call it after each request to `url`. If the scheme is wrong, it changes the failure of the
+    /// request, so that the failure says what to write.
+    net::Task<void> explain(const std::string& url, HttpExchange& went);
 
   private:
     net::Loop& loop_;
-    std::string url_;
     std::optional<Monotonic> understood_at_;
     Monotonic next_look_{};
     std::optional<bool> speaks_tls_;  ///< as of the last look

@@ -3,7 +3,7 @@
 #include <cmath>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 #include "base/endpoint.hpp"
 #include "probes/answer_text.hpp"
@@ -80,7 +80,8 @@ cluster::Slot slot_of(const json::object& row) {
 /// Returns "15.20" for 150020, and "9.6.24" for 90624.
 std::string version_of(std::string_view number) {
     const auto version = to_integer<int>(number).value_or(0);
-    if (version >= 100'000) return fmt::format("{}.{}", version / 10'000, version % 10'000);
+    if (version >= 100'000)
+        return fmt::format(FMT_COMPILE("{}.{}"), version / 10'000, version % 10'000);
     return fmt::format("{}.{}.{}", version / 10'000, version / 100 % 100, version % 100);
 }
 
@@ -157,7 +158,8 @@ void take_channel(DatabaseState& state, const Cells& cells) {
 /// Calls `take` with each object in a column that holds a list of objects.
 template <class Take>
 void for_each_row(std::optional<std::string_view> cell, Take take) {
-    const auto document = parse_json(cell.value_or(""));
+    if (!cell || cell == "[]") return;
+    const auto document = parse_json(*cell);
     const auto* rows = document.if_array();
     if (!rows) return;
     for (const auto& row : *rows) {

@@ -108,10 +108,12 @@ SELECT least.*,
 
 }  // namespace
 
-std::string statement_of(Extent extent) {
-    if (extent == Extent::whole) return std::string(node_statement);
-    if (extent == Extent::least) return std::string(least);
-    return fmt::format(aurora, least);
+const std::string& statement_of(Extent extent) {
+    static const std::string for_whole(node_statement);
+    static const std::string for_least(least);
+    static const std::string for_aurora = fmt::format(aurora, least);
+    if (extent == Extent::whole) return for_whole;
+    return extent == Extent::least ? for_least : for_aurora;
 }
 
 }  // namespace druidwatch::probes::postgresql

@@ -23,6 +23,6 @@ enum class Extent {
 
 /// The statement of this extent. Servers such as Aurora refuse the functions about replication
 /// (0A000 or 55000), and so the whole `node_statement`.
-std::string statement_of(Extent extent);
+const std::string& statement_of(Extent extent);
 
 }  // namespace druidwatch::probes::postgresql

@@ -194,4 +194,18 @@ TEST_CASE("an override changes only the alerts that it matches") {
     CHECK(find(judged(both_masters_killed(), {elsewhere}), "master", "NodeDown", "m1").hold == 10s);
 }
 
+TEST_CASE("rows share their verdicts only if these are the same") {
+    Scene scene;
+    scene.at(0s).all_is_well();
+    const auto rows = judge(scene.view(), scene.now());
+    const auto verdicts_of = [&](invariants::InvariantId id) {
+        const auto row = std::ranges::find(rows, invariants::find(id), &JudgedInvariant::invariant);
+        REQUIRE(row != rows.end());
+        return row->verdicts.begin();
+    };
+    CHECK(verdicts_of({"master", "NoneServing"}) == verdicts_of({"broker", "NoneServing"}));
+    CHECK(verdicts_of({"master", "NodeDown"})->node == Scene::node("m1"));
+    CHECK(verdicts_of({"broker", "NodeDown"})->node == Scene::node("b1"));
+}
+
 }  // namespace test_judge

@@ -18,6 +18,7 @@ class Heard {
         return add(node, false, asked, answered);
     }
     std::optional<OverlappingClaims> overlap() const { return proven_overlap(claims_); }
+    std::size_t size() const { return claims_.size(); }
 
   private:
     Heard& add(const std::string& node, bool made, milliseconds asked, milliseconds answered) {
@@ -98,6 +99,18 @@ TEST_CASE("claims of one node alone overlap with nobody") {
                .claims("m1", 20ms, 22ms)
                .claims("m1", 30ms, 32ms)
                .overlap());
+}
+
+TEST_CASE("while one node leads, few answers are kept, and they still prove an overlap") {
+    Heard heard;
+    for (milliseconds at = 1s; at <= 60s; at += 1s) {
+        heard.claims("m1", at, at + 1ms).denies("m2", at + 2ms, at + 3ms);
+    }
+    CHECK(heard.size() == 4);
+    // m3 needs two seconds to answer, and m1 claims twice meanwhile.
+    const auto overlap = heard.claims("m3", 58'500ms, 60'500ms).claims("m1", 61s, 61'001ms).overlap();
+    REQUIRE(overlap);
+    CHECK(overlap->first.asked.mono == Monotonic{58s});
 }
 
 }  // namespace test_claims

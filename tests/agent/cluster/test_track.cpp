@@ -100,4 +100,17 @@ TEST_CASE("a copy of a track does not see later observations") {
     CHECK(!copy.failing_since());
 }
 
+TEST_CASE("a copy of a track keeps its answers and failures while the track goes on") {
+    Track<bool> track(2s);
+    track.record(answered_at(1s, refused()));
+    const auto copy = track;
+    track.record(answered_at(2s, refused()));
+    track.record(answered_at(3s, false));
+    CHECK(!track.failing_since());
+    CHECK(track.failures().last_hour(second(3)).at(0).times == 2);
+    CHECK(copy.last_answer() == nullptr);
+    CHECK(copy.failing_since() == second(1));
+    CHECK(copy.failures().last_hour(second(3)).at(0).times == 1);
+}
+
 }  // namespace test_track

@@ -202,4 +202,38 @@ TEST_CASE("a question that is due at once is asked after `start` has returned") 
     });
 }
 
+namespace {
+
+class Growing final : public Probe {
+  public:
+    explicit Growing(ProbeContext context) : Probe(std::move(context), "broker", "b1:8082") {}
+
+    void add_question() {
+        ask_every({.interval = 1h, .suspicious = 5ms}, 0ms, [this](Round&) { return ask(); });
+    }
+
+    net::Waiter asked;
+
+  private:
+    net::Task<void> ask() {
+        asked.wake();
+        co_return;
+    }
+};
+
+}  // namespace
+
+TEST_CASE("a question that is added to a suspicious probe is asked in its short interval") {
+    net::Loop loop;
+    const auto probe = make_probe<Growing>(ProbeContext{.loop = loop});
+    int rounds = 0;
+    net::run(loop, [&]() -> net::Task<void> {
+        probe->start();
+        probe->set_suspicious(true);
+        probe->add_question();
+        for (; rounds < 3; ++rounds) co_await probe->asked.wait();
+    });
+    CHECK(rounds == 3);
+}
+
 }  // namespace test_probe

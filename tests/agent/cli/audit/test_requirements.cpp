@@ -213,7 +213,7 @@ TEST_CASE("processes with different time zones, or with another one than UTC, ar
 TEST_CASE("a process of another version is named") {
     const auto scene = well();
     auto answers = test::answers_of(scene);
-    process_in(answers, "r1").version.answer = "34.0.0";
+    process_in(answers, "r1").version.answer = std::string("34.0.0");
     const auto audit = test::audit(scene, answers);
     CHECK(test::all(audit, Compliance::broken) == Ids{"all.version"});
     CHECK(test::find(audit, "all.version").outcome.text.find("34.0.0 of r1:8888") !=

@@ -26,7 +26,7 @@ net::Task<void> serve_tls(net::ScriptedServer::Socket& socket, int) {
 net::Task<Failure> failure_of(net::Loop& loop, UrlScheme& scheme, const std::string& url) {
     net::HttpClient client(loop);
     auto went = co_await exchange(loop, client, {.url = url + "/status/health"});
-    co_await scheme.explain(went);
+    co_await scheme.explain(url, went);
     REQUIRE(!went.response);
     co_return went.response.error();
 }
@@ -37,7 +37,7 @@ TEST_CASE("a URL with http:// for a port that speaks TLS is told to need https:/
     net::Loop loop;
     net::ScriptedServer server(loop, serve_tls);
     net::run(loop, [&]() -> net::Task<void> {
-        UrlScheme scheme(loop, server.url(""));
+        UrlScheme scheme(loop);
         const auto failure = co_await failure_of(loop, scheme, server.url(""));
         CHECK(failure.reason == Reason::tls);
         CHECK(failure.answer == "it speaks TLS: write https:// instead of http:// in its URL");
@@ -53,7 +53,7 @@ TEST_CASE("a URL with https:// for a port that does not speak TLS is told to nee
     });
     net::run(loop, [&]() -> net::Task<void> {
         const auto url = "https://" + to_string(server.endpoint());
-        UrlScheme scheme(loop, url);
+        UrlScheme scheme(loop);
         const auto failure = co_await failure_of(loop, scheme, url);
         CHECK(failure.reason == Reason::tls);
         CHECK(failure.answer ==
@@ -65,9 +65,9 @@ TEST_CASE("a process that answered lately and hangs up now has no wrong URL") {
     net::Loop loop;
     net::ScriptedServer server(loop, serve_tls);
     net::run(loop, [&]() -> net::Task<void> {
-        UrlScheme scheme(loop, server.url(""));
+        UrlScheme scheme(loop);
         HttpExchange answered{.response = net::HttpResponse{.status = 200}};
-        co_await scheme.explain(answered);
+        co_await scheme.explain(server.url(""), answered);
         const auto failure = co_await failure_of(loop, scheme, server.url(""));
         CHECK(is_disconnect(failure.reason));
     });
