@@ -47,6 +47,9 @@ if(DRUIDWATCH_SANITIZE)
   add_link_options(-fsanitize=${DRUIDWATCH_SANITIZE})
 endif()
 
+# Asio keeps two coroutine frames for later use, but a probe needs ten. jemalloc does that faster.
+add_compile_definitions(BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING)
+
 add_compile_definitions(
   BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED
   SPDLOG_COMPILED_LIB SPDLOG_SHARED_LIB SPDLOG_FMT_EXTERNAL FMT_SHARED)

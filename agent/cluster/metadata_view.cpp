@@ -399,9 +399,9 @@ bool MetadataView::exceeds_retention(const DatabaseState& state, const Slot& slo
 
 /// Which limits are crossed now. The figures change at every poll, but only a crossed limit means
 /// something new.
-std::vector<bool> MetadataView::figures_of(const DatabaseNode& node) const {
-    std::vector<bool> crossed{node.lag.time.has_value(), lags(node, 1), lags(node, severe_factor),
-                              node.commits_are_stopped()};
+MetadataView::CrossedLimits MetadataView::figures_of(const DatabaseNode& node) const {
+    CrossedLimits crossed{node.lag.time.has_value(), lags(node, 1), lags(node, severe_factor),
+                          node.commits_are_stopped()};
     if (const auto* newest = node.state.newest(); newest && newest->answer) {
         for (const auto& slot : newest->answer->slots) {
             crossed.push_back(exceeds_retention(*newest->answer, slot));

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include <boost/container/small_vector.hpp>
+
 #include "cluster/claims.hpp"
 #include "cluster/connect_uri.hpp"
 #include "cluster/database_state.hpp"
@@ -162,7 +164,8 @@ struct MetadataView {
     void confirm_guessed_primary(Monotonic now);
     void note_failover(const DatabaseNode& node, const Observation<DatabaseState>& observation);
     Lag lag_of(const DatabaseState& standby, Monotonic now) const;
-    std::vector<bool> figures_of(const DatabaseNode& node) const;
+    using CrossedLimits = boost::container::small_vector<bool, 16>;
+    CrossedLimits figures_of(const DatabaseNode& node) const;
 
     std::optional<LogHead> head_;  ///< the node whose log `positions` holds samples of
 };

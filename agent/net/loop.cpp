@@ -18,9 +18,11 @@ namespace asio = boost::asio;
 struct TaskHandle::Running {
     asio::cancellation_signal signal;
     bool cancelled = false;
+    bool has_ended = false;
 
     void cancel() {
-        if (!std::exchange(cancelled, true)) signal.emit(asio::cancellation_type::terminal);
+        if (!has_ended && !std::exchange(cancelled, true))
+            signal.emit(asio::cancellation_type::terminal);
     }
 };
 
@@ -35,7 +37,10 @@ void TaskHandle::cancel() {
     if (const auto task = std::exchange(task_, {}).lock()) task->cancel();
 }
 
-bool TaskHandle::running() const { return !task_.expired(); }
+bool TaskHandle::running() const {
+    const auto task = task_.lock();
+    return task && !task->has_ended;
+}
 
 Loop::Loop(Clock clock, Log log, Resolver::LookUp look_up)
     : clock_(std::move(clock)),
@@ -72,7 +77,9 @@ std::shared_ptr<TaskHandle::Running> Loop::launch(Task<void> task) {
         if (escaped) log_exception(escaped, ending->cancelled);
         // If the task was cancelled from outside the loop, Asio still has the cancellation in its
         // queue, with the address of the signal. So the signal must live one turn longer.
-        asio::post(context_, [ending = std::move(ending)] {});
+        if (ending->cancelled) asio::post(context_, [ending] {});
+        ending->has_ended = true;
+        last_ended_ = std::move(ending);
     };
     // Without `bind_executor`, Boost 1.83 cancels a task before its first turn of the loop, and
     // then ends the program.

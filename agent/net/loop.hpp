@@ -105,6 +105,8 @@ class Loop {
     Resolver resolver_;
     TlsContexts tls_contexts_;
     Tasks tasks_;
+    /// Asio refers to the signal of a task until the task's last handler has returned.
+    std::shared_ptr<TaskHandle::Running> last_ended_;
     bool is_ending_ = false;  ///< new tasks are cancelled at once
 };
 

@@ -276,8 +276,6 @@ Task<Result<Rows>> PostgresConnection::Impl::query(const std::string& sql,
     begin("query", deadline);
     if (!connected()) co_return std::unexpected(failure(Reason::closed, "not connected"));
     SessionUse use(*this, busy_);
-    boost::system::error_code ignored;
-    socket_.cancel(ignored);  // stops watching the idle session: what comes now is the answer
     auto result = co_await exchange(sql, std::move(params));
     if (connected() || awaits_answer_) use.answer_complete();
     if (connected()) watch_idle();
@@ -293,7 +291,9 @@ Task<Result<PgResult>> PostgresConnection::Impl::exchange(const std::string& sql
                            values.data(), nullptr, nullptr, 0)) {
         co_return std::unexpected(failure_of_session());
     }
-    if (auto sent = co_await flush(); !sent) co_return std::unexpected(std::move(sent.error()));
+    if (PQflush(session_.get()) != 0) {
+        if (auto sent = co_await flush(); !sent) co_return std::unexpected(std::move(sent.error()));
+    }
     PgResult answer;
     for (;;) {
         auto next = co_await next_result();
@@ -334,6 +334,7 @@ Task<Result<PgResult>> PostgresConnection::Impl::next_result() {
     co_return std::move(result);
 }
 
+/// The watch ends with the next bytes. If these are the answer to a statement, it does nothing.
 void PostgresConnection::Impl::watch_idle() {
     socket_.async_wait(Wait::wait_read, [weak = weak_from_this()](const auto& released) {
         const auto alive = weak.lock();

@@ -109,7 +109,7 @@ Task<void> ZooKeeperGate::State::connect_to_member(std::shared_ptr<State> self, 
     link->end();
 }
 
-Task<void> ZooKeeperGate::State::to_member(std::shared_ptr<State> self,
+Task<void> ZooKeeperGate::State::to_member(std::shared_ptr<State> /*self*/,
                                            std::shared_ptr<ClientMemberLink> link) {
     Chunk chunk;
     for (;;) {

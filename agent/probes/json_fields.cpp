@@ -6,10 +6,10 @@
 
 namespace druidwatch::probes {
 
-boost::json::value parse_json(std::string_view text) {
+boost::json::value parse_json(std::string_view text, boost::json::storage_ptr memory) {
     if (text.empty()) return nullptr;
     boost::json::error_code ignored;  // without it, `parse` throws
-    return boost::json::parse(text, ignored);
+    return boost::json::parse(text, ignored, std::move(memory));
 }
 
 std::string text_of(const boost::json::object& object, std::string_view key) {

@@ -8,7 +8,7 @@
 namespace druidwatch::probes {
 
 /// Returns null if the text is not JSON.
-boost::json::value parse_json(std::string_view text);
+boost::json::value parse_json(std::string_view text, boost::json::storage_ptr memory = {});
 
 /// Returns a text field for people to read, changed by `excerpt`: at most 120 bytes of printable
 /// ASCII. Empty if the field is missing or is not a text.

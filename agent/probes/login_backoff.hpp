@@ -140,7 +140,9 @@ class LoginMemory {
         change(login, [&](LoginBackoff& backoff) { backoff.failed(failure, now, trace); });
     }
 
-    void succeeded(const std::string& login) { change(login, &LoginBackoff::succeeded); }
+    void succeeded(const std::string& login) {
+        if (is_failing(login)) change(login, &LoginBackoff::succeeded);
+    }
 
     void something_changed(const std::string& login) {
         change(login, &LoginBackoff::something_changed);
@@ -159,6 +161,11 @@ class LoginMemory {
     }
 
   private:
+    bool is_failing(const std::string& login) const {
+        const std::lock_guard lock(guard_);
+        return logins_.contains(login);
+    }
+
     template <class Change>
     void change(const std::string& login, Change make) {
         {

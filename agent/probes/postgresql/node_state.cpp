@@ -1,5 +1,6 @@
 #include "probes/postgresql/node_state.hpp"
 
+#include <array>
 #include <cmath>
 
 #include <boost/json.hpp>
@@ -116,11 +117,18 @@ class Cells {
         const auto cell = text(column);
         return cell ? to_integer<int>(*cell) : std::nullopt;
     }
+    /// null if the cell is no JSON. The result must not outlive this object.
+    json::value document(std::string_view column) const {
+        const auto cell = text(column).value_or("");
+        return cell == "[]" ? json::array() : parse_json(cell, &memory_);
+    }
     bool complete() const { return complete_; }
 
   private:
     const net::Rows& rows_;
     bool complete_ = true;
+    std::array<unsigned char, 2048> buffer_;
+    mutable json::monotonic_resource memory_{buffer_.data(), buffer_.size()};
 };
 
 /// Recognises a standby that reads its log from an archive: it has no receiver, had none since its
@@ -142,7 +150,7 @@ void take_channel(DatabaseState& state, const Cells& cells) {
         return;
     }
     cluster::Channel channel{.status = std::string{cluster::Channel::no_receiver}};
-    const auto receiver = parse_json(cells.text("receiver").value_or(""));
+    const auto receiver = cells.document("receiver");
     if (const auto* row = receiver.if_object()) {
         // Without the grant there is a row in which everything but the process id is NULL.
         if (is_null(*row, "status")) {
@@ -157,9 +165,7 @@ void take_channel(DatabaseState& state, const Cells& cells) {
 
 /// Calls `take` with each object in a column that holds a list of objects.
 template <class Take>
-void for_each_row(std::optional<std::string_view> cell, Take take) {
-    if (!cell || cell == "[]") return;
-    const auto document = parse_json(*cell);
+void for_each_row(const json::value& document, Take take) {
     const auto* rows = document.if_array();
     if (!rows) return;
     for (const auto& row : *rows) {
@@ -171,7 +177,7 @@ void take_clients(DatabaseState& state, const Cells& cells) {
     // Without the grant we still see that a standby has no receiver. But we do not see which
     // commits of a primary wait.
     if (!state.standby && cells.text("sees_all") == "f") state.hidden = grant;
-    for_each_row(cells.text("clients"), [&](const json::object& row) {
+    for_each_row(cells.document("clients"), [&](const json::object& row) {
         if (is_null(row, "state")) state.hidden = grant;
         state.clients.push_back(client_of(row));
     });
@@ -183,7 +189,7 @@ void take_synchronous(DatabaseState& state, const Cells& cells) {
         return client.sync_state == "sync" || client.sync_state == "quorum";
     };
     cluster::SynchronousCommits synchronous{.configured = true};
-    const auto commits = parse_json(cells.text("waiting_commits").value_or(""));
+    const auto commits = cells.document("waiting_commits");
     if (const auto* waiting = commits.if_object()) {
         synchronous.waiting = integer_of(*waiting, "sessions");
         synchronous.longest_wait = number_of(*waiting, "longest");
@@ -239,7 +245,7 @@ Result<DatabaseState> parse_node_state(const net::Rows& rows) {
         take_archive(state, cells);
     }
     take_clients(state, cells);
-    for_each_row(cells.text("slots"),
+    for_each_row(cells.document("slots"),
                  [&](const json::object& row) { state.slots.push_back(slot_of(row)); });
     take_synchronous(state, cells);
     if (!cells.complete())

@@ -108,7 +108,8 @@ TEST_CASE("while one node leads, few answers are kept, and they still prove an o
     }
     CHECK(heard.size() == 4);
     // m3 needs two seconds to answer, and m1 claims twice meanwhile.
-    const auto overlap = heard.claims("m3", 58'500ms, 60'500ms).claims("m1", 61s, 61'001ms).overlap();
+    const auto overlap =
+        heard.claims("m3", 58'500ms, 60'500ms).claims("m1", 61s, 61'001ms).overlap();
     REQUIRE(overlap);
     CHECK(overlap->first.asked.mono == Monotonic{58s});
 }
