@@ -449,11 +449,11 @@ void MetadataView::note_primary(const DatabaseNode& node,
     // Another server may turn out to be the one that Druid uses.
     const bool may_be_used_as_replica =
         !was_known && is_streaming(state) && state.druid_sessions == 0;
-    head_ = LogHead{
+    head_ = Shared(LogHead{
         .node = node.node,
         .at = observation.answered,
         .state = state,
-        .is_guess = may_be_used_as_replica || (!all_were_asked && may_lack_a_source(state))};
+        .is_guess = may_be_used_as_replica || (!all_were_asked && may_lack_a_source(state))});
     if (const auto position = progress(state)) positions.sample(now, *position);
     for (auto& other : nodes) {
         const auto* told = other.state.current(now);
@@ -467,7 +467,7 @@ void MetadataView::note_primary(const DatabaseNode& node,
 /// its next answer: if it died before, the failover would not be reported.
 void MetadataView::confirm_guessed_primary(Monotonic now) {
     if (!head_ || !head_->is_guess || !may_lack_a_source(head_->state)) return;
-    head_->is_guess = !std::ranges::all_of(nodes, [&](const DatabaseNode& node) {
+    head_.edit().is_guess = !std::ranges::all_of(nodes, [&](const DatabaseNode& node) {
         const auto* state = node.state.current(now);
         return node.node == head_->node || (state && !state->writable && is_streaming(*state));
     });
@@ -483,7 +483,7 @@ void MetadataView::note_failover(const DatabaseNode& node,
     for (auto& old : nodes) {
         if (old.node == failover.from && &old != &node) old.led_before = true;
     }
-    failovers.push_front(std::move(failover));
+    failovers.insert(failovers.begin(), std::move(failover));
     if (failovers.size() > failovers_kept) failovers.pop_back();
 }
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -9,6 +8,7 @@
 
 #include <boost/container/small_vector.hpp>
 
+#include "base/shared.hpp"
 #include "cluster/claims.hpp"
 #include "cluster/connect_uri.hpp"
 #include "cluster/database_state.hpp"
@@ -113,9 +113,9 @@ struct MetadataView {
     std::int64_t max_retained = 10LL << 30;
     std::string druid_user;
 
-    LogPositions positions;                  ///< of the primary's log, in bytes or transactions
-    Claims writable;                         ///< each node's answers to whether it is writable
-    std::deque<DatabaseFailover> failovers;  ///< newest first
+    LogPositions positions;                   ///< of the primary's log, in bytes or transactions
+    Claims writable;                          ///< each node's answers to whether it is writable
+    std::vector<DatabaseFailover> failovers;  ///< newest first
     /// The nodes that have accepted writes since a time when another node did, too.
     std::set<std::string> wrote_beside_another;
 
@@ -167,7 +167,7 @@ struct MetadataView {
     using CrossedLimits = boost::container::small_vector<bool, 16>;
     CrossedLimits figures_of(const DatabaseNode& node) const;
 
-    std::optional<LogHead> head_;  ///< the node whose log `positions` holds samples of
+    Shared<LogHead> head_;  ///< the node whose log `positions` holds samples of
 };
 
 }  // namespace druidwatch::cluster

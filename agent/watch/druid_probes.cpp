@@ -53,7 +53,7 @@ std::shared_ptr<MasterProbe> make_master(const ProbeSetup& setup, const HttpTarg
     for (const auto role : cluster::both_roles) {
         if (master.role(role)) roles.push_back(role);
     }
-    return probes::make_probe<MasterProbe>(setup.context, http, std::move(common), std::move(roles),
+    return probes::make_probe<MasterProbe>(setup.context, http, std::move(common), roles,
                                            setup.writer.sinks_of(master));
 }
 

@@ -1,7 +1,6 @@
 #include "watch/sentence.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 namespace druidwatch::watch {
 namespace {
@@ -44,15 +43,14 @@ std::string_view node_kind(std::string_view tier) {
 /// are left out: one address may move from host to host, so it does not tell what the next failure
 /// does.
 std::string spare_nodes(const std::vector<Headroom>& headroom) {
-    std::vector<std::string> parts;
-    for (const auto& tier : headroom) {
-        if (tier.tier == "balancer" || !tier.nodes) continue;
-        const auto count = *tier.nodes > 0 ? fmt::to_string(*tier.nodes) : "no";
-        const auto plural = *tier.nodes > 1 ? "s" : "";
-        parts.push_back(fmt::format("{} {}{}", count, node_kind(tier.tier), plural));
+    std::string text;
+    for (const auto& [tier, nodes] : headroom) {
+        if (tier == "balancer" || !nodes) continue;
+        text += text.empty() ? " Spare: " : ", ";
+        text.append(*nodes > 0 ? std::to_string(*nodes) : "no").append(" ").append(node_kind(tier));
+        if (*nodes > 1) text += 's';
     }
-    if (parts.empty()) return {};
-    return fmt::format(" Spare: {}.", fmt::join(parts, ", "));
+    return text.empty() ? text : text + '.';
 }
 
 std::string first_unknown(const std::vector<alerting::JudgedInvariant>& judged) {
@@ -82,7 +80,7 @@ std::string sentence(const std::string& cluster, const std::vector<Alert>& alert
     if (!clear)
         return fmt::format("It is not known whether {} is healthy. {}", cluster,
                            first_unknown(judged));
-    return fmt::format("{} is healthy.{}", cluster, spare_nodes(headroom));
+    return cluster + " is healthy." + spare_nodes(headroom);
 }
 
 }  // namespace druidwatch::watch

@@ -2,12 +2,14 @@
 
 It keeps a connection to each process. When one ends, it connects again until the host refuses, because only that proves the end. Then it
 sends an alert on a connection that is already open. So its time is what the kernel and the receiver need: no watcher can be much faster.
+It also prints when each connection has ended. No watcher can know anything before that.
 """
 import contextlib
 import json
 import selectors
 import socket
 import sys
+import time
 
 ALERT = "ProcessEnded"
 
@@ -49,9 +51,11 @@ def watch(receiver_port, nodes):
     while True:
         for ended, _ in kept.select():
             node, request = ended.data
+            closed = time.monotonic()
             await_refusal(node)
             receiver.sendall(request)
             read_answer(receiver)
+            print("closed", node, closed, flush=True)
             kept.unregister(ended.fileobj)
 
 

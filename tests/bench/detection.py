@@ -6,10 +6,12 @@ API. There is no hold, no `for` and no group_wait. Each leader is killed once, a
 druidwatch is faster because it keeps a connection, which the kernel closes. A host that disappears, or a process that hangs, is found
 only by polling, by both.
 
-The floor is close_watcher.py. It watches the same leaders, and shows how much of the time the kernel and the receiver need.
+The floor is close_watcher.py. It watches the same leaders, and shows how much of the time the kernel and the receiver need. The
+line "closed" is the time until the floor sees its connection end: the kernel first frees the memory of a killed process.
 """
 import argparse
 import random
+import re
 import signal
 import statistics
 import sys
@@ -36,6 +38,11 @@ class Floor(Server):
 
     def ready(self):
         return "watching" in self.log.read_text()
+
+    def closed_at(self, node: str) -> float:
+        """When its connection to the node has ended, by time.monotonic()."""
+        line = re.compile(rf"closed {re.escape(node)} (\S+)\n")
+        return float(wait.until(lambda: line.search(self.log.read_text()), 5, f"the floor has lost {node}")[1])
 
 
 def says_down(watcher, node):
@@ -67,7 +74,8 @@ def measure(interval, leaders, others):
         stack = contest.prometheus(lab, clusters, interval, receiver, exporter)
         crowd = scale.Masters(lab, "others")
         watcher = contest.agent(lab, clusters + scale.clusters_of(others, crowd.port), interval, receiver)
-        for server in (exporter, stack, crowd, Floor(lab, receiver, masters)):
+        floor = Floor(lab, receiver, masters)
+        for server in (exporter, stack, crowd, floor):
             server.start().await_ready()
         watcher.start().await_ready(60)
         contest.await_all_seen(watcher, stack, 2 * leaders, interval, others)
@@ -80,6 +88,7 @@ def measure(interval, leaders, others):
         patience = 60 + 4 * interval
         samples = {name: [receiver.await_request(says_down(name, node), patience, f"{name} on {node}").at - at
                           for node, at in killed.items()] for name in ALERTS}
+        samples["closed"] = [floor.closed_at(node) - at for node, at in killed.items()]
     # On a busy machine, Prometheus may report a running master as down. Such a false alert is left out.
     after_kill = [sample for sample in samples["prometheus"] if sample >= 0]
     if len(after_kill) < leaders:

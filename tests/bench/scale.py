@@ -5,6 +5,7 @@ Coordinators and five Overlords, and is healthy: one of each role leads, and the
 the floor: it reads and writes the same messages, and does nearly nothing else.
 """
 import argparse
+import concurrent.futures
 import gzip
 import json
 import re
@@ -84,6 +85,15 @@ def scrape(agent):
     return ask.get(agent.url + "/metrics", timeout=10, headers={"Accept-Encoding": "gzip"}).body
 
 
+def scrape_and_watch_memory(agent: Agent) -> tuple[bytes, int]:
+    """The compressed metrics, and the most private memory that the agent had while it wrote them."""
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        metrics, most = pool.submit(scrape, agent), 0
+        while not concurrent.futures.wait([metrics], timeout=0.01).done:
+            most = max(most, anonymous_bytes(agent))
+        return metrics.result(), max(most, anonymous_bytes(agent))
+
+
 def missed_rounds(metrics):
     return float(re.search(rb"\ndruidwatch_missed_rounds_total (\S+)", gzip.decompress(metrics))[1])
 
@@ -101,14 +111,15 @@ def measure(masters, interval, settle, seconds):
 
         first = scrape(agent)
         scrapes = max(1, seconds // SCRAPE_SECONDS)
-        before = counters()
+        before, most_private = counters(), 0
         for _ in range(scrapes):
             wait.let_pass(seconds / scrapes)
-            last = scrape(agent)
+            last, private = scrape_and_watch_memory(agent)
+            most_private = max(most_private, private)
         took, asking, serving, floor, answered = (end - begin for begin, end in zip(before, counters(), strict=True))
         cpu = asking + serving
         return {"masters": masters, "probes_per_second": answered / took, "cores": cpu / took, "us_per_probe": cpu / answered * 1e6,
-                "times_haproxy": cpu / floor, "ms_per_scrape": serving / scrapes * 1e3, "private_bytes": anonymous_bytes(agent),
+                "times_haproxy": cpu / floor, "ms_per_scrape": serving / scrapes * 1e3, "private_bytes": most_private,
                 "missed_rounds": missed_rounds(last) - missed_rounds(first), "peak_bytes": peak_bytes(agent), "alerts": len(agent.alerts())}
 
 
@@ -124,7 +135,7 @@ def main():
     for row in rows:
         print(f"  {row['masters']:6} masters  {row['probes_per_second']:6.0f} probes/s  {row['cores']:5.0%} of a core  "
               f"{row['us_per_probe']:4.0f} µs a probe ({row['times_haproxy']:.1f}x HAProxy)  {row['missed_rounds']:.0f} rounds missed\n"
-              f"{'':18}{row['ms_per_scrape']:.1f} ms a scrape  {row['private_bytes'] / 1e6:.0f} MB private  "
+              f"{'':18}{row['ms_per_scrape']:.1f} ms a scrape  {row['private_bytes'] / 1e6:.0f} MB private during it  "
               f"{row['peak_bytes'] / 1e6:.0f} MB at most, with libraries  {row['alerts']} alerts")
     contest.keep("scale", arguments, rows=rows)
 

@@ -28,27 +28,37 @@ Result<cluster::Duties> parse_refusal(int status, std::string_view body) {
 }  // namespace
 
 MasterProbe::MasterProbe(ProbeContext context, HttpTarget http,
-                         std::shared_ptr<const Common> common, std::vector<Role> roles, Sinks sinks)
+                         std::shared_ptr<const Common> common, const std::vector<Role>& roles,
+                         Sinks sinks)
     : Probe(std::move(context), "master", http.node()),
       common_(std::move(common)),
       http_(std::move(http)),
       scheme_(loop()),
       slow_(loop(), common_->slow_client, common_->paces.slow.interval, common_->has_quorum,
             [this] { hurry_slow_questions(); }),
-      sinks_(std::move(sinks)),
-      roles_(std::move(roles)),
+      properties_sink_(std::move(sinks.properties)),
+      duties_sink_(std::move(sinks.duties)),
+      servers_sink_(std::move(sinks.servers)),
+      cluster_sink_(std::move(sinks.cluster)),
       properties_(ask_every(common_->paces.properties, "properties",
                             [this](Round& round) { return ask_properties(round); })),
       slow_round_(ask_every(common_->paces.slow, "leader",
                             [this](Round& round) { return ask_slow_round(round); })) {
-    for (const auto role : roles_) {
-        leads_.push_back(&ask_every(common_->paces.leads, leads_questions[index_of(role)],
-                                    [this, role](Round& round) { return ask_leads(role, round); }));
+    for (const auto role : roles) {
+        roles_.push_back({.role = role,
+                          .leads = std::move(sinks.leads[index_of(role)]),
+                          .leader = std::move(sinks.leader[index_of(role)]),
+                          .request = std::move(sinks.request[index_of(role)])});
+    }
+    for (auto& state : roles_) {
+        state.leads_poller =
+            &ask_every(common_->paces.leads, leads_questions[index_of(state.role)],
+                       [this, &state](Round& round) { return ask_leads(state, round); });
     }
 }
 
 void MasterProbe::ask_now(Trigger trigger) {
-    for (auto* poller : leads_) poller->ask_now(trigger);
+    for (const auto& state : roles_) state.leads_poller->ask_now(trigger);
 }
 
 void MasterProbe::on_start() { watch_connection(); }
@@ -58,14 +68,15 @@ void MasterProbe::on_stop() {
     slow_.close_connections(http_.url);
 }
 
-net::Task<void> MasterProbe::ask_leads(Role role, Round& round) {
+net::Task<void> MasterProbe::ask_leads(RoleState& state, Round& round) {
+    const auto role = state.role;
     auto went = co_await exchange(loop(), http_.client, http_.get(is_leader_path(role), timeout()));
     co_await scheme_.explain(http_.url, went);
     const bool answered = went.response.has_value();
     auto seen = observe(std::move(went), parse_is_leader);
     notice_restart(seen.answer);
-    record_is_leader(role, answered, seen.answer);
-    report(leads_questions[index_of(role)], round, std::move(seen), sinks_.leads[index_of(role)]);
+    record_is_leader(state, answered, seen.answer);
+    report(leads_questions[index_of(role)], round, std::move(seen), state.leads);
     reconnect_if_leader_is_missing(role);
 }
 
@@ -77,26 +88,27 @@ void MasterProbe::watch_connection() {
 /// lead to the leader. While this address leads in one of its roles, the connection stays: if
 /// another process behind the address leads in the other role, the answers would change for ever.
 void MasterProbe::reconnect_if_leader_is_missing(Role role) {
-    const bool is_standby = std::ranges::all_of(
-        roles_, [&](Role one) { return newest_is_leader_[index_of(one)] == false; });
+    const bool is_standby =
+        std::ranges::all_of(roles_, [](const RoleState& one) { return one.is_leader == false; });
     if (!is_standby || common_->is_led(role)) return;
     http_.unwatch_connection();
     watch_connection();
 }
 
-void MasterProbe::record_is_leader(Role role, bool answered, const cluster::Outcome<bool>& word) {
-    const auto before = newest_is_leader_[index_of(role)];
+void MasterProbe::record_is_leader(RoleState& state, bool answered,
+                                   const cluster::Outcome<bool>& word) {
+    const auto before = state.is_leader;
     const auto says = word ? std::optional(*word) : std::nullopt;
-    newest_is_leader_[index_of(role)] = says;
+    state.is_leader = says;
     if (says != true) {
-        has_worked_[index_of(role)] = false;
-        ++terms_[index_of(role)];
+        state.has_worked = false;
+        ++state.term;
     }
     if (answered) slow_.node_answered();
     if (!says || says == before) return;
     // A Service of Kubernetes may lead to another process now. Its properties tell which one leads.
     if (*says) properties_.ask_now();
-    if (std::exchange(has_answered_[index_of(role)], true)) {
+    if (std::exchange(state.has_answered, true)) {
         hurry_slow_questions();
     } else {
         ask_what_leaders_tell();  // the other questions have their first round anyway
@@ -118,7 +130,7 @@ net::Task<void> MasterProbe::ask_properties(Round& round) {
     auto seen = observe(std::move(went), parse_properties);
     properties_recheck_.asked(seen.answer || seen.answer.error().reason == Reason::not_allowed,
                               seen.answered.mono);
-    report("properties", round, std::move(seen), sinks_.properties);
+    report("properties", round, std::move(seen), properties_sink_);
 }
 
 net::Task<void> MasterProbe::ask_slow_round(Round& round) {
@@ -126,22 +138,24 @@ net::Task<void> MasterProbe::ask_slow_round(Round& round) {
     const auto first = slow_rounds_++;
     const auto count = 2 * roles_.size();
     for (auto turn = first; turn < first + count; ++turn) {
-        const auto role = roles_[turn % count / 2];
-        co_await (turn % 2 == 0 ? ask_leader(role, round) : ask_request(role, round));
+        auto& state = roles_[turn % count / 2];
+        co_await (turn % 2 == 0 ? ask_leader(state, round) : ask_request(state, round));
     }
 }
 
-net::Task<void> MasterProbe::ask_leader(Role role, Round& round) {
+net::Task<void> MasterProbe::ask_leader(const RoleState& state, Round& round) {
+    const auto role = state.role;
     auto went = co_await slow_.ask(http_.get(leader_path(role), timeout()));
     if (!went) co_return;
     report(leader_questions[index_of(role)], round, observe(std::move(*went), parse_named_leader),
-           sinks_.leader[index_of(role)]);
+           state.leader);
 }
 
-net::Task<void> MasterProbe::ask_request(Role role, Round& round) {
-    const bool leads = newest_is_leader_[index_of(role)] == true;
-    const auto term = terms_[index_of(role)];
-    const bool is_settled = !leads || has_worked_[index_of(role)];
+net::Task<void> MasterProbe::ask_request(RoleState& state, Round& round) {
+    const auto role = state.role;
+    const bool leads = state.is_leader == true;
+    const auto term = state.term;
+    const bool is_settled = !leads || state.has_worked;
     auto request =
         http_.get(leader_request_path(role, is_settled),
                   is_settled ? timeout() : std::max<milliseconds>(timeout(), first_work_within));
@@ -150,10 +164,9 @@ net::Task<void> MasterProbe::ask_request(Role role, Round& round) {
     if (!went) co_return;
     auto seen = observe(std::move(*went), parse_leader_request);
     // The answer says nothing about a term that began meanwhile.
-    has_worked_[index_of(role)] = leads && term == terms_[index_of(role)] && seen.answer &&
-                                  seen.answer->fate == cluster::LeaderRequest::Fate::answered;
-    report(request_questions[index_of(role)], round, std::move(seen),
-           sinks_.request[index_of(role)]);
+    state.has_worked = leads && term == state.term && seen.answer &&
+                       seen.answer->fate == cluster::LeaderRequest::Fate::answered;
+    report(request_questions[index_of(role)], round, std::move(seen), state.request);
 }
 
 void MasterProbe::add_questions_to_leader() {
@@ -164,7 +177,7 @@ void MasterProbe::add_questions_to_leader() {
             auto request = http_.get(servers_path, timeout());
             request.max_body = servers_limit;
             return ask_leading_coordinator("servers", std::move(request), round,
-                                           parse_coordinator_servers, sinks_.servers);
+                                           parse_coordinator_servers, servers_sink_);
         })};
     if (paces.cluster) add_cluster_question(*paces.cluster);
 }
@@ -174,7 +187,7 @@ void MasterProbe::add_cluster_question(config::Pace pace) {
         auto request = http_.get(cluster_path, timeout());
         request.max_body = cluster_limit;
         return ask_leading_coordinator("cluster", std::move(request), round, parse_cluster_listing,
-                                       sinks_.cluster);
+                                       cluster_sink_);
     });
     while_leading_.push_back(&listing);
     // This round asks nobody. It looks whether the list is wanted before its usual time.
@@ -191,12 +204,12 @@ net::Task<void> MasterProbe::ask_duties(Round& round) {
     auto configuration = co_await slow_.ask(http_.get(dynamic_configuration_path, timeout()));
     if (!configuration) co_return;
     if (!configuration->response) {
-        report("duties", round, observe(std::move(*configuration), parse_duties), sinks_.duties);
+        report("duties", round, observe(std::move(*configuration), parse_duties), duties_sink_);
         co_return;
     }
     const auto status = configuration->response->status;
     if (status == 401 || status == 403) {
-        report("duties", round, observe(std::move(*configuration), parse_refusal), sinks_.duties);
+        report("duties", round, observe(std::move(*configuration), parse_refusal), duties_sink_);
         co_return;
     }
     const bool paused = is_paused(status, configuration->response->body);
@@ -204,7 +217,7 @@ net::Task<void> MasterProbe::ask_duties(Round& round) {
         if (seen.answer) {
             for (auto& group : seen.answer->groups) group.paused = paused;
         }
-        if (sinks_.duties) sinks_.duties(std::move(seen));
+        if (duties_sink_) duties_sink_(std::move(seen));
     };
     co_await ask_leading_coordinator("duties", http_.get(duties_path, timeout()), round,
                                      parse_duties, sink);
@@ -223,7 +236,9 @@ net::Task<void> MasterProbe::ask_leading_coordinator(std::string_view question,
 }
 
 bool MasterProbe::is_leading_coordinator() const {
-    return newest_is_leader_[index_of(Role::coordinator)] == true;
+    return std::ranges::any_of(roles_, [](const RoleState& one) {
+        return one.role == Role::coordinator && one.is_leader == true;
+    });
 }
 
 void MasterProbe::hurry_slow_questions() {

@@ -70,14 +70,27 @@ class MasterProbe final : public Probe {
 
     /// `roles` must not be empty.
     MasterProbe(ProbeContext context, HttpTarget http, std::shared_ptr<const Common> common,
-                std::vector<cluster::Role> roles, Sinks sinks);
+                const std::vector<cluster::Role>& roles, Sinks sinks);
 
     /// Asks `isLeader` at once, for every role.
     void ask_now(cluster::Trigger trigger = cluster::Trigger::poll);
 
   private:
-    net::Task<void> ask_leads(cluster::Role role, Round& round);
-    void record_is_leader(cluster::Role role, bool answered, const cluster::Outcome<bool>& word);
+    /// What the probe keeps for each role that the master has.
+    struct RoleState {
+        cluster::Role role;
+        std::optional<bool> is_leader{};  ///< the newest `isLeader`; empty if it failed
+        bool has_answered = false;        ///< it has answered `isLeader` before
+        bool has_worked = false;          ///< it has done a leader's work since it leads
+        unsigned term = 0;                ///< changes whenever the master does not lead
+        Poller* leads_poller = nullptr;
+        Sink<bool> leads;
+        Sink<cluster::NamedLeader> leader;
+        Sink<cluster::LeaderRequest> request;
+    };
+
+    net::Task<void> ask_leads(RoleState& state, Round& round);
+    void record_is_leader(RoleState& state, bool answered, const cluster::Outcome<bool>& word);
     void notice_restart(const cluster::Outcome<bool>& answer);
     void watch_connection();
     void reconnect_if_leader_is_missing(cluster::Role role);
@@ -85,8 +98,8 @@ class MasterProbe final : public Probe {
 
     /// Asks one question after the other, because only one slow question may run at a time.
     net::Task<void> ask_slow_round(Round& round);
-    net::Task<void> ask_leader(cluster::Role role, Round& round);
-    net::Task<void> ask_request(cluster::Role role, Round& round);
+    net::Task<void> ask_leader(const RoleState& state, Round& round);
+    net::Task<void> ask_request(RoleState& state, Round& round);
     void add_questions_to_leader();
     void add_cluster_question(config::Pace pace);
     net::Task<void> ask_duties(Round& round);
@@ -105,14 +118,11 @@ class MasterProbe final : public Probe {
     HttpTarget http_;
     UrlScheme scheme_;
     SlowGate slow_;
-    Sinks sinks_;
-    std::vector<cluster::Role> roles_;
-    std::vector<Poller*> leads_;
-    /// By Role: the newest `isLeader`; empty if it failed.
-    std::array<std::optional<bool>, 2> newest_is_leader_{};
-    std::array<bool, 2> has_answered_{};  ///< by Role: it has answered `isLeader` before
-    std::array<bool, 2> has_worked_{};    ///< by Role: it has done a leader's work since it leads
-    std::array<unsigned, 2> terms_{};     ///< by Role: changes whenever the master does not lead
+    std::vector<RoleState> roles_;
+    Sink<cluster::DruidProperties> properties_sink_;
+    Sink<cluster::Duties> duties_sink_;
+    Sink<cluster::ServersSeen> servers_sink_;
+    Sink<cluster::Announcements> cluster_sink_;
     Poller& properties_;
     EarlyRepeat properties_recheck_;
     std::size_t slow_rounds_ = 0;  ///< how many have begun

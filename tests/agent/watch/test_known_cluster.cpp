@@ -117,7 +117,7 @@ TEST_CASE("the counters of failovers begin with 0, for each role and for the met
     auto counters = watched.counters();
     REQUIRE(counters.failover_duration.contains("metadata"));
     CHECK(counters.failover_duration.at("coordinator").total == 0);
-    watched.scene.view().metadata->failovers.push_front(
+    watched.scene.view().metadata->failovers.push_back(
         {.from = "pg1",
          .to = "pg2",
          .last_proof_of_old = watched.scene.instant(),

@@ -35,7 +35,7 @@ struct MasterStage {
         }
     }
 
-    std::shared_ptr<MasterProbe> start(std::vector<cluster::Role> roles,
+    std::shared_ptr<MasterProbe> start(const std::vector<cluster::Role>& roles,
                                        config::Pace leads = on_demand,
                                        std::optional<config::Pace> listing = {}) {
         const MasterProbe::Common common{.paces = {.leads = leads,
@@ -51,7 +51,7 @@ struct MasterStage {
         auto probe = make_probe<MasterProbe>(
             ProbeContext{.loop = loop, .timeout = timeout},
             HttpTarget{.client = client, .url = master->url(), .credentials = {}},
-            std::make_shared<MasterProbe::Common>(common), std::move(roles),
+            std::make_shared<MasterProbe::Common>(common), roles,
             MasterProbe::Sinks{.leads = {coordinator_leads.sink(), overlord_leads.sink()},
                                .leader = {coordinator_leader.sink(), overlord_leader.sink()},
                                .request = {coordinator_request.sink(), overlord_request.sink()},
