@@ -195,7 +195,11 @@ Monotonic::duration DruidView::proved_gap(Role role, std::string_view old_leader
     const auto old = std::ranges::find(masters, old_leader, &Master::node);
     const auto* answers = old == masters.end() ? nullptr : old->role(role);
     if (!answers || !answers->did_not_lead || !next) return {};
-    return std::max(next->to - answers->did_not_lead->from, Monotonic::duration{0});
+    // If the old leader was alive and then fell silent, it may have led again.
+    const auto* last = answers->leads.last_answer();
+    const bool was_alive = last && last->answered.mono == answers->did_not_lead->to;
+    const auto until = was_alive ? std::min(next->to, answers->did_not_lead->to) : next->to;
+    return std::max(until - answers->did_not_lead->from, Monotonic::duration{0});
 }
 
 bool DruidView::has(Role role) const {

@@ -90,7 +90,7 @@ class Track {
     /// If the newest observation is a failure: when the first of the failures in a row was asked.
     std::optional<Monotonic> failing_since() const { return trouble().failing_since; }
 
-    /// When the question last got no answer before its deadline; nullopt if it always got one.
+    /// When the question last timed out or did not reach the node; nullopt if that never happened.
     std::optional<Monotonic> silent_at() const { return trouble().silent_at; }
 
     /// Takes over the observations of `before`, but keeps its own limit for when they are too old.
@@ -115,7 +115,8 @@ class Track {
         void note(Reason reason, Instant asked, Instant ended) {
             if (!failing_since) failing_since = asked.mono;
             failures.note(reason, ended);
-            if (reason == Reason::timed_out) silent_at = ended.mono;
+            if (reason == Reason::timed_out || reason == Reason::unreachable)
+                silent_at = ended.mono;
         }
     };
 

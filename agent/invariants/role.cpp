@@ -1,5 +1,7 @@
 #include "invariants/role.hpp"
 
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "invariants/latch_place.hpp"
@@ -207,19 +209,24 @@ Verdict leader_health(const ClusterView& view, Role role, const Master& master, 
     return violated(std::move(text), evidence).after(failover_budget(view));
 }
 
-/// When the latch last named this silent master first. Perhaps only the agent can't reach it, and
-/// it went on leading until then.
-std::optional<Instant> led_unseen_until(const ClusterView& view, Role role, const std::string& node,
-                                        Monotonic now) {
+/// Until when a silent master was first in the latch. Perhaps only the agent could not reach it,
+/// and it led until then.
+std::optional<Instant> led_unseen_until(const ClusterView& view, Role role) {
     const auto* latch = latch_of(view, role);
-    const auto master = std::ranges::find(view.druid->masters, node, &Master::node);
-    if (!latch || master == view.druid->masters.end() || !master->role(role) ||
-        cluster::reach(master->role(role)->leads, now) != Reach::silent) {
-        return {};
-    }
+    if (!latch) return {};
+    std::optional<Instant> next_read;
     for (const auto& seen : latch->observations()) {
-        if (!seen.answer || seen.answer->contenders.empty()) continue;
-        if (master->is_at(seen.answer->contenders.front().url)) return seen.answered;
+        if (!seen.answer) continue;
+        const auto until = std::exchange(next_read, seen.answered).value_or(seen.answered);
+        if (seen.answer->contenders.empty()) continue;
+        for (const auto& master : view.druid->masters) {
+            const auto silent_at =
+                master.role(role) ? master.role(role)->leads.silent_at() : std::nullopt;
+            if (silent_at < seen.answered.mono ||
+                !master.is_at(seen.answer->contenders.front().url))
+                continue;
+            return until + std::min(*silent_at - until.mono, Monotonic::duration{0});
+        }
     }
     return {};
 }
@@ -248,7 +255,7 @@ Verdict no_leader(const ClusterView& view, Role role, Monotonic now) {
     }
     const auto& past = view.druid->history_of(role);
     auto since = past.last_proof ? std::optional(past.last_proof->answered) : past.complete_since;
-    const auto unseen = led_unseen_until(view, role, past.leader, now);
+    const auto unseen = led_unseen_until(view, role);
     if (since && unseen && unseen->mono > since->mono) since = unseen;
     auto verdict = violated(past.leader.empty() ? fmt::format("No {} leads.", display_name(role))
                                                 : fmt::format("No {} has led since {} stopped.",

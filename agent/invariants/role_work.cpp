@@ -47,14 +47,14 @@ std::optional<std::string> what_it_lacks(const cluster::Track<LeaderRequest>& tr
     return {};
 }
 
-/// Whether the master was silent to isLeader, too, while this question waited. Then the master was
-/// frozen, and its silence says nothing about its work. After such a silence, the next slow
+/// Whether the master was silent to isLeader since this question was asked and failed. Then it was
+/// frozen or out of reach, and the failure may be over. After such a silence, the next slow
 /// question comes only after a pause.
 bool was_frozen(const cluster::RoleAnswers& answers,
                 const cluster::Observation<LeaderRequest>& seen) {
-    const bool is_silence = !seen.answer && seen.answer.error().reason == Reason::timed_out;
+    const bool has_worked = seen.answer && seen.answer->fate == LeaderRequest::Fate::answered;
     const auto silent_at = answers.leads.silent_at();
-    return is_silence && silent_at && *silent_at >= seen.asked.mono;
+    return !has_worked && silent_at && *silent_at >= seen.asked.mono;
 }
 
 milliseconds start_delay_of(const Master& master) {
@@ -119,6 +119,8 @@ bool has_older_entry(const ClusterView& view, Role role, const Master& master, M
 
 Verdict initialized(const ClusterView& view, Role role, const Master& master, Monotonic now) {
     const auto* leads = master.role(role)->leads.current(now);
+    // A process that starts again is another one, and gets the whole hold again.
+    if (cluster::reach(master.role(role)->leads, now) == Reach::down) return holds();
     if (!leads) return unknown(fmt::format("{} did not say whether it leads.", master.node));
     if (*leads) return work_of_leader(view, role, master, now);
     const auto place = place_in_latch(view, role, master, now);

@@ -360,8 +360,10 @@ Verdicts session_unusable(const Ensemble& ensemble, Monotonic now) {
         }
         // A follower that has lost its leader answers all words, too, until it gives up.
         const auto since = fails_while_running_since(*member.asked);
+        // Only the time up to the last try is proved: the agent may have had no CPU time since.
+        const auto last_try = member.asked->new_session.newest()->answered.mono;
         const bool is_mute = reached == Reach::silent && member.answers_at_all && since &&
-                             now - since->mono >= ensemble.view->gives_up_after();
+                             last_try - since->mono >= ensemble.view->gives_up_after();
         const bool rejects = reached == Reach::rejected || reached == Reach::not_allowed || is_mute;
         if (!rejects || !failed_for_two_rounds(*member.asked, now) ||
             serves_nobody_by_its_setting(*member.asked, now)) {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "probes/slow_question_limit.hpp"
 #include "support/scene.hpp"
 
 namespace druidwatch::simulation {
@@ -225,7 +226,7 @@ void Expectations::add_masters() {
             Deadline{20s, {&server}});
         add(
             "master NodeDown " + server.name,
-            [this, &server] { return !server.works() && world_.ensemble.writes(); },
+            [this, &server] { return !server.works() && can_read_zookeeper(); },
             Deadline{world_.session_timeout + 30s, {&server}, true});
         add("master NodeDown " + server.name, [&server] { return !server.works(); });
     }
@@ -242,8 +243,10 @@ void Expectations::add_role(Role role) {
             return master.server.is_silent() || master.server.is_cut_off_from_agent;
         });
     };
+    // A leader may come and go between two comparisons, and the agent may see it.
+    const auto has_just_led = [=, this] { return happened(led_until_[slot], 1s, now_); };
     add(
-        tier + " NoLeader", [=] { return nobody_leads() && !any_silent(); },
+        tier + " NoLeader", [=] { return nobody_leads() && !has_just_led() && !any_silent(); },
         Deadline{budget + 10s, masters_});
     add(tier + " NoLeader", nobody_leads);
     const auto waits = [&druid, role](const Master& master) {
@@ -289,7 +292,8 @@ void Expectations::add_role(Role role) {
         add(
             fmt::format("{} LeaderNotInitialized {}", tier, name),
             [&] { return state.leads && !state.works && master.server.works(); },
-            Deadline{budget + 30s, members_and_master});
+            Deadline{
+                .within = budget + 30s, .needs = members_and_master, .needs_slow_question = true});
         add(fmt::format("{} LeaderNotInitialized {}", tier, name),
             [=, this] { return nobody_leads() && !world_.databases.take_writes(); });
         // A master that lost the ensemble gives up, but its session and its latch entry stay until
@@ -339,7 +343,7 @@ void Expectations::add_query_nodes() {
             [&] { return broker.is_watched && server.is_stopped(); }, Deadline{20s, {&server}});
         add(
             "broker NodeDown " + server.name,
-            [&, this] { return broker.is_watched && !server.works() && world_.ensemble.writes(); },
+            [&, this] { return broker.is_watched && !server.works() && can_read_zookeeper(); },
             Deadline{world_.session_timeout + 30s, {&server}, true});
         add("broker NodeDown " + server.name, [&server] { return !server.works(); });
         add(
@@ -379,7 +383,7 @@ void Expectations::add_query_nodes() {
         Deadline{20s, {&router.server}});
     add(
         "router NodeDown r1",
-        [this, &router] { return !router.server.works() && world_.ensemble.writes(); },
+        [this, &router] { return !router.server.works() && can_read_zookeeper(); },
         Deadline{world_.session_timeout + 30s, {&router.server}, true});
     add("router NodeDown r1", [&router] { return !router.server.works(); });
     const auto nobody_leads = [this] {
@@ -392,7 +396,9 @@ void Expectations::add_query_nodes() {
             return router.server.works() && router.client.is_connected() &&
                    world_.ensemble.writes() && nobody_leads();
         },
-        Deadline{world_.session_timeout + 60s, {&router.server}});
+        Deadline{.within = world_.session_timeout + 60s,
+                 .needs = {&router.server},
+                 .needs_slow_question = true});
     add(
         "router NoLeaderRoute r1",
         [=, &router] { return !router.client.is_connected() || nobody_leads(); }, {}, 40s);
@@ -458,14 +464,19 @@ void Expectations::note_leaders(Time now) {
         const auto* leader = druid.leader(role);
         notice(noticed_leaders_[slot], leader ? &leader->server : nullptr, masters_);
         if (!leader) continue;
-        if (leaders_[slot] && leaders_[slot] != leader) {
-            failover_[slot] = now;
+        if (leaders_[slot] != leader || now - *led_until_[slot] > step_length)
+            leads_since_[slot] = now;
+        if (leaders_[slot] && leaders_[slot] != leader) failover_[slot] = now;
+        if (visible_leaders_[slot] && visible_leaders_[slot] != leader) {
             // The agent counts from its last proof, which may be two seconds older.
-            const bool is_slow = now - *led_until_[slot] > world_.session_timeout + 2s;
+            const bool is_slow = now - visibly_led_until_[slot] > world_.session_timeout + 2s;
             if (is_slow) slow_failover_[slot] = now;
         }
         leaders_[slot] = leader;
         led_until_[slot] = now;
+        if (now - leads_since_[slot] < 1s) continue;
+        visible_leaders_[slot] = leader;
+        visibly_led_until_[slot] = now;
     }
     for (std::size_t i = 0; i < writable_.size(); ++i) {
         const bool writable = world_.databases.is_writable(i);
@@ -491,6 +502,13 @@ void Expectations::note_restart(Time now) {
 void Expectations::step(Time now) {
     constexpr milliseconds first_answers_within = 5s;
     const bool has_just_restarted = restarted_at_ && now - *restarted_at_ < first_answers_within;
+    if (has_just_restarted && (world_.is_agent_starved || !can_read_zookeeper()))
+        restarted_at_ = now;
+    const auto is_silent = [](const Server* server) {
+        return contact_with(*server) == Contact::silent;
+    };
+    if (std::ranges::any_of(masters_, is_silent) || is_silent(&world_.druid.router().server))
+        druid_silent_at_ = now;
     for (const auto* server : world_.servers()) {
         if (server->works()) {
             never_heard_.erase(server);
@@ -560,6 +578,15 @@ std::vector<std::string> Expectations::false_alerts(const std::vector<alerting::
     return wrong;
 }
 
+/// Whether the agent can get a session, in which it reads latches and announcements.
+bool Expectations::can_read_zookeeper() const {
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+        if (contact_with(*members_[i]) == Contact::answers && world_.ensemble.grants_sessions(i))
+            return true;
+    }
+    return false;
+}
+
 /// Whether the agent can get the answers of all these servers.
 bool Expectations::is_reached(const std::vector<const Server*>& servers) const {
     return !world_.is_agent_starved &&
@@ -576,11 +603,15 @@ std::vector<std::string> Expectations::missed_alerts(Time now) {
                                std::ranges::none_of(deadline->needs, [&](const Server* server) {
                                    return never_heard_.contains(server);
                                });
-        const bool is_due = can_prove && now - *one.wrong_since > deadline->within;
+        constexpr auto pause = probes::SlowQuestionLimit::longest_pause;
+        const bool may_pause =
+            deadline->needs_slow_question && druid_silent_at_ > *one.wrong_since - pause;
+        const auto within = deadline->within + (may_pause ? pause : 0ms);
+        const bool is_due = can_prove && now - *one.wrong_since > within;
         if (!is_due || one.was_told || firing_.contains(one.expectation.alert)) continue;
         one.was_told = true;
-        missed.push_back(fmt::format("missed: {} should fire after {}", one.expectation.alert,
-                                     human(deadline->within)));
+        missed.push_back(
+            fmt::format("missed: {} should fire after {}", one.expectation.alert, human(within)));
     }
     return missed;
 }

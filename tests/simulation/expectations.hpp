@@ -19,6 +19,9 @@ struct Deadline {
     std::vector<const Server*> needs;
     /// The agent proves it by a change that it must have seen. After a restart it can't.
     bool is_proved_by_change = false;
+    /// The agent proves it by a question that may block Druid. After a silence of a master or a
+    /// Router, it waits up to a minute before it asks such a question again.
+    bool needs_slow_question = false;
 };
 
 /// What the truth about the world demands of one alert.
@@ -89,6 +92,7 @@ class Expectations {
     void add_hosts();
     void notice(Noticed& noticed, const Server* node, const std::vector<const Server*>& needs);
     bool is_reached(const std::vector<const Server*>& servers) const;
+    bool can_read_zookeeper() const;
     bool is_justified(const std::string& alert, Time now) const;
     bool was_right(const std::string& alert, Time at) const;
 
@@ -105,7 +109,11 @@ class Expectations {
     // What happened once and is reported for a quarter of an hour.
     std::array<const Master*, 2> leaders_{};          ///< by Role: who led last
     std::array<std::optional<Time>, 2> led_until_{};  ///< by Role
-    std::array<std::vector<Time>, 2> changes_{};      ///< by Role: of the first entry in the latch
+    std::array<Time, 2> leads_since_{};               ///< by Role: without a break
+    /// By Role: who last led for longer than the agent's interval, and until when.
+    std::array<const Master*, 2> visible_leaders_{};
+    std::array<Time, 2> visibly_led_until_{};
+    std::array<std::vector<Time>, 2> changes_{};  ///< by Role: of the first entry in the latch
     std::array<std::uint64_t, 2> first_entries_{};
     std::array<std::optional<Time>, 2> slow_failover_{};
     std::array<std::optional<Time>, 2> failover_{};
@@ -113,8 +121,9 @@ class Expectations {
     std::array<bool, 2> writable_{true, false};
     std::array<Noticed, 2> noticed_leaders_;  ///< by Role
     Noticed noticed_primary_;
-    std::optional<Time> starved_since_;  ///< the agent gets no CPU time
-    std::optional<Time> restarted_at_;   ///< the agent
+    std::optional<Time> starved_since_;    ///< the agent gets no CPU time
+    std::optional<Time> druid_silent_at_;  ///< when a master or the Router was silent last
+    std::optional<Time> restarted_at_;     ///< the agent
     /// Servers that have not worked since the agent restarted, so it has never heard of them.
     std::set<const Server*> never_heard_;
     Time now_{0};

@@ -1,6 +1,7 @@
 #include "simulation/recorded.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -10,10 +11,17 @@ namespace druidwatch::simulation {
 namespace {
 
 void add_firing(const std::vector<alerting::Alert>& alerts, WallTime now, Recorded::Fired& fired) {
+    std::set<std::string> names;
     for (const auto& alert : alerts) {
         if (alert.state != alerting::AlertState::firing) continue;
-        const auto name = fmt::format("{} {} {}", alert.key.tier, alert.key.name, alert.key.node);
-        fired.try_emplace(name, now, now).first->second.to = now;
+        auto name = fmt::format("{} {} {}", alert.key.tier, alert.key.name, alert.key.node);
+        auto& [since, longest] = fired[name];
+        if (!since) since = now;
+        if (now - *since > longest.to - longest.from) longest = {*since, now};
+        names.insert(std::move(name));
+    }
+    for (auto& [name, firing] : fired) {
+        if (!names.contains(name)) firing.since.reset();
     }
 }
 
@@ -21,7 +29,8 @@ void add_firing(const std::vector<alerting::Alert>& alerts, WallTime now, Record
 /// for a moment does not count: the replay judges some milliseconds earlier or later.
 std::vector<std::string> only_in(const Recorded::Fired& some, const Recorded::Fired& others) {
     std::vector<std::string> names;
-    for (const auto& [name, period] : some) {
+    for (const auto& [name, firing] : some) {
+        const auto& period = firing.longest;
         if (period.to - period.from <= 1s || others.contains(name)) continue;
         names.push_back(fmt::format("{}, from {} to {}", name, rfc3339(period.from).substr(14, 9),
                                     rfc3339(period.to).substr(14, 9)));

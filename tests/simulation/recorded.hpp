@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,13 +13,17 @@ namespace druidwatch::simulation {
 /// Records a story as the agent does, and replays it. The replay must raise the same alerts.
 class Recorded {
   public:
-    /// When an alert fired.
+    /// When an alert fired without a break.
     struct Period {
         WallTime from;
         WallTime to;
     };
+    struct Firing {
+        std::optional<WallTime> since;  ///< nullopt: it does not fire now
+        Period longest;
+    };
     /// By the name of the alert.
-    using Fired = std::map<std::string, Period>;
+    using Fired = std::map<std::string, Firing>;
 
     Recorded(const config::Cluster& cluster, const config::Global& global, Instant begin);
 

@@ -299,4 +299,15 @@ TEST_CASE("a latch that was read through a member that stands alone was not read
     CHECK(coordinator(scene, "NoStandby") == State::unknown);
 }
 
+TEST_CASE("a silent standby may have led while the latch named it") {
+    auto scene = healthy();
+    scene.at(1s).fails_master("m1", Reason::refused).fails_master("m2", Reason::timed_out);
+    scene.at(2s).shows_latch(Role::coordinator, {"m2"});
+    scene.at(20s).fails_master("m2", Reason::timed_out).shows_latch(Role::coordinator, {});
+    scene.at(21s).fails_master("m1", Reason::refused).denies_both("m2");
+    const auto verdict = judged(scene, "coordinator", "NoLeader");
+    REQUIRE(verdict.since);
+    CHECK(verdict.since->mono == scene.now() - 1s);
+}
+
 }  // namespace test_role

@@ -102,4 +102,14 @@ TEST_CASE("a latch whose first child is another again and again flaps, though no
     CHECK(verdict.text.contains("the first entry in the latch changed 4 times"));
 }
 
+TEST_CASE("a leader that denied and then fell silent may have led again, so nothing was slow") {
+    auto scene = healthy();
+    scene.at(1s).denies_both("m1").denies_both("m2");
+    scene.at(5s).fails_master("m1", Reason::timed_out);
+    scene.at(49s).fails_master("m1", Reason::timed_out).denies_both("m2");
+    scene.at(50s).leads_both("m2");
+    CHECK(state(scene, "coordinator", "FailedOver") == State::violated);
+    CHECK(state(scene, "coordinator", "FailoverSlow") == State::holds);
+}
+
 }  // namespace test_role_failovers

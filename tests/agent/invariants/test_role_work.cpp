@@ -210,4 +210,21 @@ TEST_CASE("a standby has no duties") {
     CHECK(state(scene, "coordinator", "DutiesStale", "m2") == State::unknown);
 }
 
+TEST_CASE("a failure of the leader's work from before a silence proves nothing") {
+    auto scene = healthy();
+    const auto it = [&] { return state(scene, "overlord", "LeaderNotInitialized", "m1"); };
+    scene.at(1s).again().fails_work("m1", Role::overlord, Reason::unavailable);
+    CHECK(it() == State::violated);
+    scene.at(4s).fails_master("m1", Reason::timed_out);
+    scene.at(5s).leads_both("m1");
+    CHECK(it() == State::unknown);
+}
+
+TEST_CASE("a master whose process has ended is no leader that fails to work") {
+    auto scene = healthy();
+    scene.at(1s).again().fails_work("m1", Role::overlord, Reason::unavailable);
+    scene.at(2s).fails_master("m1", Reason::refused);
+    CHECK(state(scene, "overlord", "LeaderNotInitialized", "m1") == State::holds);
+}
+
 }  // namespace test_role_work

@@ -423,4 +423,16 @@ TEST_CASE("a member that grants only read-only sessions does not serve") {
     CHECK(zk(scene, "MemberNotServing", "zk3").state == State::violated);
 }
 
+TEST_CASE("the time in which a member had no address does not count for SessionUnusable") {
+    auto scene = healthy();
+    for (auto when = 1s; when <= 20s; ++when) {
+        scene.at(when).again().fails_session("zk3", Reason::unreachable);
+        scene.fails_ruok("zk3", Reason::unreachable);
+    }
+    for (auto when = 21s; when <= 23s; ++when) {
+        scene.at(when).again().says_imok("zk3").fails_session("zk3", Reason::timed_out);
+    }
+    CHECK(zk(scene, "SessionUnusable", "zk3").state == State::holds);
+}
+
 }  // namespace test_zookeeper_members
