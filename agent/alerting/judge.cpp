@@ -67,7 +67,9 @@ class VerdictPool {
         const auto same = std::ranges::find_if(holding_, [&](const SharedVerdicts& earlier) {
             return std::ranges::equal(earlier, verdicts);
         });
-        return same != holding_.end() ? *same : holding_.emplace_back(std::move(verdicts));
+        if (same != holding_.end()) return *same;
+        holding_.push_back(SharedVerdicts(std::move(verdicts)));
+        return holding_.back();
     }
 
   private:
