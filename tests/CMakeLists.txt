@@ -88,7 +88,7 @@ set_tests_properties(${unit_tests} PROPERTIES LABELS unit TIMEOUT 300)
 add_test(NAME simulation COMMAND simulate --seeds 1000)
 set_tests_properties(simulation PROPERTIES LABELS simulation TIMEOUT 600 PROCESSORS 2)
 # Later seeds that once had a mistake.
-foreach(seed 3757 4087 5199 13515 18751 304889 306516 319700 322370 323553 325226 332550 340083
+foreach(seed 3757 4087 5199 6238 13515 18751 304889 306516 319700 322370 323553 325226 332550 340083
              349214 353232 372420 382727 390440 392949 504900)
   add_test(NAME simulation_${seed} COMMAND simulate --first ${seed} --seeds 1)
   set_tests_properties(simulation_${seed} PROPERTIES LABELS simulation TIMEOUT 600)

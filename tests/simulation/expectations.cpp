@@ -467,10 +467,14 @@ void Expectations::note_leaders(Time now) {
         if (leaders_[slot] != leader || now - *led_until_[slot] > step_length)
             leads_since_[slot] = now;
         if (leaders_[slot] && leaders_[slot] != leader) failover_[slot] = now;
-        if (visible_leaders_[slot] && visible_leaders_[slot] != leader) {
+        const auto is_slow_after = [&](const Master* before, Time led_until) {
             // The agent counts from its last proof, which may be two seconds older.
-            const bool is_slow = now - visibly_led_until_[slot] > world_.session_timeout + 2s;
-            if (is_slow) slow_failover_[slot] = now;
+            return before && before != leader && now - led_until > world_.session_timeout + 2s;
+        };
+        // The agent may or may not have seen a leader that led only for a moment.
+        if (is_slow_after(leaders_[slot], led_until_[slot].value_or(now)) ||
+            is_slow_after(visible_leaders_[slot], visibly_led_until_[slot])) {
+            slow_failover_[slot] = now;
         }
         leaders_[slot] = leader;
         led_until_[slot] = now;
