@@ -22,7 +22,6 @@ class SharedVerdicts {
     const invariants::Verdict* begin() const { return verdicts_ ? verdicts_->data() : nullptr; }
     const invariants::Verdict* end() const { return begin() + size(); }
     std::size_t size() const { return verdicts_ ? verdicts_->size() : 0; }
-    bool empty() const { return size() == 0; }
 
   private:
     Shared<invariants::Verdicts> verdicts_;

@@ -138,7 +138,7 @@ std::optional<Endpoint> parse_endpoint(std::string_view text,
 }
 
 std::optional<Endpoint> endpoint_of_url(std::string_view url) {
-    url.remove_suffix(path_of_url(url).size());
+    url = without_path(url);
     std::uint16_t port = 0;
     if (url.starts_with("http://")) {
         port = 80;

@@ -19,9 +19,13 @@ std::string_view path_of_url(std::string_view url) {
     return {std::ranges::find_if(url.substr(authority_of(url)), begins_path), url.end()};
 }
 
+std::string_view without_path(std::string_view url) {
+    return url.substr(0, url.size() - path_of_url(url).size());
+}
+
 std::string without_login(std::string_view url) {
     const auto authority = authority_of(url);
-    const auto at = url.substr(0, url.size() - path_of_url(url).size()).rfind('@');
+    const auto at = without_path(url).rfind('@');
     if (at == std::string_view::npos || at < authority) return std::string(url);
     return std::string(url.substr(0, authority)) + std::string(url.substr(at + 1));
 }

@@ -50,8 +50,8 @@ std::optional<std::string> what_it_lacks(const cluster::Track<LeaderRequest>& tr
 /// Whether the master was silent to isLeader since this question was asked and failed. Then it was
 /// frozen or out of reach, and the failure may be over. After such a silence, the next slow
 /// question comes only after a pause.
-bool was_frozen(const cluster::RoleAnswers& answers,
-                const cluster::Observation<LeaderRequest>& seen) {
+bool was_silent_since(const cluster::RoleAnswers& answers,
+                      const cluster::Observation<LeaderRequest>& seen) {
     const bool has_worked = seen.answer && seen.answer->fate == LeaderRequest::Fate::answered;
     const auto silent_at = answers.leads.silent_at();
     return !has_worked && silent_at && *silent_at >= seen.asked.mono;
@@ -83,7 +83,7 @@ Verdict work_of_leader(const ClusterView& view, Role role, const Master& master,
     const auto* seen = answers.request.evidence(now);
     const bool is_older =
         seen && answers.leads_since && seen->asked.mono < answers.leads_since->mono;
-    if (!seen || is_older || was_frozen(answers, *seen)) {
+    if (!seen || is_older || was_silent_since(answers, *seen)) {
         return unknown(
             fmt::format("It was not checked yet whether {} does the leader's work.", master.node));
     }
@@ -119,7 +119,7 @@ bool has_older_entry(const ClusterView& view, Role role, const Master& master, M
 
 Verdict initialized(const ClusterView& view, Role role, const Master& master, Monotonic now) {
     const auto* leads = master.role(role)->leads.current(now);
-    // A process that starts again is another one, and gets the whole hold again.
+    // The process has ended. After its next start, the hold begins again.
     if (cluster::reach(master.role(role)->leads, now) == Reach::down) return holds();
     if (!leads) return unknown(fmt::format("{} did not say whether it leads.", master.node));
     if (*leads) return work_of_leader(view, role, master, now);

@@ -360,7 +360,7 @@ Verdicts session_unusable(const Ensemble& ensemble, Monotonic now) {
         }
         // A follower that has lost its leader answers all words, too, until it gives up.
         const auto since = fails_while_running_since(*member.asked);
-        // Only the time up to the last try is proved: the agent may have had no CPU time since.
+        // Count only until the last try, because the agent may have had no CPU time after it.
         const auto last_try = member.asked->new_session.newest()->answered.mono;
         const bool is_mute = reached == Reach::silent && member.answers_at_all && since &&
                              last_try - since->mono >= ensemble.view->gives_up_after();

@@ -39,10 +39,6 @@ std::string host_header(const HttpRequest& request, const Endpoint& host) {
 
 }  // namespace
 
-std::string_view without_path(std::string_view url) {
-    return url.substr(0, url.size() - path_of_url(url).size());
-}
-
 std::string write_request(const HttpRequest& request, const Endpoint& host, bool for_proxy) {
     const auto written = path_of_url(request.url);
     auto path = std::string(written.substr(0, written.find('#')));

@@ -8,9 +8,6 @@
 
 namespace druidwatch::net {
 
-/// Returns scheme://host:port, as the URL has it, with the login if there is one.
-std::string_view without_path(std::string_view url);
-
 /// Writes a request as HTTP/1.1. A proxy for http needs the whole URL, a server only its path.
 std::string write_request(const HttpRequest& request, const Endpoint& host, bool for_proxy);
 

@@ -334,7 +334,7 @@ Task<Result<PgResult>> PostgresConnection::Impl::next_result() {
     co_return std::move(result);
 }
 
-/// The watch ends with the next bytes. If these are the answer to a statement, it does nothing.
+/// Waits once for bytes. If they are the answer to a statement, `look_at_idle` ignores them.
 void PostgresConnection::Impl::watch_idle() {
     socket_.async_wait(Wait::wait_read, [weak = weak_from_this()](const auto& released) {
         const auto alive = weak.lock();

@@ -18,8 +18,8 @@ namespace druidwatch::probes {
 
 /// One question that was asked, for the metrics.
 struct ProbeReport {
-    std::string_view tier;      ///< a constant
-    std::string_view question;  ///< a constant
+    std::string_view tier;      ///< a string literal
+    std::string_view question;  ///< a string literal
     std::string_view target;
     std::chrono::nanoseconds duration;
     std::optional<Reason> failure;
@@ -63,7 +63,7 @@ class Probe : public std::enable_shared_from_this<Probe> {
     const std::string& target() const { return target_; }
 
   protected:
-    /// `tier` must be a constant.
+    /// `tier` must be a string literal.
     Probe(ProbeContext context, std::string_view tier, std::string target);
 
     virtual void on_start() {}

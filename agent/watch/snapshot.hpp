@@ -32,8 +32,8 @@ struct Histogram {
 
 /// How long the answers to one question took.
 struct AnswerTimes {
-    std::string_view tier;      ///< a constant
-    std::string_view question;  ///< a constant
+    std::string_view tier;      ///< a string literal
+    std::string_view question;  ///< a string literal
     Histogram duration;
 };
 
