@@ -116,27 +116,35 @@ std::vector<Judgement> make_judgements(const std::string& cluster,
                                        const Lifecycle* alerts) {
     const auto open = alerts ? alerts->open_rows() : std::vector<InvariantId>{};
     std::vector<Judgement> all;
-    all.reserve(judged.size() / 3);  // an estimate: most rows hold, and are left out
+    all.reserve(judged.size() / 2);  // an estimate: most rows hold, and are left out
     for (const auto& [invariant, verdicts] : judged) {
-        const bool may_end_an_alert = !alerts || std::ranges::count(open, invariant->id) > 0;
+        // Most names differ in length, so it is faster to compare them first.
+        const auto is_this_row = [&id = invariant->id](const InvariantId& other) {
+            return other.name == id.name && other.tier == id.tier;
+        };
+        const bool may_end_an_alert = !alerts || std::ranges::any_of(open, is_this_row);
         for (const auto& verdict : verdicts) {
             if (verdict.state == State::holds && !may_end_an_alert) continue;
             const bool is_wrong = verdict.state == State::violated;
-            Judgement judgement{.key = {cluster, std::string(invariant->id.tier),
-                                        std::string(invariant->id.name), verdict.node},
-                                .severity = invariant->severity,
-                                .hold = verdict.hold.value_or(invariant->hold),
-                                .keep_firing = invariant->keep_firing,
-                                .looks_back = invariant->looks_back,
-                                .state = verdict.state,
-                                .summary = invariant->summary,
-                                .text = verdict.text,
-                                .cause = is_wrong ? cause_of(*invariant, verdict.node, judged) : "",
-                                .possible_causes = invariant->because_of,
-                                .evidence = verdict.evidence,
-                                .since = verdict.since};
+            auto& judgement = all.emplace_back();
+            judgement.key.cluster = cluster;
+            judgement.key.tier = invariant->id.tier;
+            judgement.key.name = invariant->id.name;
+            judgement.key.node = verdict.node;
+            judgement.severity = invariant->severity;
+            judgement.hold = verdict.hold.value_or(invariant->hold);
+            judgement.keep_firing = invariant->keep_firing;
+            judgement.looks_back = invariant->looks_back;
+            judgement.state = verdict.state;
+            judgement.summary = invariant->summary;
+            judgement.possible_causes = invariant->because_of;
+            judgement.since = verdict.since;
+            if (is_wrong) judgement.cause = cause_of(*invariant, verdict.node, judged);
+            if (is_wrong || !alerts) {
+                judgement.text = verdict.text;
+                judgement.evidence = verdict.evidence;
+            }
             apply_overrides(judgement, overrides);
-            all.push_back(std::move(judgement));
         }
     }
     return all;

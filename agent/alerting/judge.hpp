@@ -56,7 +56,8 @@ std::vector<JudgedInvariant> judge(const cluster::ClusterView& view, Monotonic n
 
 /// Turns verdicts into what the lifecycle takes: applies the overrides of the configuration, and
 /// finds the cause. If the lifecycle's `alerts` are given, `holds` is left out where there is no
-/// alert that it could end. Most verdicts are like that.
+/// alert that it could end. Most verdicts are like that. Then only violations get their text and
+/// evidence, because the lifecycle reads no others.
 std::vector<Judgement> make_judgements(const std::string& cluster,
                                        const std::vector<JudgedInvariant>& judged,
                                        const std::vector<config::Override>& overrides,

@@ -20,13 +20,18 @@ std::optional<std::uint16_t> parse_port(std::string_view text) {
     return port;
 }
 
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+
+bool is_in_name(char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || is_digit(c) || c == '.' ||
+           c == '-' || c == '_';
+}
+
 // Accepts a name, an IPv4 address, and an IPv6 address with or without a zone. These characters
 // need no quotes where the host is printed.
 bool is_host(std::string_view text) {
-    return !text.empty() && std::ranges::all_of(text, [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               c == '.' || c == '-' || c == '_' || c == ':' || c == '%';
-    });
+    return !text.empty() &&
+           std::ranges::all_of(text, [](char c) { return is_in_name(c) || c == ':' || c == '%'; });
 }
 
 bool is_same_text(std::string_view a, std::string_view b) {
@@ -151,6 +156,17 @@ std::optional<Endpoint> endpoint_of_url(std::string_view url) {
     }
     if (const auto at = url.rfind('@'); at != std::string_view::npos) url.remove_prefix(at + 1);
     return parse_endpoint(url, port);
+}
+
+std::optional<std::string_view> written_address(std::string_view url) {
+    if (!url.starts_with("http://") && !url.starts_with("https://")) return {};
+    url.remove_prefix(url.starts_with("https") ? 8 : 7);
+    const auto* colon = std::ranges::find_if_not(url, is_in_name);
+    if (colon == url.end() || *colon != ':') return {};
+    const auto* end = std::find_if_not(colon + 1, url.end(), is_digit);
+    const bool has_port = end != colon + 1 && colon[1] != '0';
+    if (!has_port || (end != url.end() && *end != '/')) return {};
+    return std::string_view(url.begin(), end);
 }
 
 std::string address_of_url(const std::string& url) {

@@ -458,8 +458,9 @@ std::optional<Process> process_of(const Announcement& announced, bool tls) {
 }
 
 bool is_localhost_elsewhere(const Announcement& announced, std::string_view told_by) {
+    if (!is_loopback(announced.host)) return false;
     const auto teller = parse_endpoint(told_by);
-    return is_loopback(announced.host) && teller && !is_loopback(teller->host);
+    return teller && !is_loopback(teller->host);
 }
 
 bool is_any_missing(const DruidView& view, Monotonic now) {

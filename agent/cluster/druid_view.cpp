@@ -16,6 +16,9 @@ namespace {
 /// Masters are asked every second, and need time to answer.
 constexpr milliseconds one_round{1100};
 
+/// A master answers isLeader from its memory. If that takes so long, its process has stood still.
+constexpr milliseconds late_after{500};
+
 Instant between(Instant earlier, Instant later) {
     return earlier + std::chrono::round<milliseconds>((later.mono - earlier.mono) / 2);
 }
@@ -74,6 +77,8 @@ bool Process::is_called(std::string_view name) const {
 }
 
 bool Process::is_at(std::string_view at) const {
+    // The rules call this often. Druid's own URLs have a port, so they need no parsing.
+    if (const auto address = written_address(at)) return is_called(*address);
     const auto endpoint = endpoint_of_url(at);
     return endpoint && is_called(to_string(*endpoint));
 }
@@ -154,6 +159,7 @@ bool DruidView::record_claim(Master& master, Role role, Observation<bool> observ
     if (observation.answer) {
         claim = Claim{master.node, *observation.answer, observation.asked, observation.answered};
         remember(past.claims, *claim);
+        if (now.mono - claim->asked.mono >= late_after) master.role(role)->stalled_at = now.mono;
         auto& since = master.role(role)->leads_since;
         if (!claim->made) since.reset();
         if (claim->made && !since) since = claim->asked;

@@ -81,6 +81,7 @@ struct RoleAnswers {
     Track<LeaderRequest> request;
     std::optional<Instant> leads_since{};  ///< when the first claim after its last denial was asked
     std::optional<TimeWithoutLead> did_not_lead{};  ///< since its last claim
+    Monotonic stalled_at{};                         ///< when a late answer to isLeader came last
     /// When the master announced this role last. The time while the whole master is gone does not
     /// count.
     std::optional<Monotonic> announced_at{};

@@ -4,6 +4,8 @@
 #include <ranges>
 #include <string_view>
 
+#include <boost/container/small_vector.hpp>
+
 #include "base/endpoint.hpp"
 
 namespace druidwatch::cluster {
@@ -116,11 +118,11 @@ bool is_standalone(const ZooKeeperMember& member, Monotonic now) {
 
 /// Indices of members that tell of the same ensemble. Those that answer come first: the list of a
 /// member that is down may be old.
-using MemberGroup = std::vector<std::size_t>;
+using MemberGroup = boost::container::small_vector<std::size_t, 8>;
+using MemberGroups = boost::container::small_vector<MemberGroup, 2>;
 
 MemberGroup answering_first(const ZooKeeperView& view, Monotonic now) {
     MemberGroup all;
-    all.reserve(view.members.size());
     for (const bool wanted : {true, false}) {
         for (std::size_t i = 0; i < view.members.size(); ++i) {
             if (answers(view.members[i], now) == wanted) all.push_back(i);
@@ -129,8 +131,8 @@ MemberGroup answering_first(const ZooKeeperView& view, Monotonic now) {
     return all;
 }
 
-std::vector<MemberGroup> groups_of(const ZooKeeperView& view, Monotonic now) {
-    std::vector<MemberGroup> groups;
+MemberGroups groups_of(const ZooKeeperView& view, Monotonic now) {
+    MemberGroups groups;
     for (const auto i : answering_first(view, now)) {
         const auto* told = told_by(view.members[i]);
         if (!told || is_standalone(view.members[i], now)) continue;
@@ -142,12 +144,12 @@ std::vector<MemberGroup> groups_of(const ZooKeeperView& view, Monotonic now) {
                    same_ensemble(*told_by(view.members[one.front()]), *told);
         });
         if (group == groups.end()) {
-            groups.push_back({i});
+            groups.push_back(MemberGroup{i});
         } else {
             group->push_back(i);
         }
     }
-    std::ranges::sort(groups, std::ranges::greater{}, &MemberGroup::size);
+    std::ranges::sort(groups, std::ranges::greater{}, [](const auto& one) { return one.size(); });
     return groups;
 }
 

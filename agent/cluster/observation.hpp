@@ -22,11 +22,13 @@ template <class T>
 class Outcome {
   public:
     Outcome() = default;
-    Outcome(T answer) : result_(std::in_place, std::move(answer)) {}
+    Outcome(const T& answer) : result_(std::in_place, answer) {}
+    Outcome(T&& answer) : result_(std::in_place, std::move(answer)) {}
     Outcome(std::unexpected<Failure> failed) : result_(std::unexpect, std::move(failed.error())) {}
-    Outcome(Result<T> result)
-        : Outcome(result ? Outcome(*std::move(result))
-                         : Outcome(std::unexpected(std::move(result.error())))) {}
+    Outcome(const Result<T>& result) : Outcome(Result<T>(result)) {}
+    Outcome(Result<T>&& result)
+        : result_(result ? Held(std::in_place, *std::move(result))
+                         : Held(std::unexpect, std::move(result.error()))) {}
 
     bool has_value() const { return result_.has_value(); }
     explicit operator bool() const { return has_value(); }
@@ -43,7 +45,9 @@ class Outcome {
     bool operator==(const T& answer) const { return has_value() && **this == answer; }
 
   private:
-    std::expected<T, Boxed<Failure>> result_;
+    using Held = std::expected<T, Boxed<Failure>>;
+
+    Held result_;
 };
 
 /// One answer of one target, or the failure to get one. What it tells was true at some moment

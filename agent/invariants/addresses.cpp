@@ -1,6 +1,7 @@
 #include "invariants/addresses.hpp"
 
 #include <set>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -67,7 +68,8 @@ Verdict host_is_localhost(const ClusterView& view, Monotonic now) {
         evidence.push_back(said(master.node, told, "druid.host=" + told.answer->host));
     }
     const auto* announced = view.zookeeper ? view.zookeeper->announcements.current(now) : nullptr;
-    for (const auto& process : announced ? announced->processes : std::vector<Announcement>{}) {
+    using Processes = std::span<const Announcement>;
+    for (const auto& process : announced ? Processes(announced->processes) : Processes{}) {
         if (!is_localhost_elsewhere(process, announced->read_through)) continue;
         const auto announced_as = cluster::names_of(process);
         if (announced_as.empty()) continue;

@@ -29,6 +29,7 @@ Verdict routes_of(const Balancer& balancer, Monotonic now) {
     const auto& passages = balancer.passages;
     if (!balancer.ready.evidence(now)) return unknown("No request was sent through it lately.");
     const auto newest = std::ranges::find(passages, false, &cluster::BalancerRequest::passed);
+    if (newest == passages.end()) return holds();
     const auto failed = std::ranges::count(passages, false, &cluster::BalancerRequest::passed);
     // Only failures before a request that passed count. If no request passes any more, the balancer
     // itself is down, and that is another alert.
@@ -113,30 +114,31 @@ bool may_be_behind(const cluster::Broker& broker, const std::list<cluster::Broke
 Verdicts down(const cluster::ClusterView& view, Monotonic now) {
     if (!view.druid) return {};
     return judge_each(view.druid->balancers, [&](const Balancer& balancer) {
+        const auto reached = cluster::reach(balancer.ready, now);
+        if (reached == Reach::answers && *balancer.ready.current(now)) return holds();
         EvidenceList evidence;
         add_evidence(evidence, balancer.node, balancer.ready, [](bool ready) {
             return ready ? "readiness through it: 200" : "readiness through it: 503";
         });
-        const auto reached = cluster::reach(balancer.ready, now);
-        if (reached == Reach::answers && *balancer.ready.current(now)) return holds();
         if (const auto* by_peer = balancer.reached_by(now)) {
             return reached_by_peer(balancer.node, *by_peer, std::move(evidence));
         }
         if (reached == Reach::not_allowed) {
-            return unknown(balancer.node + " does not let the agent ask for readiness.", evidence);
+            return unknown(balancer.node + " does not let the agent ask for readiness.",
+                           std::move(evidence));
         }
         if (!has_a_serving_broker(view, balancer, now) || reached == Reach::unknown) {
             return unknown("No Broker is known to serve, so the load balancer can't be checked.",
-                           evidence);
+                           std::move(evidence));
         }
         if (may_keep_us_on_a_dead_broker(view, balancer, now)) {
             return unknown(fmt::format("{} may only send the agent to {}, which does not serve.",
                                        balancer.node, balancer.answerers.front()),
-                           evidence);
+                           std::move(evidence));
         }
         return violated(
             fmt::format("No request passes through {}, but Brokers serve.", balancer.node),
-            evidence);
+            std::move(evidence));
     });
 }
 
@@ -149,7 +151,6 @@ Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now) {
 Verdicts skewed(const cluster::ClusterView& view, Monotonic now) {
     if (!view.druid || view.druid->balancers.empty()) return {};
     Names answerers;
-    EvidenceList evidence;
     bool all_answer = true;
     bool all_answered_often = true;
     for (const auto& balancer : view.druid->balancers) {
@@ -158,8 +159,6 @@ Verdicts skewed(const cluster::ClusterView& view, Monotonic now) {
         all_answered_often =
             all_answered_often && balancer.answerers.size() == Balancer::passages_kept;
         answerers.insert(answerers.end(), balancer.answerers.begin(), balancer.answerers.end());
-        add_evidence(evidence, balancer.node, balancer.answered_by,
-                     [](const auto& by) { return "answered by " + by.broker; });
     }
     const auto& brokers = view.druid->brokers;
     // Routers are behind the balancer, or the Brokers have names that the agent does not know.
@@ -170,15 +169,20 @@ Verdicts skewed(const cluster::ClusterView& view, Monotonic now) {
             serves == false) {
             return holds();
         }
+        EvidenceList evidence;
+        for (const auto& balancer : view.druid->balancers) {
+            add_evidence(evidence, balancer.node, balancer.answered_by,
+                         [](const auto& by) { return "answered by " + by.broker; });
+        }
         if (!all_answer || !serves) {
             return unknown("It is not known which Brokers answer through the load balancer.",
-                           evidence);
+                           std::move(evidence));
         }
         if (!all_answered_often) return holds();  // it may still get its turn
         return violated(fmt::format("Broker {} is ready, but the last {} answers through the load "
                                     "balancer came from other Brokers.",
                                     broker.node, answerers.size()),
-                        evidence)
+                        std::move(evidence))
             .after(missed_by_chance(brokers.size()));
     });
 }

@@ -284,6 +284,7 @@ Life life_of(const MetadataView& view, const DatabaseNode& node, Monotonic now) 
 const DatabaseNode& host_of_druid(const MetadataView& view, Monotonic now) {
     using Fits = std::function<bool(const DatabaseNode&)>;
     const auto& hosts = view.endpoint->hosts;
+    if (hosts.size() == 1) return hosts.front();
     const Fits answers = [&](const DatabaseNode& host) {
         return host.state.current(now) != nullptr;
     };

@@ -308,6 +308,7 @@ Ensemble assess(const ZooKeeperView& view, Monotonic now) {
     if (view.has_oracle) ensemble.quorum.add_oracle();
     const auto& voters = ensemble.quorum.voters();
     const auto ids = ids_of(view, memberships, voters);
+    ensemble.members.reserve(view.members.size());
     for (std::size_t i = 0; i < view.members.size(); ++i) {
         const auto belonging = memberships.of[i];
         // If two ensembles have equally many of the members, it is not clear which one is meant, so
@@ -335,6 +336,14 @@ Ensemble assess(const ZooKeeperView& view, Monotonic now) {
     judge_possible_followers(ensemble, now);
     mark_lost_members_down(ensemble, now);
     return ensemble;
+}
+
+bool is_quorum_proven(const ZooKeeperView& view, Monotonic now) {
+    const auto proves_it = [&](const ZooKeeperMember& member) {
+        const auto* session = member.new_session.current(now);
+        return session && !session->read_only && view.belongs(member.node, now);
+    };
+    return std::ranges::any_of(view.members, proves_it) || assess(view, now).proven;
 }
 
 std::optional<cluster::Evidence> unwatched_voters(const Ensemble& ensemble) {

@@ -145,9 +145,9 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
     if (!unclear.empty()) {
         return unknown(fmt::format("No answer from {}: this may be a fault of the network.",
                                    enumerate(unclear)),
-                       evidence);
+                       std::move(evidence));
     }
-    return violated("Every master is down: no Coordinator, no Overlord.", evidence);
+    return violated("Every master is down: no Coordinator, no Overlord.", std::move(evidence));
 }
 
 Verdict none_found(const ClusterView& view, Monotonic now) {
@@ -169,6 +169,7 @@ Verdict none_found(const ClusterView& view, Monotonic now) {
 
 Verdict configuration_diverges(const ClusterView& view, Monotonic now) {
     std::vector<Told> told;
+    told.reserve(view.druid->masters.size());
     std::vector<std::string> untold;
     bool one_latch = true;
     for (const auto& master : view.druid->masters) {

@@ -1,6 +1,7 @@
 #include "invariants/quorum_system.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace druidwatch::invariants {
 

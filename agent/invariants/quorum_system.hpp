@@ -1,14 +1,16 @@
 #pragma once
 
-#include <map>
-#include <set>
+#include <boost/container/flat_map.hpp>
+#include <boost/container/flat_set.hpp>
 
 #include "cluster/zookeeper_answers.hpp"
 
 namespace druidwatch::invariants {
 
 using ServerId = int;
-using ServerIds = std::set<ServerId>;
+/// Up to this number of servers, a set or map of them needs no memory from the heap.
+inline constexpr std::size_t usual_servers = 8;
+using ServerIds = boost::container::small_flat_set<ServerId, usual_servers>;
 
 /// Tells which sets of an ensemble's voters are a quorum. As in ZooKeeper, that is a majority of
 /// the voters (QuorumMaj), or a majority of the weights in a majority of the groups
@@ -45,8 +47,8 @@ class QuorumSystem {
     bool lost_after(ServerIds alive, int failures) const;
 
     ServerIds voters_;
-    std::map<ServerId, int> weight_;
-    std::map<ServerId, int> group_;  ///< empty: one group
+    boost::container::small_flat_map<ServerId, int, usual_servers> weight_;
+    boost::container::small_flat_map<ServerId, int, usual_servers> group_;  ///< empty: one group
     bool has_oracle_ = false;
 };
 

@@ -176,7 +176,7 @@ Verdict two_lead(const ClusterView& view, Role role, const cluster::OverlappingC
         text += fmt::format(" {} is the false leader: {}.", master->node, signs);
         evidence.push_back({master->node, signs, overlap.again.answered.wall});
     }
-    return violated(text, evidence);
+    return violated(text, std::move(evidence));
 }
 
 /// Judges whether this master leads without answering.
@@ -198,7 +198,7 @@ Verdict leader_health(const ClusterView& view, Role role, const Master& master, 
         if (reaches_leader(router, role, leads.failing_since(), now))
             return unknown(fmt::format("This agent can't reach {}, but Router {} can.", master.node,
                                        router.node),
-                           evidence);
+                           std::move(evidence));
     }
     auto text =
         named_by.empty()
@@ -206,7 +206,7 @@ Verdict leader_health(const ClusterView& view, Role role, const Master& master, 
                           display_name(role), master.node)
             : fmt::format("{} says that {} is the leading {}, but this node does not answer.",
                           named_by, master.node, display_name(role));
-    return violated(std::move(text), evidence).after(failover_budget(view));
+    return violated(std::move(text), std::move(evidence)).after(failover_budget(view));
 }
 
 /// Until when a silent master was first in the latch. Perhaps only the agent could not reach it,
@@ -246,12 +246,13 @@ Verdict no_leader(const ClusterView& view, Role role, Monotonic now) {
     if (!unclear.empty())
         return unknown(
             fmt::format("It is not known who leads: no answer from {}.", enumerate(unclear)),
-            evidence);
+            std::move(evidence));
     if (const auto url = unknown_leader(view, role, now); !url.empty()) {
-        return unknown(fmt::format("The leader may be {}, which is not watched.", url), evidence);
+        return unknown(fmt::format("The leader may be {}, which is not watched.", url),
+                       std::move(evidence));
     }
     if (may_soon_name_leader(view, role, now)) {
-        return unknown("The masters were not asked yet who leads.", evidence);
+        return unknown("The masters were not asked yet who leads.", std::move(evidence));
     }
     const auto& past = view.druid->history_of(role);
     auto since = past.last_proof ? std::optional(past.last_proof->answered) : past.complete_since;
@@ -321,21 +322,22 @@ Verdict no_standby(const ClusterView& view, Role role, Monotonic now) {
     add_latch(evidence, view, role);
     if (!unclear.empty())
         return unknown(fmt::format("It is not known whether {} can take over.", enumerate(unclear)),
-                       evidence);
+                       std::move(evidence));
     if (!replaced.empty())
         return unknown(fmt::format("A new master may have replaced {}.", enumerate(replaced)),
-                       evidence);
+                       std::move(evidence));
     const auto several = std::ranges::find_if(
         view.druid->masters, [&](const auto& one) { return one.is_several_processes(now); });
     if (several != view.druid->masters.end())
-        return unknown(fmt::format("Several processes answer at {}.", several->node), evidence);
+        return unknown(fmt::format("Several processes answer at {}.", several->node),
+                       std::move(evidence));
     if (!view.druid->knows_all_masters)
-        return unknown("The agent was not told yet which masters there are.", evidence);
+        return unknown("The agent was not told yet which masters there are.", std::move(evidence));
     if (auto others = unwatched_masters(view, role, now))
         return unknown("Druid has masters that are not watched.", {*std::move(others)});
     return violated(fmt::format("No other {} is healthy{}.", display_name(role),
                                 view.zookeeper ? " and in the latch" : ""),
-                    evidence);
+                    std::move(evidence));
 }
 
 }  // namespace druidwatch::invariants::role

@@ -118,7 +118,8 @@ Verdict redirect_of(const ClusterView& view, Role role, const Master& standby,
     if (since && seen->asked.mono < since->mono) return not_seen();
     EvidenceList evidence{said(standby.node, *seen, fault)};
     for (auto& line : evidence_of_all(view, role)) evidence.push_back(std::move(line));
-    return violated(fmt::format("{} {} {}.", display_name(role), standby.node, fault), evidence);
+    return violated(fmt::format("{} {} {}.", display_name(role), standby.node, fault),
+                    std::move(evidence));
 }
 
 /// Judges whether a master that does not lead could take over.
@@ -133,7 +134,7 @@ Verdict candidacy_of(const ClusterView& view, Role role, const Master& master, M
     add_latch(evidence, view, role);
     return violated(fmt::format("{} {} is healthy but not in the latch, so it can't take over.",
                                 display_name(role), master.node),
-                    evidence);
+                    std::move(evidence));
 }
 
 }  // namespace
@@ -157,7 +158,7 @@ Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
         return unknown("No master names a leader.", evidence_of_named_leaders(view, role));
     if (named.size() == 1) return holds();
     // Masters read the leader's name in ZooKeeper. Without a quorum, some still have the old one.
-    if (view.zookeeper && !assess(*view.zookeeper, now).proven) {
+    if (view.zookeeper && !is_quorum_proven(*view.zookeeper, now)) {
         return unknown("Masters name different leaders, but ZooKeeper has no quorum.",
                        evidence_of_named_leaders(view, role));
     }
@@ -188,7 +189,7 @@ Verdict latch_mismatch(const ClusterView& view, Role role, Monotonic now) {
     return violated(
                fmt::format("{} says that it is the leading {}, but it does not hold the latch.",
                            claimants.front()->node, display_name(role)),
-               evidence)
+               std::move(evidence))
         .after(session_timeout(view));
 }
 

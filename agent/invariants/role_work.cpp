@@ -49,12 +49,13 @@ std::optional<std::string> what_it_lacks(const cluster::Track<LeaderRequest>& tr
 
 /// Whether the master was silent to isLeader since this question was asked and failed. Then it was
 /// frozen or out of reach, and the failure may be over. After such a silence, the next slow
-/// question comes only after a pause.
+/// question comes only after a pause. A short freeze shows only as a late answer to isLeader.
 bool was_silent_since(const cluster::RoleAnswers& answers,
                       const cluster::Observation<LeaderRequest>& seen) {
-    const bool has_worked = seen.answer && seen.answer->fate == LeaderRequest::Fate::answered;
-    const auto silent_at = answers.leads.silent_at();
-    return !has_worked && silent_at && *silent_at >= seen.asked.mono;
+    if (seen.answer && seen.answer->fate == LeaderRequest::Fate::answered) return false;
+    const bool has_stalled = answers.stalled_at >= seen.asked.mono;
+    const bool is_quick_again = answers.leads.newest()->answered.mono > answers.stalled_at;
+    return answers.leads.silent_at() >= seen.asked.mono || (has_stalled && is_quick_again);
 }
 
 milliseconds start_delay_of(const Master& master) {
@@ -104,7 +105,7 @@ Verdict work_of_leader(const ClusterView& view, Role role, const Master& master,
     for (auto& line : evidence_of_all(view, role)) evidence.push_back(std::move(line));
     return violated(fmt::format("{} {} says that it leads, but does not do its work: {}.",
                                 display_name(role), master.node, *lack),
-                    evidence)
+                    std::move(evidence))
         .after(failover_budget(view));
 }
 
@@ -134,18 +135,18 @@ Verdict initialized(const ClusterView& view, Role role, const Master& master, Mo
     if (has_older_entry(view, role, master, now)) {
         return unknown(fmt::format("The first entry of {} in the latch is of an earlier session.",
                                    master.node),
-                       evidence);
+                       std::move(evidence));
     }
-    if (!assess(*view.zookeeper, now).proven) {
+    if (!is_quorum_proven(*view.zookeeper, now)) {
         return unknown(fmt::format("While ZooKeeper can't write, the first entry of {} may be of a "
                                    "session that has ended.",
                                    master.node),
-                       evidence);
+                       std::move(evidence));
     }
     return violated(fmt::format("{} {} holds the latch but says that it does not lead: it does not "
                                 "become ready.",
                                 display_name(role), master.node),
-                    evidence)
+                    std::move(evidence))
         .after(failover_budget(view));
 }
 
@@ -200,7 +201,7 @@ Verdict duties_of(const Master& master, Monotonic now) {
     return violated(
         fmt::format("Duties of the leading Coordinator {} have not finished for more than {}: {}.",
                     master.node, human(unfinished), enumerate(late)),
-        evidence);
+        std::move(evidence));
 }
 
 }  // namespace

@@ -92,6 +92,13 @@ bool primary_is_lost(const cluster::MetadataView& view, Monotonic now) {
     return !view.primary(now) && metadata::no_primary(view, now).state == State::violated;
 }
 
+bool do_all_members_grant_sessions(const Ensemble& ensemble, Monotonic now) {
+    return std::ranges::all_of(ensemble.members, [&](const Ensemble::Member& member) {
+        const auto* session = member.asked->new_session.current(now);
+        return member.ours && member.life == Life::up && session && !session->read_only;
+    });
+}
+
 /// The verdicts of NodeDown for nodes that give no usable answer, but are not proven to be down.
 /// NodeDown is unknown for them, so no other alert would report them. Also the verdicts of
 /// MemberNotServing for ZooKeeper members that run and may not serve. While the quorum or the
@@ -110,7 +117,7 @@ std::map<std::string, Verdict, std::less<>> unclear_nodes(const Moment& moment, 
     const auto no_usable_answer = [](Reach reached) { return reached != Reach::answers; };
     // Other alerts report a Druid process that answers with errors.
     const auto silent = [](Reach reached) { return reached == Reach::silent; };
-    if (ensemble && !quorum_lost) {
+    if (ensemble && !quorum_lost && !do_all_members_grant_sessions(*ensemble, now)) {
         const auto down = zookeeper::member_down(*ensemble, now);
         add(down, no_usable_answer);
         auto not_serving = zookeeper::member_not_serving(*ensemble, now);
@@ -142,9 +149,11 @@ using Gaps = std::map<std::string, EvidenceList, std::less<>>;
 std::vector<std::string_view> nodes_to_judge(const ClusterView& view, const Gaps& gaps) {
     std::vector<std::string_view> nodes;
     nodes.reserve(usual_number_of_nodes);
-    for_each_track(view, [&](const cluster::Asked& asked, const auto&) {
-        if (nodes.empty() || nodes.back().data() != asked.node.data()) nodes.push_back(asked.node);
-    });
+    for_each_node(view, [&](const auto& node) { nodes.push_back(node.node); });
+    if (view.zookeeper) nodes.push_back(cluster::whole_ensemble);
+    if (view.metadata && view.metadata->endpoint) {
+        for (const auto& host : view.metadata->endpoint->hosts) nodes.push_back(host.node);
+    }
     for (const auto& [node, list] : gaps) nodes.push_back(node);
     std::ranges::sort(nodes);
     nodes.erase(std::ranges::unique(nodes).begin(), nodes.end());
@@ -300,7 +309,7 @@ Verdicts target_unknown(const Moment& moment) {
     const auto unclear = unclear_nodes(moment, quorum_lost);
     for (const auto node : nodes) {
         if (reached_only_by_peers.contains(node)) continue;
-        auto& verdict = verdicts.emplace_back(holds());
+        auto& verdict = add_verdict(verdicts, holds);
         if (const auto gap = gaps.find(node); gap != gaps.end()) {
             auto& list = gap->second;
             auto text = fmt::format("{} can be watched only in part: {}.", node, list.front().said);

@@ -1,13 +1,11 @@
 #include "invariants/witness.hpp"
 
-#include <fmt/format.h>
-
 namespace druidwatch::invariants {
 
 std::string describe(const Failure& failure) {
-    return fmt::format(
-        "{}: {}", failure.attempted,
-        failure.answer.empty() ? std::string(name_of(failure.reason)) : failure.answer);
+    return (failure.attempted + ": ")
+        .append(failure.answer.empty() ? name_of(failure.reason)
+                                       : std::string_view(failure.answer));
 }
 
 cluster::Evidence said_by(const cluster::PeerWord& peer, const std::string& node) {

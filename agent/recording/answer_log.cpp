@@ -42,10 +42,18 @@ json::object AnswerLog::failed(Question& question, json::value failure) {
     return {{"failure", std::move(failure)}};
 }
 
+/// The replay spreads the answers of a run evenly, and gives all of them the duration of the first.
+bool AnswerLog::Run::fits(Monotonic asked, Monotonic answered) const {
+    constexpr milliseconds tolerated{400};
+    const auto expected = times > 1 ? last + (last - first) / (times - 1) : answered;
+    return std::chrono::abs(answered - asked - took) < tolerated &&
+           std::chrono::abs(answered - expected) < tolerated;
+}
+
 void AnswerLog::add_run(std::size_t index, Monotonic asked, Monotonic answered, json::object said) {
     auto& question = questions_[index];
     question.answered_last = answered;
-    if (said.empty() && question.run) {
+    if (said.empty() && question.run && runs_[*question.run].fits(asked, answered)) {
         auto& run = runs_[*question.run];
         run.last = answered;
         ++run.times;

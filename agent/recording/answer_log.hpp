@@ -67,7 +67,7 @@ class AnswerLog {
         boost::json::value failure{};      ///< null if the question was answered since
         std::optional<std::size_t> run{};  ///< its last run in this line
     };
-    /// Equal answers to one question in a row.
+    /// Equal answers to one question in a row, at regular times.
     struct Run {
         std::size_t question;
         Monotonic first;
@@ -75,6 +75,9 @@ class AnswerLog {
         Monotonic::duration took;
         int times = 1;
         boost::json::object said;  ///< what differs from the answer before; empty: nothing
+
+        /// Whether another answer has the same duration and rhythm.
+        bool fits(Monotonic asked, Monotonic answered) const;
     };
 
     std::size_t find(const cluster::Asked& asked);

@@ -101,7 +101,7 @@ std::function<void(std::uint64_t, Instant, Instant)> ViewWriter::sink_of_zxid(
 
 probes::Sink<cluster::DatabaseState> ViewWriter::sink_of_database(std::size_t index) const {
     auto& view = *known.view().metadata;
-    return [&view, index, this](Observation<cluster::DatabaseState> observation) {
+    return [&view, index, this](Observation<cluster::DatabaseState>&& observation) {
         const bool first = !view.nodes[index].state.newest();
         const auto now = observation.answered.mono;
         const bool had_primary = view.primary(now) != nullptr;

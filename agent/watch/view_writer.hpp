@@ -30,7 +30,7 @@ struct ViewWriter {
 
     template <class T>
     probes::Sink<T> sink_into(std::string_view tier, cluster::Track<T>& track) const {
-        return [this, tier, &track](cluster::Observation<T> observation) {
+        return [this, tier, &track](cluster::Observation<T>&& observation) {
             const bool first = !track.newest();
             if (track.record(std::move(observation))) changed(tier, first);
         };

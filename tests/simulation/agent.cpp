@@ -42,7 +42,7 @@ Agent::Agent(World& world, Chance& chance, Instant start, bool srvr_only)
       phase_(chance.between(0ms, 60s)),
       now_(start),
       known_(std::make_unique<watch::KnownCluster>(config_, global_, config::Alerting{}, start)),
-      tree_(world.ensemble, chance, tree_session_timeout, reaches_member) {
+      tree_(world.ensemble, world.clock, chance, tree_session_timeout, reaches_member) {
     make_questions();
 }
 
@@ -172,7 +172,7 @@ Exchange Agent::words_of(std::size_t member) {
 bool Agent::record_pong(std::size_t member, const Attempt& attempt) {
     const auto& asked = world_.ensemble.members()[member];
     if (!held_[member].held || contact_with(asked.server) != Contact::answers) return true;
-    writer_->sink_of_zxid(member)(asked.zxid, attempt.asked, attempt.answered);
+    writer_->sink_of_zxid(member)(world_.ensemble.zxid_of(asked), attempt.asked, attempt.answered);
     return true;
 }
 
@@ -306,7 +306,7 @@ const Broker* Agent::next_broker() {
     for (std::size_t i = 0; i < brokers.size(); ++i) {
         const auto& broker = brokers[turn_++ % brokers.size()];
         const bool refuses = broker.server.is_stopped();
-        if (!refuses && world_.druid.is_in_rotation(broker, time_)) return &broker;
+        if (!refuses && world_.druid.is_in_rotation(broker)) return &broker;
     }
     return nullptr;
 }
@@ -338,12 +338,11 @@ Exchange Agent::through_balancer(probes::Sink<T> sink, std::function<T(const Bro
 void Agent::add_balancer(cluster::Balancer& view) {
     const auto sinks = writer_->sinks_of(view);
     add("balancer", "readiness through it", global_.poll.balancer,
-        through_balancer<bool>(sinks.ready, [this](const Broker& broker) {
-            return world_.druid.is_ready(broker, time_);
-        }));
+        through_balancer<bool>(
+            sinks.ready, [this](const Broker& broker) { return world_.druid.is_ready(broker); }));
     add("balancer", "who answers", {cluster::answerer_interval, cluster::answerer_interval},
         through_balancer<cluster::AnsweredBy>(sinks.answered_by, [](const Broker& broker) {
-            return cluster::AnsweredBy{Scene::node(broker.server.name)};
+            return cluster::AnsweredBy{broker.server.node};
         }));
 }
 
@@ -375,11 +374,14 @@ void Agent::step(Instant now, Time time) {
         known_->leave_out(late);
         judge();
     }
-    static const Server self{.name = "agent"};
-    tree_.step(self, time);
-    watch_connections();
-    hold_sessions();
-    watch_tree();
+    if (world_.clock.is_world_moving()) {
+        static const Server self{.name = "agent"};
+        tree_.step(self, time);
+        watch_connections();
+        hold_sessions();
+        watch_tree();
+        for (auto& question : questions_) question->look_for_answer();
+    }
     for (auto& gate : gates_) gate.step(now);
     for (auto& question : questions_) question->step(now);
     for (auto& round : slow_) round.step(now);
@@ -396,6 +398,7 @@ void Agent::watch_connections() {
 }
 
 void Agent::hold_sessions() {
+    auto& clock = world_.clock;
     for (std::size_t i = 0; i < held_.size(); ++i) {
         auto& held = held_[i];
         const auto contact = contact_with(world_.ensemble.members()[i].server);
@@ -410,17 +413,17 @@ void Agent::hold_sessions() {
         }
         if (contact == Contact::silent) {
             if (!held.silent_since) held.silent_since = time_;
-            const auto silent_for = time_ - *held.silent_since;
-            if (silent_for >= overdue_after && !std::exchange(held.told_overdue, true)) {
+            if (clock.has_reached(*held.silent_since + overdue_after) &&
+                !std::exchange(held.told_overdue, true)) {
                 next_request_ = next_request_.value_or(time_);
             }
-            if (silent_for < lost_after) continue;
+            if (!clock.has_reached(*held.silent_since + lost_after)) continue;
         }
         held = {.session = held.session, .words = held.words};
         held.words->ask_now(Trigger::connection_closed);
         held.session->ask_now(Trigger::connection_closed);
     }
-    if (!next_request_ || time_ < *next_request_ || time_ < next_round_) return;
+    if (!next_request_ || !clock.has_reached(std::max(*next_request_, next_round_))) return;
     next_request_.reset();
     next_round_ = time_ + HandshakeProbe::rounds_apart;
     for (auto& held : held_) held.session->ask_now();
@@ -450,11 +453,12 @@ void Agent::watch_tree() {
 }
 
 void Agent::judge() {
+    if (time_ < judges_from_) return;
     if (!due_) {
         if (now_.mono < alarm_) return;
-        if (now_.mono < known_->judge_again_at(judged_at_)) {
-            const auto deadline = known_->next_deadline(judged_at_).value_or(Monotonic::max());
-            alarm_ = std::min(deadline, now_.mono + WatchedCluster::renewal);
+        const auto next = known_->judge_again_at(judged_at_);
+        if (now_.mono < next) {
+            alarm_ = std::min(next, now_.mono + WatchedCluster::renewal);
             return;
         }
     }

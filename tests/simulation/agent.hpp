@@ -24,6 +24,9 @@ class Agent {
 
     void step(Instant now, Time time);
 
+    /// The agent only asks until `time`, and judges nothing.
+    void judge_from(Time time) { judges_from_ = time; }
+
     /// Takes over from itself with new probes, as after a reload that changed the cluster. It
     /// watches the Brokers that `Broker::is_watched` names now.
     void reload(Instant now);
@@ -113,6 +116,7 @@ class Agent {
     bool due_ = true;                                 ///< an answer means something new
     std::optional<bool> may_ask_blocking_questions_;  ///< in this step
     bool have_alerts_changed_ = false;
+    Time judges_from_{0};
     Monotonic judged_at_{};
     Monotonic alarm_{};
 };

@@ -11,6 +11,8 @@ using cluster::LeaderRequest;
 using cluster::ServerMode;
 using test::Scene;
 
+std::string url_of(const Master& master) { return "http://" + master.server.node; }
+
 /// The result of `answer()`, if the agent reaches a working process.
 template <class Answer>
 auto from(const Server& server, Answer answer) -> decltype(answer()) {
@@ -83,10 +85,9 @@ Reply<cluster::Latch> Answers::latch(std::optional<std::size_t> member, Role rol
     return through(world_, member, [&](const std::string& name) {
         cluster::Latch latch{.read_through = Scene::node(name)};
         for (const auto& entry : world_.druid.latch_of(role)) {
-            const auto& master = world_.druid.masters()[entry.master].server.name;
             latch.contenders.push_back({.znode = fmt::format("_c_x-latch-{}", entry.sequence),
                                         .sequence = entry.sequence,
-                                        .url = Scene::url(master),
+                                        .url = url_of(world_.druid.masters()[entry.master]),
                                         .owner = static_cast<std::int64_t>(entry.session)});
         }
         return latch;
@@ -127,7 +128,7 @@ Reply<cluster::NamedLeader> Answers::named_leader(std::size_t master, Role role)
         if (!asked.client.is_connected()) return std::nullopt;
         const auto& latch = druid.latch_of(role);
         if (latch.empty()) return cluster::NamedLeader{};
-        return cluster::NamedLeader{Scene::url(druid.masters()[latch.front().master].server.name)};
+        return cluster::NamedLeader{url_of(druid.masters()[latch.front().master])};
     });
 }
 
@@ -143,8 +144,8 @@ Reply<LeaderRequest> Answers::leaders_work(std::size_t master, Role role) const 
         if (latch.empty() || latch.front().master == master) {
             return LeaderRequest{LeaderRequest::Fate::nowhere, {}};
         }
-        const auto& leader = druid.masters()[latch.front().master].server.name;
-        return LeaderRequest{LeaderRequest::Fate::redirected, Scene::url(leader) + "/path"};
+        const auto& leader = druid.masters()[latch.front().master];
+        return LeaderRequest{LeaderRequest::Fate::redirected, url_of(leader) + "/path"};
     });
 }
 
@@ -178,7 +179,7 @@ Reply<cluster::BrokerSettings> Answers::broker_settings(const Server& asked) {
 
 Reply<bool> Answers::readiness(std::size_t broker) const {
     const auto& asked = world_.druid.brokers()[broker];
-    return always(asked.server, [&] { return world_.druid.is_ready(asked, world_.now()); });
+    return always(asked.server, [&] { return world_.druid.is_ready(asked); });
 }
 
 Reply<bool> Answers::query(std::size_t broker) const {

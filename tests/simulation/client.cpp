@@ -2,8 +2,9 @@
 
 namespace druidwatch::simulation {
 
-Client::Client(Ensemble& ensemble, Chance& chance, milliseconds session_timeout, Path path)
-    : ensemble_(ensemble), chance_(chance), timeout_(session_timeout), path_(path) {}
+Client::Client(Ensemble& ensemble, Clock& clock, Chance& chance, milliseconds session_timeout,
+               Path path)
+    : ensemble_(ensemble), clock_(clock), chance_(chance), timeout_(session_timeout), path_(path) {}
 
 void Client::step(const Server& owner, Time now) {
     if (owner.process == Server::Process::stopped) {
@@ -15,7 +16,7 @@ void Client::step(const Server& owner, Time now) {
     if (!owner.works()) return;
     if (member_) {
         watch_connection(owner, now);
-    } else if (now >= next_try_) {
+    } else if (clock_.has_reached(next_try_)) {
         connect(owner, now);
     }
 }
@@ -42,8 +43,8 @@ void Client::watch_connection(const Server& owner, Time now) {
         ensemble_.hear(session_);
     if (is_silent && !silent_since_) silent_since_ = now;
     if (is_closed && !closes_at_) closes_at_ = now + chance_.between(0ms, 150ms);
-    const bool gives_up = is_silent && now - *silent_since_ >= 2 * timeout_ / 3;
-    if (!gives_up && !(is_closed && now >= *closes_at_)) return;
+    const bool gives_up = is_silent && clock_.has_reached(*silent_since_ + 2 * timeout_ / 3);
+    if (!gives_up && !(is_closed && clock_.has_reached(*closes_at_))) return;
     member_.reset();
     silent_since_.reset();
     closes_at_.reset();

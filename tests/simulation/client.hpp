@@ -14,7 +14,8 @@ class Client {
     /// Whether packets between the process and a member arrive.
     using Path = bool (*)(const Server& owner, const Server& member);
 
-    Client(Ensemble& ensemble, Chance& chance, milliseconds session_timeout, Path path);
+    Client(Ensemble& ensemble, Clock& clock, Chance& chance, milliseconds session_timeout,
+           Path path);
 
     /// `owner` is the process that has this client.
     void step(const Server& owner, Time now);
@@ -32,6 +33,7 @@ class Client {
     void connect(const Server& owner, Time now);
 
     Ensemble& ensemble_;
+    Clock& clock_;
     Chance& chance_;
     milliseconds timeout_;
     Path path_;

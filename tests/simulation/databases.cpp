@@ -10,7 +10,7 @@ constexpr cluster::LogPosition written_in_a_step = 512;
 
 }  // namespace
 
-Databases::Databases() {
+Databases::Databases(Clock& clock) : clock_(clock) {
     for (std::size_t i = 0; i < servers_.size(); ++i) {
         servers_[i].name = "pg" + std::to_string(i + 1);
     }
@@ -42,7 +42,8 @@ void Databases::step(Time now) {
             standby.streams = false;
         } else {
             if (!standby.unheard_since) standby.unheard_since = now;
-            if (now - *standby.unheard_since >= stream_timeout) standby.streams = false;
+            if (clock_.has_reached(*standby.unheard_since + stream_timeout))
+                standby.streams = false;
         }
     }
 }

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "cluster/database_state.hpp"
-#include "simulation/server.hpp"
+#include "simulation/clock.hpp"
 
 namespace druidwatch::simulation {
 
@@ -15,7 +15,7 @@ namespace druidwatch::simulation {
 /// wal_sender_timeout end the stream after 60 s.
 class Databases {
   public:
-    Databases();
+    explicit Databases(Clock& clock);
 
     void step(Time now);
 
@@ -51,6 +51,7 @@ class Databases {
         std::optional<Time> unheard_since{};  ///< the other side of its stream
     };
 
+    Clock& clock_;
     std::array<Server, 2> servers_;
     std::array<State, 2> states_;
     std::size_t endpoint_ = 0;

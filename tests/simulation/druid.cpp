@@ -15,19 +15,20 @@ constexpr milliseconds overlord_tries_for = 3s;
 
 }  // namespace
 
-Druid::Druid(Ensemble& ensemble, const Databases& databases, Chance& chance,
+Druid::Druid(Ensemble& ensemble, const Databases& databases, Clock& clock, Chance& chance,
              milliseconds session_timeout)
     : ensemble_(ensemble),
       databases_(databases),
+      clock_(clock),
       chance_(chance),
-      router_{{.name = "r1"}, Client(ensemble, chance, session_timeout, reaches_ensemble)} {
+      router_{{.name = "r1"}, Client(ensemble, clock, chance, session_timeout, reaches_ensemble)} {
     for (const auto* name : {"m1", "m2"}) {
         masters_.push_back(
-            {{{.name = name}, Client(ensemble, chance, session_timeout, reaches_ensemble)}});
+            {{{.name = name}, Client(ensemble, clock, chance, session_timeout, reaches_ensemble)}});
     }
     for (const auto* name : {"b1", "b2"}) {
         brokers_.push_back(
-            {{{.name = name}, Client(ensemble, chance, session_timeout, reaches_ensemble)}});
+            {{{.name = name}, Client(ensemble, clock, chance, session_timeout, reaches_ensemble)}});
     }
 }
 
@@ -44,7 +45,7 @@ void Druid::step(Time now) {
         step(broker, now);
         if (broker.server.is_stopped()) broker.ready_at.reset();
         if (broker.server.works() && !broker.ready_at) broker.ready_at = now + 3s;
-        if (is_ready(broker, now)) {
+        if (is_ready(broker)) {
             broker.failing_since.reset();
         } else if (!broker.failing_since) {
             broker.failing_since = now;
@@ -91,7 +92,7 @@ void Druid::step(std::size_t master, Role role, Time now) {
         if (!state.enters_at) {
             state.enters_at = state.has_joined ? now + chance_.between(1600ms, 5s) : now;
         }
-        if (now < *state.enters_at) return;
+        if (!clock_.has_reached(*state.enters_at)) return;
         state.enters_at.reset();
         state.has_joined = true;
         latch.push_back({master, self.client.session(), ++last_sequence_});
@@ -103,9 +104,9 @@ void Druid::step(std::size_t master, Role role, Time now) {
     // An Overlord says that it leads when it is ready, a Coordinator before.
     const bool is_overlord = role == Role::overlord;
     if (!state.begins_at) state.begins_at = now + (is_overlord ? 200ms : 50ms);
-    if (now < *state.begins_at) return;
+    if (!clock_.has_reached(*state.begins_at)) return;
     if (is_overlord && !can_work()) {
-        if (now < *state.begins_at + overlord_tries_for) return;
+        if (!clock_.has_reached(*state.begins_at + overlord_tries_for)) return;
         leave_latch(master, role);
         state.begins_at.reset();
         state.enters_at = now + overlord_tries_for;
@@ -156,9 +157,9 @@ std::vector<std::string> Druid::announced() const {
 
 /// HAProxy asks each Broker for its readiness once a second. After two failures it sends it no
 /// requests. A frozen Broker is out after 4.2 s (measured).
-bool Druid::is_in_rotation(const Broker& broker, Time now) const {
+bool Druid::is_in_rotation(const Broker& broker) const {
     const auto patience = broker.server.is_silent() ? 4200ms : 2s;
-    return !broker.failing_since || now - *broker.failing_since < patience;
+    return !broker.failing_since || !clock_.has_reached(*broker.failing_since + patience);
 }
 
 }  // namespace druidwatch::simulation

@@ -48,7 +48,7 @@ struct Broker : Process {
 /// once, and joins the latch again 1.6 to 5 s after it is connected (measured).
 class Druid {
   public:
-    Druid(Ensemble& ensemble, const Databases& databases, Chance& chance,
+    Druid(Ensemble& ensemble, const Databases& databases, Clock& clock, Chance& chance,
           milliseconds session_timeout);
 
     void step(Time now);
@@ -85,9 +85,9 @@ class Druid {
     std::uint64_t changes_of_latch(Role role) const { return latch_changes_[index(role)]; }
     std::uint64_t changes_of_announcements() const { return announcement_changes_; }
     /// Whether the load balancer sends requests to this Broker.
-    bool is_in_rotation(const Broker& broker, Time now) const;
-    bool is_ready(const Broker& broker, Time now) const {
-        return broker.server.works() && broker.ready_at && now >= *broker.ready_at;
+    bool is_in_rotation(const Broker& broker) const;
+    bool is_ready(const Broker& broker) const {
+        return broker.server.works() && broker.ready_at && clock_.has_reached(*broker.ready_at);
     }
 
   private:
@@ -100,6 +100,7 @@ class Druid {
 
     Ensemble& ensemble_;
     const Databases& databases_;
+    Clock& clock_;
     Chance& chance_;
     std::vector<Master> masters_;
     std::vector<Broker> brokers_;

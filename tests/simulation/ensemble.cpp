@@ -14,15 +14,16 @@ bool hear_each_other(const Server& one, const Server& other) {
 
 }  // namespace
 
-Ensemble::Ensemble(std::size_t members, Chance& chance) : chance_(chance), members_(members) {
+Ensemble::Ensemble(std::size_t members, Clock& clock, Chance& chance)
+    : clock_(clock), chance_(chance), members_(members) {
     for (std::size_t i = 0; i < members; ++i)
         members_[i].server.name = "zk" + std::to_string(i + 1);
     members_.back().mode = Mode::leading;
 }
 
 void Ensemble::step(Time now) {
-    now_ = now;
     for (auto& member : members_) {
+        member.gets_writes = false;
         if (member.server.is_stopped()) member.mode = Mode::looking;
     }
     const auto leader = std::ranges::find(members_, Mode::leading, &Member::mode);
@@ -31,7 +32,7 @@ void Ensemble::step(Time now) {
     } else {
         lead(*leader, now);
     }
-    expire_sessions(now);
+    expire_sessions();
 }
 
 const Ensemble::Member* Ensemble::leader() const {
@@ -53,7 +54,7 @@ void Ensemble::elect(Time now) {
         return;
     }
     if (!elected_at_) elected_at_ = now + chance_.between(350ms, 600ms);
-    if (now < *elected_at_) return;
+    if (!clock_.has_reached(*elected_at_)) return;
     elected_at_.reset();
     led_since_ = now;
     // The longest log wins, then the highest id.
@@ -75,7 +76,7 @@ void Ensemble::lead(Member& leader, Time now) {
                 member.unheard_since.reset();
             } else if (!member.unheard_since) {
                 member.unheard_since = now;
-            } else if (now - *member.unheard_since >= sync_time) {
+            } else if (clock_.has_reached(*member.unheard_since + sync_time)) {
                 member.mode = Mode::looking;
                 member.joins_at.reset();
             }
@@ -83,7 +84,7 @@ void Ensemble::lead(Member& leader, Time now) {
             member.joins_at.reset();
         } else if (!member.joins_at) {
             member.joins_at = now + chance_.between(200ms, 1s);
-        } else if (now >= *member.joins_at) {
+        } else if (clock_.has_reached(*member.joins_at)) {
             member.mode = Mode::following;
             member.unheard_since.reset();
         }
@@ -91,13 +92,18 @@ void Ensemble::lead(Member& leader, Time now) {
     if (2 * (1 + followers()) <= static_cast<int>(members_.size())) {
         elect(now);
     } else if (writes()) {
-        // The agent itself writes twice a second, by opening and closing sessions.
-        leader.zxid = static_cast<std::uint64_t>(now / 500ms);
         for (auto& member : members_) {
             const bool follows = member.mode == Mode::following;
-            if (follows && hear_each_other(leader.server, member.server)) member.zxid = leader.zxid;
+            member.gets_writes =
+                &member == &leader || (follows && hear_each_other(leader.server, member.server));
+            member.zxid = zxid_of(member);
         }
     }
+}
+
+std::uint64_t Ensemble::zxid_of(const Member& member) const {
+    // The agent itself writes twice a second, by opening and closing sessions.
+    return member.gets_writes ? static_cast<std::uint64_t>(clock_.now() / 500ms) : member.zxid;
 }
 
 int Ensemble::followers() const {
@@ -126,7 +132,7 @@ bool Ensemble::grants_sessions(std::size_t member) const {
 Ensemble::SessionId Ensemble::open_session(milliseconds timeout) {
     sessions_.push_back({.id = ++last_session_,
                          .timeout = timeout,
-                         .heard = now_,
+                         .heard = clock_.now(),
                          .late = chance_.between(0ms, 2300ms)});
     return last_session_;
 }
@@ -141,14 +147,14 @@ bool Ensemble::has_session(SessionId session) const {
 
 void Ensemble::hear(SessionId session) {
     const auto found = std::ranges::find(sessions_, session, &Session::id);
-    if (found != sessions_.end()) found->heard = now_;
+    if (found != sessions_.end()) found->heard = clock_.now();
 }
 
 /// Only a leader ends sessions. A new one gives every session its whole timeout again.
-void Ensemble::expire_sessions(Time now) {
+void Ensemble::expire_sessions() {
     if (!writes()) return;
     std::erase_if(sessions_, [&](const Session& one) {
-        return now - std::max(one.heard, led_since_) > one.timeout + one.late;
+        return clock_.has_reached(std::max(one.heard, led_since_) + one.timeout + one.late + 1ms);
     });
 }
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "simulation/chance.hpp"
-#include "simulation/server.hpp"
+#include "simulation/clock.hpp"
 
 namespace druidwatch::simulation {
 
@@ -21,10 +21,11 @@ class Ensemble {
         Mode mode = Mode::following;
         std::optional<Time> unheard_since{};  ///< by its leader
         std::optional<Time> joins_at{};       ///< when it follows the leader that it has found
-        std::uint64_t zxid = 0;               ///< how far its log is
+        std::uint64_t zxid = 0;               ///< how far its log was when the world moved last
+        bool gets_writes = false;             ///< its log grows
     };
 
-    Ensemble(std::size_t members, Chance& chance);
+    Ensemble(std::size_t members, Clock& clock, Chance& chance);
 
     void step(Time now);
 
@@ -32,6 +33,8 @@ class Ensemble {
     const std::vector<Member>& members() const { return members_; }
 
     bool serves(std::size_t member) const { return members_[member].mode != Mode::looking; }
+    /// How far the member's log is.
+    std::uint64_t zxid_of(const Member& member) const;
     /// Whether a write is committed now.
     bool writes() const;
     /// Whether this member grants a new session now. If it serves and does not grant one, the
@@ -60,14 +63,14 @@ class Ensemble {
     const Member* leader() const;
     void elect(Time now);
     void lead(Member& leader, Time now);
-    void expire_sessions(Time now);
+    void expire_sessions();
 
+    Clock& clock_;
     Chance& chance_;
     std::vector<Member> members_;
     std::vector<Session> sessions_;
     std::optional<Time> elected_at_;  ///< when the election that runs now will be over
     Time led_since_{0};
-    Time now_{0};
     SessionId last_session_ = 0;
 };
 

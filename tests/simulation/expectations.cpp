@@ -23,15 +23,10 @@ constexpr std::size_t changes_that_flap = 4;
 /// fault.
 constexpr milliseconds asked_before = 2500ms;
 
-bool happened(const std::optional<Time>& at, milliseconds within, Time now) {
-    return at && now - *at < within;
-}
-
 /// "master NodeDown m1" for the alert about node1:8081.
 std::string name_of(const alerting::AlertKey& key, const World& world) {
     const auto& servers = world.servers();
-    const auto about = std::ranges::find(
-        servers, key.node, [](const Server* server) { return test::Scene::node(server->name); });
+    const auto about = std::ranges::find(servers, key.node, &Server::node);
     const auto& node = about == servers.end() ? key.node : (*about)->name;
     return fmt::format("{} {}{}{}", key.tier, key.name, node.empty() ? "" : " ", node);
 }
@@ -81,14 +76,8 @@ void Expectations::add_ensemble(bool srvr_only) {
         "zookeeper QuorumLost", [&, any_answers] { return !ensemble.writes() && any_answers(); },
         Deadline{14s, members_});
     add("zookeeper QuorumLost", [&] { return !ensemble.writes(); }, Deadline{30s, members_});
-    // One member says that it has lost the others, and the agent does not reach them, either.
-    add("zookeeper QuorumLost", [&ensemble] {
-        const auto& members = ensemble.members();
-        return std::ranges::none_of(members, [&](const auto& member) {
-            const auto index = static_cast<std::size_t>(&member - members.data());
-            return contact_with(member.server) == Contact::answers && ensemble.serves(index);
-        });
-    });
+    // One member has lost the others, and the agent does not reach them, either.
+    add("zookeeper QuorumLost", [this] { return !can_read_zookeeper(); });
     const auto in_sync = [](const Ensemble::Member& member) {
         return member.server.works() && member.mode != Ensemble::Mode::looking &&
                !member.server.is_cut_off_from_ensemble;
@@ -118,6 +107,11 @@ void Expectations::add_ensemble(bool srvr_only) {
             [&] { return ensemble.writes() && !member.server.works(); },
             Deadline{srvr_only ? 90s : 40s, members_});
         add("zookeeper MemberDown " + name, [&] { return !member.server.works(); });
+        // If the leader counts one of two members that the agent can't ask, nobody says which one.
+        add("agent TargetUnknown " + name, [this, &member] {
+            return member.server.is_stopped() &&
+                   std::ranges::any_of(members_, &Server::is_cut_off_from_agent);
+        });
         if (srvr_only) {
             // No leader counts its followers. Then a silence of a minute must be proof enough.
             const auto is_silent = [&] { return contact_with(member.server) == Contact::silent; };
@@ -177,10 +171,10 @@ void Expectations::add_databases() {
     // Druid's address leads to one of two primaries.
     add("metadata EndpointNotPrimary", [=] { return leads(0) && leads(1); });
     add(
-        "metadata FailedOver", [this] { return happened(noticed_primary_.change, 10min, now_); },
+        "metadata FailedOver", [this] { return has_happened(noticed_primary_.change, 10min); },
         Deadline{1s, databases_});
     add(
-        "metadata FailedOver", [this] { return happened(promotion_, event_lasts, now_); }, {},
+        "metadata FailedOver", [this] { return has_happened(promotion_, event_lasts); }, {},
         seen_later);
     for (std::size_t i = 0; i < databases.servers().size(); ++i) {
         const auto& server = databases.servers()[i];
@@ -244,7 +238,7 @@ void Expectations::add_role(Role role) {
         });
     };
     // A leader may come and go between two comparisons, and the agent may see it.
-    const auto has_just_led = [=, this] { return happened(led_until_[slot], 1s, now_); };
+    const auto has_just_led = [=, this] { return has_happened(led_until_[slot], 1s); };
     add(
         tier + " NoLeader", [=] { return nobody_leads() && !has_just_led() && !any_silent(); },
         Deadline{budget + 10s, masters_});
@@ -268,14 +262,14 @@ void Expectations::add_role(Role role) {
     add(tier + " NoStandby", has_no_standby);
     add(
         tier + " FailedOver",
-        [=, this] { return happened(noticed_leaders_[slot].change, 10min, now_); },
+        [=, this] { return has_happened(noticed_leaders_[slot].change, 10min); },
         Deadline{1s, masters_});
     add(
-        tier + " FailedOver", [=, this] { return happened(failover_[slot], event_lasts, now_); },
-        {}, seen_later);
+        tier + " FailedOver", [=, this] { return has_happened(failover_[slot], event_lasts); }, {},
+        seen_later);
     add(
         tier + " FailoverSlow",
-        [=, this] { return happened(slow_failover_[slot], event_lasts, now_); }, {}, seen_later);
+        [=, this] { return has_happened(slow_failover_[slot], event_lasts); }, {}, seen_later);
     add(
         tier + " LeaderFlapping", [=, this] { return changes_[slot].size() >= changes_that_flap; },
         {}, flapping_within);
@@ -318,9 +312,9 @@ void Expectations::add_role(Role role) {
 void Expectations::add_query_nodes() {
     const auto& druid = world_.druid;
     const auto& brokers = druid.brokers();
-    const auto serving = [this, &druid, &brokers] {
+    const auto serving = [&druid, &brokers] {
         return std::ranges::count_if(brokers, [&](const Broker& broker) {
-            return broker.is_watched && druid.is_ready(broker, now_);
+            return broker.is_watched && druid.is_ready(broker);
         });
     };
     const auto none_silent = [&brokers] {
@@ -348,10 +342,9 @@ void Expectations::add_query_nodes() {
         add("broker NodeDown " + server.name, [&server] { return !server.works(); });
         add(
             "balancer Skewed " + server.name,
-            [this, &druid, &broker] { return !druid.is_in_rotation(broker, now_); }, {}, 15min);
-        add("balancer RoutesToDead lb", [this, &druid, &broker] {
-            return !druid.is_ready(broker, now_) && druid.is_in_rotation(broker, now_);
-        });
+            [&druid, &broker] { return !druid.is_in_rotation(broker); }, {}, 15min);
+        add("balancer RoutesToDead lb",
+            [&druid, &broker] { return !druid.is_ready(broker) && druid.is_in_rotation(broker); });
     }
     // Clients reach Druid by the balancer, and the agent is such a client. If it gets no answer,
     // others may get none, either.
@@ -435,21 +428,26 @@ void Expectations::add_hosts() {
     }
 }
 
+bool Expectations::has_happened(const std::optional<Time>& at, milliseconds within) const {
+    return at && !world_.clock.has_reached(*at + within);
+}
+
 /// After some seconds without an obstacle, the agent must know who is in charge.
 void Expectations::notice(Noticed& noticed, const Server* node,
                           const std::vector<const Server*>& needs) {
     constexpr milliseconds noticed_within = 5s;
     if (noticed.node != node || !is_reached(needs)) {
         noticed.node = node;
-        noticed.since = now_;
+        noticed.since = world_.now();
     }
-    if (!node || now_ - noticed.since < noticed_within) return;
-    if (noticed.before && noticed.before != node) noticed.change = now_;
+    if (!node || has_happened(noticed.since, noticed_within)) return;
+    if (noticed.before && noticed.before != node) noticed.change = world_.now();
     noticed.before = node;
 }
 
 void Expectations::note_leaders(Time now) {
-    now_ = now;
+    const auto noted_before = std::exchange(noted_at_, now);
+    has_world_moved_ = true;
     if (!world_.is_agent_starved) starved_since_.reset();
     if (world_.is_agent_starved && !starved_since_) starved_since_ = now;
     const auto& druid = world_.druid;
@@ -464,8 +462,7 @@ void Expectations::note_leaders(Time now) {
         const auto* leader = druid.leader(role);
         notice(noticed_leaders_[slot], leader ? &leader->server : nullptr, masters_);
         if (!leader) continue;
-        if (leaders_[slot] != leader || now - *led_until_[slot] > step_length)
-            leads_since_[slot] = now;
+        if (leaders_[slot] != leader || led_until_[slot] != noted_before) leads_since_[slot] = now;
         if (leaders_[slot] && leaders_[slot] != leader) failover_[slot] = now;
         const auto is_slow_after = [&](const Master* before, Time led_until) {
             // The agent counts from its last proof, which may be two seconds older.
@@ -478,7 +475,7 @@ void Expectations::note_leaders(Time now) {
         }
         leaders_[slot] = leader;
         led_until_[slot] = now;
-        if (now - leads_since_[slot] < 1s) continue;
+        if (has_happened(leads_since_[slot], 1s)) continue;
         visible_leaders_[slot] = leader;
         visibly_led_until_[slot] = now;
     }
@@ -508,11 +505,17 @@ void Expectations::step(Time now) {
     const bool has_just_restarted = restarted_at_ && now - *restarted_at_ < first_answers_within;
     if (has_just_restarted && (world_.is_agent_starved || !can_read_zookeeper()))
         restarted_at_ = now;
+    if (std::exchange(has_world_moved_, false)) find_what_is_wrong(now, has_just_restarted);
+    if (is_druid_silent_) druid_silent_at_ = now;
+    for (auto* one : wrong_) one->last_wrong = now;
+}
+
+void Expectations::find_what_is_wrong(Time now, bool has_just_restarted) {
     const auto is_silent = [](const Server* server) {
         return contact_with(*server) == Contact::silent;
     };
-    if (std::ranges::any_of(masters_, is_silent) || is_silent(&world_.druid.router().server))
-        druid_silent_at_ = now;
+    is_druid_silent_ =
+        std::ranges::any_of(masters_, is_silent) || is_silent(&world_.druid.router().server);
     for (const auto* server : world_.servers()) {
         if (server->works()) {
             never_heard_.erase(server);
@@ -521,6 +524,7 @@ void Expectations::step(Time now) {
         }
     }
     const std::vector<const Server*> nobody;
+    wrong_.clear();
     for (auto& one : all_) {
         const auto& deadline = one.expectation.deadline;
         if (!one.expectation.is_wrong()) {
@@ -537,7 +541,7 @@ void Expectations::step(Time now) {
         if (!one.last_wrong || (was_seen_right && now - *one.last_wrong > aftermath)) {
             one.began = starved_since_.value_or(now);
         }
-        one.last_wrong = now;
+        wrong_.push_back(&one);
     }
 }
 
@@ -599,9 +603,10 @@ bool Expectations::is_reached(const std::vector<const Server*>& servers) const {
 
 std::vector<std::string> Expectations::missed_alerts(Time now) {
     std::vector<std::string> missed;
-    for (auto& one : all_) {
+    for (auto* wrong : wrong_) {
+        auto& one = *wrong;
         const auto& deadline = one.expectation.deadline;
-        if (!deadline || !one.wrong_since) continue;
+        if (!deadline) continue;
         if (!is_reached(deadline->needs)) one.wrong_since = now;
         const bool can_prove = !deadline->is_proved_by_change ||
                                std::ranges::none_of(deadline->needs, [&](const Server* server) {
@@ -627,7 +632,8 @@ std::vector<std::string> Expectations::left_alerts() const {
         const bool is_justified = std::ranges::any_of(all_, [&](const Watched& one) {
             const auto& expected = one.expectation;
             return expected.alert == name && one.last_wrong &&
-                   now_ - *one.last_wrong <= (expected.looks_back() ? expected.aftermath : longer);
+                   world_.now() - *one.last_wrong <=
+                       (expected.looks_back() ? expected.aftermath : longer);
         });
         if (!is_justified) left.push_back("not resolved: " + name);
     }

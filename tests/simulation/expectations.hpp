@@ -44,7 +44,7 @@ class Expectations {
     /// `start`: when the story began.
     Expectations(const World& world, bool srvr_only, WallTime start);
 
-    /// Notes who leads. Call it in every step, after the world has moved.
+    /// Notes who leads. Call it in every step in which the world moves, after it has moved.
     void note_leaders(Time now);
 
     /// The agent has restarted. All times begin again, because it has forgotten what it knew.
@@ -90,6 +90,8 @@ class Expectations {
     void add_role(Role role);
     void add_query_nodes();
     void add_hosts();
+    void find_what_is_wrong(Time now, bool has_just_restarted);
+    bool has_happened(const std::optional<Time>& at, milliseconds within) const;
     void notice(Noticed& noticed, const Server* node, const std::vector<const Server*>& needs);
     bool is_reached(const std::vector<const Server*>& servers) const;
     bool can_read_zookeeper() const;
@@ -104,6 +106,7 @@ class Expectations {
     std::vector<const Server*> masters_;
     std::vector<const Server*> brokers_;
     std::vector<Watched> all_;
+    std::vector<Watched*> wrong_;  ///< those that are wrong now
     std::set<std::string> firing_;
     std::set<std::string> kept_;  ///< firing, although the agent knows that all is right
     // What happened once and is reported for a quarter of an hour.
@@ -126,7 +129,9 @@ class Expectations {
     std::optional<Time> restarted_at_;     ///< the agent
     /// Servers that have not worked since the agent restarted, so it has never heard of them.
     std::set<const Server*> never_heard_;
-    Time now_{0};
+    bool is_druid_silent_ = false;
+    bool has_world_moved_ = false;  ///< since the last `step`
+    Time noted_at_{0};              ///< the last call of `note_leaders`
 };
 
 }  // namespace druidwatch::simulation

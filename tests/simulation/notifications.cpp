@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alerting/rules/inhibitions.hpp"
+
 namespace druidwatch::simulation {
 namespace {
 
@@ -34,21 +36,30 @@ bool fires_there(const Alert& alert) {
     return alert.state == alerting::AlertState::firing && !alert.in_maintenance;
 }
 
-}  // namespace
+/// The agent learns of the end of a consequence a moment after the end of its cause. If
+/// Alertmanager sends just then, it sends the consequence. The agent can't prevent that, so it is
+/// no mistake.
+bool has_just_resolved(const Alert& cause, WallTime now) {
+    return cause.state == alerting::AlertState::resolved && now - cause.resolved_at < 3s;
+}
 
-bool Notifications::is_inhibited(const Alert& alert, const std::vector<Alert>& alerts) const {
-    return std::ranges::any_of(inhibitions_, [&](const Inhibition& inhibition) {
+bool is_inhibited(const Alert& alert, const std::vector<Alert>& alerts, WallTime now) {
+    static const auto inhibitions = alerting::inhibitions({});
+    return std::ranges::any_of(inhibitions, [&](const Inhibition& inhibition) {
         const bool is_target =
             alert.key.tier == inhibition.target_tier &&
             std::ranges::find(inhibition.targets, alert.key.name) != inhibition.targets.end();
         const bool on_one_node =
             std::ranges::find(inhibition.equal, "node") != inhibition.equal.end();
         return is_target && std::ranges::any_of(alerts, [&](const Alert& source) {
-                   return fires_there(source) && has_source(inhibition, source) &&
+                   return (fires_there(source) || has_just_resolved(source, now)) &&
+                          has_source(inhibition, source) &&
                           (!on_one_node || source.key.node == alert.key.node);
                });
     });
 }
+
+}  // namespace
 
 bool Notifications::is_due(Time now) const {
     return std::ranges::any_of(groups_,
@@ -70,7 +81,7 @@ std::vector<std::string> Notifications::step(const std::vector<Alert>& alerts, T
         group.next_flush = now + next_sent_after;
         std::set<std::string> told;
         for (const auto* alert : members) {
-            if (is_inhibited(*alert, alerts)) continue;
+            if (is_inhibited(*alert, alerts, start_ + now)) continue;
             told.insert(fmt::format("{} {} {}", alert->key.tier, alert->key.name, alert->key.node));
         }
         if (!std::ranges::includes(group.told, told))

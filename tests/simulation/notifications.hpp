@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "alerting/alert.hpp"
-#include "alerting/rules/inhibitions.hpp"
 #include "simulation/server.hpp"
 
 namespace druidwatch::simulation {
@@ -16,6 +15,9 @@ namespace druidwatch::simulation {
 /// notification.
 class Notifications {
   public:
+    /// `start`: when the story began.
+    explicit Notifications(WallTime start) : start_(start) {}
+
     /// Takes the alerts of this moment. Returns the notifications that are sent now, each with the
     /// names of its alerts.
     std::vector<std::string> step(const std::vector<alerting::Alert>& alerts, Time now);
@@ -29,10 +31,7 @@ class Notifications {
         std::set<std::string> told;  ///< the alerts of the last notification
     };
 
-    bool is_inhibited(const alerting::Alert& alert,
-                      const std::vector<alerting::Alert>& alerts) const;
-
-    std::vector<alerting::Inhibition> inhibitions_ = alerting::inhibitions({});
+    WallTime start_;
     std::map<std::string, Group> groups_;
 };
 

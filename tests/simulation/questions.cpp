@@ -25,6 +25,15 @@ bool could_not_listen(Instant asked, milliseconds patience, Instant now) {
 void Question::ask_now(cluster::Trigger trigger) {
     is_due_now_ = true;
     trigger_ = trigger;
+    if (!attempt_) plan();
+}
+
+void Question::plan() {
+    if (attempt_) {
+        next_ = attempt_->asked.mono + patience_;
+    } else {
+        next_ = is_due_now_ ? Monotonic::min() : cadence_.due();
+    }
 }
 
 void Question::ask(Instant now) {
@@ -36,11 +45,12 @@ void Question::ask(Instant now) {
     }
     const auto attempt = answered(attempt_->asked, now, attempt_->trigger);
     if (!exchange_.ask(attempt)) {
-        if (now.mono - attempt.asked.mono < patience_) return;
+        if (now.mono - attempt.asked.mono < patience_) return plan();
         exchange_.give_up(attempt);
     }
     attempt_.reset();
     cadence_.finished(now.mono);
+    plan();
 }
 
 void SlowGate::step(Instant now) {

@@ -36,20 +36,20 @@ struct Exchange {
 template <class T>
 Exchange make_exchange(probes::Sink<T> sink,
                        std::type_identity_t<std::function<Reply<T>()>> reply) {
-    const auto record = [sink = std::move(sink)](const Attempt& attempt, Result<T> answer) {
-        sink({attempt.asked, attempt.answered, attempt.trigger, std::move(answer)});
-    };
-    return {.is_answered = [reply] { return reply().has_value(); },
-            .ask =
-                [reply, record](const Attempt& attempt) {
-                    auto answer = reply();
-                    if (answer) record(attempt, std::move(*answer));
-                    return answer.has_value();
-                },
-            .give_up =
-                [record](const Attempt& attempt) {
-                    record(attempt, std::unexpected(Failure{Reason::timed_out, {}, {}, {}}));
-                }};
+    return {
+        .is_answered = [reply] { return reply().has_value(); },
+        .ask =
+            [reply, sink](const Attempt& attempt) {
+                auto answer = reply();
+                if (answer)
+                    sink({attempt.asked, attempt.answered, attempt.trigger, *std::move(answer)});
+                return answer.has_value();
+            },
+        .give_up =
+            [sink](const Attempt& attempt) {
+                sink({attempt.asked, attempt.answered, attempt.trigger,
+                      std::unexpected(Failure{Reason::timed_out, {}, {}, {}})});
+            }};
 }
 
 /// Asks one question again and again, as `probes::Poller` does, but in simulated time.
@@ -62,17 +62,25 @@ class Question {
         : tier_(tier), cadence_(cadence), exchange_(std::move(exchange)), patience_(patience) {}
 
     void step(Instant now) {
-        if (attempt_ || is_due_now_ || now.mono >= cadence_.due()) ask(now);
+        if (now.mono >= next_) ask(now);
+    }
+    /// Call it when the world has moved: a server that was silent may answer now.
+    void look_for_answer() {
+        if (attempt_) next_ = Monotonic::min();
     }
     void ask_now(cluster::Trigger trigger = cluster::Trigger::poll);
-    void set_suspicious(bool so, Instant now) { cadence_.suspicious(so, now.mono); }
+    void set_suspicious(bool so, Instant now) {
+        if (cadence_.suspicious(so, now.mono)) plan();
+    }
     std::string_view tier() const { return tier_; }
 
   private:
     void ask(Instant now);
+    void plan();
 
     std::string_view tier_;
     probes::Cadence cadence_;
+    Monotonic next_ = cadence_.due();  ///< when it has something to do
     Exchange exchange_;
     milliseconds patience_;
     std::optional<Attempt> attempt_;

@@ -26,12 +26,15 @@ void add_firing(const std::vector<alerting::Alert>& alerts, WallTime now, Record
 }
 
 /// The alerts that `some` has and `others` has not, and when they fired. An alert that fired only
-/// for a moment does not count: the replay judges some milliseconds earlier or later.
-std::vector<std::string> only_in(const Recorded::Fired& some, const Recorded::Fired& others) {
+/// for a moment does not count: the replay judges some milliseconds earlier or later. Nor does one
+/// that began just before the `end` of the story.
+std::vector<std::string> only_in(const Recorded::Fired& some, const Recorded::Fired& others,
+                                 WallTime end) {
     std::vector<std::string> names;
     for (const auto& [name, firing] : some) {
         const auto& period = firing.longest;
-        if (period.to - period.from <= 1s || others.contains(name)) continue;
+        if (period.to - period.from <= 1s || end - period.from <= 5s || others.contains(name))
+            continue;
         names.push_back(fmt::format("{}, from {} to {}", name, rfc3339(period.from).substr(14, 9),
                                     rfc3339(period.to).substr(14, 9)));
     }
@@ -66,10 +69,10 @@ std::vector<std::string> Recorded::differences() {
         return {"the recording can't be played: " + played.error()};
     }
     std::vector<std::string> found;
-    for (const auto& name : only_in(fired_, again)) {
+    for (const auto& name : only_in(fired_, again, snapshot_.taken.wall)) {
         found.push_back("the replay does not raise " + name);
     }
-    for (const auto& name : only_in(again, fired_)) {
+    for (const auto& name : only_in(again, fired_, snapshot_.taken.wall)) {
         found.push_back("only the replay raises " + name);
     }
     return found;

@@ -16,7 +16,8 @@ constexpr milliseconds step_length{50};
 struct Server {
     enum class Process { runs, frozen, stopped };
 
-    std::string name;  ///< as in a Scene: "m1"
+    std::string name;    ///< as in a Scene: "m1"
+    std::string node{};  ///< its host and port: "node1:8081"
     Process process = Process::runs;
     bool is_host_gone = false;           ///< its host answers nothing, not even a refusal
     bool is_cut_off_from_agent = false;  ///< only the path between it and the agent is broken

@@ -25,6 +25,9 @@ constexpr milliseconds alerts_read_every = 10s;
 constexpr std::uint64_t whole_hour_every = 500;
 /// Of so many seeds, one is recorded and replayed.
 constexpr std::uint64_t recorded_every = 50;
+/// Of so many seeds, one judges each of the first answers. The others wait until all have come.
+/// That second takes a sixth of a story's CPU time, and is almost the same in each story.
+constexpr std::uint64_t start_judged_every = 10;
 
 /// The remainder is 3 to leave out the recorded seeds, whose agent must not restart.
 Cuts cuts_of(std::uint64_t seed) {
@@ -39,11 +42,12 @@ class Story {
     explicit Story(std::uint64_t seed)
         : chance_(seed),
           srvr_only_(chance_.one_in(3)),
-          world_(chance_, chance_.one_in(2) ? 30s : 6s),
+          world_(clock_, chance_, chance_.one_in(2) ? 30s : 6s),
           agent_(world_, chance_, start, srvr_only_),
           expectations_(world_, srvr_only_, start.wall),
           is_whole_hour_(seed % whole_hour_every == 0),
           faults_(is_whole_hour_ ? draw_hour(chance_) : draw_story(chance_, cuts_of(seed))) {
+        if (seed % start_judged_every != 0) agent_.judge_from(1s);
         if (chance_.one_in(3)) reload_at_ = chance_.between(0s, faults_.back().ends);
         if (seed % recorded_every == 0) {
             recorded_.emplace(test::small_cluster(), config::Global{}, start);
@@ -58,10 +62,11 @@ class Story {
 
     Report run() {
         while (!is_over()) {
-            now_ += step_length;
-            move_faults();
-            world_.step(now_);
-            expectations_.note_leaders(now_);
+            clock_.step();
+            now_ = clock_.now();
+            if (clock_.is_world_moving()) move_faults();
+            world_.step();
+            if (clock_.is_world_moving()) expectations_.note_leaders(now_);
             if (!world_.is_agent_starved) {
                 agent_.step(start + now_, now_);
                 if (recorded_ && now_ % 1s == 0ms) recorded_->look(agent_.known(), start + now_);
@@ -89,11 +94,10 @@ class Story {
 
     bool is_over() {
         if (is_whole_hour_) return now_ >= 1h;
+        if (now_ % compared_every != 0ms) return false;
         const bool is_any_left =
             std::ranges::any_of(faults_, [](const Fault& fault) { return fault.begin != nullptr; });
-        if (now_ % compared_every != 0ms || is_any_left || !is_healed_for(watched_after)) {
-            return false;
-        }
+        if (is_any_left || !is_healed_for(watched_after)) return false;
         if (now_ - *last_end_ > calm_within) {
             complain({"the agent does not become calm"});
             return true;
@@ -105,25 +109,25 @@ class Story {
 
     void move_faults() {
         for (auto& fault : faults_) {
-            if (fault.begin && now_ >= fault.begins) {
+            if (fault.begin && clock_.has_reached(fault.begins)) {
                 tell(fmt::format("{}, for {}", fault.text, human(fault.ends - fault.begins)));
                 std::exchange(fault.begin, nullptr)(world_);
                 if (fault.restarts_agent) restart_at_ = now_;
             }
-            if (fault.end && now_ >= fault.ends) {
+            if (fault.end && clock_.has_reached(fault.ends)) {
                 tell("over: " + fault.text);
                 std::exchange(fault.end, nullptr)(world_, now_);
                 last_end_ = now_;
             }
         }
-        if (reload_at_ && now_ >= *reload_at_) {
+        if (reload_at_ && clock_.has_reached(*reload_at_)) {
             tell(removes_broker_ ? "the agent reloads its configuration, which has no b2 any more"
                                  : "the agent reloads its configuration");
             reload_at_.reset();
             world_.druid.brokers().back().is_watched = !removes_broker_;
             agent_.reload(start + now_);
         }
-        if (restart_at_ && now_ >= *restart_at_) {
+        if (restart_at_ && clock_.has_reached(*restart_at_)) {
             tell("the agent restarts");
             restart_at_.reset();
             agent_.restart(start + now_);
@@ -216,6 +220,7 @@ class Story {
         }
     }
 
+    Clock clock_;
     Chance chance_;
     bool srvr_only_;
     World world_;
@@ -231,7 +236,7 @@ class Story {
     Time now_{0};
     std::set<std::string> firing_;
     std::set<std::string> told_left_;
-    Notifications notifications_;
+    Notifications notifications_{start.wall};
     std::string notified_;  ///< the last notification about warnings
     std::string page_;      ///< the first alert that paged somebody
     Time paged_at_{0};

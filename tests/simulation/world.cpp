@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "support/scene.hpp"
+
 namespace druidwatch::simulation {
 namespace {
 
@@ -21,26 +23,34 @@ milliseconds time_to_start(const Server& server) {
 
 }  // namespace
 
-World::World(Chance& chance, milliseconds timeout)
-    : ensemble(3, chance), druid(ensemble, databases, chance, timeout), session_timeout(timeout) {
+World::World(Clock& its_clock, Chance& chance, milliseconds timeout)
+    : clock(its_clock),
+      ensemble(3, clock, chance),
+      databases(clock),
+      druid(ensemble, databases, clock, chance, timeout),
+      session_timeout(timeout) {
     for (auto& member : ensemble.members()) servers_.push_back(&member.server);
     for (auto& server : databases.servers()) servers_.push_back(&server);
     for (auto& master : druid.masters()) servers_.push_back(&master.server);
     for (auto& broker : druid.brokers()) servers_.push_back(&broker.server);
     servers_.push_back(&druid.router().server);
     servers_.push_back(&druid.balancer());
+    for (auto* server : servers_) server->node = test::Scene::node(server->name);
 }
 
-void World::step(Time now) {
-    now_ = now;
+void World::step() {
+    if (!clock.is_world_moving()) {
+        databases.step(now());  // the log grows
+        return;
+    }
     std::erase_if(starts_, [&](const Start& start) {
-        if (now < start.at) return false;
+        if (!clock.has_reached(start.at)) return false;
         start.server->process = Server::Process::runs;
         return true;
     });
-    ensemble.step(now);
-    databases.step(now);
-    druid.step(now);
+    ensemble.step(now());
+    databases.step(now());
+    druid.step(now());
 }
 
 std::vector<const Server*> World::servers(std::string_view begin) const {

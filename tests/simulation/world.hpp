@@ -10,19 +10,20 @@ namespace druidwatch::simulation {
 /// A whole cluster, as `test::small_cluster()` describes it.
 class World {
   public:
-    World(Chance& chance, milliseconds session_timeout);
+    World(Clock& clock, Chance& chance, milliseconds session_timeout);
     World(const World&) = delete;
     World& operator=(const World&) = delete;
 
-    void step(Time now);
+    void step();
 
+    Clock& clock;
     Ensemble ensemble;
     Databases databases;
     Druid druid;
     milliseconds session_timeout;
     bool is_agent_starved = false;  ///< it gets no CPU time
 
-    Time now() const { return now_; }
+    Time now() const { return clock.now(); }
 
     /// All servers, each once.
     const std::vector<Server*>& servers() const { return servers_; }
@@ -40,7 +41,6 @@ class World {
     };
     std::vector<Server*> servers_;
     std::vector<Start> starts_;
-    Time now_{0};
 };
 
 }  // namespace druidwatch::simulation
