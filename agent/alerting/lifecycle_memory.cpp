@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "alerting/lifecycle.hpp"
+#include "cluster/every_track.hpp"
 
 // What a lifecycle gives to the agent's next start, and takes back.
 
@@ -59,7 +60,9 @@ void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now
         if (alert.state == AlertState::resolved) {
             entry.forget_at = capped_mono_of(alert.resolved_at + resolved_stays);
         } else {
-            entry.unseen_until = now.mono + unseen_stays;
+            // The ensemble needs no discovery. It has a verdict only while something is wrong.
+            const bool is_known = alert.key.node == cluster::whole_ensemble;
+            entry.unseen_until = now.mono + (is_known ? settling : unseen_stays);
         }
         std::vector<Instant> faults;
         for (const auto& at : fired_at) faults.push_back({mono_of(at, now), at});

@@ -119,13 +119,17 @@ bool Master::is_several_processes(Monotonic now) const {
 
 bool Master::record_duties(Observation<Duties> observation) {
     if (observation.answer) {
+        // A master that is elected again forgets its runs. The agent may have missed that if it
+        // could not ask for long.
+        const bool was_watched = duties.evidence(observation.asked.mono) != nullptr;
         std::vector<DutyProgress> progress;
         for (const auto& group : observation.answer->groups) {
             const auto before = std::ranges::find_if(
                 duty_progress, [&](const auto& one) { return one.group.name == group.name; });
             // The time of a pause does not count.
             const bool stands = before != duty_progress.end() && !before->group.paused &&
-                                !group.paused && before->group.last_run_end == group.last_run_end;
+                                !group.paused && before->group.last_run_end == group.last_run_end &&
+                                (was_watched || !group.last_run_end.empty());
             progress.push_back({group, stands ? before->moved : observation.answered});
         }
         duty_progress = std::move(progress);

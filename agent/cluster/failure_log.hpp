@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "base/result.hpp"
@@ -30,6 +31,9 @@ class FailureLog {
     /// The failures of about the last hour: one entry for each reason, the newest first. An entry
     /// may begin up to five minutes earlier. After very many failures, the oldest are missing.
     std::vector<FailurePeriod> last_hour(Monotonic now) const;
+
+    /// When the question last failed for this reason; nullopt if the log has no such failure.
+    std::optional<Monotonic> last_at(Reason reason) const;
 
   private:
     std::vector<FailurePeriod> periods_;  ///< ordered by their beginning

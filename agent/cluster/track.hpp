@@ -93,6 +93,9 @@ class Track {
     /// When the question last timed out or did not reach the node; nullopt if that never happened.
     std::optional<Monotonic> silent_at() const { return trouble().silent_at; }
 
+    /// When the node's host last refused the connection; nullopt if that did not happen lately.
+    std::optional<Monotonic> refused_at() const { return failures().last_at(Reason::refused); }
+
     /// Takes over the observations of `before`, but keeps its own limit for when they are too old.
     void continue_from(const Track& before) { past_ = before.past_; }
 

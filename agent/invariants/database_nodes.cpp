@@ -91,17 +91,6 @@ bool others_lost_their_standby(const MetadataView& view, const DatabaseNode& sta
            now - *since >= longest_restart;
 }
 
-/// Whether each client of the primary is a watched standby that answers. Another client may be a
-/// node that only the agent can't ask.
-bool streams_only_to_known(const MetadataView& view, const DatabaseState& leading, Monotonic now) {
-    return std::ranges::all_of(leading.clients, [&](const auto& client) {
-        return std::ranges::any_of(view.nodes, [&](const DatabaseNode& other) {
-            const auto* state = other.state.current(now);
-            return state && state->standby && find_client(leading, *state) == &client;
-        });
-    });
-}
-
 /// Whether another node has been the primary for so long that the old one would have started again.
 /// After the standbys have changed to the new primary, they no longer show whether the old one is
 /// down.
@@ -254,6 +243,15 @@ void add_obstacles_from_primary(std::vector<std::string>& obstacles, const Datab
 }
 
 }  // namespace
+
+bool streams_only_to_known(const MetadataView& view, const DatabaseState& leading, Monotonic now) {
+    return std::ranges::all_of(leading.clients, [&](const auto& client) {
+        return std::ranges::any_of(view.nodes, [&](const DatabaseNode& other) {
+            const auto* state = other.state.current(now);
+            return state && state->standby && find_client(leading, *state) == &client;
+        });
+    });
+}
 
 bool needs_no_receiver(const DatabaseState& state) {
     return state.product == Product::postgresql && !is_streaming(state) &&

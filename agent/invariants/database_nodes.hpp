@@ -49,6 +49,11 @@ cluster::EvidenceList evidence_about_lost(const cluster::MetadataView& view,
 /// agent can't judge, it is that host. The view must have an endpoint.
 const cluster::DatabaseNode& host_of_druid(const cluster::MetadataView& view, Monotonic now);
 
+/// Whether each client of the primary is a watched standby that answers. Another client may be a
+/// node that only the agent can't ask.
+bool streams_only_to_known(const cluster::MetadataView& view, const cluster::DatabaseState& leading,
+                           Monotonic now);
+
 /// The lineage (identity of the data) that a node should have: the primary's, or else the one that
 /// most nodes tell.
 std::string expected_lineage(const cluster::MetadataView& view, Monotonic now);

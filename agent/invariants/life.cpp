@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "invariants/ensemble.hpp"
 #include "invariants/witness.hpp"
 
 namespace druidwatch::invariants {
@@ -24,6 +25,8 @@ std::optional<bool> announced(const ClusterView& view, const cluster::Process& p
         const auto also = view.zookeeper->announced(name, now);
         if (also && (!found || *also)) found = also;
     }
+    // While ZooKeeper can't write, a process that has started again can't announce itself.
+    if (found == false && !is_quorum_proven(*view.zookeeper, now)) return {};
     return found;
 }
 

@@ -36,12 +36,17 @@ std::optional<Ensemble> ensemble_of(const ClusterView& view, Monotonic now) {
     return view.zookeeper ? std::optional(assess(*view.zookeeper, now)) : std::nullopt;
 }
 
-bool has_any_question_failed(const ClusterView& view) {
-    bool any = false;
-    cluster::for_each_track(view, [&](const cluster::Asked&, const auto& track) {
-        any = any || (track.newest() && !track.newest()->answer);
+/// A lost host has at least two nodes.
+bool do_several_nodes_fail(const ClusterView& view) {
+    const std::string* first = nullptr;
+    bool several = false;
+    cluster::for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
+        if (!track.newest() || track.newest()->answer) return;
+        if (&asked.node == &cluster::whole_ensemble) return;
+        if (!first) first = &asked.node;
+        several = several || first != &asked.node;
     });
-    return any;
+    return several;
 }
 
 /// For how long a host is remembered after all its nodes are up again. If it fails again and again,
@@ -231,7 +236,7 @@ std::optional<cluster::Evidence> proof_of_lost_host(const ClusterView& view,
 }
 
 void note_lost_hosts(ClusterView& view, Monotonic now) {
-    if (view.lost_hosts.empty() && !has_any_question_failed(view)) return;
+    if (view.lost_hosts.empty() && !do_several_nodes_fail(view)) return;
     const auto ensemble = ensemble_of(view, now);
     const auto tiers = down_by_tier(view, ensemble, now);
     const bool is_any_down = std::ranges::any_of(tiers, [](const auto& one) {

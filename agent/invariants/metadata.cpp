@@ -152,6 +152,14 @@ bool was_no_standby(const DatabaseNode& node, Monotonic now) {
     return node.state.failure(now) && before && !before->answer->standby && !before->answer->group;
 }
 
+/// Whether a node that the agent can't ask may have become a standby: it is not known to be down,
+/// and the primary streams to a client that the agent does not know.
+bool may_follow_unseen(const MetadataView& view, const DatabaseNode& node, Monotonic now) {
+    const auto* primary = view.primary(now);
+    return primary && life_of(view, node, now) != Life::down &&
+           !streams_only_to_known(view, *primary->state.current(now), now);
+}
+
 bool has_the_data_of(const DatabaseState& a, const DatabaseState& b) {
     return is_same_server(a, b) || (!a.lineage.empty() && a.lineage == b.lineage);
 }
@@ -304,7 +312,7 @@ Verdict no_failover_candidate(const MetadataView& view, Monotonic now) {
         const auto readiness = readiness_of(view, node, now);
         if (readiness == Readiness::ready) return holds();
         if (readiness == Readiness::leads) continue;
-        if (was_no_standby(node, now)) {
+        if (was_no_standby(node, now) && !may_follow_unseen(view, node, now)) {
             lost.push_back(node.node);
             continue;
         }

@@ -209,6 +209,20 @@ Verdict leader_health(const ClusterView& view, Role role, const Master& master, 
     return violated(std::move(text), std::move(evidence)).after(failover_budget(view));
 }
 
+/// When the master that is first in this latch was last silent; nullopt if that was before the
+/// latch was read.
+std::optional<Instant> first_was_silent_until(const ClusterView& view, Role role,
+                                              const cluster::Observation<cluster::Latch>& seen) {
+    if (seen.answer->contenders.empty()) return {};
+    for (const auto& master : view.druid->masters) {
+        if (!master.role(role) || !master.is_at(seen.answer->contenders.front().url)) continue;
+        const auto silent_at = master.role(role)->leads.silent_at();
+        if (silent_at >= seen.answered.mono)
+            return seen.answered + (*silent_at - seen.answered.mono);
+    }
+    return {};
+}
+
 /// Until when a silent master was first in the latch. Perhaps only the agent could not reach it,
 /// and it led until then.
 std::optional<Instant> led_unseen_until(const ClusterView& view, Role role) {
@@ -217,18 +231,13 @@ std::optional<Instant> led_unseen_until(const ClusterView& view, Role role) {
     std::optional<Instant> next_read;
     for (const auto& seen : latch->observations()) {
         if (!seen.answer) continue;
-        const auto until = std::exchange(next_read, seen.answered).value_or(seen.answered);
-        if (seen.answer->contenders.empty()) continue;
-        for (const auto& master : view.druid->masters) {
-            const auto silent_at =
-                master.role(role) ? master.role(role)->leads.silent_at() : std::nullopt;
-            if (silent_at < seen.answered.mono ||
-                !master.is_at(seen.answer->contenders.front().url))
-                continue;
-            return until + std::min(*silent_at - until.mono, Monotonic::duration{0});
-        }
+        const auto until = std::exchange(next_read, seen.answered);
+        const auto silent = first_was_silent_until(view, role, seen);
+        if (silent) return until && until->mono < silent->mono ? until : silent;
     }
-    return {};
+    const bool only_failures_are_left = !next_read && latch->last_answer();
+    return only_failures_are_left ? first_was_silent_until(view, role, *latch->last_answer())
+                                  : std::nullopt;
 }
 
 }  // namespace

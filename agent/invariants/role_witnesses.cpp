@@ -36,17 +36,15 @@ EvidenceList evidence_of_named_leaders(const ClusterView& view, Role role) {
     return list;
 }
 
-/// The leader that a master names, if it named the same one in the last `leader_answers_compared`
-/// answers.
-std::optional<std::string> settled_word(const cluster::Track<NamedLeader>& track, Monotonic now) {
-    const auto* newest = track.current(now);
+/// Since when a master names the same leader, by its last `leader_answers_compared` answers;
+/// nullopt if these differ. Its newest answer must name a leader.
+std::optional<Monotonic> names_one_leader_since(const cluster::Track<NamedLeader>& track) {
     const auto rounds = track.observations() | std::views::take(leader_answers_compared);
-    if (!newest || newest->url.empty() || rounds.size() < leader_answers_compared) return {};
     const bool always = std::ranges::all_of(rounds, [&](const auto& observation) {
-        return observation.answer && observation.answer->url == newest->url;
+        return observation.answer && observation.answer->url == track.newest()->answer->url;
     });
-    if (!always) return {};
-    return newest->url;
+    if (!always || rounds.size() < leader_answers_compared) return {};
+    return rounds.back().asked.mono;
 }
 
 /// Whether we know the name that the leader gives to others, because standbys redirect to that
@@ -141,7 +139,9 @@ Verdict candidacy_of(const ClusterView& view, Role role, const Master& master, M
 
 Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
     std::vector<std::string> named;
-    bool all_settled = true;
+    // In this time, each master has named its leader again and again. It may be empty.
+    auto settled_from = Monotonic::min();
+    auto settled_until = Monotonic::max();
     for (const auto& master : view.druid->masters) {
         const auto* answers = master.role(role);
         const auto* newest = answers ? answers->leader.current(now) : nullptr;
@@ -149,8 +149,9 @@ Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
         // since.
         if (!newest || newest->url.empty() || !answers->leads.current(now)) continue;
         if (answers->leader.newest()->asked.mono < view.druid->last_change(role)) continue;
-        const auto settled = settled_word(answers->leader, now);
-        all_settled = all_settled && settled;
+        const auto since = names_one_leader_since(answers->leader);
+        settled_from = std::max(settled_from, since.value_or(Monotonic::max()));
+        settled_until = std::min(settled_until, answers->leader.newest()->answered.mono);
         auto leader = view.druid->named_by(newest->url);
         if (std::ranges::find(named, leader) == named.end()) named.push_back(std::move(leader));
     }
@@ -162,7 +163,7 @@ Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
         return unknown("Masters name different leaders, but ZooKeeper has no quorum.",
                        evidence_of_named_leaders(view, role));
     }
-    if (!all_settled) {
+    if (settled_from > settled_until) {
         return unknown(
             "Masters name different leaders. The next answers will show whether they still do.",
             evidence_of_named_leaders(view, role));

@@ -130,13 +130,10 @@ Verdict initialized(const ClusterView& view, Role role, const Master& master, Mo
         return another_leads ? holds() : *unseen;
     }
     if (place != LatchPlace::first) return holds();
+    // The first entry is of an earlier session, so this process still waits.
+    if (has_older_entry(view, role, master, now)) return holds();
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
-    if (has_older_entry(view, role, master, now)) {
-        return unknown(fmt::format("The first entry of {} in the latch is of an earlier session.",
-                                   master.node),
-                       std::move(evidence));
-    }
     if (!is_quorum_proven(*view.zookeeper, now)) {
         return unknown(fmt::format("While ZooKeeper can't write, the first entry of {} may be of a "
                                    "session that has ended.",

@@ -105,13 +105,13 @@ bool serves_nobody_by_its_setting(const ZooKeeperMember& member, Monotonic now) 
            reach(member.new_session, now) == Reach::rejected;
 }
 
-/// Since when new sessions fail although the member runs. The time in which `ruok` was silent, too,
-/// does not count: a member that was frozen answers words again before it grants sessions.
+/// Since when new sessions fail although the member runs. The time in which `ruok` failed, too,
+/// does not count: a member that was frozen or down answers words again before it grants sessions.
 std::optional<Instant> fails_while_running_since(const ZooKeeperMember& member) {
     const auto since = fails_since(member);
-    const auto silent_at = member.ruok.silent_at();
-    if (since && silent_at && *silent_at > since->mono) return *since + (*silent_at - since->mono);
-    return since;
+    if (!since) return {};
+    const auto gone_at = std::max(member.ruok.silent_at(), member.ruok.refused_at());
+    return gone_at > since->mono ? *since + (*gone_at - since->mono) : since;
 }
 
 /// Whether another member has granted each of its last sessions in time, and was not silent lately.

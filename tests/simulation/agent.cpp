@@ -469,8 +469,11 @@ void Agent::judge() {
     judged_at_ = now.mono;
     alarm_ = std::min(known_->next_deadline(judged_at_).value_or(Monotonic::max()),
                       now.mono + WatchedCluster::renewal);
+    is_any_suspicious_ = false;
     const auto suspicious = [&](std::string_view tier) {
-        return known_->suspicious(tier, now.mono);
+        const bool is_so = known_->suspicious(tier, now.mono);
+        is_any_suspicious_ |= is_so;
+        return is_so;
     };
     const bool masters =
         suspicious("master") || suspicious("coordinator") || suspicious("overlord");
@@ -478,7 +481,7 @@ void Agent::judge() {
     std::string_view tier = "master";
     bool is_hurried = masters;
     const auto hurry = [&](auto& asked) {
-        if (std::exchange(tier, asked.tier()) != asked.tier()) {
+        if (std::exchange(tier, asked.tier()).data() != asked.tier().data()) {
             is_hurried = tier == "master" ? masters : suspicious(tier);
         }
         asked.set_suspicious(is_hurried, now_);
@@ -487,12 +490,6 @@ void Agent::judge() {
     std::ranges::for_each(slow_, hurry);
 }
 
-bool Agent::is_calm() const {
-    constexpr std::string_view tiers[] = {"zookeeper", "metadata", "master",   "coordinator",
-                                          "overlord",  "broker",   "balancer", "router"};
-    return std::ranges::none_of(tiers,
-                                [&](auto tier) { return known_->suspicious(tier, now_.mono); }) &&
-           known_->lifecycle().pending().empty();
-}
+bool Agent::is_calm() const { return !is_any_suspicious_ && known_->lifecycle().pending().empty(); }
 
 }  // namespace druidwatch::simulation

@@ -115,6 +115,7 @@ class Agent {
     std::size_t turn_ = 0;                            ///< of the Brokers behind the load balancer
     bool due_ = true;                                 ///< an answer means something new
     std::optional<bool> may_ask_blocking_questions_;  ///< in this step
+    bool is_any_suspicious_ = false;                  ///< of the tiers
     bool have_alerts_changed_ = false;
     Time judges_from_{0};
     Monotonic judged_at_{};

@@ -19,9 +19,9 @@ constexpr milliseconds flapping_within = 11min;
 /// How long an alert stays that has fired again and again. The agent says so in `Alert::kept`.
 constexpr milliseconds kept_longer = 6min;
 constexpr std::size_t changes_that_flap = 4;
-/// How long a question may take. The agent counts from when it asked, which may be before the
-/// fault.
-constexpr milliseconds asked_before = 2500ms;
+/// How much earlier than a fault the agent may count. It counts from when it asked, and a question
+/// may have failed for another reason just before.
+constexpr milliseconds asked_before = 5s;
 
 /// "master NodeDown m1" for the alert about node1:8081.
 std::string name_of(const alerting::AlertKey& key, const World& world) {
@@ -82,12 +82,6 @@ void Expectations::add_ensemble(bool srvr_only) {
         return member.server.works() && member.mode != Ensemble::Mode::looking &&
                !member.server.is_cut_off_from_ensemble;
     };
-    add(
-        "zookeeper QuorumAtRisk",
-        [&ensemble, in_sync] {
-            return ensemble.writes() && !std::ranges::all_of(ensemble.members(), in_sync);
-        },
-        Deadline{srvr_only ? 100s : 45s, members_});
     // If there was no quorum at first, the agent still counts from when it lost the member.
     add("zookeeper QuorumAtRisk", [&ensemble, in_sync] {
         return !ensemble.writes() || !std::ranges::all_of(ensemble.members(), in_sync);
@@ -98,6 +92,10 @@ void Expectations::add_ensemble(bool srvr_only) {
     });
     for (const auto& member : ensemble.members()) {
         const auto& name = member.server.name;
+        add(
+            "zookeeper QuorumAtRisk",
+            [&, in_sync] { return ensemble.writes() && !in_sync(member); },
+            Deadline{srvr_only ? 100s : 45s, members_});
         add(
             "zookeeper MemberDown " + name,
             [&] { return ensemble.writes() && member.server.is_stopped(); },
@@ -448,8 +446,10 @@ void Expectations::notice(Noticed& noticed, const Server* node,
 void Expectations::note_leaders(Time now) {
     const auto noted_before = std::exchange(noted_at_, now);
     has_world_moved_ = true;
-    if (!world_.is_agent_starved) starved_since_.reset();
-    if (world_.is_agent_starved && !starved_since_) starved_since_ = now;
+    if (world_.is_agent_starved || std::ranges::any_of(masters_, &Server::is_cut_off_from_agent)) {
+        const bool goes_on = blind_ && blind_->to == noted_before;
+        blind_ = {goes_on ? blind_->from : now, now};
+    }
     const auto& druid = world_.druid;
     for (const auto role : cluster::both_roles) {
         const auto slot = static_cast<std::size_t>(role);
@@ -507,7 +507,7 @@ void Expectations::step(Time now) {
         restarted_at_ = now;
     if (std::exchange(has_world_moved_, false)) find_what_is_wrong(now, has_just_restarted);
     if (is_druid_silent_) druid_silent_at_ = now;
-    for (auto* one : wrong_) one->last_wrong = now;
+    for (auto* one : wrong_) one->wrong_times.back().to = now;
 }
 
 void Expectations::find_what_is_wrong(Time now, bool has_just_restarted) {
@@ -517,29 +517,27 @@ void Expectations::find_what_is_wrong(Time now, bool has_just_restarted) {
     is_druid_silent_ =
         std::ranges::any_of(masters_, is_silent) || is_silent(&world_.druid.router().server);
     for (const auto* server : world_.servers()) {
-        if (server->works()) {
+        // Of a database, the agent must also learn which one streams to the other.
+        const bool is_database = std::ranges::count(databases_, server) > 0;
+        const bool one_streams = std::ranges::all_of(databases_, &Server::works) &&
+                                 (world_.databases.streams(0) || world_.databases.streams(1));
+        if (server->works() && (!is_database || one_streams)) {
             never_heard_.erase(server);
-        } else if (has_just_restarted) {
+        } else if (has_just_restarted && !server->works()) {
             never_heard_.insert(server);
         }
     }
-    const std::vector<const Server*> nobody;
     wrong_.clear();
     for (auto& one : all_) {
-        const auto& deadline = one.expectation.deadline;
         if (!one.expectation.is_wrong()) {
-            if (!one.was_seen_right && is_reached(deadline ? deadline->needs : nobody)) {
-                one.was_seen_right = true;
-            }
             one.wrong_since.reset();
             one.was_told = false;
             continue;
         }
-        if (!one.wrong_since) one.wrong_since = now;
-        const auto& aftermath = one.expectation.aftermath;
-        const bool was_seen_right = std::exchange(one.was_seen_right, false);
-        if (!one.last_wrong || (was_seen_right && now - *one.last_wrong > aftermath)) {
-            one.began = starved_since_.value_or(now);
+        if (!one.wrong_since) {
+            one.wrong_since = now;
+            const bool was_blind = blind_ && now - blind_->to <= asked_before;
+            one.wrong_times.push_back({was_blind ? blind_->from : now, now});
         }
         wrong_.push_back(&one);
     }
@@ -548,17 +546,19 @@ void Expectations::find_what_is_wrong(Time now, bool has_just_restarted) {
 /// Whether something that the alert reports is wrong, or was a moment ago.
 bool Expectations::is_justified(const std::string& alert, Time now) const {
     return std::ranges::any_of(all_, [&](const Watched& one) {
-        return one.expectation.alert == alert && one.last_wrong &&
-               now - *one.last_wrong <= one.expectation.aftermath;
+        return one.expectation.alert == alert &&
+               one.was_wrong_since(now - one.expectation.aftermath);
     });
 }
 
 /// Whether everything that the alert reports was right then.
 bool Expectations::was_right(const std::string& alert, Time at) const {
     return std::ranges::none_of(all_, [&](const Watched& one) {
-        if (one.expectation.alert != alert || !one.last_wrong) return false;
-        return one.expectation.looks_back() || (at + asked_before >= one.began &&
-                                                at <= *one.last_wrong + one.expectation.aftermath);
+        const auto& expected = one.expectation;
+        return expected.alert == alert && std::ranges::any_of(one.wrong_times, [&](Period wrong) {
+                   return expected.looks_back() ||
+                          (at + asked_before >= wrong.from && at <= wrong.to + expected.aftermath);
+               });
     });
 }
 
@@ -631,9 +631,8 @@ std::vector<std::string> Expectations::left_alerts() const {
         const auto longer = kept_.contains(name) ? kept_longer : 0ms;
         const bool is_justified = std::ranges::any_of(all_, [&](const Watched& one) {
             const auto& expected = one.expectation;
-            return expected.alert == name && one.last_wrong &&
-                   world_.now() - *one.last_wrong <=
-                       (expected.looks_back() ? expected.aftermath : longer);
+            const auto stays = expected.looks_back() ? expected.aftermath : longer;
+            return expected.alert == name && one.was_wrong_since(world_.now() - stays);
         });
         if (!is_justified) left.push_back("not resolved: " + name);
     }

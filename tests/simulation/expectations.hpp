@@ -64,15 +64,20 @@ class Expectations {
     std::vector<std::string> left_alerts() const;
 
   private:
+    struct Period {
+        Time from;
+        Time to;
+    };
     struct Watched {
         Expectation expectation;
-        std::optional<Time> wrong_since{};
-        std::optional<Time> last_wrong{};
-        /// Like `wrong_since`, but a time in which it was right ends it only if it was long enough,
-        /// and if the agent could see it.
-        Time began{0};
-        bool was_seen_right = true;  ///< since it was last wrong
+        std::optional<Time> wrong_since{};  ///< the deadline counts from here
+        /// Oldest first. If one began during `blind_`, it begins with that period.
+        std::vector<Period> wrong_times{};
         bool was_told = false;
+
+        bool was_wrong_since(Time time) const {
+            return !wrong_times.empty() && wrong_times.back().to >= time;
+        }
     };
     /// A node that is in charge, as the agent must have noticed it.
     struct Noticed {
@@ -124,7 +129,8 @@ class Expectations {
     std::array<bool, 2> writable_{true, false};
     std::array<Noticed, 2> noticed_leaders_;  ///< by Role
     Noticed noticed_primary_;
-    std::optional<Time> starved_since_;    ///< the agent gets no CPU time
+    std::optional<Period>
+        blind_;  ///< when the agent last had no CPU time, or did not reach a master
     std::optional<Time> druid_silent_at_;  ///< when a master or the Router was silent last
     std::optional<Time> restarted_at_;     ///< the agent
     /// Servers that have not worked since the agent restarted, so it has never heard of them.

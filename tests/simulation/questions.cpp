@@ -9,9 +9,9 @@ namespace {
 
 constexpr milliseconds answer_takes{2};
 
-Attempt answered(Instant asked, Instant now, cluster::Trigger trigger) {
-    const auto soonest = asked + answer_takes;
-    return {asked, soonest.mono > now.mono ? soonest : now, trigger};
+/// All answers of a step come at the same moment, because the agent judges them together.
+Attempt answered(Instant asked, Instant now, cluster::Trigger trigger = cluster::Trigger::poll) {
+    return {asked, now + answer_takes, trigger};
 }
 
 /// Whether the agent got no CPU time while it waited. Then the product drops what it gets, and asks
@@ -91,7 +91,7 @@ bool SlowRound::ask(const Part& part, Instant now) {
     if (!asked_) {
         if (!part.is_wanted()) return true;
         if (gate_.open && gate_.open->question == &part.exchange) {
-            part.exchange.give_up({gate_.open->asked, now});
+            part.exchange.give_up(answered(gate_.open->asked, now));
             return true;
         }
         if (!may_ask(now)) {
@@ -101,7 +101,7 @@ bool SlowRound::ask(const Part& part, Instant now) {
         gate_.limit.asked();
         asked_ = now;
     }
-    const auto attempt = answered(*asked_, now, cluster::Trigger::poll);
+    const auto attempt = answered(*asked_, now);
     if (part.exchange.ask(attempt)) {
         gate_.limit.settled();
         gate_.limit.in_time();

@@ -20,10 +20,16 @@ class Recorded {
     };
     struct Firing {
         std::optional<WallTime> since;  ///< nullopt: it does not fire now
-        Period longest;
+        std::optional<Period> longest;  ///< nullopt: it never fired
+    };
+    /// What happened to one alert.
+    struct Course {
+        Firing firing;
+        std::vector<WallTime> pending_ends;  ///< each time that its hold stopped running
+        bool is_pending = false;
     };
     /// By the name of the alert.
-    using Fired = std::map<std::string, Firing>;
+    using Alerts = std::map<std::string, Course>;
 
     Recorded(const config::Cluster& cluster, const config::Global& global, Instant begin);
 
@@ -38,7 +44,7 @@ class Recorded {
     recording::FrameWriter writer_;
     std::string text_;
     seconds looks_{0};
-    Fired fired_;
+    Alerts alerts_;
 };
 
 }  // namespace druidwatch::simulation

@@ -23,11 +23,16 @@ constexpr milliseconds compared_every = 250ms;
 constexpr milliseconds alerts_read_every = 10s;
 /// Of so many seeds, one plays a whole hour, for alerts that last for minutes.
 constexpr std::uint64_t whole_hour_every = 500;
-/// Of so many seeds, one is recorded and replayed.
-constexpr std::uint64_t recorded_every = 50;
 /// Of so many seeds, one judges each of the first answers. The others wait until all have come.
 /// That second takes a sixth of a story's CPU time, and is almost the same in each story.
 constexpr std::uint64_t start_judged_every = 10;
+
+/// Whether the story is recorded and replayed, which takes three times as long. That is each 50th
+/// story, but only each fifth of the whole hours.
+bool is_recorded(std::uint64_t seed) {
+    if (seed % whole_hour_every == 0) return seed / whole_hour_every % 5 == 1;
+    return seed % 50 == 0;
+}
 
 /// The remainder is 3 to leave out the recorded seeds, whose agent must not restart.
 Cuts cuts_of(std::uint64_t seed) {
@@ -49,7 +54,7 @@ class Story {
           faults_(is_whole_hour_ ? draw_hour(chance_) : draw_story(chance_, cuts_of(seed))) {
         if (seed % start_judged_every != 0) agent_.judge_from(1s);
         if (chance_.one_in(3)) reload_at_ = chance_.between(0s, faults_.back().ends);
-        if (seed % recorded_every == 0) {
+        if (is_recorded(seed)) {
             recorded_.emplace(test::small_cluster(), config::Global{}, start);
         } else if (reload_at_) {
             removes_broker_ = chance_.one_in(4);
@@ -130,6 +135,8 @@ class Story {
         if (restart_at_ && clock_.has_reached(*restart_at_)) {
             tell("the agent restarts");
             restart_at_.reset();
+            has_restart_hit_a_fault_ |=
+                !faults_.front().restarts_agent && now_ >= faults_.front().begins;
             agent_.restart(start + now_);
             expectations_.note_restart(now_);
         }
@@ -174,6 +181,9 @@ class Story {
         firing_ = std::move(firing);
     }
 
+    /// A restart of the agent during a fault is a second fault: the agent forgets its witnesses.
+    bool has_one_fault() const { return faults_.size() == 1 && !has_restart_hit_a_fault_; }
+
     /// A critical alert without a cause pages somebody. For one fault, this must happen only once.
     /// Alertmanager puts all alerts about masters into one notification, if they come in time.
     void note_page(const std::string& alert) {
@@ -190,7 +200,7 @@ class Story {
             is_about_masters(page_) && is_about_masters(alert) && now_ - paged_at_ <= group_wait;
         // The last watched Broker and the database may be on the same host.
         if (removes_broker_ && alert.starts_with("broker ") != page_.starts_with("broker ")) return;
-        if (faults_.size() > 1 || page_ == alert || is_same_page) return;
+        if (!has_one_fault() || page_ == alert || is_same_page) return;
         complain({fmt::format("a second page for one fault: {}, after {}", alert, page_)});
     }
 
@@ -204,7 +214,7 @@ class Story {
             if (sent.contains(" LeaderFlapping")) continue;
             // Its cause is the reload that has removed the second Broker.
             if (removes_broker_ && sent.starts_with("broker NoRedundancy")) continue;
-            const bool is_lost_host = faults_.size() == 1 && faults_.front().is_lost_host;
+            const bool is_lost_host = has_one_fault() && faults_.front().is_lost_host;
             if (is_lost_host && !notified_.empty()) {
                 complain({fmt::format("a second notification for one lost host: {}, after {}", sent,
                                       notified_)});
@@ -232,6 +242,7 @@ class Story {
     std::optional<Time> reload_at_;
     bool removes_broker_ = false;  ///< from the configuration, with the reload
     std::optional<Time> restart_at_;
+    bool has_restart_hit_a_fault_ = false;
     std::optional<Time> last_end_;
     Time now_{0};
     std::set<std::string> firing_;

@@ -103,6 +103,15 @@ TEST_CASE("after a restart, an alert stays until its target is discovered again"
     CHECK(agent.next_deadline() > Monotonic{} + 20s + Lifecycle::unseen_stays);
 }
 
+TEST_CASE("after a restart, an alert about the ensemble does not wait for a discovery") {
+    Agent agent({.key = {"production", "zookeeper", "MemberDown", "ensemble"}});
+    agent.sees(State::violated, 0s);
+    agent.restarts(20s);
+    CHECK(!agent.sees_no_target(21s));
+    CHECK(agent.sees_no_target(20s + settled));
+    CHECK(agent.alert() == AlertState::resolved);
+}
+
 TEST_CASE("after a restart, an alert about an event stays for as long as its row looks back") {
     auto failover = node_down();
     failover.hold = 0s;

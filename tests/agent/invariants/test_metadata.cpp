@@ -120,6 +120,16 @@ TEST_CASE("after a failover of two nodes, the lost one is named") {
     CHECK(verdict.text == "pg1:5432 does not answer, and no other node is a standby.");
 }
 
+TEST_CASE("an old primary that is silent may be the standby to which the new one streams") {
+    auto scene = healthy();
+    scene.at(1s).fails_database("pg1", Reason::timed_out).is_primary("pg2", 0x4000000, 2);
+    CHECK(pg(scene, "NoFailoverCandidate") == State::unknown);
+    auto alone = primary_state("pg2", 0x4000000, 2);
+    alone.clients.clear();
+    scene.at(2s).says_database("pg2", alone);
+    CHECK(pg(scene, "NoFailoverCandidate") == State::violated);
+}
+
 TEST_CASE("the advice for a provider's failover is only given for a single node") {
     auto scene = healthy();
     scene.at(1s).is_primary("pg1").is_primary("pg2");

@@ -52,6 +52,25 @@ TEST_CASE("a silent leader has led for as long as the latch named it") {
     CHECK(verdict.since->mono == scene.now() - 1s);
 }
 
+TEST_CASE("a silent leader may have led while the latch could not be read") {
+    auto scene = healthy();
+    for (auto when = 1s; when <= 9s; ++when) {
+        scene.at(when).fails_master("m1", Reason::timed_out).hides_latches();
+    }
+    scene.at(10s).denies_both("m1").denies_both("m2");
+    const auto verdict = judged(scene, "coordinator", "NoLeader");
+    REQUIRE(verdict.since);
+    CHECK(verdict.since->mono == scene.now() - 1s);
+}
+
+TEST_CASE("while ZooKeeper can't write, a silent process without an announcement may run") {
+    auto scene = healthy();
+    scene.at(1s).announces({"m1", "b1", "b2", "r1"}).fails_master("m2", Reason::timed_out);
+    CHECK(state(scene, "master", "NodeDown", "m2") == State::violated);
+    for (const auto* member : {"zk1", "zk2", "zk3"}) scene.fails_session(member, Reason::timed_out);
+    CHECK(state(scene, "master", "NodeDown", "m2") == State::unknown);
+}
+
 TEST_CASE("while ZooKeeper can't write, a place in the latch proves no standby") {
     auto scene = healthy();
     CHECK(coordinator(scene, "NoStandby") == State::holds);

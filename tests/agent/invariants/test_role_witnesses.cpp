@@ -38,6 +38,17 @@ TEST_CASE("masters that name different leaders in three rounds disagree") {
     CHECK(coordinator(scene, "LeadersDisagree") == State::unknown);  // one may have an old name
 }
 
+TEST_CASE("masters disagree only if they name different leaders at the same time") {
+    auto scene = healthy();
+    for (const auto when : {1s, 2s, 3s}) scene.at(when).names_leader("m2", "m2");
+    scene.at(4s).names_leader("m1", "m2");
+    for (const auto when : {5s, 6s, 7s}) scene.at(when).names_leader("m1", "m1");
+    scene.grants_session("zk1").leads("m1").denies("m2");
+    CHECK(coordinator(scene, "LeadersDisagree") == State::unknown);
+    scene.names_leader("m2", "m2");
+    CHECK(coordinator(scene, "LeadersDisagree") == State::violated);
+}
+
 TEST_CASE("one leader that is named by its plaintext and by its TLS port is one") {
     auto scene = healthy();
     scene.master("m1").also = {"m1:8281"};

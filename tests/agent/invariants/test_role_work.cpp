@@ -89,6 +89,16 @@ TEST_CASE("a leader that was frozen is asked for its work again before it is jud
     CHECK(it() == State::violated);
 }
 
+TEST_CASE("a short freeze of a leader shows only as a late answer to isLeader") {
+    auto scene = without_start_delay();
+    const auto it = [&] { return state(scene, "coordinator", "LeaderNotInitialized", "m1"); };
+    scene.at(3s).took(2s).fails_work("m1", Role::coordinator, Reason::timed_out);
+    scene.at(3500ms).took(1500ms).leads_both("m1");
+    CHECK(it() == State::violated);  // it may be slow for ever
+    scene.at(4s).took(1ms).leads_both("m1");
+    CHECK(it() == State::unknown);
+}
+
 TEST_CASE("who holds the latch and denies leading does not get ready") {
     auto scene = healthy();
     scene.at(1s).denies("m1");
@@ -103,7 +113,7 @@ TEST_CASE("who holds the latch and denies leading does not get ready") {
 TEST_CASE("a master that has started again does not lead by the entry of its earlier session") {
     auto scene = healthy();
     scene.at(1s).denies("m1").shows_latch(Role::coordinator, {"m1", "m2", "m1"});
-    CHECK(state(scene, "coordinator", "LeaderNotInitialized", "m1") == State::unknown);
+    CHECK(state(scene, "coordinator", "LeaderNotInitialized", "m1") == State::holds);
     scene.shows_latch(Role::coordinator, {"m1", "m2"});
     CHECK(state(scene, "coordinator", "LeaderNotInitialized", "m1") == State::violated);
 }
@@ -172,8 +182,9 @@ TEST_CASE("the first run after a start may come late and take long") {
         return state(scene, "coordinator", "DutiesStale", "m1");
     };
     CHECK(look(1h) == State::holds);  // it has started again, and leads as before
-    CHECK(look(1h + 10min) == State::holds);
+    for (auto at = 1h + 30s; at <= 1h + 10min; at += 30s) CHECK(look(at) == State::holds);
     CHECK(look(1h + 10min + 1s) == State::violated);
+    CHECK(look(1h + 20min) == State::holds);  // it may have been elected again meanwhile
     CHECK(look(2h, true) == State::holds);
     CHECK(look(2h + 1min) == State::holds);  // the pause has just ended
 }

@@ -363,11 +363,11 @@ TEST_CASE("the time in which no member granted sessions does not count for Sessi
     CHECK(look(25s) == State::violated);
 }
 
-TEST_CASE("the time in which a member was frozen does not count for SessionUnusable") {
+TEST_CASE("the time in which a member was frozen or down does not count for SessionUnusable") {
+    const auto reason = GENERATE(Reason::timed_out, Reason::refused);
     auto scene = healthy();
     for (auto when = 1s; when <= 30s; ++when) {
-        scene.at(when).again().fails_session("zk3", Reason::timed_out);
-        scene.fails_ruok("zk3", Reason::timed_out);
+        scene.at(when).again().fails_session("zk3", reason).fails_ruok("zk3", reason);
     }
     const auto look = [&](seconds when) {
         scene.at(when).again().says_imok("zk3").fails_session("zk3", Reason::timed_out);
