@@ -42,17 +42,25 @@ Instant begin_of_lead(const Claims& claims, const Claim& first) {
     return close ? between(earlier->answered, first.asked) : first.asked;
 }
 
-void note_whether_it_leads(std::optional<TimeWithoutLead>& did_not_lead,
-                           const Observation<bool>& observation) {
-    const bool is_silent =
-        !observation.answer && reach_of(observation.answer.error().reason) != Reach::down;
-    if (is_silent) return;
+bool is_silent(const Observation<bool>& observation) {
+    return !observation.answer && reach_of(observation.answer.error().reason) != Reach::down;
+}
+
+/// Call it before the observation is recorded.
+void note_whether_it_leads(RoleAnswers& answers, const Observation<bool>& observation) {
+    if (is_silent(observation)) return;
+    auto& did_not_lead = answers.did_not_lead;
     if (observation.answer && *observation.answer) {
         did_not_lead.reset();
         return;
     }
-    if (!did_not_lead) did_not_lead = {observation.asked.mono, observation.asked.mono};
-    did_not_lead->to = observation.answered.mono;
+    const TimeWithoutLead::Period begun{observation.asked.mono, observation.asked.mono};
+    if (!did_not_lead) {
+        did_not_lead = {.last = begun};
+    } else if (answers.leads.newest() && is_silent(*answers.leads.newest())) {
+        did_not_lead = {.last = begun, .before_silence = did_not_lead->last};
+    }
+    did_not_lead->last.to = observation.answered.mono;
 }
 
 }  // namespace
@@ -156,7 +164,7 @@ bool Balancer::record_answerer(Observation<AnsweredBy> observation) {
 bool DruidView::record_claim(Master& master, Role role, Observation<bool> observation) {
     auto& track = master.role(role)->leads;
     const auto did_not_lead = master.role(role)->did_not_lead;
-    note_whether_it_leads(master.role(role)->did_not_lead, observation);
+    note_whether_it_leads(*master.role(role), observation);
     auto& past = history[static_cast<std::size_t>(role)];
     const auto now = observation.answered;
     std::optional<Claim> claim;
@@ -206,10 +214,14 @@ Monotonic::duration DruidView::proved_gap(Role role, std::string_view old_leader
     const auto* answers = old == masters.end() ? nullptr : old->role(role);
     if (!answers || !answers->did_not_lead || !next) return {};
     // If the old leader was alive and then fell silent, it may have led again.
+    const auto& of_old = answers->did_not_lead->last;
     const auto* last = answers->leads.last_answer();
-    const bool was_alive = last && last->answered.mono == answers->did_not_lead->to;
-    const auto until = was_alive ? std::min(next->to, answers->did_not_lead->to) : next->to;
-    return std::max(until - answers->did_not_lead->from, Monotonic::duration{0});
+    const bool was_alive = last && last->answered.mono == of_old.to;
+    const auto overlap = [&](const TimeWithoutLead::Period& of_new) {
+        const auto until = was_alive ? std::min(of_new.to, of_old.to) : of_new.to;
+        return until - std::max(of_old.from, of_new.from);
+    };
+    return std::max({overlap(next->last), overlap(next->before_silence), Monotonic::duration{0}});
 }
 
 bool DruidView::has(Role role) const {

@@ -68,10 +68,15 @@ struct Process {
     bool is_at(std::string_view url) const;
 };
 
-/// For how long answers prove that a master did not lead: it denied, or it was down.
+/// When answers prove that a master did not lead: it denied, or it was down.
 struct TimeWithoutLead {
-    Monotonic from;
-    Monotonic to;
+    struct Period {
+        Monotonic from;
+        Monotonic to;
+    };
+
+    Period last;
+    Period before_silence{};  ///< it may have led while it was silent between the two
 };
 
 /// What a master answers about one of its roles.

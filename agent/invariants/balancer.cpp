@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::ptrdiff_t failures_that_count = 2;
 constexpr milliseconds newest_failure_within = 5s;
+constexpr milliseconds newest_pass_within = 7s;  // three requests in a row may time out
 constexpr milliseconds dead_broker_found_within = 1min;
 
 std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {
@@ -37,7 +38,8 @@ Verdict routes_of(const Balancer& balancer, Monotonic now) {
     const auto failed_between = std::count_if(newest_pass, passages.end(),
                                               [](const auto& passage) { return !passage.passed; });
     if (failed_between < failures_that_count ||
-        now - newest->answered.mono >= newest_failure_within) {
+        now - newest->answered.mono >= newest_failure_within ||
+        now - newest_pass->answered.mono >= newest_pass_within) {
         return holds();
     }
     return violated(fmt::format("{} still sends requests to a Broker that does not answer: {}.",

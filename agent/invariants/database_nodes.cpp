@@ -66,6 +66,15 @@ bool may_stream_elsewhere(const MetadataView& view, const DatabaseState& standby
     });
 }
 
+/// Whether a silent standby may be the primary now: no primary answers, but another node streams a
+/// newer timeline from somewhere. `last` is the last answer of the silent one.
+bool may_be_promoted_unseen(const MetadataView& view, const DatabaseState& last, Monotonic now) {
+    return !view.primary(now) && std::ranges::any_of(view.nodes, [&](const DatabaseNode& other) {
+        const auto* state = other.state.current(now);
+        return state && is_streaming(*state) && state->timeline > last.timeline;
+    });
+}
+
 /// Whether the nodes that streamed to a standby have lost it. PostgreSQL notices that a standby is
 /// gone after wal_sender_timeout (1 min). MySQL and MariaDB do not notice: their dump thread waits
 /// for the kernel, for a quarter of an hour. So if no other node can tell whether the standby is
@@ -78,7 +87,7 @@ bool others_lost_their_standby(const MetadataView& view, const DatabaseNode& sta
         if (&other != &standby && state && find_client(*state, last)) return false;
     }
     const auto since = standby.state.failing_since();
-    if (!since) return false;
+    if (!since || may_be_promoted_unseen(view, last, now)) return false;
     if (!standby.source.empty()) {
         // The source may have died, too, after it told that it had lost the standby.
         return std::ranges::any_of(view.nodes, [&](const DatabaseNode& other) {

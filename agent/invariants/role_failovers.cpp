@@ -45,13 +45,14 @@ Verdict failed_over(const ClusterView& view, Role role, Monotonic now) {
 
 /// Counts from the last proof of the old leader to the first proof of the new one. NoLeader counts
 /// its budget in the same way. If the agent got no answer from one of the two masters for longer,
-/// it does not know how long the failover took.
+/// it does not know how long the failover took. Then only the time with answers counts.
 Verdict failover_slow(const ClusterView& view, Role role, Monotonic now) {
     const auto* last = last_failover(view, role, now);
     if (!last) return holds();
     const auto took = last->first_proof_of_new.mono - last->last_proof_of_old.mono;
     const auto budget = failover_budget(view);
-    if (took <= budget || took - last->proved_gap > between_answers) return holds();
+    const bool is_proved = last->proved_gap > budget || took - last->proved_gap <= between_answers;
+    if (took <= budget || !is_proved) return holds();
     // `human` leaves out parts of a second, so both times may read the same.
     const auto how_long = human(took) == human(budget) ? "a little" : human(took) + ",";
     return violated(fmt::format("The failover of the {} from {} to {} took {} longer than {}.",

@@ -105,9 +105,9 @@ void Expectations::add_ensemble(bool srvr_only) {
             [&] { return ensemble.writes() && !member.server.works(); },
             Deadline{srvr_only ? 90s : 40s, members_});
         add("zookeeper MemberDown " + name, [&] { return !member.server.works(); });
-        // If the leader counts one of two members that the agent can't ask, nobody says which one.
-        add("agent TargetUnknown " + name, [this, &member] {
-            return member.server.is_stopped() &&
+        // While the agent can't ask another member, it may not learn what is wrong with this one.
+        add("agent TargetUnknown " + name, [this, &member, in_sync] {
+            return !in_sync(member) &&
                    std::ranges::any_of(members_, &Server::is_cut_off_from_agent);
         });
         if (srvr_only) {
@@ -283,9 +283,14 @@ void Expectations::add_role(Role role) {
         members_and_master.push_back(&master.server);
         add(
             fmt::format("{} LeaderNotInitialized {}", tier, name),
-            [&] { return state.leads && !state.works && master.server.works(); },
+            [&, this] {
+                return state.leads && !state.works && master.server.works() &&
+                       world_.ensemble.writes();
+            },
             Deadline{
                 .within = budget + 30s, .needs = members_and_master, .needs_slow_question = true});
+        add(fmt::format("{} LeaderNotInitialized {}", tier, name),
+            [&] { return state.leads && !state.works && master.server.works(); });
         add(fmt::format("{} LeaderNotInitialized {}", tier, name),
             [=, this] { return nobody_leads() && !world_.databases.take_writes(); });
         // A master that lost the ensemble gives up, but its session and its latch entry stay until
@@ -301,8 +306,16 @@ void Expectations::add_role(Role role) {
         };
         add(
             fmt::format("{} StandbyNotCandidate {}", tier, name),
-            [=, this] { return can_not_take_over() && world_.ensemble.writes(); },
+            [=, this] {
+                return can_not_take_over() && world_.ensemble.writes() &&
+                       std::ranges::none_of(members_, &Server::is_silent);
+            },
             Deadline{80s, {&master.server}});
+        // Each time that a member freezes, the agent may lose sight of the latch for some seconds.
+        add(
+            fmt::format("{} StandbyNotCandidate {}", tier, name),
+            [=, this] { return can_not_take_over() && world_.ensemble.writes(); },
+            Deadline{2min, {&master.server}});
         add(fmt::format("{} StandbyNotCandidate {}", tier, name), can_not_take_over);
     }
 }
@@ -377,6 +390,9 @@ void Expectations::add_query_nodes() {
         [this, &router] { return !router.server.works() && can_read_zookeeper(); },
         Deadline{world_.session_timeout + 30s, {&router.server}, true});
     add("router NodeDown r1", [&router] { return !router.server.works(); });
+    // The agent asks a Router for the leaders only if it knows that there is a quorum.
+    auto members_and_router = members_;
+    members_and_router.push_back(&router.server);
     const auto nobody_leads = [this] {
         return std::ranges::any_of(cluster::both_roles,
                                    [&](Role role) { return !world_.druid.leader(role); });
@@ -388,7 +404,7 @@ void Expectations::add_query_nodes() {
                    world_.ensemble.writes() && nobody_leads();
         },
         Deadline{.within = world_.session_timeout + 60s,
-                 .needs = {&router.server},
+                 .needs = members_and_router,
                  .needs_slow_question = true});
     add(
         "router NoLeaderRoute r1",

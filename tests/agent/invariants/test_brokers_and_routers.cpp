@@ -251,6 +251,14 @@ TEST_CASE("a balancer that loses every second request routes to a dead Broker") 
     CHECK(state(scene, "balancer", "RoutesToDead", "lb") == State::holds);
 }
 
+TEST_CASE("a balancer that passed one request long ago does not route to the dead") {
+    auto scene = healthy();
+    for (int i = 1; i <= 2; ++i) scene.at(i * 1s).fails_balancer(Reason::unavailable);
+    scene.at(3s).passes_balancer();
+    for (int i = 4; i <= 10; ++i) scene.at(i * 1s).fails_balancer(Reason::timed_out);
+    CHECK(state(scene, "balancer", "RoutesToDead", "lb") == State::holds);
+}
+
 TEST_CASE("a balancer that passes nothing is down, and does not merely route to the dead") {
     auto scene = healthy();
     for (int i = 1; i <= 20; ++i) scene.at(i * 1s).fails_balancer(Reason::refused);

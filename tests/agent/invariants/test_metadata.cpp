@@ -130,6 +130,16 @@ TEST_CASE("an old primary that is silent may be the standby to which the new one
     CHECK(pg(scene, "NoFailoverCandidate") == State::violated);
 }
 
+TEST_CASE("a silent standby may be the primary if the old primary streams a newer timeline") {
+    auto scene = healthy();
+    scene.at(1s).fails_database("pg2", Reason::timed_out);
+    scene.at(2s).is_standby("pg1", 0x4000000, "streaming", 2);
+    CHECK(pg(scene, "NodeDown", "pg2") == State::unknown);
+    CHECK(pg(scene, "NoPrimary") == State::unknown);
+    scene.at(3s).is_standby("pg1", 0x4000000, "", 2);
+    CHECK(pg(scene, "NoPrimary") == State::violated);
+}
+
 TEST_CASE("the advice for a provider's failover is only given for a single node") {
     auto scene = healthy();
     scene.at(1s).is_primary("pg1").is_primary("pg2");

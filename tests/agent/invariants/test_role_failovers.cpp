@@ -112,4 +112,20 @@ TEST_CASE("a leader that denied and then fell silent may have led again, so noth
     CHECK(state(scene, "coordinator", "FailoverSlow") == State::holds);
 }
 
+TEST_CASE("a failover is not proved to be slow if the new leader was silent in between") {
+    const bool was_silent = GENERATE(false, true);
+    auto scene = healthy();
+    for (auto when = 1s; when <= 50s; ++when) {
+        scene.at(when).denies("m1");
+        if (was_silent && when < 45s) {
+            scene.fails_master("m2", Reason::timed_out);
+        } else {
+            scene.denies("m2");
+        }
+    }
+    scene.at(51s).leads("m2");
+    const auto verdict = state(scene, "coordinator", "FailoverSlow");
+    CHECK(verdict == (was_silent ? State::holds : State::violated));
+}
+
 }  // namespace test_role_failovers
