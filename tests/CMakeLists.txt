@@ -84,8 +84,8 @@ druidwatch_tests(cli agent/cli NEEDS cli test_support)
 get_property(unit_tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${unit_tests} PROPERTIES LABELS unit TIMEOUT 300)
 
-# The same seeds each time. All alerts in their stories must be right.
-add_test(NAME simulation COMMAND simulate --seeds 1000)
+# The same seeds each time, for about two minutes. All alerts in their stories must be right.
+add_test(NAME simulation COMMAND simulate --seeds 20000)
 set_tests_properties(simulation PROPERTIES LABELS simulation TIMEOUT 600 PROCESSORS 2)
 # Later seeds that once had a mistake.
 foreach(seed 3757 4087 5199 6238 13515 18751 31850 34950 35500 36655 39939 40647 73498 109254 111368
