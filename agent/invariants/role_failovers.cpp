@@ -49,14 +49,16 @@ Verdict failed_over(const ClusterView& view, Role role, Monotonic now) {
 Verdict failover_slow(const ClusterView& view, Role role, Monotonic now) {
     const auto* last = last_failover(view, role, now);
     if (!last) return holds();
-    const auto took = last->first_proof_of_new.mono - last->last_proof_of_old.mono;
+    const auto between_proofs = last->first_proof_of_new.mono - last->last_proof_of_old.mono;
+    const bool was_seen = between_proofs - last->proved_gap <= between_answers;
+    const auto took = was_seen ? between_proofs : last->proved_gap;
     const auto budget = failover_budget(view);
-    const bool is_proved = last->proved_gap > budget || took - last->proved_gap <= between_answers;
-    if (took <= budget || !is_proved) return holds();
+    if (took <= budget) return holds();
     // `human` leaves out parts of a second, so both times may read the same.
     const auto how_long = human(took) == human(budget) ? "a little" : human(took) + ",";
-    return violated(fmt::format("The failover of the {} from {} to {} took {} longer than {}.",
-                                display_name(role), last->from, last->to, how_long, human(budget)),
+    return violated(fmt::format("The failover of the {} from {} to {} took {}{} longer than {}.",
+                                display_name(role), last->from, last->to,
+                                was_seen ? "" : "at least ", how_long, human(budget)),
                     evidence_of(*last))
         .from(last->ended);
 }

@@ -478,11 +478,17 @@ void Expectations::note_leaders(Time now) {
         const auto* leader = druid.leader(role);
         notice(noticed_leaders_[slot], leader ? &leader->server : nullptr, masters_);
         if (!leader) continue;
-        if (leaders_[slot] != leader || led_until_[slot] != noted_before) leads_since_[slot] = now;
+        const bool has_led_all_the_time =
+            leaders_[slot] == leader && led_until_[slot] == noted_before;
+        if (!has_led_all_the_time) leads_since_[slot] = now;
         if (leaders_[slot] && leaders_[slot] != leader) failover_[slot] = now;
+        // After a failover that the agent did not see, the same leader may be new to it.
+        const bool may_seem_new =
+            blind_ && failover_[slot] >= blind_->from && failover_[slot] <= blind_->to;
         const auto is_slow_after = [&](const Master* before, Time led_until) {
             // The agent counts from its last proof, which may be two seconds older.
-            return before && before != leader && now - led_until > world_.session_timeout + 2s;
+            return before && (before != leader || (may_seem_new && !has_led_all_the_time)) &&
+                   now - led_until > world_.session_timeout + 2s;
         };
         // The agent may or may not have seen a leader that led only for a moment.
         if (is_slow_after(leaders_[slot], led_until_[slot].value_or(now)) ||

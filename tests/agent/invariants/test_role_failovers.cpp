@@ -128,4 +128,12 @@ TEST_CASE("a failover is not proved to be slow if the new leader was silent in b
     CHECK(verdict == (was_silent ? State::holds : State::violated));
 }
 
+TEST_CASE("of a failover that was seen in part, only that part counts") {
+    auto scene = healthy();
+    for (auto when = 1s; when <= 41s; ++when) scene.at(when).denies("m1").denies("m2");
+    scene.at(60s).denies("m1").fails_master("m2", Reason::timed_out);
+    scene.at(61s).leads("m2");
+    CHECK(judged(scene, "coordinator", "FailoverSlow").text.contains("took at least 40 s, longer"));
+}
+
 }  // namespace test_role_failovers
