@@ -478,6 +478,7 @@ void Agent::judge() {
     const bool masters =
         suspicious("master") || suspicious("coordinator") || suspicious("overlord");
     // The questions of a tier follow each other, so one look at `suspicious` serves them all.
+    // The names of the tiers are compared by their address, which is faster.
     std::string_view tier = "master";
     bool is_hurried = masters;
     const auto hurry = [&](auto& asked) {

@@ -169,10 +169,10 @@ void Expectations::add_databases() {
     // Druid's address leads to one of two primaries.
     add("metadata EndpointNotPrimary", [=] { return leads(0) && leads(1); });
     add(
-        "metadata FailedOver", [this] { return has_happened(noticed_primary_.change, 10min); },
+        "metadata FailedOver", [this] { return is_recent(noticed_primary_.change, 10min); },
         Deadline{1s, databases_});
     add(
-        "metadata FailedOver", [this] { return has_happened(promotion_, event_lasts); }, {},
+        "metadata FailedOver", [this] { return is_recent(promotion_, event_lasts); }, {},
         seen_later);
     for (std::size_t i = 0; i < databases.servers().size(); ++i) {
         const auto& server = databases.servers()[i];
@@ -236,7 +236,7 @@ void Expectations::add_role(Role role) {
         });
     };
     // A leader may come and go between two comparisons, and the agent may see it.
-    const auto has_just_led = [=, this] { return has_happened(led_until_[slot], 1s); };
+    const auto has_just_led = [=, this] { return is_recent(led_until_[slot], 1s); };
     add(
         tier + " NoLeader", [=] { return nobody_leads() && !has_just_led() && !any_silent(); },
         Deadline{budget + 10s, masters_});
@@ -259,15 +259,14 @@ void Expectations::add_role(Role role) {
         Deadline{35s, masters_});
     add(tier + " NoStandby", has_no_standby);
     add(
-        tier + " FailedOver",
-        [=, this] { return has_happened(noticed_leaders_[slot].change, 10min); },
+        tier + " FailedOver", [=, this] { return is_recent(noticed_leaders_[slot].change, 10min); },
         Deadline{1s, masters_});
     add(
-        tier + " FailedOver", [=, this] { return has_happened(failover_[slot], event_lasts); }, {},
+        tier + " FailedOver", [=, this] { return is_recent(failover_[slot], event_lasts); }, {},
         seen_later);
     add(
-        tier + " FailoverSlow",
-        [=, this] { return has_happened(slow_failover_[slot], event_lasts); }, {}, seen_later);
+        tier + " FailoverSlow", [=, this] { return is_recent(slow_failover_[slot], event_lasts); },
+        {}, seen_later);
     add(
         tier + " LeaderFlapping", [=, this] { return changes_[slot].size() >= changes_that_flap; },
         {}, flapping_within);
@@ -442,7 +441,7 @@ void Expectations::add_hosts() {
     }
 }
 
-bool Expectations::has_happened(const std::optional<Time>& at, milliseconds within) const {
+bool Expectations::is_recent(const std::optional<Time>& at, milliseconds within) const {
     return at && !world_.clock.has_reached(*at + within);
 }
 
@@ -454,7 +453,7 @@ void Expectations::notice(Noticed& noticed, const Server* node,
         noticed.node = node;
         noticed.since = world_.now();
     }
-    if (!node || has_happened(noticed.since, noticed_within)) return;
+    if (!node || is_recent(noticed.since, noticed_within)) return;
     if (noticed.before && noticed.before != node) noticed.change = world_.now();
     noticed.before = node;
 }
@@ -497,7 +496,7 @@ void Expectations::note_leaders(Time now) {
         }
         leaders_[slot] = leader;
         led_until_[slot] = now;
-        if (has_happened(leads_since_[slot], 1s)) continue;
+        if (is_recent(leads_since_[slot], 1s)) continue;
         visible_leaders_[slot] = leader;
         visibly_led_until_[slot] = now;
     }

@@ -96,7 +96,7 @@ class Expectations {
     void add_query_nodes();
     void add_hosts();
     void find_what_is_wrong(Time now, bool has_just_restarted);
-    bool has_happened(const std::optional<Time>& at, milliseconds within) const;
+    bool is_recent(const std::optional<Time>& at, milliseconds within) const;
     void notice(Noticed& noticed, const Server* node, const std::vector<const Server*>& needs);
     bool is_reached(const std::vector<const Server*>& servers) const;
     bool can_read_zookeeper() const;
@@ -129,8 +129,8 @@ class Expectations {
     std::array<bool, 2> writable_{true, false};
     std::array<Noticed, 2> noticed_leaders_;  ///< by Role
     Noticed noticed_primary_;
-    std::optional<Period>
-        blind_;  ///< when the agent last had no CPU time, or did not reach a master
+    /// When the agent last had no CPU time, or did not reach a master.
+    std::optional<Period> blind_;
     std::optional<Time> druid_silent_at_;  ///< when a master or the Router was silent last
     std::optional<Time> restarted_at_;     ///< the agent
     /// Servers that have not worked since the agent restarted, so it has never heard of them.

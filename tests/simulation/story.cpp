@@ -23,11 +23,11 @@ constexpr milliseconds compared_every = 250ms;
 constexpr milliseconds alerts_read_every = 10s;
 /// Of so many seeds, one plays a whole hour, for alerts that last for minutes.
 constexpr std::uint64_t whole_hour_every = 500;
-/// Of so many seeds, one judges each of the first answers. The others wait until all have come.
-/// That second takes a sixth of a story's CPU time, and is almost the same in each story.
+/// In one of so many stories, the agent judges from its first answer on. In the others it begins
+/// after a second. That second needs much CPU time, and is almost the same in each story.
 constexpr std::uint64_t start_judged_every = 10;
 
-/// Whether the story is recorded and replayed, which takes three times as long. That is each 50th
+/// Whether the story is recorded and replayed, which needs much CPU time. That is each 50th
 /// story, but only each fifth of the whole hours.
 bool is_recorded(std::uint64_t seed) {
     if (seed % whole_hour_every == 0) return seed / whole_hour_every % 5 == 1;
@@ -135,7 +135,7 @@ class Story {
         if (restart_at_ && clock_.has_reached(*restart_at_)) {
             tell("the agent restarts");
             restart_at_.reset();
-            has_restart_hit_a_fault_ |=
+            has_restarted_in_fault_ |=
                 !faults_.front().restarts_agent && now_ >= faults_.front().begins;
             agent_.restart(start + now_);
             expectations_.note_restart(now_);
@@ -181,8 +181,8 @@ class Story {
         firing_ = std::move(firing);
     }
 
-    /// A restart of the agent during a fault is a second fault: the agent forgets its witnesses.
-    bool has_one_fault() const { return faults_.size() == 1 && !has_restart_hit_a_fault_; }
+    /// A restart of the agent during a fault is a second fault: the agent forgets what it saw.
+    bool has_one_fault() const { return faults_.size() == 1 && !has_restarted_in_fault_; }
 
     /// A critical alert without a cause pages somebody. For one fault, this must happen only once.
     /// Alertmanager puts all alerts about masters into one notification, if they come in time.
@@ -242,7 +242,7 @@ class Story {
     std::optional<Time> reload_at_;
     bool removes_broker_ = false;  ///< from the configuration, with the reload
     std::optional<Time> restart_at_;
-    bool has_restart_hit_a_fault_ = false;
+    bool has_restarted_in_fault_ = false;
     std::optional<Time> last_end_;
     Time now_{0};
     std::set<std::string> firing_;
