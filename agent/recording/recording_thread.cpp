@@ -1,5 +1,7 @@
 #include "recording/recording_thread.hpp"
 
+#include <pthread.h>
+
 #include <atomic>
 #include <expected>
 
@@ -12,6 +14,9 @@ namespace {
 /// A track keeps the last six answers and gets at most four in a second. So no answer is missed.
 constexpr milliseconds look_every{1s};
 
+/// With this name, `top -H` and the benchmark show how much CPU time the recording takes.
+void name_this_thread() { pthread_setname_np(pthread_self(), "recording"); }
+
 }  // namespace
 
 /// The object and the thread at the disk own this together. If that thread hangs, the object is
@@ -21,6 +26,7 @@ struct RecordingThread::Shared {
         : folder(std::move(settings.folder), settings.limit), log(std::move(its_log)) {}
 
     void write() {
+        name_this_thread();
         int broken_file = 0;
         while (const auto next = queue.next()) {
             // What follows a text that is missing can't be read.
@@ -67,14 +73,15 @@ bool RecordingThread::is_written() const { return shared_->works; }
 
 /// Looks at the newest snapshot each second, and once more at the end.
 void RecordingThread::look(const watch::SnapshotBoard& board, const std::stop_token& stop) const {
+    name_this_thread();
     std::mutex mutex;
     std::condition_variable_any woken;
     std::unique_lock lock(mutex);
-    watch::SnapshotPtr looked;
+    std::weak_ptr<const watch::Snapshot> looked;  // weak: an old snapshot takes much memory
     for (bool is_last = false; !is_last;) {
         is_last = woken.wait_for(lock, stop, look_every, [&] { return stop.stop_requested(); });
         const auto snapshot = board.latest();
-        if (!snapshot || (snapshot == looked && !is_last)) continue;
+        if (!snapshot || (snapshot == looked.lock() && !is_last)) continue;
         looked = snapshot;
         try {
             if (shared_->queue.look(snapshot, is_last)) continue;
