@@ -36,11 +36,16 @@ def cpu_seconds(server):
     return sum(cpu_by_thread(server).values())
 
 
+def cpu_seconds_of_threads(server, name):
+    """The CPU seconds of the running threads whose names begin with `name`."""
+    return sum(_seconds_if_named(thread, name) for thread in _threads(server))
+
+
 def lifetime_cpu_seconds(server, but_for=()):
     """The CPU seconds of all threads, also of those that have ended, exact to a hundredth. Leaves out running threads whose names begin
     with `but_for`."""
     words = Path(f"/proc/{server.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
-    left_out = sum(_seconds_if_named(thread, but_for) for thread in _threads(server)) if but_for else 0
+    left_out = cpu_seconds_of_threads(server, but_for) if but_for else 0
     return (int(words[11]) + int(words[12])) / os.sysconf("SC_CLK_TCK") - left_out
 
 
