@@ -1,9 +1,9 @@
 #include "recording/recording_thread.hpp"
 
-#include <pthread.h>
-
 #include <atomic>
 #include <expected>
+
+#include <pthread.h>
 
 #include "recording/recording_folder.hpp"
 #include "recording/recording_queue.hpp"
