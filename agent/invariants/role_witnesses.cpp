@@ -183,8 +183,16 @@ Verdict latch_mismatch(const ClusterView& view, Role role, Monotonic now) {
         if (place == LatchPlace::first) return holds();
     }
     // A member that has just lost the ensemble still tells the latch as it was.
-    const bool is_old = latch_of(view, role)->newest()->asked.mono < view.druid->last_change(role);
-    if (is_old) return unknown("The latch was read before the leader changed.");
+    const auto read_at = latch_of(view, role)->newest()->asked.mono;
+    if (read_at < view.druid->last_change(role)) {
+        return unknown("The latch was read before the leader changed.");
+    }
+    const auto has_restarted = [&](const cluster::Master* master) {
+        return master->role(role)->leads.refused_at() > read_at;
+    };
+    if (std::ranges::any_of(claimants, has_restarted)) {
+        return unknown("The latch was read before the leader restarted.");
+    }
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
     return violated(

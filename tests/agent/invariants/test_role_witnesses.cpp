@@ -104,6 +104,16 @@ TEST_CASE("who leads and does not hold the latch does not match it") {
     CHECK(coordinator(scene, "LatchMismatch") == State::unknown);
 }
 
+TEST_CASE("a latch that was read before the leader restarted proves no mismatch") {
+    auto scene = healthy();
+    scene.at(1s).shows_latch(Role::coordinator, {});
+    scene.at(2s).fails_master("m1", Reason::refused);
+    scene.at(3s).leads("m1");
+    CHECK(coordinator(scene, "LatchMismatch") == State::unknown);
+    scene.at(4s).shows_latch(Role::coordinator, {});
+    CHECK(coordinator(scene, "LatchMismatch") == State::violated);
+}
+
 TEST_CASE("whoever stands in the latch by a name that nobody is known by may be any master") {
     auto scene = healthy();
     cluster::Latch latch{.read_through = Scene::node("zk1")};
