@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "alerting/lifecycle.hpp"
+#include "invariants/verdict.hpp"
 #include "probes/slow_question_limit.hpp"
 #include "support/scene.hpp"
 
@@ -169,7 +171,7 @@ void Expectations::add_databases() {
     // Druid's address leads to one of two primaries.
     add("metadata EndpointNotPrimary", [=] { return leads(0) && leads(1); });
     add(
-        "metadata FailedOver", [this] { return is_recent(noticed_primary_.change, 10min); },
+        "metadata FailedOver", [this] { return must_tell_of(promotion_, noticed_primary_); },
         Deadline{1s, databases_});
     add(
         "metadata FailedOver", [this] { return is_recent(promotion_, event_lasts); }, {},
@@ -259,7 +261,8 @@ void Expectations::add_role(Role role) {
         Deadline{35s, masters_});
     add(tier + " NoStandby", has_no_standby);
     add(
-        tier + " FailedOver", [=, this] { return is_recent(noticed_leaders_[slot].change, 10min); },
+        tier + " FailedOver",
+        [=, this] { return must_tell_of(failover_[slot], noticed_leaders_[slot]); },
         Deadline{1s, masters_});
     add(
         tier + " FailedOver", [=, this] { return is_recent(failover_[slot], event_lasts); }, {},
@@ -350,6 +353,12 @@ void Expectations::add_query_nodes() {
             [&, this] { return broker.is_watched && !server.works() && can_read_zookeeper(); },
             Deadline{world_.session_timeout + 30s, {&server}, true});
         add("broker NodeDown " + server.name, [&server] { return !server.works(); });
+        // The agent had no CPU time to end the alert after the reload. After its restart, it waits
+        // whether it discovers the Broker again.
+        add("broker NodeDown " + server.name, [&, this] {
+            return !broker.is_watched &&
+                   is_recent(restarted_without_cpu_at_, alerting::Lifecycle::unseen_stays);
+        });
         add(
             "balancer Skewed " + server.name,
             [&druid, &broker] { return !druid.is_in_rotation(broker); }, {}, 15min);
@@ -445,6 +454,11 @@ bool Expectations::is_recent(const std::optional<Time>& at, milliseconds within)
     return at && !world_.clock.has_reached(*at + within);
 }
 
+/// The agent may have seen the failover long before it had to. Then its alert ends earlier, too.
+bool Expectations::must_tell_of(const std::optional<Time>& failover, const Noticed& noticed) const {
+    return is_recent(noticed.change, 10min) && is_recent(failover, invariants::event_lasts);
+}
+
 /// After some seconds without an obstacle, the agent must know who is in charge.
 void Expectations::notice(Noticed& noticed, const Server* node,
                           const std::vector<const Server*>& needs) {
@@ -515,6 +529,7 @@ void Expectations::note_restart(Time now) {
         if (one.wrong_since) one.wrong_since = now;
     }
     restarted_at_ = now;
+    if (world_.is_agent_starved) restarted_without_cpu_at_ = now;
     for (auto* noticed : {&noticed_leaders_[0], &noticed_leaders_[1], &noticed_primary_}) {
         noticed->since = now;
         noticed->before = nullptr;

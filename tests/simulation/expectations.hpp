@@ -98,6 +98,7 @@ class Expectations {
     void find_what_is_wrong(Time now, bool has_just_restarted);
     bool is_recent(const std::optional<Time>& at, milliseconds within) const;
     void notice(Noticed& noticed, const Server* node, const std::vector<const Server*>& needs);
+    bool must_tell_of(const std::optional<Time>& failover, const Noticed& noticed) const;
     bool is_reached(const std::vector<const Server*>& servers) const;
     bool can_read_zookeeper() const;
     bool is_justified(const std::string& alert, Time now) const;
@@ -133,6 +134,7 @@ class Expectations {
     std::optional<Period> blind_;
     std::optional<Time> druid_silent_at_;  ///< when a master or the Router was silent last
     std::optional<Time> restarted_at_;     ///< the agent
+    std::optional<Time> restarted_without_cpu_at_;
     /// Servers that have not worked since the agent restarted, so it has never heard of them.
     std::set<const Server*> never_heard_;
     bool is_druid_silent_ = false;
