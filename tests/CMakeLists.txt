@@ -87,7 +87,7 @@ set_tests_properties(${unit_tests} PROPERTIES LABELS unit TIMEOUT 300)
 # The same seeds each time, for about two minutes. All alerts in their stories must be right.
 add_test(NAME simulation COMMAND simulate --seeds 20000)
 set_tests_properties(simulation PROPERTIES LABELS simulation TIMEOUT 600 PROCESSORS 2)
-# Later seeds that once had a mistake.
+# Seeds that once had a mistake.
 foreach(seed 3757 4087 5199 6238 13515 18751 31850 34950 35500 36655 39939 40647 73498 93553 109254
              111368 122750 131865 134657 152854 154813 172122 184629 188172 221077 241801 244674
              250973 254579 269284 270000 277388 304889 306516 319700 322370 323553 325226 332550

@@ -77,7 +77,8 @@ void RecordingThread::look(const watch::SnapshotBoard& board, const std::stop_to
     std::mutex mutex;
     std::condition_variable_any woken;
     std::unique_lock lock(mutex);
-    std::weak_ptr<const watch::Snapshot> looked;  // weak: an old snapshot takes much memory
+    // This pointer is weak, so that the memory of an old snapshot is freed at once.
+    std::weak_ptr<const watch::Snapshot> looked;
     for (bool is_last = false; !is_last;) {
         is_last = woken.wait_for(lock, stop, look_every, [&] { return stop.stop_requested(); });
         const auto snapshot = board.latest();

@@ -353,8 +353,8 @@ void Expectations::add_query_nodes() {
             [&, this] { return broker.is_watched && !server.works() && can_read_zookeeper(); },
             Deadline{world_.session_timeout + 30s, {&server}, true});
         add("broker NodeDown " + server.name, [&server] { return !server.works(); });
-        // The agent had no CPU time to end the alert after the reload. After its restart, it waits
-        // whether it discovers the Broker again.
+        // The agent had no CPU time to end the alert after the reload. After a restart, it keeps
+        // the alert for a while, because it may discover the Broker again.
         add("broker NodeDown " + server.name, [&, this] {
             return !broker.is_watched &&
                    is_recent(restarted_without_cpu_at_, alerting::Lifecycle::unseen_stays);
@@ -454,7 +454,8 @@ bool Expectations::is_recent(const std::optional<Time>& at, milliseconds within)
     return at && !world_.clock.has_reached(*at + within);
 }
 
-/// The agent may have seen the failover long before it had to. Then its alert ends earlier, too.
+/// Whether FailedOver must fire now. The agent may have seen the failover long before `noticed`.
+/// Then its alert ends earlier, too.
 bool Expectations::must_tell_of(const std::optional<Time>& failover, const Noticed& noticed) const {
     return is_recent(noticed.change, 10min) && is_recent(failover, invariants::event_lasts);
 }

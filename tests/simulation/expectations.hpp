@@ -132,9 +132,9 @@ class Expectations {
     Noticed noticed_primary_;
     /// When the agent last had no CPU time, or did not reach a master.
     std::optional<Period> blind_;
-    std::optional<Time> druid_silent_at_;  ///< when a master or the Router was silent last
-    std::optional<Time> restarted_at_;     ///< the agent
-    std::optional<Time> restarted_without_cpu_at_;
+    std::optional<Time> druid_silent_at_;           ///< when a master or the Router was silent last
+    std::optional<Time> restarted_at_;              ///< the agent
+    std::optional<Time> restarted_without_cpu_at_;  ///< the agent
     /// Servers that have not worked since the agent restarted, so it has never heard of them.
     std::set<const Server*> never_heard_;
     bool is_druid_silent_ = false;
