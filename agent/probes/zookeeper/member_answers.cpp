@@ -23,6 +23,7 @@ namespace {
 
 constexpr std::string_view not_serving =
     "This ZooKeeper instance is not currently serving requests";
+constexpr std::string_view keeper_not_serving = "This instance is not currently serving requests";
 constexpr std::string_view not_whitelisted = " is not executed because it is not in the whitelist.";
 
 }  // namespace
@@ -31,7 +32,8 @@ Result<Serving> parse_serving(std::string_view word, std::string_view answer) {
     if (answer.empty()) {
         return std::unexpected(Failure{Reason::closed, {}, {}, "closed without an answer"});
     }
-    if (answer.starts_with(not_serving)) return Serving::no;
+    if (answer.starts_with(not_serving) || answer.starts_with(keeper_not_serving))
+        return Serving::no;
     if (answer.starts_with(word) && answer.substr(word.size()).starts_with(not_whitelisted)) {
         return std::unexpected(
             Failure{Reason::not_allowed,

@@ -154,7 +154,10 @@ Result<SessionEvent> SessionHandshake::interpret() const {
         .timeout = milliseconds{get<std::int32_t>(frame, 4)},
         .read_only = frame.size() > grant_without_read_only && frame[grant_without_read_only] != 0,
     };
-    if (granted.id == 0 || granted.timeout <= 0ms) {
+    // ClickHouse Keeper without a leader denies a session with the protocol version 42 and the id
+    // -1.
+    const bool is_known_version = get<std::int32_t>(frame, 0) == 0;
+    if (!is_known_version || granted.id == 0 || granted.timeout <= 0ms) {
         return std::unexpected(failed(Reason::unavailable, "the session was denied"));
     }
     return granted;

@@ -197,6 +197,9 @@ TEST_CASE("a denied session, another protocol and a frame that is too long are f
     auto denied = grant();
     denied.replace(8, 12, 12, '\0');
     CHECK(failure_of(denied) == Reason::unavailable);
+    auto of_keeper = grant();  // ClickHouse Keeper without a leader
+    of_keeper[7] = 42;
+    CHECK(failure_of(of_keeper) == Reason::unavailable);
     CHECK(failure_of("HTTP/1.1 400 Bad Request\r\n\r\n") == Reason::too_large);
     CHECK(failure_of(bytes({0, 0, 0, 16}) + std::string(16, '\0')) == Reason::protocol);
     CHECK(failure_of(bytes({0x7f, 0xff, 0xff, 0xff})) == Reason::too_large);
