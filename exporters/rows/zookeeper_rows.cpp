@@ -24,9 +24,15 @@ std::string trouble(const ZooKeeperMember& member, bool alone, Monotonic now) {
 }
 
 NodeRow row_of(const ZooKeeperMember& member, bool alone, Monotonic now) {
-    const auto summary =
-        NodeReachSummary(now).add(member.new_session).add(member.state).add(member.ruok);
+    auto summary = NodeReachSummary(now).add(member.new_session).add(member.state).add(member.ruok);
+    // Words are asked less often than sessions, so their answers may be from before its end.
+    const auto last_answer = summary.row({}).last_answer;
+    if (reach(member.new_session, now) == cluster::Reach::down &&
+        last_answer < member.new_session.newest()->asked.wall) {
+        summary = NodeReachSummary(now).add(member.new_session);
+    }
     auto row = summary.row(member.node);
+    row.last_answer = last_answer;
     if (!summary.answers()) return row;
 
     const auto* state = member.state.current(now);

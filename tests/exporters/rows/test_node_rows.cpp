@@ -167,4 +167,10 @@ TEST_CASE(
     CHECK(leading(crashed) == 1);
 }
 
+TEST_CASE("a ZooKeeper member that refuses is down, whatever it answered before") {
+    test::Scene scene;
+    scene.all_is_well().at(1s).fails_session("zk1", Reason::refused);
+    CHECK(node_rows(scene.view(), scene.now()).front().nodes.front().state == NodeState::down);
+}
+
 }  // namespace test_node_rows
