@@ -163,7 +163,7 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaNoLeaderRoute"
+      - alertname =~ "DruidHa(NoLeaderRoute|NoBrokerRoute)"
       - tier = "router"
     equal: [druid_cluster]
   - source_matchers:
@@ -282,7 +282,7 @@ inhibit_rules:
       - tier = "master"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaNoLeader"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy)"
       - tier = "coordinator"
     equal: [druid_cluster]
   - source_matchers:
@@ -290,7 +290,7 @@ inhibit_rules:
       - tier = "master"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaNoLeader"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -462,6 +462,14 @@ inhibit_rules:
       - tier = "broker"
       - severity != "critical"
     equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaNoneServing"
+      - tier = "router"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(NodeDown|NoBrokerRoute)"
+      - tier = "router"
+    equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaHostDown"
       - tier = "router"

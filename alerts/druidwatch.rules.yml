@@ -972,12 +972,12 @@ groups:
               or last_over_time(druid_ha_alert_in_maintenance{invariant="NoneServing",tier="master"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
             ) == 1
-        for: 5s
+        for: 15s
         labels:
           severity: critical
           tier: master
         annotations:
-          summary: 'Every master is down.'
+          summary: 'No master answers.'
           description: '{{ $labels.druid_cluster }} has no master.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/NoneServing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
@@ -1441,7 +1441,7 @@ groups:
           severity: warning
           tier: coordinator
         annotations:
-          summary: 'A standby is not in the latch, so it can''t take over.'
+          summary: 'A standby takes no part in the election, so it can''t take over.'
           description: '{{ $labels.druid_cluster }} has a standby Coordinator that can''t take over: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/StandbyNotCandidate{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderFlapping
@@ -1473,8 +1473,8 @@ groups:
           severity: warning
           tier: coordinator
         annotations:
-          summary: 'The leader changes too often.'
-          description: '{{ $labels.druid_cluster }} changes its leading Coordinator too often.'
+          summary: 'The masters hold too many elections.'
+          description: '{{ $labels.druid_cluster }} elects its leading Coordinator too often.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeaderFlapping{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailoverSlow
         expr: |-
@@ -1537,7 +1537,7 @@ groups:
           severity: info
           tier: coordinator
         annotations:
-          summary: 'Another master is the leader now.'
+          summary: 'Another master says that it leads now.'
           description: '{{ $labels.druid_cluster }} has a new leading Coordinator.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/FailedOver{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDutiesStale
@@ -1869,7 +1869,7 @@ groups:
           severity: warning
           tier: overlord
         annotations:
-          summary: 'A standby is not in the latch, so it can''t take over.'
+          summary: 'A standby takes no part in the election, so it can''t take over.'
           description: '{{ $labels.druid_cluster }} has a standby Overlord that can''t take over: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/StandbyNotCandidate{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaLeaderFlapping
@@ -1901,8 +1901,8 @@ groups:
           severity: warning
           tier: overlord
         annotations:
-          summary: 'The leader changes too often.'
-          description: '{{ $labels.druid_cluster }} changes its leading Overlord too often.'
+          summary: 'The masters hold too many elections.'
+          description: '{{ $labels.druid_cluster }} elects its leading Overlord too often.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/LeaderFlapping{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaFailoverSlow
         expr: |-
@@ -1965,7 +1965,7 @@ groups:
           severity: info
           tier: overlord
         annotations:
-          summary: 'Another master is the leader now.'
+          summary: 'Another master says that it leads now.'
           description: '{{ $labels.druid_cluster }} has a new leading Overlord.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/FailedOver{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-broker
@@ -2228,7 +2228,7 @@ groups:
               or last_over_time(druid_ha_alert_in_maintenance{invariant="Down",tier="balancer"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
             ) == 1
-        for: 5s
+        for: 15s
         labels:
           severity: critical
           tier: balancer
@@ -2337,6 +2337,39 @@ groups:
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/balancer/SinglePoint{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-router
     rules:
+      - alert: DruidHaNoneServing
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="NoneServing",state="violated",tier="router"}
+              or last_over_time(druid_ha_invariant{invariant="NoneServing",state="violated",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NoneServing",tier="router"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="NoneServing",state="unknown",tier="router"}
+                or last_over_time(druid_ha_invariant{invariant="NoneServing",state="unknown",tier="router"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaNoneServing",alertstate="firing",tier="router"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="NoneServing",tier="router"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NoneServing",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 15s
+        labels:
+          severity: critical
+          tier: router
+        annotations:
+          summary: 'No Router answers queries.'
+          description: '{{ $labels.druid_cluster }} has no Router that answers queries.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/router/NoneServing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
           (
@@ -2436,6 +2469,39 @@ groups:
           summary: 'A Router does not reach a leader.'
           description: '{{ $labels.druid_cluster }} has a Router that does not reach a leader: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/router/NoLeaderRoute{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNoBrokerRoute
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NoBrokerRoute",state="violated",tier="router"}
+              or last_over_time(druid_ha_invariant{invariant="NoBrokerRoute",state="violated",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NoBrokerRoute",tier="router"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NoBrokerRoute",state="unknown",tier="router"}
+                or last_over_time(druid_ha_invariant{invariant="NoBrokerRoute",state="unknown",tier="router"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNoBrokerRoute",alertstate="firing",tier="router"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NoBrokerRoute",tier="router"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NoBrokerRoute",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 15s
+        labels:
+          severity: warning
+          tier: router
+        annotations:
+          summary: 'A Router does not pass queries to the Brokers.'
+          description: '{{ $labels.druid_cluster }} has a Router that does not pass queries to the Brokers: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/router/NoBrokerRoute{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-agent
     rules:
       - alert: DruidHaTargetUnknown

@@ -94,7 +94,7 @@ foreach(seed 3757 4087 5199 6238 13515 18751 31850 34950 35500 36655 39939 40647
              340083 341337 349214 353232 372420 382727 384292 390440 392949 394082 409866 415837
              421389 435711 452090 462213 472121 494461 503350 504900 506297 525987 527878 542858
              549775 551847 558654 559300 563697 565181 632931 686662 689433 715157 752687 791712
-             793882 842154 884275 935592 986074 1038403 1109896 1147000)
+             793882 842154 884275 935592 986074 1038403 1109896 1147000 2030293)
   add_test(NAME simulation_${seed} COMMAND simulate --first ${seed} --seeds 1)
   set_tests_properties(simulation_${seed} PROPERTIES LABELS simulation TIMEOUT 600)
 endforeach()
@@ -113,7 +113,7 @@ function(druidwatch_python_tests label timeout)
       ENVIRONMENT "DRUIDWATCH_BINARY=$<TARGET_FILE:druidwatch>;PAGE_SERVER=$<TARGET_FILE:page_server>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/lab")
     # Figures are promises of the program as shipped, so they run on that build. A footprint is CPU
     # time, and may be taken beside other tests.
-    if(name MATCHES "^(start|detection)$")
+    if(name MATCHES "^(start|detection|outages)$")
       set_tests_properties(${label}_${name} PROPERTIES LABELS figures)
     elseif(name MATCHES "footprint$")
       set_tests_properties(${label}_${name} PROPERTIES LABELS "figures;footprint" COST 1000)
@@ -136,7 +136,7 @@ function(druidwatch_python_tests label timeout)
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK ${name})
     elseif(name STREQUAL "notifications")
       # no lane
-    elseif(name MATCHES "^(start|detection)$")
+    elseif(name MATCHES "^(start|detection|outages)$")
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK "druid;zookeeper;servers")
     elseif(name MATCHES "^(druid|dashboards|one_page|restarts|bad_targets)")
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK druid)

@@ -61,11 +61,13 @@ std::string link_to_runbook(std::string_view runbooks, std::string_view runbook)
 }
 
 std::map<std::string, std::string> annotations_of(const Alert& alert, const AgentLinks& links) {
-    std::map<std::string, std::string> annotations{{"summary", alert.summary},
-                                                   {"description", alert.description},
-                                                   {"evidence", lines_of(alert.evidence)},
-                                                   {"probable_cause", alert.probable_cause},
-                                                   {"agent", links.agent}};
+    std::map<std::string, std::string> annotations{
+        {"summary", alert.summary},
+        {"description", alert.description},
+        {"evidence", lines_of(alert.evidence)},
+        {"probable_cause", alert.probable_cause},
+        {"probable_cause_text", invariants::describe_cause(alert.probable_cause)},
+        {"agent", links.agent}};
     if (!is_watchdog(alert)) {
         annotations.emplace("violated_since", rfc3339(alert.violated_since));
     }

@@ -27,17 +27,20 @@ bool is_violated(const JudgedInvariant& judged, std::string_view node = {}) {
     });
 }
 
-/// The first of the row's causes that is violated now: "zookeeper QuorumLost"; empty if none is.
-std::string cause_of(const Invariant& invariant, std::string_view node,
-                     const std::vector<JudgedInvariant>& judged) {
+/// Finds the first of the row's causes that is violated now, and those that hold.
+void find_causes(Judgement& judgement, const Invariant& invariant,
+                 const std::vector<JudgedInvariant>& judged) {
     for (const auto& id : invariant.because_of) {
         const auto row = std::ranges::find_if(
             judged, [&](const auto& other) { return other.invariant->id == id; });
         if (row == judged.end()) continue;
         const bool same_node = invariants::on_the_same_node(invariant, *row->invariant);
-        if (is_violated(*row, same_node ? node : "")) return to_string(id);
+        if (judgement.cause.empty() && is_violated(*row, same_node ? judgement.key.node : "")) {
+            judgement.cause = to_string(id);
+        }
+        const auto is_holding = [](const Verdict& one) { return one.state == State::holds; };
+        if (std::ranges::all_of(row->verdicts, is_holding)) judgement.absent_causes.push_back(id);
     }
-    return {};
 }
 
 /// `shipped`: the severity in the catalog.
@@ -135,11 +138,11 @@ std::vector<Judgement> make_judgements(const std::string& cluster,
             judgement.hold = verdict.hold.value_or(invariant->hold);
             judgement.keep_firing = invariant->keep_firing;
             judgement.looks_back = invariant->looks_back;
-            judgement.state = verdict.state;
+            judgement.state = alerts && verdict.ends_alert ? State::holds : verdict.state;
             judgement.summary = invariant->summary;
             judgement.possible_causes = invariant->because_of;
             judgement.since = verdict.since;
-            if (is_wrong) judgement.cause = cause_of(*invariant, verdict.node, judged);
+            if (is_wrong) find_causes(judgement, *invariant, judged);
             if (is_wrong || !alerts) {
                 judgement.text = verdict.text;
                 judgement.evidence = verdict.evidence;

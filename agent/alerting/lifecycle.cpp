@@ -120,6 +120,27 @@ std::string Lifecycle::cause_in_the_past(const Judgement& judgement) const {
     return {};
 }
 
+/// Call it before `happened_at` is updated.
+void Lifecycle::update_cause(Entry& entry, const Judgement& judgement) const {
+    // The answers that show a cause may come some seconds after those that show its consequence.
+    constexpr milliseconds cause_seen_within = 15s;
+    auto& alert = entry.alert;
+    const bool is_event = judgement.looks_back > 0ms && judgement.since;
+    if (entry.was_kept) entry.ruled_out.clear();  // the fault has ended, and is here again
+    if (!is_event && entry.violated_for >= cause_seen_within) {
+        entry.ruled_out.insert(judgement.absent_causes.begin(), judgement.absent_causes.end());
+    }
+    const auto is_it = [&](invariants::InvariantId id) { return to_string(id) == judgement.cause; };
+    const bool began_later = is_event ? alert.happened_at == judgement.since->wall
+                                      : std::ranges::any_of(entry.ruled_out, is_it);
+    const auto cause =
+        began_later && judgement.cause != alert.probable_cause ? "" : judgement.cause;
+    // A cause that fired stays the cause, even if it ends first. A cause that was violated only for
+    // a moment does not, as in every election of ZooKeeper.
+    if (!cause.empty() || !entry.cause_fired) alert.probable_cause = cause;
+    entry.cause_fired = entry.cause_fired || fires(alert.key.cluster, cause);
+}
+
 bool Lifecycle::record_violation(Entry& entry, const Judgement& judgement, Instant now) {
     auto& alert = entry.alert;
     alert.unproved = false;
@@ -127,12 +148,9 @@ bool Lifecycle::record_violation(Entry& entry, const Judgement& judgement, Insta
     alert.summary = judgement.summary;
     alert.description = judgement.text;
     alert.evidence = judgement.evidence;
+    update_cause(entry, judgement);
     alert.happened_at.reset();
     if (judgement.looks_back > 0ms && judgement.since) alert.happened_at = judgement.since->wall;
-    // A cause that fired stays the cause, even if it ends first. A cause that was violated only for
-    // a moment does not, as in every election of ZooKeeper.
-    if (!judgement.cause.empty() || !entry.cause_fired) alert.probable_cause = judgement.cause;
-    entry.cause_fired = entry.cause_fired || fires(alert.key.cluster, judgement.cause);
     entry.hold = judgement.hold;
     entry.evidence_until = judgement.since.value_or(now).mono + judgement.looks_back;
     const bool fires_now = alert.state != AlertState::firing && entry.violated_for >= entry.hold;

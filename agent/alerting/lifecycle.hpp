@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,7 @@ struct Judgement {
     std::string cause;  ///< the first violated cause: "zookeeper QuorumLost"; empty if none is
     /// All causes in the row of the catalog, violated or not.
     std::span<const invariants::InvariantId> possible_causes;
+    std::vector<invariants::InvariantId> absent_causes{};  ///< those of them that hold now
     cluster::EvidenceList evidence;
     std::optional<Instant> since;  ///< since when it is violated, if the evidence tells it
     PeerVerdict peers{};           ///< what other agents prove about it
@@ -105,6 +107,8 @@ class Lifecycle {
         Monotonic proved_at;          ///< when the verdict was last `violated`
         std::string still_proved_by;  ///< the peer that proves what has ended for this agent
         bool cause_fired = false;     ///< the probable cause fired, too, while this was violated
+        /// Causes that were absent while this fault lasted. If they come, they have not caused it.
+        std::set<invariants::InvariantId> ruled_out{};
         /// Until when a firing alert is kept after its violation.
         std::optional<Monotonic> keep_until;
         /// Until when the verdict may report what happened at `since` (`looks_back`). After a
@@ -119,6 +123,7 @@ class Lifecycle {
     bool apply(const Judgement& judgement, Instant now);
     Entry begin(const Judgement& judgement, Instant now) const;
     bool record_violation(Entry& entry, const Judgement& judgement, Instant now);
+    void update_cause(Entry& entry, const Judgement& judgement) const;
     bool resolve_if_proved(Entry& entry, const Judgement& judgement, Instant now);
     bool fires(std::string_view cluster, std::string_view cause) const;
     std::string cause_in_the_past(const Judgement& judgement) const;

@@ -42,6 +42,9 @@ struct Failure {
     std::string attempted;  ///< "GET /druid/coordinator/v1/isLeader", "mntr", "new session"
     std::string target;     ///< host:port
     std::string answer;     ///< the error text, as the server or a library wrote it
+    int http_status = 0;    ///< 0 if no HTTP answer came, or if its body was not understood
+    /// For `timed_out`: the host accepted a new connection, so the network to it works.
+    bool was_accepted = false;
 
     bool operator==(const Failure&) const = default;
 };

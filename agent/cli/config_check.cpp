@@ -47,6 +47,18 @@ std::string describe(const config::Cluster& cluster) {
     return line;
 }
 
+/// A line for each part without which the agent never calls the cluster healthy.
+std::string what_is_missing(const config::Druid& druid) {
+    if (druid.finds_all_kinds()) return {};
+    std::string text;
+    if (druid.coordinators.empty())
+        text += "    No Coordinator is watched, so the health stays unknown: add coordinators\n";
+    if (druid.brokers.empty() && druid.routers.empty() && druid.load_balancers.empty()) {
+        text += "    No query is tried, so the health stays unknown: add brokers or routers\n";
+    }
+    return text;
+}
+
 /// Returns an empty text for a window that is over.
 std::string describe(const config::Maintenance& window, WallTime now) {
     if (window.to <= now) return {};
@@ -71,6 +83,7 @@ std::string summary_of(const config::Config& config, WallTime now) {
     std::string text;
     for (const auto& cluster : config.clusters) {
         text += fmt::format("  {}: {}\n", cluster.name, describe(cluster));
+        if (cluster.druid) text += what_is_missing(*cluster.druid);
         if (!cluster.druid) {
             text += fmt::format("    Druid is not watched: add druid: {}\n",
                                 cluster.zookeeper ? "{}" : "{coordinators: [http://host:8081]}");

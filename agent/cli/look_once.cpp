@@ -9,11 +9,21 @@
 namespace druidwatch::cli {
 namespace {
 
+/// The readiness through a balancer may pass while the first query still hangs.
+bool were_balancers_queried(const cluster::ClusterView& view) {
+    return !view.druid || std::ranges::all_of(view.druid->balancers, [](const auto& balancer) {
+        return balancer.query.newest() != nullptr;
+    });
+}
+
 /// Whether the round may end. Some verdicts need a second answer, so the round goes on for a while
 /// after all was asked.
 bool nothing_is_unclear(const watch::Snapshot& snapshot) {
     for (const auto& cluster : snapshot.clusters) {
-        if (!cluster.complete) return false;
+        if (!cluster.complete || !were_balancers_queried(cluster.view)) return false;
+        if (std::ranges::count(cluster.health.parts, watch::PartState::unknown,
+                               &watch::Part::state) > 0)
+            return false;
         for (const auto& [row, verdicts] : cluster.judged) {
             for (const auto& verdict : verdicts) {
                 if (verdict.state == invariants::State::unknown) return false;

@@ -26,6 +26,7 @@ struct Findings {
     int warning = 0;
     std::vector<ProvedText> faults;
     std::vector<ProvedText> unknown;  ///< what could not be checked, each reason once
+    bool lacks_proof = false;         ///< it is not known whether a cluster is healthy
 };
 
 void add_unknown(Findings& findings, const alerting::Judgement& judgement) {
@@ -65,12 +66,17 @@ Findings find(const watch::Snapshot& snapshot) {
     const auto told = snapshot.config ? snapshot.config->alerting : config::Alerting{};
     Findings findings;
     for (const auto& cluster : snapshot.clusters) {
+        bool is_excused = false;  // the file tells `check` to ignore a finding
         for (const auto& judgement :
              alerting::make_judgements(cluster.view.name, cluster.judged.rows(), told.overrides)) {
             const alerting::Alert alert{.key = judgement.key, .severity = judgement.severity};
-            add(findings, judgement,
-                alerting::in_maintenance(told.maintenance, alert, snapshot.taken.wall));
+            const bool in_maintenance =
+                alerting::in_maintenance(told.maintenance, alert, snapshot.taken.wall);
+            add(findings, judgement, in_maintenance);
+            is_excused = is_excused || (judgement.state != State::holds &&
+                                        (in_maintenance || judgement.severity == Severity::none));
         }
+        if (!cluster.health.is_healthy.has_value() && !is_excused) findings.lacks_proof = true;
     }
     return findings;
 }
@@ -114,18 +120,17 @@ std::string perfdata(const watch::Snapshot& snapshot) {
 
 NagiosResult nagios_result(const watch::Snapshot& snapshot) {
     const auto findings = find(snapshot);
-    const int status = findings.critical > 0      ? 2
-                       : findings.warning > 0     ? 1
-                       : findings.unknown.empty() ? 0
-                                                  : 3;
+    const bool is_unknown = findings.lacks_proof || !findings.unknown.empty();
+    const int status = findings.critical > 0 ? 2 : findings.warning > 0 ? 1 : is_unknown ? 3 : 0;
     constexpr std::string_view words[] = {"OK", "WARNING", "CRITICAL", "UNKNOWN"};
     std::vector<std::string> sentences;
-    if (status == 3) {
+    if (status == 3 && !findings.unknown.empty()) {
         // Nagios shows only the first line.
         sentences.push_back("Not everything could be checked: " +
                             one_line(findings.unknown.front().text));
     }
-    for (const auto& cluster : snapshot.clusters) sentences.push_back(cluster.sentence);
+    for (const auto& cluster : snapshot.clusters)
+        sentences.push_back(one_line(cluster.health.sentence));
     auto text = fmt::format("DRUID {} - {} | {}\n", words[status], fmt::join(sentences, " "),
                             perfdata(snapshot));
     text += text_of_findings(findings);

@@ -78,7 +78,8 @@ void carry(const MetadataView& before, MetadataView& view) {
     carried.max_lag_time = view.max_lag_time;
     carried.max_lag_bytes = view.max_lag_bytes;
     carried.max_retained = view.max_retained;
-    carried.druid_user = view.druid_user;
+    if (view.druid_user.is_configured || before.druid_user.is_configured)
+        carried.druid_user = view.druid_user;
     view = std::move(carried);
 }
 

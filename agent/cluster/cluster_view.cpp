@@ -92,7 +92,8 @@ MetadataView empty_metadata(const config::MetadataStore& store, const config::Gl
     view.max_lag_time = store.max_lag_time;
     view.max_lag_bytes = store.max_lag_bytes;
     view.max_retained = store.max_retained_bytes;
-    view.druid_user = store.druid_user;
+    if (!store.druid_user.empty())
+        view.druid_user = {.name = store.druid_user, .is_configured = true};
     return view;
 }
 
@@ -138,6 +139,19 @@ bool follow_connect_uri(ClusterView& view, const config::Global& global,
     before_change();
     endpoint = std::move(told);
     return true;
+}
+
+void follow_database_user(ClusterView& view) {
+    if (!view.metadata || !view.druid || view.metadata->druid_user.is_configured) return;
+    auto& user = view.metadata->druid_user;
+    for (const auto& master : view.druid->masters) {
+        const auto* seen = master.properties.last_answer();
+        if (!seen || seen->answer->database_user.empty()) continue;
+        const auto& name = seen->answer->database_user;
+        if (name != user.name) user = {.name = name, .since = seen->answered.mono};
+        user.is_confirmed = true;
+        return;
+    }
 }
 
 std::optional<Monotonic> next_staleness(const ClusterView& view, Monotonic now) {

@@ -65,6 +65,10 @@ milliseconds session_timeout(const ClusterView& view);
 bool follow_connect_uri(ClusterView& view, const config::Global& global,
                         const std::function<void()>& before_change);
 
+/// Takes Druid's database user from the first master that tells it, unless the configuration names
+/// one.
+void follow_database_user(ClusterView& view);
+
 /// When the next answer becomes too old to be evidence.
 std::optional<Monotonic> next_staleness(const ClusterView& view, Monotonic now);
 

@@ -159,6 +159,8 @@ struct DatabaseState {
     /// Sessions of Druid's user; nullopt if the agent may not see them.
     std::optional<int> druid_sessions;
     std::string hidden_sessions;  ///< why it may not see them; else empty
+    /// False if no other user than the agent's has a session with a database.
+    bool may_have_clients = false;
 
     bool operator==(const DatabaseState&) const = default;
 };

@@ -82,6 +82,7 @@ struct DruidProperties {
     std::optional<int> plaintext_port;
     std::optional<int> tls_port;
     bool has_tls = false;
+    std::string database_user{};  ///< druid.metadata.storage.connector.user
 
     bool operator==(const DruidProperties&) const = default;
 };
@@ -110,5 +111,31 @@ struct AnsweredBy {
 
     bool operator==(const AnsweredBy&) const = default;
 };
+
+/// The answer to `SELECT 1`. An error is a `Failure` instead.
+enum class QueryResult {
+    answered,   ///< must stay first: older recordings have `true`, which is read as the first value
+    sql_off,    ///< 405: a Broker got the query, and its SQL is switched off
+    not_found,  ///< 404: no SQL at this address. That does not show whether a Broker got the query
+};
+
+/// "answered", "SQL is switched off".
+std::string_view describe(QueryResult result);
+
+/// The Brokers that a Router knows, for each druid.service to which it sends queries.
+struct RouterBrokers {
+    struct Service {
+        std::string name;
+        std::vector<std::string> brokers;  ///< host:port, in ascending order
+
+        bool operator==(const Service&) const = default;
+    };
+    std::vector<Service> services;
+
+    bool operator==(const RouterBrokers&) const = default;
+};
+
+/// "druid/broker: b1:8082, b2:8082; druid/cold: no Broker".
+std::string describe(const RouterBrokers& known);
 
 }  // namespace druidwatch::cluster

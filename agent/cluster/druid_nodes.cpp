@@ -61,7 +61,7 @@ Broker& NodeMaker::add_broker(DruidView& view, const Process& process) const {
     const auto timeout = global_.poll_timeout;
     return view.brokers.emplace_back(Broker{
         process, Track<bool>(poll.broker.interval, timeout).shallow(),
-        Track<bool>(poll.broker_query.interval, timeout).shallow(),
+        Track<QueryResult>(poll.broker_query.interval, timeout).shallow(),
         Track<ServersSeen>(poll.broker_view.interval, timeout).shallow(server_lists_compared),
         Track<BrokerSettings>(poll.properties.interval, timeout).shallow()});
 }
@@ -70,14 +70,21 @@ Balancer& NodeMaker::add_balancer(DruidView& view, const Process& process) const
     const auto timeout = global_.poll_timeout;
     return view.balancers.emplace_back(
         Balancer{process, Track<bool>(global_.poll.balancer.interval, timeout),
-                 Track<AnsweredBy>(answerer_interval, timeout)});
+                 Track<AnsweredBy>(answerer_interval, timeout),
+                 Track<QueryResult>(global_.poll.broker_query.interval, timeout).shallow()});
 }
 
 Router& NodeMaker::add_router(DruidView& view, const Process& process) const {
     const auto& poll = global_.poll;
-    const auto routed = Track<bool>(poll.router_slow.interval, global_.poll_timeout);
+    const auto timeout = global_.poll_timeout;
+    const auto routed = Track<bool>(poll.router_slow.interval, timeout);
     return view.routers.emplace_back(
-        Router{process, Track<bool>(poll.router.interval, global_.poll_timeout), {routed, routed}});
+        Router{process,
+               Track<bool>(poll.router.interval, timeout),
+               {routed, routed},
+               Track<QueryResult>(poll.broker_query.interval, timeout).shallow(),
+               Track<RouterBrokers>(poll.router_slow.interval, timeout).shallow(),
+               Track<Announcements>(cluster_interval, timeout).shallow()});
 }
 
 DruidView configured_druid(const config::Druid& druid, const config::Global& global) {
@@ -85,6 +92,8 @@ DruidView configured_druid(const config::Druid& druid, const config::Global& glo
     const Labels labels(druid);
     const auto process_at = [&](const auto& url) { return labels.process_at(url); };
     DruidView view;
+    view.looks_for_masters = druid.finds_all_kinds() || !druid.coordinators.empty();
+    view.looks_for_brokers = druid.finds_all_kinds() || !druid.brokers.empty();
     for (const auto& url : druid.load_balancers) make.add_balancer(view, process_at(url));
     if (druid.discovery == config::Discovery::dns) return view;  // one name stands for many nodes
     for (const auto& url : druid.coordinators) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "base/endpoint.hpp"
 
 namespace druidwatch::cluster {
@@ -69,6 +71,20 @@ bool same_meaning(const Duties& a, const Duties& b) {
     return std::ranges::equal(a.groups, b.groups, [](const DutyGroup& x, const DutyGroup& y) {
         return x.name == y.name && x.period == y.period && x.paused == y.paused;
     });
+}
+
+std::string_view describe(QueryResult result) {
+    return result == QueryResult::answered ? "answered" : "SQL is switched off";
+}
+
+std::string describe(const RouterBrokers& known) {
+    std::vector<std::string> parts;
+    parts.reserve(known.services.size());
+    for (const auto& [name, brokers] : known.services) {
+        parts.push_back(brokers.empty() ? name + ": no Broker"
+                                        : fmt::format("{}: {}", name, fmt::join(brokers, ", ")));
+    }
+    return parts.empty() ? "no Broker" : fmt::format("{}", fmt::join(parts, "; "));
 }
 
 Monotonic::duration Failover::gap() const {
@@ -159,6 +175,24 @@ bool Balancer::record_answerer(Observation<AnsweredBy> observation) {
         if (answerers.size() > passages_kept) answerers.pop_back();
     }
     return answered_by.record(std::move(observation));
+}
+
+std::vector<std::string> Router::services_without_broker(Monotonic now) const {
+    const auto* is_healthy = healthy.current(now);
+    if (is_healthy && !*is_healthy) return {"a druid.service"};
+    const auto* known = brokers.current(now);
+    if (!is_healthy || !known) return {};
+    std::vector<std::string> names;
+    for (const auto& one : known->services) {
+        if (one.brokers.empty()) names.push_back(one.name);
+    }
+    return names;
+}
+
+bool Router::knows_no_broker(Monotonic now) const {
+    const auto* known = healthy.current(now) ? brokers.current(now) : nullptr;
+    return known && std::ranges::all_of(known->services,
+                                        [](const auto& one) { return one.brokers.empty(); });
 }
 
 bool DruidView::record_claim(Master& master, Role role, Observation<bool> observation) {
@@ -281,6 +315,13 @@ bool DruidView::tells_coordinator_path() const {
         const auto* seen = master.properties.last_answer();
         return seen && seen->answer->coordinator_path;
     });
+}
+
+std::string_view DruidView::discovery_type() const {
+    for (const auto& master : masters) {
+        if (const auto* seen = master.properties.last_answer()) return seen->answer->discovery;
+    }
+    return {};
 }
 
 std::optional<milliseconds> DruidView::session_timeout() const {

@@ -24,9 +24,8 @@ inline constexpr milliseconds suspicious_cluster_interval = 5s;
 /// How often the agent asks through a balancer which Broker answers.
 ///
 /// Many balancers take the Brokers in turn. If nobody else uses Druid, each such question is the
-/// 17th request of the agent, because it also asks for the readiness every second. 17 is a prime
-/// number, so all Brokers get their turn. At 15 s it was every 16th request, and with two Brokers
-/// always the same one answered.
+/// 18th or 19th request of the agent, because it also asks for the readiness and sends queries.
+/// With a fixed even distance, always the same one of two Brokers would answer.
 inline constexpr milliseconds answerer_interval = 16s;
 
 /// How many answers in a row the rules compare: to `/leader`, and about the servers that a node
@@ -186,7 +185,7 @@ struct RoleHistory {
 struct Broker : Process {
     /// Its readiness. Once true, it stays true, even without ZooKeeper (BrokerServerView.java).
     Track<bool> ready{};
-    Track<bool> query{};  ///< whether it answers SELECT 1 correctly
+    Track<QueryResult> query{};
     Track<ServersSeen> servers{};
     Track<BrokerSettings> settings{};
 
@@ -218,6 +217,7 @@ struct Balancer : Process {
 
     Track<bool> ready{};
     Track<AnsweredBy> answered_by{};
+    Track<QueryResult> query{};
     std::deque<BalancerRequest> passages{};  ///< newest first
     std::deque<std::string> answerers{};     ///< the Brokers of the last answers, newest first
     std::optional<std::size_t> addresses{};  ///< of its host name; nullopt until looked up
@@ -226,6 +226,8 @@ struct Balancer : Process {
         Question{"balancer", "readiness", [](auto& balancer) -> auto& { return balancer.ready; }},
         Question{"balancer", "answering Broker",
                  [](auto& balancer) -> auto& { return balancer.answered_by; }, true},
+        Question{"balancer", "SELECT 1", [](auto& balancer) -> auto& { return balancer.query; },
+                 true},
     };
 
     const PeerWord* reached_by(Monotonic now) const {
@@ -236,15 +238,17 @@ struct Balancer : Process {
     bool record_passage(Observation<bool> observation);
     bool record_answerer(Observation<AnsweredBy> observation);
 };
-static_assert(members_with_tracks<Balancer>() == 2, "list the new track in `questions`");
+static_assert(members_with_tracks<Balancer>() == 3, "list the new track in `questions`");
 
 struct Router : Process {
-    /// True if it serves. False if it runs, but has no Broker for a druid.service to which it sends
-    /// queries.
+    /// Always true, except in recordings without `brokers`: there, false means that a druid.service
+    /// has no Broker.
     Track<bool> healthy{};
     std::array<Track<bool>, 2> routed_leader{};  ///< by Role: isLeader, asked through this Router
-    /// Whether it tells which Brokers it has. If not, `healthy` is never false.
-    bool tells_brokers = true;
+    Track<QueryResult> query{};
+    Track<RouterBrokers> brokers{};
+    /// The masters and Brokers, asked through this Router; only with `discovery: router`.
+    Track<Announcements> cluster{};
 
     static constexpr auto questions = std::tuple{
         Question{"router", "health", [](auto& router) -> auto& { return router.healthy; }},
@@ -252,13 +256,22 @@ struct Router : Process {
                  [](auto& router) -> auto& { return router.routed_leader[0]; }, true},
         Question{"router", "isLeader of the Overlord",
                  [](auto& router) -> auto& { return router.routed_leader[1]; }, true},
+        Question{"router", "SELECT 1", [](auto& router) -> auto& { return router.query; }, true},
+        Question{"router", "Brokers", [](auto& router) -> auto& { return router.brokers; }, true},
+        Question{"router", "cluster", [](auto& router) -> auto& { return router.cluster; }, true},
     };
+
+    /// The values of druid.service to which it sends queries, and of which it knows no Broker.
+    std::vector<std::string> services_without_broker(Monotonic now) const;
+
+    /// Whether it says that it knows no Broker of any service.
+    bool knows_no_broker(Monotonic now) const;
 
     const PeerWord* reached_by(Monotonic now) const {
         return Unreached().add(healthy).but_reached_by(peer_word, now);
     }
 };
-static_assert(members_with_tracks<Router>() == 2, "list the new track in `questions`");
+static_assert(members_with_tracks<Router>() == 5, "list the new track in `questions`");
 
 /// A configured address that only leads to processes which are nodes by another name. It is not
 /// counted as a node.
@@ -267,6 +280,17 @@ struct Alias {
     std::string_view tier;              ///< "master", "broker" or "router"
     std::vector<Role> roles;            ///< the roles of a master; else empty
     std::vector<std::string> leads_to;  ///< host:port of the processes; empty if not known
+};
+
+/// A name in a file with `discovery: dns` that has no address. A headless Service of Kubernetes has
+/// none while no pod is ready.
+struct UnresolvedName {
+    std::string tier;         ///< "coordinator", "overlord", "broker" or "router"
+    std::string node;         ///< name:port
+    std::string error;        ///< of the last look-up; empty until the first one has ended
+    bool is_certain = false;  ///< the name server has answered that there is no address
+
+    bool operator==(const UnresolvedName&) const = default;
 };
 
 /// What is known of the Druid processes of a cluster. The nodes are in lists, because probes keep
@@ -281,6 +305,10 @@ struct DruidView {
     /// host:port of announced processes that the agent reaches only by configured addresses. An
     /// example is Druid in containers, with the agent outside of them.
     std::vector<std::string> out_of_reach;
+    std::vector<UnresolvedName> unresolved;
+    /// Whether the agent looks for masters or Brokers. If it finds none, their state is unknown.
+    bool looks_for_masters = false;
+    bool looks_for_brokers = false;
     /// False while it is not known yet which names belong to one process. Until then, one process
     /// may be counted as two nodes.
     bool names_compared = true;
@@ -319,6 +347,9 @@ struct DruidView {
     std::string coordinator_path(std::string_view base_path) const;
     /// Whether any master told where the Coordinator's latch is.
     bool tells_coordinator_path() const;
+
+    /// druid.discovery.type, as a master told it: "curator", "k8s" or "consul"; else empty.
+    std::string_view discovery_type() const;
 
     /// The longest session timeout that a master told; nullopt if no master told one.
     std::optional<milliseconds> session_timeout() const;

@@ -194,6 +194,7 @@ bool MetadataView::record(std::size_t index, Observation<DatabaseState> observat
     if (observation.answer) {
         judge_new_channels(node, *observation.answer);
         treat_as_plain_server_if_group_is_gone(node, *observation.answer);
+        if (observation.answer->druid_sessions > 0) druid_user.is_confirmed = true;
         if (observation.answer->druid_sessions == 0) node.had_druid_beside_primary = false;
         node.is_rebuilt = is_being_rebuilt(node, *observation.answer, now);
         take_role(node, *observation.answer, now);

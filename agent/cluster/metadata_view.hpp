@@ -103,6 +103,14 @@ struct LogHead {
     bool is_guess = false;
 };
 
+/// The database user whose sessions count as Druid's.
+struct DruidUser {
+    std::string name = "druid";
+    bool is_configured = false;
+    bool is_confirmed = false;  ///< a master has told it, or a node has had a session of it
+    Monotonic since{};          ///< older answers have counted the sessions of another user
+};
+
 struct MetadataView {
     static constexpr std::size_t failovers_kept = 16;
 
@@ -111,7 +119,7 @@ struct MetadataView {
     milliseconds max_lag_time{30s};
     std::int64_t max_lag_bytes = 64LL << 20;
     std::int64_t max_retained = 10LL << 30;
-    std::string druid_user;
+    DruidUser druid_user;
 
     LogPositions positions;                   ///< of the primary's log, in bytes or transactions
     Claims writable;                          ///< each node's answers to whether it is writable

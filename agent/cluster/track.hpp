@@ -42,7 +42,7 @@ class Track {
             last_answer = kept;
             if (failing_since()) trouble.edit().failing_since.reset();
         } else {
-            trouble.edit().note(kept->answer.error().reason, kept->asked, kept->answered);
+            trouble.edit().note(kept->answer.error(), kept->asked, kept->answered);
         }
         if (all.size() == depth) all.pop_back();
         all.insert(all.begin(), std::move(kept));
@@ -93,6 +93,10 @@ class Track {
     /// When the question last timed out or did not reach the node; nullopt if that never happened.
     std::optional<Monotonic> silent_at() const { return trouble().silent_at; }
 
+    /// Whether the node's host has accepted a new connection since the question got silent. One is
+    /// enough: the host stops accepting when the backlog of a process that hangs is full.
+    bool was_accepted_while_silent() const { return failing_since() && trouble().was_accepted; }
+
     /// When the node's host last refused the connection; nullopt if that did not happen lately.
     std::optional<Monotonic> refused_at() const { return failures().last_at(Reason::refused); }
 
@@ -114,8 +118,12 @@ class Track {
         FailureLog failures;
         std::optional<Monotonic> failing_since;
         std::optional<Monotonic> silent_at;
+        bool was_accepted = false;
 
-        void note(Reason reason, Instant asked, Instant ended) {
+        void note(const Failure& failure, Instant asked, Instant ended) {
+            const auto reason = failure.reason;
+            const bool is_same_silence = failing_since && reason == Reason::timed_out;
+            was_accepted = failure.was_accepted || (was_accepted && is_same_silence);
             if (!failing_since) failing_since = asked.mono;
             failures.note(reason, ended);
             if (reason == Reason::timed_out || reason == Reason::unreachable)

@@ -132,6 +132,10 @@ struct Announcements {
     std::vector<Announcement> processes;
     std::string read_through;
     bool whole = true;  ///< false: a process that is not in the list may run all the same
+    /// Whether ZooKeeper has a folder of announcements. These stay when all processes have died, so
+    /// they show that `base_path` is right.
+    bool has_folders = false;
+    std::string unreadable{};  ///< the first announcement that was not understood, and why
 
     bool operator==(const Announcements&) const = default;
 };

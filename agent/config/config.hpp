@@ -119,7 +119,7 @@ struct MetadataStore {
     std::vector<DatabaseTarget> nodes;
     std::string password_file;
     std::optional<DatabaseTarget> endpoint;
-    std::string druid_user = "druid";
+    std::string druid_user;  ///< empty: the one in the masters' properties
     milliseconds max_lag_time{30s};
     std::int64_t max_lag_bytes = 64LL << 20;
     std::int64_t max_retained_bytes = 10LL << 30;
@@ -127,7 +127,8 @@ struct MetadataStore {
     bool operator==(const MetadataStore&) const = default;
 };
 
-enum class Discovery { zookeeper, coordinator, dns, fixed };  ///< `fixed` is `static` in the file
+/// `fixed` is `static` in the file.
+enum class Discovery { zookeeper, coordinator, router, dns, fixed };
 
 struct Druid {
     Discovery discovery = Discovery::zookeeper;
@@ -138,6 +139,11 @@ struct Druid {
     std::vector<std::string> load_balancers;
     std::optional<Credentials> basic_auth;
     std::optional<Tls> tls;
+
+    /// Whether discovery also finds the kinds of processes that are not listed here.
+    bool finds_all_kinds() const {
+        return discovery != Discovery::fixed && discovery != Discovery::dns;
+    }
 
     bool operator==(const Druid&) const = default;
 };

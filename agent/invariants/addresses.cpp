@@ -79,6 +79,12 @@ Verdict host_is_localhost(const ClusterView& view, Monotonic now) {
             {"announcements", name, view.zookeeper->announcements.newest()->answered.wall});
         names.push_back(name);
     }
+    const bool has_evidence =
+        announced || std::ranges::any_of(view.druid->masters, [](const Master& master) {
+            return master.properties.last_answer() != nullptr;
+        });
+    if (!has_evidence)
+        return unknown("It is not known by which names Druid's processes announce themselves.");
     if (names.empty() || is_on_one_host(view)) return holds();
     return violated(
         fmt::format("Other hosts can't reach {}: druid.host is localhost. On each host, set "

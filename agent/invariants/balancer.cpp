@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "invariants/broker.hpp"
+#include "invariants/entry_points.hpp"
 #include "invariants/life.hpp"
 #include "invariants/witness.hpp"
 
@@ -29,6 +30,11 @@ std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {
 Verdict routes_of(const Balancer& balancer, Monotonic now) {
     const auto& passages = balancer.passages;
     if (!balancer.ready.evidence(now)) return unknown("No request was sent through it lately.");
+    const auto* failure = balancer.ready.failure(now);
+    if (failure && (failure->reason == Reason::protocol ||
+                    cluster::reach_of(failure->reason) == Reach::not_allowed)) {
+        return unknown("No request passes." + last_error(balancer.node, balancer.ready, now));
+    }
     const auto newest = std::ranges::find(passages, false, &cluster::BalancerRequest::passed);
     if (newest == passages.end()) return holds();
     const auto failed = std::ranges::count(passages, false, &cluster::BalancerRequest::passed);
@@ -54,10 +60,10 @@ bool are_recognised(const std::list<cluster::Broker>& brokers, const Names& answ
 }
 
 /// Whether the answers through this balancer do not tell who gave them. Druid's own configuration
-/// files do not set druid.host.
+/// files do not set druid.host (200), and a balancer may forward only queries (404).
 bool hides_answerers(const Balancer& balancer, Monotonic now) {
     const auto* failure = balancer.answered_by.failure(now);
-    return failure && failure->reason == Reason::protocol;
+    return failure && (failure->http_status == 200 || failure->http_status == 404);
 }
 
 /// Whether a Broker serves to which this balancer may lead.
@@ -89,6 +95,49 @@ bool may_keep_us_on_a_dead_broker(const cluster::ClusterView& view, const Balanc
            });
 }
 
+/// Judges a balancer through which a ready Broker answers. Queries may fail all the same.
+Verdict passes_queries(const cluster::ClusterView& view, const Balancer& balancer, Monotonic now) {
+    auto entry = entry_point(view, balancer, now);
+    if (entry.status == EntryPoint::Status::untested && balancer.query.failure(now)) {
+        return unknown(fmt::format("It is not known whether queries pass through {}.{}",
+                                   balancer.node, last_error(balancer.node, balancer.query, now)),
+                       std::move(entry.evidence))
+            .ending_alert();
+    }
+    if (entry.status != EntryPoint::Status::fails) return holds();
+    if (broker::is_any_serving(view, now) != true ||
+        broker::may_have_failed_query(view, entry.asked, now)) {
+        return unknown(
+                   fmt::format("A query through {} failed, perhaps at a Broker.", balancer.node),
+                   std::move(entry.evidence))
+            .ending_alert();
+    }
+    return violated(fmt::format("No query passes through {}, but Brokers serve.", balancer.node),
+                    std::move(entry.evidence))
+        .after(hang_hold);
+}
+
+/// Judges a balancer that passes no request, while no Broker behind it serves the agent. If the
+/// Brokers' NoneServing does not tell of that, this rule must: users get no answer.
+Verdict without_serving_broker(const cluster::ClusterView& view, const Balancer& balancer,
+                               Monotonic now) {
+    auto entry = entry_point(view, balancer, now);
+    const bool fails =
+        entry.status == EntryPoint::Status::fails || entry.status == EntryPoint::Status::down;
+    if (!fails || broker::none_serving(view, now).state == State::violated) {
+        return unknown("No Broker is known to serve, so the load balancer can't be checked.",
+                       std::move(entry.evidence));
+    }
+    auto verdict = violated(
+        fmt::format(
+            "No request passes through {}. It is not known whether the Brokers behind it serve.",
+            balancer.node),
+        std::move(entry.evidence));
+    // If the Brokers have just failed, their alert needs this time.
+    const bool may_wait = entry.hangs || !view.druid->brokers.empty();
+    return may_wait ? std::move(verdict).after(hang_hold) : verdict;
+}
+
 /// For how long no answer may come from a ready Broker although the balancer uses it. A balancer
 /// may choose at random, or other clients may get the turns of this Broker. With n Brokers, the
 /// chance that one gives none of 16 n answers is one in ten million.
@@ -117,7 +166,8 @@ Verdicts down(const cluster::ClusterView& view, Monotonic now) {
     if (!view.druid) return {};
     return judge_each(view.druid->balancers, [&](const Balancer& balancer) {
         const auto reached = cluster::reach(balancer.ready, now);
-        if (reached == Reach::answers && *balancer.ready.current(now)) return holds();
+        if (reached == Reach::answers && *balancer.ready.current(now))
+            return passes_queries(view, balancer, now);
         EvidenceList evidence;
         add_evidence(evidence, balancer.node, balancer.ready, [](bool ready) {
             return ready ? "readiness through it: 200" : "readiness through it: 503";
@@ -130,8 +180,7 @@ Verdicts down(const cluster::ClusterView& view, Monotonic now) {
                            std::move(evidence));
         }
         if (!has_a_serving_broker(view, balancer, now) || reached == Reach::unknown) {
-            return unknown("No Broker is known to serve, so the load balancer can't be checked.",
-                           std::move(evidence));
+            return without_serving_broker(view, balancer, now);
         }
         if (may_keep_us_on_a_dead_broker(view, balancer, now)) {
             return unknown(fmt::format("{} may only send the agent to {}, which does not serve.",

@@ -1,7 +1,9 @@
+// The rows about all Brokers together. Those about one Broker are in broker_nodes.cpp.
 #include "invariants/broker.hpp"
 
 #include <fmt/format.h>
 
+#include "invariants/entry_points.hpp"
 #include "invariants/life.hpp"
 #include "invariants/told_processes.hpp"
 #include "invariants/witness.hpp"
@@ -13,14 +15,6 @@ using cluster::Broker;
 using cluster::ClusterView;
 using cluster::EvidenceList;
 using cluster::Reach;
-
-EvidenceList evidence_of(const Broker& broker) {
-    EvidenceList list;
-    add_evidence(list, broker.node, broker.ready,
-                 [](bool ready) { return ready ? "readiness: 200" : "readiness: 503"; });
-    add_evidence(list, broker.node, broker.query, [](bool) { return "SELECT 1: answered"; });
-    return list;
-}
 
 bool is_silent_to_queries(const Broker& broker, Monotonic now) {
     const auto* ready = broker.ready.current(now);
@@ -41,8 +35,7 @@ struct Group {
 
     EvidenceList evidence() const {
         EvidenceList all;
-        for (const auto* one : brokers)
-            std::ranges::move(evidence_of(*one), std::back_inserter(all));
+        for (const auto* one : brokers) append(all, evidence_of(*one));
         return all;
     }
 };
@@ -80,7 +73,11 @@ std::vector<Group> groups_of(const ClusterView& view, Monotonic now) {
 
 /// "Broker", or "Broker of druid/broker-hot" if there are several groups.
 std::string display_name(const Group& group, const std::vector<Group>& groups) {
-    return groups.size() == 1 ? "Broker" : "Broker of " + group.service;
+    return groups.size() == 1 || group.service.empty() ? "Broker" : "Broker of " + group.service;
+}
+
+std::string_view what_users_lose(bool others_serve) {
+    return others_serve ? "the queries for this service fail" : "Druid answers no queries";
 }
 
 /// Applies `rule` to each group and returns the worst verdict.
@@ -106,140 +103,130 @@ Verdict unclear(const Group& group) {
                    group.evidence());
 }
 
-/// The verdict of NoneServing if the agent knows no Broker, see `are_missing`.
-Verdict none_runs(const ClusterView& view, Monotonic now) {
-    if (!told_processes(view, now)) {
-        return unknown("It is not known which processes of Druid run.");
-    }
-    const auto& told = *last_told_processes(view);
-    const auto who = view.zookeeper ? "announcements" : "the leading Coordinator";
-    const auto historicals = enumerate(names_of_kind(*told.answer, "HISTORICAL"));
-    return violated("Druid runs without a Broker, so it answers no queries.",
-                    {said(who, told, fmt::format("Historicals: {}; no Broker", historicals))});
+bool does_any_serve(const std::vector<Group>& groups) {
+    return std::ranges::any_of(groups, [](const Group& group) { return group.serving > 0; });
 }
 
-/// A Router that has no Broker for a service to which it sends queries; nullptr if there is none.
-/// Only Routers tell of a service whose Brokers all died before the agent started.
-const cluster::Router* router_without_broker(const ClusterView& view, Monotonic now) {
-    const auto found = std::ranges::find_if(view.druid->routers, [&](const auto& router) {
-        const auto* has_all_brokers = router.healthy.current(now);
-        return has_all_brokers && !*has_all_brokers;
+/// If no Broker serves the agent: an entry point that has answered a query since the last of them
+/// failed. Then the agent can't reach the Brokers, or does not know all, but users are served.
+std::optional<EntryPoint> serves_users_only(const ClusterView& view,
+                                            const std::vector<Group>& groups, Monotonic now) {
+    if (does_any_serve(groups)) return {};
+    std::optional<Monotonic> since;
+    for (const auto& broker : view.druid->brokers) {
+        const auto of_readiness = broker.ready.failing_since();
+        since = std::max(since, of_readiness ? of_readiness : broker.query.failing_since());
+    }
+    if (!since && !groups.empty()) return {};
+    return answering_entry_point(view, since.value_or(Monotonic::min()), now);
+}
+
+/// Whether a ready Broker answers through a balancer at which the agent can't try a query.
+bool is_any_ready_behind_balancer(const ClusterView& view, Monotonic now) {
+    return std::ranges::any_of(view.druid->balancers, [&](const cluster::Balancer& balancer) {
+        const auto entry = entry_point(view, balancer, now);
+        return entry.status == EntryPoint::Status::untested && !entry.hangs;
     });
-    return found == view.druid->routers.end() ? nullptr : &*found;
+}
+
+/// What users get, if the agent gets no answer from any Broker itself.
+std::optional<Verdict> outage_at_entry_points(const ClusterView& view, Monotonic now) {
+    std::vector<std::string> failing;
+    EvidenceList evidence;
+    bool hangs = false;
+    for (const auto& entry : entry_points(view, now)) {
+        if (entry.status != EntryPoint::Status::fails) continue;
+        failing.push_back(entry.process->node);
+        append(evidence, entry.evidence);
+        hangs = hangs || entry.hangs;
+    }
+    if (failing.empty() || is_any_ready_behind_balancer(view, now)) return {};
+    auto verdict = violated(
+        fmt::format("Druid answers no queries through {}, and no Broker answers this agent.",
+                    enumerate(failing)),
+        std::move(evidence));
+    return hangs ? std::move(verdict).after(hang_hold) : verdict;
+}
+
+/// The verdict of NoneServing if the agent knows no Broker.
+Verdict none_is_known(const ClusterView& view, Monotonic now) {
+    if (auto names = names_without_address(view, "broker", now); !names.empty()) {
+        auto text = fmt::format("{} has no address. No Broker is ready, or the name is wrong.",
+                                names.front().who);
+        return violated(std::move(text), std::move(names));
+    }
+    if (are_missing(view) && told_processes(view, now)) {
+        const auto& told = *last_told_processes(view);
+        const auto who = view.zookeeper ? "announcements" : "the leading Coordinator";
+        const auto historicals = enumerate(names_of_kind(*told.answer, "HISTORICAL"));
+        return violated("Druid runs without a Broker, so it answers no queries.",
+                        {said(who, told, fmt::format("Historicals: {}; no Broker", historicals))});
+    }
+    if (auto outage = outage_at_entry_points(view, now)) return *std::move(outage);
+    EvidenceList evidence;
+    for (const auto& entry : entry_points(view, now)) append(evidence, entry.evidence);
+    return unknown(why_none_is_watched(view, "broker", "Broker", now), std::move(evidence))
+        .ending_alert(is_any_ready_behind_balancer(view, now));
+}
+
+/// Judges a group without a Broker that is known to serve, if some of them are not proved to be
+/// down. `others_serve`: Brokers of another group do, so the entry points say nothing of this one.
+Verdict by_witnesses(const ClusterView& view, const Group& group, const std::string& title,
+                     bool others_serve, Monotonic now) {
+    auto evidence = group.evidence();
+    std::size_t failing = 0;
+    for (const auto* broker : group.brokers) {
+        if (serves(view, *broker, now) == false) continue;
+        if (broker->ready.current(now)) {
+            return unclear(group).ending_alert(reach(broker->query, now) == Reach::not_allowed);
+        }
+        if (broker->reached_by(now)) return unclear(group);
+        if (const auto witness = witness_of_failure(view, *broker, broker->ready, now)) {
+            evidence.push_back(*witness);
+            ++failing;
+        }
+    }
+    if (others_serve ? group.service.empty() : is_any_ready_behind_balancer(view, now))
+        return unclear(group);
+    const auto outage = others_serve ? std::nullopt : outage_at_entry_points(view, now);
+    const bool all_fail = failing == group.unclear.size();
+    if (!all_fail && !outage) return unclear(group);
+    if (outage) append(evidence, outage->evidence);
+    auto text = all_fail ? fmt::format("Every {} hangs, fails or is down: {}.", title,
+                                       what_users_lose(others_serve))
+                         : outage->text;
+    return violated(std::move(text), std::move(evidence)).after(hang_hold);
+}
+
+/// A service to which a Router sends queries, and of which nobody knows a Broker. Only Routers tell
+/// of a service whose Brokers all died before the agent started.
+std::optional<Verdict> service_without_broker(const ClusterView& view, Monotonic now) {
+    for (const auto& router : view.druid->routers) {
+        for (const auto& service : router.services_without_broker(now)) {
+            if (is_fault_of_router(view, router, service, now)) continue;
+            return violated(fmt::format("Router {} has no Broker for {}, so Druid does not answer "
+                                        "the queries for it.",
+                                        router.node, service),
+                            {said(router.node, *router.healthy.newest(), service + ": no Broker")})
+                .after(hang_hold);
+        }
+    }
+    return {};
 }
 
 /// Whether a Router says that it has a Broker for each service to which it sends queries.
 bool does_a_router_have_all_brokers(const ClusterView& view, Monotonic now) {
     return std::ranges::any_of(view.druid->routers, [&](const auto& router) {
-        const auto* has_all_brokers = router.healthy.current(now);
-        return has_all_brokers && *has_all_brokers && router.tells_brokers;
-    });
-}
-
-/// "Broker b1:8082 does not see h1:8083 and sees h2:8083 too, unlike the Coordinator."
-std::string differences(const std::string& broker, const cluster::ServersSeen& seen,
-                        const cluster::ServersSeen& known) {
-    std::vector<std::string> missing;
-    std::vector<std::string> extra;
-    std::ranges::set_difference(known.historicals, seen.historicals, std::back_inserter(missing));
-    std::ranges::set_difference(seen.historicals, known.historicals, std::back_inserter(extra));
-    std::vector<std::string> parts;
-    if (!missing.empty()) parts.push_back("does not see " + enumerate(missing));
-    if (!extra.empty()) parts.push_back("sees " + enumerate(extra) + " too");
-    return fmt::format("Broker {} {}, unlike the Coordinator.", broker, fmt::join(parts, " and "));
-}
-
-/// The Historicals of which the Broker knows no segment, although the Coordinator says that they
-/// hold some.
-std::vector<std::string> without_segments(const cluster::ServersSeen& seen,
-                                          const cluster::ServersSeen& known) {
-    std::vector<std::string> servers;
-    std::ranges::set_difference(seen.empty, known.empty, std::back_inserter(servers));
-    return servers;
-}
-
-/// Judges a Broker that knows no segment of some Historicals, unlike the Coordinator.
-Verdict lacks_segments(const Broker& broker, const std::vector<std::string>& historicals,
-                       Monotonic now) {
-    const auto* settings = broker.settings.current(now);
-    if (!settings) {
-        return unknown(
-            fmt::format("{} does not tell its properties. It may ignore the segments of "
-                        "{} on purpose.",
-                        broker.node, enumerate(historicals)));
-    }
-    if (!settings->watches_all) return holds();
-    // The Coordinator is the first to know when a Historical loads its first segments. So the
-    // Broker gets time.
-    return violated(fmt::format("Broker {} does not know the segments of {}, so its answers lack "
-                                "their data.",
-                                broker.node, enumerate(historicals)),
-                    {said(broker.node, *broker.servers.newest(),
-                          "no segments of " + enumerate(historicals))})
-        .after(lacks_segments_hold);
-}
-
-/// Whether the Broker fails the query although it can be reached: it answers with an error or not
-/// at all.
-bool fails_query(const Broker& broker, Monotonic now) {
-    const auto reached = cluster::reach(broker.query, now);
-    return reached == Reach::rejected || reached == Reach::silent;
-}
-
-/// Whether the last two answers agree about this server.
-bool is_steady(const cluster::Track<cluster::ServersSeen>& track, const std::string& server,
-               bool listed) {
-    const auto last = track.observations() | std::views::take(cluster::server_lists_compared);
-    return std::ranges::all_of(last, [&](const auto& seen) {
-        return seen.answer &&
-               std::ranges::binary_search(seen.answer->historicals, server) == listed;
-    });
-}
-
-/// Whether Broker and Coordinator differ about the same server in their last two answers. They are
-/// asked at different times. So while Historicals restart one after the other, each lacks another
-/// one.
-bool differ_steadily(const cluster::Broker& broker, const cluster::Master& leader) {
-    const auto& known = leader.servers.newest()->answer->historicals;
-    std::vector<std::string> differing;
-    std::ranges::set_symmetric_difference(known, broker.servers.newest()->answer->historicals,
-                                          std::back_inserter(differing));
-    return std::ranges::any_of(differing, [&](const auto& server) {
-        const bool listed = std::ranges::binary_search(known, server);
-        return is_steady(leader.servers, server, listed) &&
-               is_steady(broker.servers, server, !listed);
+        return router.healthy.current(now) && router.brokers.current(now) &&
+               router.services_without_broker(now).empty();
     });
 }
 
 }  // namespace
 
-std::optional<bool> serves(const ClusterView& view, const Broker& broker, Monotonic now) {
-    const auto* ready = broker.ready.current(now);
-    if (!ready) {
-        const auto life = life_of(view, broker, now);
-        return life == Life::down ? std::optional(false) : std::nullopt;
-    }
-    if (!*ready) return false;
-    if (broker.query.current(now)) return true;
-    // A Broker that runs as many queries as it may (druid.query.scheduler.numThreads) denies
-    // further ones with 429. So it answers queries.
-    const auto* failure = broker.query.failure(now);
-    if (failure && failure->reason == Reason::exhausted) return true;
-    // If the last query could not connect (`Reach::down`), it was sent before the Broker came back.
-    // So it does not tell whether queries work now.
-    if (!fails_query(broker, now)) return {};
-    // A Broker that is silent to both questions, or was until a moment ago, may have been cut off
-    // from the agent.
-    const auto asked = broker.query.newest()->asked.mono;
-    const bool was_cut_off =
-        broker.ready.newest()->asked.mono < asked || broker.ready.silent_at() > asked;
-    const bool is_silent = cluster::reach(broker.query, now) == Reach::silent;
-    return is_silent && was_cut_off ? std::nullopt : std::optional(false);
-}
-
 bool are_missing(const ClusterView& view) {
     const auto* told = last_told_processes(view);
-    return view.druid->brokers.empty() && told &&
+    return view.druid->brokers.empty() && told && told->answer->unreadable.empty() &&
            !names_of_kind(*told->answer, "HISTORICAL").empty() &&
            names_of_kind(*told->answer, "BROKER").empty();
 }
@@ -257,9 +244,33 @@ std::optional<cluster::Evidence> unwatched_brokers(const ClusterView& view, Mono
     return {};
 }
 
+bool is_fault_of_router(const ClusterView& view, const cluster::Router& router,
+                        const std::string& service, Monotonic now) {
+    // With a wrong druid.router.defaultBrokerServiceName, it looks for a service that nobody has.
+    if (router.knows_no_broker(now)) return true;
+    const auto has_service = [&](const cluster::Router& other) {
+        const auto* known = other.brokers.current(now);
+        return known && std::ranges::any_of(known->services, [&](const auto& one) {
+                   return one.name == service && !one.brokers.empty();
+               });
+    };
+    return std::ranges::any_of(view.druid->routers, has_service) ||
+           std::ranges::any_of(view.druid->brokers, [&](const Broker& broker) {
+               return broker.service_name() == service && serves(view, broker, now) == true;
+           });
+}
+
+std::optional<bool> is_any_serving(const ClusterView& view, Monotonic now) {
+    const auto is_serving = [&](const Broker& broker) { return serves(view, broker, now) == true; };
+    if (std::ranges::any_of(view.druid->brokers, is_serving)) return true;
+    const auto state = none_serving(view, now).state;
+    return state == State::unknown ? std::nullopt : std::optional(state == State::holds);
+}
+
 std::optional<int> fewest_serving(const ClusterView& view, Monotonic now) {
-    if (router_without_broker(view, now)) return 0;
+    if (none_serving(view, now).state == State::violated) return 0;
     const auto groups = groups_of(view, now);
+    if (!does_any_serve(groups)) return {};
     const bool is_known =
         std::ranges::all_of(groups, [](const Group& group) { return group.unclear.empty(); });
     if (!is_known) return {};
@@ -269,25 +280,28 @@ std::optional<int> fewest_serving(const ClusterView& view, Monotonic now) {
 }
 
 Verdict none_serving(const ClusterView& view, Monotonic now) {
-    if (view.druid->brokers.empty()) return none_runs(view, now);
-    auto verdict = worst_of(groups_of(view, now), [&](const Group& group, const auto& title) {
+    const auto groups = groups_of(view, now);
+    if (auto entry = serves_users_only(view, groups, now)) {
+        auto text = fmt::format("Queries through {} are answered.", entry->process->node);
+        return service_without_broker(view, now).value_or(
+            holds_by_witness(std::move(text), std::move(entry->evidence)));
+    }
+    if (groups.empty()) return none_is_known(view, now);
+    const bool others_serve = does_any_serve(groups);
+    auto verdict = worst_of(groups, [&](const Group& group, const auto& title) {
         if (group.serving > 0) return holds();
-        const bool is_of_unknown_service = group.is_down && group.service.empty();
-        if (is_of_unknown_service && does_a_router_have_all_brokers(view, now)) return holds();
-        if (!group.unclear.empty()) return unclear(group);
-        auto none_serves = violated(
-            fmt::format("No {} is ready and answers SELECT 1: Druid answers no queries.", title),
-            group.evidence());
-        return group.may_be_busy ? std::move(none_serves).after(busy_hold) : none_serves;
+        if (group.is_down && group.service.empty() && does_a_router_have_all_brokers(view, now))
+            return holds();
+        const bool are_all_down = std::ranges::all_of(groups, &Group::is_down);
+        if (!group.unclear.empty() && !are_all_down)
+            return by_witnesses(view, group, title, others_serve, now);
+        auto none_serves = violated(fmt::format("No {} is ready and answers SELECT 1: {}.", title,
+                                                what_users_lose(others_serve)),
+                                    group.evidence());
+        return group.may_be_busy ? std::move(none_serves).after(hang_hold) : none_serves;
     });
-    const auto* router = router_without_broker(view, now);
-    if (verdict.state == State::violated || !router) return verdict;
-    return violated(fmt::format("Router {} has no Broker for a druid.service to which it sends "
-                                "queries, so Druid does not answer them.",
-                                router->node),
-                    {said(router->node, *router->healthy.newest(),
-                          "a service has no Broker, see /druid/router/v1/brokers")})
-        .after(busy_hold);
+    if (verdict.state == State::violated) return verdict;
+    return service_without_broker(view, now).value_or(std::move(verdict));
 }
 
 Verdict no_redundancy(const ClusterView& view, Monotonic now) {
@@ -295,7 +309,18 @@ Verdict no_redundancy(const ClusterView& view, Monotonic now) {
     const auto replaced = std::ranges::find_if(brokers, [&](const Broker& broker) {
         return may_be_replaced(view, broker, broker.ready, now);
     });
-    return worst_of(groups_of(view, now), [&](const Group& group, const std::string& title) {
+    const auto groups = groups_of(view, now);
+    if (auto entry = serves_users_only(view, groups, now)) {
+        const auto works = fmt::format("Queries through {} are answered", entry->process->node);
+        if (!std::ranges::all_of(groups, &Group::is_down) || replaced != brokers.end()) {
+            return unknown(works + ", but this agent can't check the Brokers.",
+                           std::move(entry->evidence));
+        }
+        for (const auto& group : groups) append(entry->evidence, group.evidence());
+        return violated(works + ", but every watched Broker fails this agent's requests.",
+                        std::move(entry->evidence));
+    }
+    return worst_of(groups, [&](const Group& group, const std::string& title) {
         if (group.serving > 1) return holds();
         if (!group.unclear.empty()) return unclear(group);
         if (replaced != brokers.end())
@@ -310,71 +335,6 @@ Verdict no_redundancy(const ClusterView& view, Monotonic now) {
         return violated(
             fmt::format("Only one {} serves. If it fails, Druid answers no queries.", title),
             group.evidence());
-    });
-}
-
-Verdicts node_down(const ClusterView& view, Monotonic now) {
-    return judge_each(view.druid->brokers, [&](const Broker& broker) {
-        const auto life = life_of(view, broker, now);
-        if (life == Life::up || (life == Life::down && was_removed(view, broker))) return holds();
-        return process_down(life, "Broker", broker.node, broker.reached_by(now),
-                            evidence_of(broker));
-    });
-}
-
-Verdicts query_fails(const ClusterView& view, Monotonic now) {
-    return judge_each(view.druid->brokers, [&](const Broker& broker) {
-        const auto* ready = broker.ready.current(now);
-        if (!ready || !broker.query.evidence(now)) {
-            return unknown(
-                fmt::format("{} has not yet said whether it is ready and answers SELECT 1.",
-                            broker.node),
-                evidence_of(broker));
-        }
-        if (!*ready || !fails_query(broker, now)) return holds();
-        return violated(
-            fmt::format("Broker {} says that it is ready, but fails SELECT 1.", broker.node),
-            evidence_of(broker));
-    });
-}
-
-Verdicts not_ready(const ClusterView& view, Monotonic now) {
-    return judge_each(view.druid->brokers, [&](const Broker& broker) {
-        const auto* ready = broker.ready.current(now);
-        if (!ready) {
-            return unknown(fmt::format("{} did not say whether it is ready.", broker.node),
-                           evidence_of(broker));
-        }
-        if (*ready) return holds();
-        return violated(fmt::format("Broker {} runs but is not ready.", broker.node),
-                        evidence_of(broker));
-    });
-}
-
-Verdicts view_diverges(const ClusterView& view, Monotonic now) {
-    const auto leaders = view.druid->claimants(cluster::Role::coordinator, now);
-    const auto* leader = leaders.size() == 1 ? leaders.front() : nullptr;
-    const auto* known = leader ? leader->servers.current(now) : nullptr;
-    return judge_each(view.druid->brokers, [&](const Broker& broker) {
-        const auto* seen = broker.servers.current(now);
-        if (!known || !seen) {
-            return unknown(
-                "The leading Coordinator or the Broker did not say which servers it sees.");
-        }
-        if (known->historicals == seen->historicals) {
-            const auto unseen = without_segments(*seen, *known);
-            return unseen.empty() ? holds() : lacks_segments(broker, unseen, now);
-        }
-        if (!differ_steadily(broker, *leader)) {
-            return unknown(
-                "The next answers will show whether the Broker and the leading Coordinator see "
-                "different servers.");
-        }
-        return violated(
-            differences(broker.node, *seen, *known),
-            {said(broker.node, *broker.servers.newest(), "sees " + enumerate(seen->historicals)),
-             said(leader->node, *leader->servers.newest(),
-                  "sees " + enumerate(known->historicals))});
     });
 }
 

@@ -6,10 +6,6 @@ namespace druidwatch::invariants::broker {
 
 /// The hold of ViewDiverges if the Broker only lacks the segments of a server.
 inline constexpr milliseconds lacks_segments_hold = 5min;
-/// The hold of NoneServing if a Broker is ready and only silent to queries: with many queries, or
-/// during a garbage collection, that is so for some seconds. Also if only a Router proves it: a
-/// Router that has just started does not know the Brokers yet.
-inline constexpr milliseconds busy_hold = 15s;
 
 // Each function is the row of the same name in the catalog's broker tier.
 Verdict none_serving(const cluster::ClusterView& view, Monotonic now);
@@ -23,6 +19,23 @@ Verdicts view_diverges(const cluster::ClusterView& view, Monotonic now);
 std::optional<bool> serves(const cluster::ClusterView& view, const cluster::Broker& broker,
                            Monotonic now);
 
+/// Whether any Broker serves, by its own answers or by witnesses; nullopt if that is not known. The
+/// rules of balancers and Routers ask this before they blame their node. It never asks them back.
+std::optional<bool> is_any_serving(const cluster::ClusterView& view, Monotonic now);
+
+/// A Broker that may be why a query through an entry point failed, which was sent at `asked`.
+const cluster::Broker* may_have_failed_query(const cluster::ClusterView& view, Monotonic asked,
+                                             Monotonic now);
+
+/// Whether it is the Router's own fault that it has no Broker for `service`.
+bool is_fault_of_router(const cluster::ClusterView& view, const cluster::Router& router,
+                        const std::string& service, Monotonic now);
+
+bool is_sql_off(const cluster::Broker& broker);
+
+/// Its readiness, and its answer to SELECT 1.
+cluster::EvidenceList evidence_of(const cluster::Broker& broker);
+
 /// Whether Druid told that it has Historicals but no Broker, and the agent knows none either. This
 /// is so if all Brokers died before the agent started, and the configuration does not name them.
 bool are_missing(const cluster::ClusterView& view);
@@ -33,7 +46,6 @@ bool are_missing(const cluster::ClusterView& view);
 std::optional<cluster::Evidence> unwatched_brokers(const cluster::ClusterView& view, Monotonic now);
 
 /// How many Brokers serve of the druid.service that has the fewest; nullopt if that is not known.
-/// The view must have a Broker.
 std::optional<int> fewest_serving(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::broker

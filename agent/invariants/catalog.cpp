@@ -10,6 +10,7 @@
 #include "invariants/addresses.hpp"
 #include "invariants/balancer.hpp"
 #include "invariants/broker.hpp"
+#include "invariants/life.hpp"
 #include "invariants/lost_hosts.hpp"
 #include "invariants/master.hpp"
 #include "invariants/metadata.hpp"
@@ -38,6 +39,7 @@ constexpr InvariantId endpoint_not_primary{"metadata", "EndpointNotPrimary"};
 constexpr InvariantId no_master{"master", "NoneServing"};
 constexpr InvariantId master_down{"master", "NodeDown"};
 constexpr InvariantId no_broker{"broker", "NoneServing"};
+constexpr InvariantId no_router{"router", "NoneServing"};
 constexpr InvariantId host_of_member{"zookeeper", "HostDown"};
 constexpr InvariantId host_of_database{"metadata", "HostDown"};
 constexpr InvariantId host_of_master{"master", "HostDown"};
@@ -90,17 +92,34 @@ template <Role Which>
 bool has_role(const ClusterView& view) {
     return view.druid && view.druid->has(Which);
 }
+bool needs_masters(const ClusterView& view) {
+    return has_masters(view) || (view.druid && view.druid->looks_for_masters);
+}
+template <Role Which>
+bool needs_leader(const ClusterView& view) {
+    return has_role<Which>(view) ||
+           (view.druid && (view.druid->looks_for_masters || !view.druid->routers.empty()));
+}
 /// Without a `zookeeper` section, the latch is out of sight. Druid may also elect without one.
 template <Role Which>
 bool has_latch(const ClusterView& view) {
     return has_role<Which>(view) && view.zookeeper;
 }
 bool has_brokers(const ClusterView& view) { return view.druid && !view.druid->brokers.empty(); }
-bool needs_brokers(const ClusterView& view) {
-    return has_brokers(view) || (view.druid && broker::are_missing(view));
-}
+
 bool has_balancers(const ClusterView& view) { return view.druid && !view.druid->balancers.empty(); }
 bool has_routers(const ClusterView& view) { return view.druid && !view.druid->routers.empty(); }
+
+bool needs_brokers(const ClusterView& view) {
+    return has_brokers(view) || has_balancers(view) || has_routers(view) ||
+           (view.druid && (view.druid->looks_for_brokers || broker::are_missing(view)));
+}
+/// With a load balancer, users have another way to the Brokers, and Down tells if that fails.
+bool needs_routers(const ClusterView& view) {
+    if (!view.druid || has_balancers(view)) return false;
+    return has_routers(view) ||
+           std::ranges::count(view.druid->unresolved, "router", &cluster::UnresolvedName::tier) > 0;
+}
 
 /// A tier's row for nodes whose whole host is down. Each tier has its own, so that a lost host
 /// explains only what is missing there.
@@ -332,9 +351,10 @@ std::vector<Invariant> of_master() {
         {.id = no_master,
          .severity = critical,
          .hold = 5s,
-         .summary = "Every master is down.",
+         .longest_hold = hang_hold,
+         .summary = "No master answers.",
          .phrase = "has no master",
-         .applies_to = has_masters,
+         .applies_to = needs_masters,
          .compares_nodes = true,
          .rule = rule<master::none_serving>},
         host_down_row<host_of_master>(),
@@ -392,6 +412,7 @@ std::vector<Invariant> of_role() {
          .because_of = {quorum_lost, no_primary, no_master, not_initialized, unhealthy},
          .summary = fmt::format("No {} leads.", named),
          .phrase = fmt::format("has no leading {}", named),
+         .applies_to = needs_leader<Which>,
          .rule = rule<role::no_leader, Which>},
         {.id = several,
          .severity = critical,
@@ -405,7 +426,7 @@ std::vector<Invariant> of_role() {
          .hold = 35s,
          .waits_for_failover = true,
          .of_a_node = true,
-         .because_of = {quorum_lost},
+         .because_of = {quorum_lost, no_master},
          .summary = fmt::format("The leading {} does not answer.", named),
          .phrase = fmt::format("has a leading {} that does not answer", named),
          .rule = rule<role::leader_unhealthy, Which>},
@@ -453,17 +474,16 @@ std::vector<Invariant> of_role() {
          .hold = 1min,
          .of_a_node = true,
          .because_of = {quorum_lost},
-         .summary = "A standby is not in the latch, so it can't take over.",
+         .summary = "A standby takes no part in the election, so it can't take over.",
          .phrase = fmt::format("has a standby {} that can't take over", named),
-         .applies_to = has_latch<Which>,
          .rule = rule<role::standby_not_candidate, Which>},
         {.id = {tier, "LeaderFlapping"},
          .severity = warning,
          .hold = 0s,
          .looks_back = role::flapping_within,
          .because_of = {quorum_lost, no_primary},
-         .summary = "The leader changes too often.",
-         .phrase = fmt::format("changes its leading {} too often", named),
+         .summary = "The masters hold too many elections.",
+         .phrase = fmt::format("elects its leading {} too often", named),
          .rule = rule<role::leader_flapping, Which>},
         {.id = {tier, "FailoverSlow"},
          .severity = warning,
@@ -477,7 +497,7 @@ std::vector<Invariant> of_role() {
          .severity = info,
          .hold = 0s,
          .looks_back = event_lasts,
-         .summary = "Another master is the leader now.",
+         .summary = "Another master says that it leads now.",
          .phrase = fmt::format("has a new leading {}", named),
          .rule = rule<role::failed_over, Which>},
     };
@@ -510,7 +530,7 @@ std::vector<Invariant> of_broker() {
         {.id = no_broker,
          .severity = critical,
          .hold = 5s,
-         .longest_hold = broker::busy_hold,
+         .longest_hold = hang_hold,
          .summary = "No Broker serves.",
          .phrase = "has no serving Broker",
          .applies_to = needs_brokers,
@@ -571,6 +591,7 @@ std::vector<Invariant> of_balancer() {
         {.id = {"balancer", "Down"},
          .severity = critical,
          .hold = 5s,
+         .longest_hold = hang_hold,
          .of_a_node = true,
          .summary = "The load balancer in front of the Brokers is down.",
          .phrase = "has a load balancer down",
@@ -604,12 +625,20 @@ std::vector<Invariant> of_balancer() {
 
 std::vector<Invariant> of_router() {
     return {
+        {.id = no_router,
+         .severity = critical,
+         .hold = 5s,
+         .longest_hold = hang_hold,
+         .summary = "No Router answers queries.",
+         .phrase = "has no Router that answers queries",
+         .applies_to = needs_routers,
+         .rule = rule<router::none_serving>},
         host_down_row<host_of_router>(),
         {.id = {"router", "NodeDown"},
          .severity = warning,
          .hold = 10s,
          .of_a_node = true,
-         .because_of = {host_of_router},
+         .because_of = {host_of_router, no_router},
          .summary = "A Router is down.",
          .phrase = "has a Router down",
          .applies_to = has_routers,
@@ -625,6 +654,15 @@ std::vector<Invariant> of_router() {
          .phrase = "has a Router that does not reach a leader",
          .applies_to = has_routers,
          .rule = rule<router::no_leader_route>},
+        {.id = {"router", "NoBrokerRoute"},
+         .severity = warning,
+         .hold = 15s,
+         .of_a_node = true,
+         .because_of = {no_router, quorum_lost},
+         .summary = "A Router does not pass queries to the Brokers.",
+         .phrase = "has a Router that does not pass queries to the Brokers",
+         .applies_to = has_routers,
+         .rule = rule<router::no_broker_route>},
     };
 }
 
@@ -758,6 +796,12 @@ const Invariant* find(InvariantId id) {
     const auto rows = catalog();
     const auto row = std::ranges::find(rows, id, &Invariant::id);
     return row == rows.end() ? nullptr : &*row;
+}
+
+std::string describe_cause(std::string_view cause) {
+    const auto space = cause.find(' ');
+    const auto* row = find({cause.substr(0, space), cause.substr(space + 1)});
+    return row ? row->summary : std::string(cause);
 }
 
 bool on_the_same_node(const Invariant& row, const Invariant& cause) {

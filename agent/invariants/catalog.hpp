@@ -74,6 +74,10 @@ std::span<const Invariant> catalog();
 /// nullptr if the catalog has no such invariant.
 const Invariant* find(InvariantId id);
 
+/// A cause for a person: "zookeeper QuorumLost" becomes "ZooKeeper can't write." A name that the
+/// catalog does not have stays as it is.
+std::string describe_cause(std::string_view cause);
+
 /// Whether `cause` explains `row` only if both are about the same node. A standby that does not
 /// replicate explains its own lag, but not the lag of another standby.
 bool on_the_same_node(const Invariant& row, const Invariant& cause);

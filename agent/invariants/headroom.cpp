@@ -30,7 +30,7 @@ std::optional<int> of_zookeeper(const ZooKeeperView& view, Monotonic now) {
 /// leads. nullopt if a master may lead that is not watched, as behind a Service of Kubernetes.
 std::optional<int> of_role(const ClusterView& view, cluster::Role which, Monotonic now) {
     const auto spare = standbys(view, which, now);
-    if (!spare || !view.druid->claimants(which, now).empty()) return spare;
+    if ((!spare && view.druid->has(which)) || view.druid->is_led(which, now)) return spare;
     const bool is_without_leader = role::no_leader(view, which, now).state == State::violated;
     return is_without_leader ? std::optional(-1) : std::nullopt;
 }
@@ -48,9 +48,10 @@ std::optional<int> of_metadata(const cluster::MetadataView& view, Monotonic now)
 }
 
 std::optional<int> of_brokers(const ClusterView& view, Monotonic now) {
-    if (view.druid->brokers.empty()) return -1;
-    if (!view.druid->names_compared || !view.druid->knows_all_masters) return {};
-    return broker::fewest_serving(view, now).transform([](int serving) { return serving - 1; });
+    if (!view.druid->names_compared) return {};
+    const auto serving = broker::fewest_serving(view, now);
+    if (!serving || (*serving > 0 && !view.druid->knows_all_masters)) return {};
+    return *serving - 1;
 }
 
 std::optional<int> of_balancers(const ClusterView& view, Monotonic now) {
@@ -70,10 +71,11 @@ std::vector<Headroom> headroom(const ClusterView& view, Monotonic now) {
     if (view.metadata) tiers.push_back({"metadata", of_metadata(*view.metadata, now)});
     if (!view.druid) return tiers;
     for (const auto role : cluster::both_roles) {
-        if (!view.druid->has(role)) continue;
+        if (!view.druid->has(role) && !view.druid->looks_for_masters) continue;
         tiers.push_back({cluster::name_of(role), of_role(view, role, now)});
     }
-    if (!view.druid->brokers.empty() || broker::are_missing(view)) {
+    if (view.druid->looks_for_brokers || !view.druid->brokers.empty() ||
+        broker::are_missing(view)) {
         tiers.push_back({"broker", of_brokers(view, now)});
     }
     if (!view.druid->balancers.empty()) tiers.push_back({"balancer", of_balancers(view, now)});

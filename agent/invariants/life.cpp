@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "cluster/every_track.hpp"
 #include "invariants/ensemble.hpp"
+#include "invariants/told_processes.hpp"
 #include "invariants/witness.hpp"
 
 namespace druidwatch::invariants {
@@ -30,6 +32,32 @@ std::optional<bool> announced(const ClusterView& view, const cluster::Process& p
     return found;
 }
 
+/// Whether another master has taken the lock of this leader since it fell silent. On Kubernetes,
+/// only this shows a frozen master: its announcement is a label, which stays as long as the pod.
+bool has_lost_the_lock(const ClusterView& view, const Master& master, Monotonic now) {
+    if (view.druid->discovery_type() != "k8s") return false;
+    return std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
+        const auto* its = master.role(role);
+        if (!its || !its->leads_since) return false;
+        return std::ranges::any_of(view.druid->claimants(role, now), [&](const Master* leader) {
+            return leader->role(role)->leads_since->mono > its->leads.failing_since();
+        });
+    });
+}
+
+/// An answer of another process on the host of `node`, to a question after `since`.
+std::optional<cluster::Evidence> answer_from_host(const ClusterView& view, const std::string& node,
+                                                  Monotonic since, Monotonic now) {
+    const auto host = view.host_of(node);
+    std::optional<cluster::Evidence> found;
+    for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
+        if (found || host.empty() || asked.node == node || !track.current(now)) return;
+        if (track.newest()->asked.mono < since || view.host_of(asked.node) != host) return;
+        found = said(asked.node, *track.newest(), "answers on the host of " + node);
+    });
+    return found;
+}
+
 }  // namespace
 
 Life life_of(const ClusterView& view, const cluster::Process& process, Reach reached,
@@ -51,12 +79,37 @@ Reach reach(const Master& master, Monotonic now) {
 }
 
 Life life_of(const ClusterView& view, const Master& master, Monotonic now) {
-    return unless_reached(life_of(view, master, reach(master, now), now), master.reached_by(now));
+    const auto reached = reach(master, now);
+    const bool is_replaced = reached == Reach::silent && has_lost_the_lock(view, master, now);
+    return unless_reached(is_replaced ? Life::down : life_of(view, master, reached, now),
+                          master.reached_by(now));
 }
 
 Life life_of(const ClusterView& view, const cluster::Broker& broker, Monotonic now) {
     const auto life = life_of(view, broker, cluster::reach(broker.ready, now), now);
     return unless_reached(life, broker.reached_by(now));
+}
+
+std::optional<cluster::Evidence> witness_of_failure(const ClusterView& view,
+                                                    const cluster::Process& process,
+                                                    const cluster::Track<bool>& question,
+                                                    Monotonic now) {
+    const auto* failure = question.failure(now);
+    if (!failure) return {};
+    const auto& seen = *question.newest();
+    if (is_server_error(*failure))
+        return cluster::Evidence{process.node, "runs, but fails requests", seen.answered.wall};
+    if (failure->reason != Reason::timed_out) return {};
+    if (question.was_accepted_while_silent()) {
+        return cluster::Evidence{process.node, "accepts connections, but does not answer",
+                                 seen.answered.wall};
+    }
+    // A frozen process stops accepting when its backlog is full. It also loses its announcement,
+    // unlike one behind a firewall. So a list of processes is the better witness.
+    if (view.zookeeper ||
+        (view.druid->is_led(cluster::Role::coordinator, now) && told_processes(view, now)))
+        return {};
+    return answer_from_host(view, process.node, seen.asked.mono, now);
 }
 
 Verdict reached_by_peer(const std::string& node, const cluster::PeerWord& word,
@@ -71,11 +124,15 @@ Verdict reached_by_peer(const std::string& node, const cluster::PeerWord& word,
     return verdict;
 }
 
-Verdict process_down(Life life, std::string_view kind, const std::string& node,
+Verdict process_down(Life life, Reach reached, std::string_view kind, const std::string& node,
                      const cluster::PeerWord* by_peer, cluster::EvidenceList evidence) {
     if (by_peer) return reached_by_peer(node, *by_peer, std::move(evidence));
     if (life == Life::down) {
         return violated(fmt::format("{} {} is down.", kind, node), std::move(evidence));
+    }
+    if (reached == Reach::rejected) {
+        auto text = fmt::format("{} gives no usable answer: {}.", node, evidence.front().said);
+        return unknown(std::move(text), std::move(evidence));
     }
     return unknown(
         fmt::format("{} does not answer. It may be down, or the network may be broken.", node),

@@ -30,6 +30,26 @@ cluster::Reach reach(const cluster::Master& master, Monotonic now);
 Life life_of(const cluster::ClusterView& view, const cluster::Master& master, Monotonic now);
 Life life_of(const cluster::ClusterView& view, const cluster::Broker& broker, Monotonic now);
 
+/// The hold of an outage if its nodes hang. A garbage collection looks the same for some seconds.
+inline constexpr milliseconds hang_hold = 15s;
+
+/// Whether the server answered with an error of its own, or ended the connection. A refused login
+/// and an answer that is not understood may concern only the agent.
+inline bool is_server_error(const Failure& failure) {
+    return failure.reason == Reason::unavailable || is_disconnect(failure.reason);
+}
+
+/// Shows that the process fails `question`, and not the network to it: it answers with errors, its
+/// host accepts its connections, or another process on its host answers.
+///
+/// This is weaker than `Life::down`: a proxy accepts connections, too, and a firewall may close a
+/// single port. So only the rules about a whole tier use it, when nothing shows that the tier
+/// works.
+std::optional<cluster::Evidence> witness_of_failure(const cluster::ClusterView& view,
+                                                    const cluster::Process& process,
+                                                    const cluster::Track<bool>& question,
+                                                    Monotonic now);
+
 /// Whether a new process may have replaced this one that fails `question`, and the agent was not
 /// told of it yet. Kubernetes replaces a pod at once. Without ZooKeeper, the agent looks for new
 /// processes every 30 s.
@@ -49,8 +69,9 @@ Verdict reached_by_peer(const std::string& node, const cluster::PeerWord& word,
 
 /// The verdict of NodeDown for a Druid process that is not up. `kind` is what a person calls it:
 /// "Broker".
-Verdict process_down(Life life, std::string_view kind, const std::string& node,
-                     const cluster::PeerWord* by_peer, cluster::EvidenceList evidence);
+Verdict process_down(Life life, cluster::Reach reached, std::string_view kind,
+                     const std::string& node, const cluster::PeerWord* by_peer,
+                     cluster::EvidenceList evidence);
 
 /// What the master answered to isLeader, for each of its roles.
 cluster::EvidenceList evidence_of(const cluster::Master& master);

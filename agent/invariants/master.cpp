@@ -8,6 +8,7 @@
 #include "cluster/connect_uri.hpp"
 #include "invariants/latch_place.hpp"
 #include "invariants/life.hpp"
+#include "invariants/router.hpp"
 #include "invariants/told_processes.hpp"
 #include "invariants/witness.hpp"
 
@@ -114,6 +115,25 @@ bool differ(const std::vector<Told>& all, const Property& property) {
     return values.size() > 1;
 }
 
+/// isLeader of the master's first role.
+const cluster::Track<bool>& liveness_of(const Master& master) {
+    const auto* coordinator = master.role(cluster::Role::coordinator);
+    return (coordinator ? coordinator : master.role(cluster::Role::overlord))->leads;
+}
+
+/// The verdict of NoneServing if the agent knows no master.
+Verdict none_is_known(const ClusterView& view, Monotonic now) {
+    EvidenceList evidence;
+    for (const auto role : cluster::both_roles) {
+        const auto proof = proof_of_no_master(view, role, now);
+        if (proof.empty()) return unknown(why_none_is_watched(view, "coordinator", "master", now));
+        if (proof != evidence) append(evidence, proof);
+    }
+    auto text = fmt::format("No Coordinator and no Overlord runs. {}: {}.", evidence.front().who,
+                            evidence.front().said);
+    return violated(std::move(text), std::move(evidence));
+}
+
 std::string base_path_advice(const ClusterView& view) {
     return fmt::format(
         "ZooKeeper has no Druid process below {}. If druid.zk.service.host ends with a path (a "
@@ -134,20 +154,44 @@ std::optional<cluster::Evidence> wrong_base_path(const ClusterView& view, Monoto
 }
 
 Verdict none_serving(const ClusterView& view, Monotonic now) {
+    const auto& masters = view.druid->masters;
+    auto failing_since = Monotonic::min();  // of the master that failed last
+    for (const auto& master : masters) {
+        if (reach(master, now) == cluster::Reach::answers) return holds();
+        failing_since = std::max(failing_since, liveness_of(master).failing_since().value_or(now));
+    }
+    EvidenceList of_routers;
+    for (const auto role : cluster::both_roles) {
+        if (auto witness = router::reached_leader_since(view, role, failing_since, now)) {
+            return holds_by_witness("This agent reaches no master, but a Router does.",
+                                    {*std::move(witness)});
+        }
+        append(of_routers, router::none_reaches_leader(view, role, now));
+    }
+    if (masters.empty()) return none_is_known(view, now);
+
     EvidenceList evidence;
     std::vector<std::string> unclear;
-    for (const auto& master : view.druid->masters) {
-        const auto life = life_of(view, master, now);
-        if (life == Life::up) return holds();
-        if (life == Life::unclear) unclear.push_back(master.node);
-        for (auto& line : evidence_of(master)) evidence.push_back(std::move(line));
+    bool are_all_down = true;
+    for (const auto& master : masters) {
+        append(evidence, evidence_of(master));
+        if (life_of(view, master, now) == Life::down) continue;
+        are_all_down = false;
+        const auto witness = witness_of_failure(view, master, liveness_of(master), now);
+        if (witness) evidence.push_back(*witness);
+        if (!witness || master.reached_by(now)) unclear.push_back(master.node);
     }
+    if (are_all_down)
+        return violated("Every master is down: no Coordinator, no Overlord.", std::move(evidence));
     if (!unclear.empty()) {
         return unknown(fmt::format("No answer from {}: this may be a fault of the network.",
                                    enumerate(unclear)),
                        std::move(evidence));
     }
-    return violated("Every master is down: no Coordinator, no Overlord.", std::move(evidence));
+    append(evidence, of_routers);
+    return violated("Every master hangs, fails or is down: no Coordinator and no Overlord answers.",
+                    std::move(evidence))
+        .after(hang_hold);
 }
 
 Verdict none_found(const ClusterView& view, Monotonic now) {
@@ -158,10 +202,14 @@ Verdict none_found(const ClusterView& view, Monotonic now) {
         return wrong_base_path(view, now) ? unknown(std::move(text), std::move(evidence))
                                           : violated(std::move(text), std::move(evidence));
     }
-    if (!view.druid->masters.empty()) return holds();
+    if (!view.druid->masters.empty()) {
+        return announcements.last_answer()
+                   ? holds()
+                   : unknown("The announcements of Druid's processes can't be read.");
+    }
     const auto* current = announcements.current(now);
-    if (!current) return unknown("The announcements of Druid's processes can't be read.");
-    if (current->processes.empty()) return holds();
+    if (!current) return unknown(why_none_is_watched(view, "coordinator", "master", now));
+    if (current->processes.empty()) return unknown("No process of Druid is announced.");
     return violated("Druid runs, but no Coordinator and no Overlord is announced.",
                     {{"announcements", fmt::format("{} processes", current->processes.size()),
                       announcements.newest()->answered.wall}});
@@ -220,7 +268,7 @@ Verdicts node_down(const ClusterView& view, Monotonic now) {
     return judge_each(view.druid->masters, [&](const Master& master) {
         const auto life = life_of(view, master, now);
         if (life == Life::up || (life == Life::down && was_removed(view, master))) return holds();
-        return process_down(life, "Master", master.node, master.reached_by(now),
+        return process_down(life, reach(master, now), "Master", master.node, master.reached_by(now),
                             evidence_of(master));
     });
 }

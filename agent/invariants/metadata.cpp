@@ -448,6 +448,8 @@ Verdict commits_stalled(const MetadataView& view, Monotonic now) {
 }
 
 Verdict failed_over(const MetadataView& view, Monotonic now) {
+    if (view.failovers.empty() && view.writable.empty())
+        return unknown("No database node has answered yet.").ending_alert();
     if (view.failovers.empty()) return holds();
     const auto& last = view.failovers.front();
     if (now - last.first_proof_of_new.mono > event_lasts) return holds();

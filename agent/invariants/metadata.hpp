@@ -25,4 +25,10 @@ Verdicts errant_transactions(const cluster::MetadataView& view, Monotonic now);
 Verdicts druid_on_standby(const cluster::MetadataView& view, Monotonic now);
 Verdicts retained_wal_growing(const cluster::MetadataView& view, Monotonic now);
 
+/// Evidence that Druid may use this read-only node under another name than the default: that user
+/// was never seen, and the node may have sessions of others.
+std::optional<cluster::Evidence> unknown_druid_user(const cluster::MetadataView& view,
+                                                    const cluster::DatabaseNode& node,
+                                                    Monotonic now);
+
 }  // namespace druidwatch::invariants::metadata

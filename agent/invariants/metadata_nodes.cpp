@@ -63,6 +63,25 @@ std::string broken(const DatabaseState& state) {
     return {};
 }
 
+Verdict replication_is_hidden(const DatabaseNode& node, const DatabaseState& state) {
+    return unknown(fmt::format("The replication of {} can't be seen: {}.", node.node, state.hidden),
+                   evidence_from(node));
+}
+
+/// Whether PostgreSQL has refused the statement that tells its system identifier and its slots.
+bool tells_only_its_role(const DatabaseState& state) {
+    return state.product == cluster::Product::postgresql && state.lineage.empty() &&
+           !state.hidden.empty();
+}
+
+/// The verdict of a rule about standbys for a node that seems to be none. A server of MySQL or
+/// MariaDB that hides its replication may be a replica.
+Verdict as_no_standby(const DatabaseNode& node, const DatabaseState& state) {
+    const bool may_be_replica =
+        state.product != cluster::Product::postgresql && !state.hidden.empty();
+    return may_be_replica ? replication_is_hidden(node, state) : holds();
+}
+
 Verdict no_primary_to_compare(const DatabaseNode& node) {
     return unknown(
         fmt::format("It is not known whether {} has transactions of its own: there is no primary "
@@ -134,7 +153,7 @@ Verdicts replication_lag(const MetadataView& view, int factor, Monotonic now) {
     return judge_each(view.nodes, [&](const DatabaseNode& node) {
         const auto* state = node.state.current(now);
         if (!state) return no_answer(node);
-        if (!state->standby) return holds();
+        if (!state->standby) return as_no_standby(node, *state);
         if (!node.lag.time) {
             return unknown(fmt::format("The lag of {} is unknown: {}.", node.node,
                                        view.primary(now) ? "it does not report its position"
@@ -159,11 +178,9 @@ Verdicts replication_broken(const MetadataView& view, Monotonic now) {
     return judge_each(view.nodes, [&](const DatabaseNode& node) {
         const auto* state = node.state.current(now);
         if (!state) return no_answer(node);
-        if (!state->standby) return holds();
+        if (!state->standby) return as_no_standby(node, *state);
         if (!state->hidden.empty()) {
-            return unknown(
-                fmt::format("The replication of {} can't be seen: {}.", node.node, state->hidden),
-                evidence_from(node));
+            return replication_is_hidden(node, *state);
         }
         if (needs_no_receiver(*state)) return gets_its_log(view, node);
         if (state->channels.empty()) {
@@ -189,6 +206,7 @@ Verdicts foreign_node(const MetadataView& view, Monotonic now) {
     return judge_each(view.nodes, [&](const DatabaseNode& node) {
         const auto* state = node.state.current(now);
         if (!state) return no_answer(node);
+        if (tells_only_its_role(*state)) return replication_is_hidden(node, *state);
         if (!lineage.empty() && !state->lineage.empty() && state->lineage != lineage) {
             return violated(
                 fmt::format("{} belongs to another database ({}) than the metadata store ({}).",
@@ -220,6 +238,18 @@ Verdicts errant_transactions(const MetadataView& view, Monotonic now) {
     });
 }
 
+std::optional<cluster::Evidence> unknown_druid_user(const MetadataView& view,
+                                                    const DatabaseNode& node, Monotonic now) {
+    const auto* state = node.state.current(now);
+    const bool is_known = view.druid_user.is_configured || view.druid_user.is_confirmed;
+    if (is_known || !state || state->writable || !state->may_have_clients) return {};
+    return said(
+        node.node, *node.state.newest(),
+        fmt::format(
+            "no node has a session of the user {}. If Druid has another user, set `druid_user`",
+            view.druid_user.name));
+}
+
 Verdicts druid_on_standby(const MetadataView& view, Monotonic now) {
     return judge_each(view.nodes, [&](const DatabaseNode& node) {
         const auto* state = node.state.current(now);
@@ -229,13 +259,22 @@ Verdicts druid_on_standby(const MetadataView& view, Monotonic now) {
             return unknown(fmt::format("It can't be seen whose sessions {} has: {}.", node.node,
                                        state->hidden_sessions));
         }
+        if (node.state.newest()->asked.mono < view.druid_user.since) {
+            return unknown(
+                fmt::format("The sessions of {} were not counted yet.", view.druid_user.name));
+        }
+        if (auto doubt = unknown_druid_user(view, node, now)) {
+            auto text = fmt::format("It is not known whether Druid is connected to {}: {}.",
+                                    node.node, doubt->said);
+            return unknown(std::move(text), {*std::move(doubt)});
+        }
         if (*state->druid_sessions == 0) return holds();
         // A replica of MySQL or MariaDB without read_only accepts what they write.
         return violated(fmt::format("{} sessions of {} are connected to {}, which is not the "
                                     "primary: what they write does not reach it.",
-                                    *state->druid_sessions, view.druid_user, node.node),
+                                    *state->druid_sessions, view.druid_user.name, node.node),
                         evidence_from(node, fmt::format("{} sessions of {}", *state->druid_sessions,
-                                                        view.druid_user)));
+                                                        view.druid_user.name)));
     });
 }
 
@@ -243,6 +282,8 @@ Verdicts retained_wal_growing(const MetadataView& view, Monotonic now) {
     return judge_each(view.nodes, [&](const DatabaseNode& node) {
         const auto* state = node.state.current(now);
         if (!state) return no_answer(node);
+        if (state->slots.empty() && tells_only_its_role(*state))
+            return replication_is_hidden(node, *state);
         for (const auto& slot : state->slots) {
             if (!view.exceeds_retention(*state, slot)) continue;
             if (slot.lost) {

@@ -7,7 +7,9 @@
 #include "invariants/latch_place.hpp"
 #include "invariants/life.hpp"
 #include "invariants/role_words.hpp"
+#include "invariants/router.hpp"
 #include "invariants/standbys.hpp"
+#include "invariants/told_processes.hpp"
 
 namespace druidwatch::invariants::role {
 namespace {
@@ -22,20 +24,44 @@ using cluster::Reach;
 /// again (CuratorDruidLeaderSelector.java).
 constexpr milliseconds without_candidates = 15s;
 
+/// On Kubernetes and with Consul, `/leader` of each master reads the lock. Returns its holder, if
+/// all answers since the last election name another one than `master`; else an empty text.
+std::string other_holder_of_lock(const ClusterView& view, Role role, const Master& master,
+                                 Monotonic now) {
+    const auto type = view.druid->discovery_type();
+    if (type != "k8s" && type != "consul") return {};
+    std::string holder;
+    for (const auto& one : view.druid->masters) {
+        const auto* seen = one.role(role) ? one.role(role)->leader.evidence(now) : nullptr;
+        if (!seen || !seen->answer || seen->asked.mono < view.druid->last_change(role)) continue;
+        if (master.is_at(seen->answer->url)) return {};
+        if (view.druid->named_by(seen->answer->url) != seen->answer->url)
+            holder = seen->answer->url;
+    }
+    return holder;
+}
+
 /// What shows that this master is a false leader: "it has no entry in the latch; its own /leader
 /// names http://m1:8081". Empty if nothing shows it. The latch decides. While it can't be read,
 /// `/leader` alone counts, if it was asked after the master began to lead.
 std::string what_tells_it_is_false(const ClusterView& view, Role role, const Master& master,
                                    Monotonic now) {
     const auto place = place_in_latch(view, role, master, now);
-    if (place != LatchPlace::absent && place != LatchPlace::unread) return {};
+    if (const auto holder = other_holder_of_lock(view, role, master, now); !holder.empty())
+        return "the lock names " + holder;
+    if (place != LatchPlace::absent && place != LatchPlace::unread &&
+        place != LatchPlace::elsewhere)
+        return {};
     std::vector<std::string> signs;
     if (place == LatchPlace::absent) signs.emplace_back("it has no entry in the latch");
     const auto& answers = *master.role(role);
     const auto* names = answers.leader.current(now);
     const bool is_newer = names && answers.leads_since &&
                           answers.leader.newest()->asked.mono >= answers.leads_since->mono;
-    if (names && (place == LatchPlace::absent || is_newer) && !names->url.empty() &&
+    // Without a latch, the agent may not know the name that the master has for itself.
+    const bool is_comparable =
+        names && (place != LatchPlace::elsewhere || view.druid->named_by(names->url) != names->url);
+    if (is_comparable && (place == LatchPlace::absent || is_newer) && !names->url.empty() &&
         !master.is_at(names->url)) {
         signs.push_back(fmt::format("its own /leader names {}", names->url));
     }
@@ -240,10 +266,88 @@ std::optional<Instant> led_unseen_until(const ClusterView& view, Role role) {
                                   : std::nullopt;
 }
 
+/// A Router that reaches a leader which this agent can't reach. Its request must be newer than the
+/// last change that the agent has seen, or it may have reached a leader that is gone.
+std::optional<cluster::Evidence> leader_behind_router(const ClusterView& view, Role role,
+                                                      Monotonic now) {
+    std::optional<Monotonic> since;
+    for (const auto& master : view.druid->masters) {
+        if (!master.role(role)) continue;
+        const auto failing = master.role(role)->leads.failing_since();
+        if (!failing && master.node == view.druid->history_of(role).leader) return {};
+        since = std::max(since, failing);
+    }
+    if (!since && view.druid->has(role)) return {};
+    return router::reached_leader_since(view, role, since.value_or(Monotonic::min()), now);
+}
+
+/// The verdict of NoLeader by the Routers, if neither the masters nor the latch show who leads.
+/// Returns `unclear` if the Routers prove nothing.
+Verdict by_routers(const ClusterView& view, Role role, Verdict unclear, Monotonic now) {
+    const auto witnesses = router::none_reaches_leader(view, role, now);
+    const bool is_any_seen = std::ranges::any_of(view.druid->masters, [&](const Master& master) {
+        return master.role(role) && (view.zookeeper || master.reached_by(now));
+    });
+    if (witnesses.empty() || is_any_seen) return unclear;
+    append(unclear.evidence, witnesses);
+    return violated(fmt::format("Neither a Router nor this agent reaches a leading {}.",
+                                display_name(role)),
+                    std::move(unclear.evidence))
+        .after(failover_budget(view));
+}
+
+/// The verdict of NoLeader if the agent knows no master of the role.
+Verdict without_known_master(const ClusterView& view, Role role, Monotonic now) {
+    auto proof = proof_of_no_master(view, role, now);
+    if (proof.empty()) {
+        const auto why = view.druid->masters.empty()
+                             ? why_none_is_watched(view, "coordinator", "master", now)
+                             : why_none_is_watched(view, name_of(role), display_name(role), now);
+        return by_routers(view, role, unknown(why), now);
+    }
+    auto text = fmt::format("No {} runs. {}: {}.", display_name(role), proof.front().who,
+                            proof.front().said);
+    return violated(std::move(text), std::move(proof)).after(failover_budget(view));
+}
+
+/// Says since when nobody leads, and why if the answers show it. Adds these answers to `evidence`.
+std::string why_nobody_leads(const ClusterView& view, Role role, EvidenceList& evidence,
+                             Monotonic now) {
+    const auto& last = view.druid->history_of(role).leader;
+    bool last_runs = false;
+    bool can_any_read = false;
+    EvidenceList failures;
+    for (const auto& master : view.druid->masters) {
+        if (!master.role(role) || !master.role(role)->leads.current(now)) continue;
+        last_runs = last_runs || master.node == last;
+        if (fails_to_read_election(view, role, master, now)) {
+            failures.push_back(said(master.node, *master.role(role)->leader.newest(), {}));
+        } else {
+            can_any_read = true;
+        }
+    }
+    auto text = last.empty() ? fmt::format("No {} leads.", display_name(role))
+                             : fmt::format("No {} has led since {} stopped{}.", display_name(role),
+                                           last, last_runs ? " leading" : "");
+    if (!failures.empty() && !can_any_read) {
+        append(evidence, failures);
+        return fmt::format("{} The masters can't reach {}, where they elect it.", text,
+                           place_of_election(view));
+    }
+    return text + failed_starts(view, role, now);
+}
+
 }  // namespace
 
 Verdict no_leader(const ClusterView& view, Role role, Monotonic now) {
-    if (!view.druid->claimants(role, now).empty()) return holds();
+    if (view.druid->is_led(role, now)) return holds();
+    if (auto witness = leader_behind_router(view, role, now)) {
+        return holds_by_witness(
+            fmt::format("This agent can't ask the leading {}, but a Router reaches it.",
+                        display_name(role)),
+            {*std::move(witness)});
+    }
+    if (!view.druid->has(role)) return without_known_master(view, role, now);
     std::vector<std::string> unclear;
     for (const auto& master : view.druid->masters) {
         if (master.role(role) && may_lead_unseen(view, role, master, now)) {
@@ -252,10 +356,11 @@ Verdict no_leader(const ClusterView& view, Role role, Monotonic now) {
     }
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
-    if (!unclear.empty())
-        return unknown(
-            fmt::format("It is not known who leads: no answer from {}.", enumerate(unclear)),
-            std::move(evidence));
+    if (!unclear.empty()) {
+        auto text =
+            fmt::format("It is not known who leads: no answer from {}.", enumerate(unclear));
+        return by_routers(view, role, unknown(std::move(text), std::move(evidence)), now);
+    }
     if (const auto url = unknown_leader(view, role, now); !url.empty()) {
         return unknown(fmt::format("The leader may be {}, which is not watched.", url),
                        std::move(evidence));
@@ -267,10 +372,8 @@ Verdict no_leader(const ClusterView& view, Role role, Monotonic now) {
     auto since = past.last_proof ? std::optional(past.last_proof->answered) : past.complete_since;
     const auto unseen = led_unseen_until(view, role);
     if (since && unseen && unseen->mono > since->mono) since = unseen;
-    auto verdict = violated(past.leader.empty() ? fmt::format("No {} leads.", display_name(role))
-                                                : fmt::format("No {} has led since {} stopped.",
-                                                              display_name(role), past.leader),
-                            evidence)
+    auto text = why_nobody_leads(view, role, evidence, now);
+    auto verdict = violated(std::move(text), std::move(evidence))
                        .after(longest_without_leader(view, role, now));
     return since ? std::move(verdict).from(*since) : verdict;
 }

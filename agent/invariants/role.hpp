@@ -29,9 +29,16 @@ Verdicts standby_not_candidate(const cluster::ClusterView& view, Role role, Mono
 Verdicts leader_not_initialized(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdicts duties_stale(const cluster::ClusterView& view, Role role, Monotonic now);
 
+/// Whether the leading Coordinator is older than Druid 32. Then DutiesStale has no verdict.
+bool lists_no_duties(const cluster::ClusterView& view, Monotonic now);
+
 // In role_failovers.cpp: how the role went from one node to another.
 Verdict failed_over(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdict failover_slow(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdict leader_flapping(const cluster::ClusterView& view, Role role, Monotonic now);
+
+/// If masters win the latch again and again, and none of them leads: sentences that say so, each
+/// after a space. Else an empty text.
+std::string failed_starts(const cluster::ClusterView& view, Role role, Monotonic now);
 
 }  // namespace druidwatch::invariants::role

@@ -31,14 +31,33 @@ const cluster::Failover* last_failover(const ClusterView& view, Role role, Monot
     return &failovers.front();
 }
 
+/// Whether the master says that it leads, while another master or the latch says something else.
+bool is_disputed(const ClusterView& view, Role role, const cluster::Failover& failover,
+                 Monotonic now) {
+    const auto claimants = view.druid->claimants(role, now);
+    const auto it = std::ranges::find(claimants, failover.to, &cluster::Master::node);
+    if (it == claimants.end()) return false;
+    const auto place = place_in_latch(view, role, **it, now);
+    if (place == LatchPlace::first) return false;
+    const bool is_against_latch =
+        (place == LatchPlace::absent || place == LatchPlace::waits) &&
+        latch_of(view, role)->newest()->asked.mono > failover.first_proof_of_new.mono;
+    return claimants.size() > 1 || is_against_latch;
+}
+
 }  // namespace
 
 Verdict failed_over(const ClusterView& view, Role role, Monotonic now) {
     const auto* last = last_failover(view, role, now);
-    if (!last) return holds();
-    return violated(fmt::format(
-                        "{} is the leading {} now. Before, it was {}. No leader was seen for {}.",
-                        last->to, display_name(role), last->from, human(last->gap())),
+    if (!last) return holds_if_any_answered(view, role);
+    const auto change =
+        is_disputed(view, role, *last, now)
+            ? fmt::format(
+                  "{} says that it has taken over as {} from {}, but it may be a false leader.",
+                  last->to, display_name(role), last->from)
+            : fmt::format("{} is the leading {} now. Before, it was {}.", last->to,
+                          display_name(role), last->from);
+    return violated(fmt::format("{} No leader was seen for {}.", change, human(last->gap())),
                     evidence_of(*last))
         .from(last->first_proof_of_new);
 }
@@ -48,7 +67,7 @@ Verdict failed_over(const ClusterView& view, Role role, Monotonic now) {
 /// it does not know how long the failover took. Then only the time with answers counts.
 Verdict failover_slow(const ClusterView& view, Role role, Monotonic now) {
     const auto* last = last_failover(view, role, now);
-    if (!last) return holds();
+    if (!last) return holds_if_any_answered(view, role);
     const auto between_proofs = last->first_proof_of_new.mono - last->last_proof_of_old.mono;
     const bool was_seen = between_proofs - last->proved_gap <= between_answers;
     const auto took = was_seen ? between_proofs : last->proved_gap;
@@ -70,7 +89,7 @@ Verdict leader_flapping(const ClusterView& view, Role role, Monotonic now) {
         failovers, [&](const auto& failover) { return lately(failover.first_proof_of_new); });
     const auto turns =
         view.zookeeper ? std::ranges::count_if(view.zookeeper->latch_of(role).turns, lately) : 0;
-    if (std::max(leaders, turns) <= changes_tolerated) return holds();
+    if (std::max(leaders, turns) <= changes_tolerated) return holds_if_any_answered(view, role);
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
     auto last = leaders > 0 ? failovers.front().first_proof_of_new : Instant{};
@@ -78,11 +97,35 @@ Verdict leader_flapping(const ClusterView& view, Role role, Monotonic now) {
         const auto& last_turn = view.zookeeper->latch_of(role).turns.front();
         if (last_turn.mono > last.mono) last = last_turn;
     }
-    return violated(fmt::format("Within {}, the leading {} changed {} times, and the first entry "
-                                "in the latch changed {} times.",
-                                human(flapping_within), display_name(role), leaders, turns),
-                    evidence)
+    const auto changes = leaders == 0 ? std::string()
+                                      : fmt::format("the leading {} changed {} times, and ",
+                                                    display_name(role), leaders);
+    return violated(
+               fmt::format("Within {}, {}the first entry in the latch changed {} times.{}",
+                           human(flapping_within), changes, turns, failed_starts(view, role, now)),
+               evidence)
         .from(last);
+}
+
+std::string failed_starts(const ClusterView& view, Role role, Monotonic now) {
+    // The first turn is a normal failover. The second one may be the end of an old session.
+    constexpr std::ptrdiff_t turns_that_prove = 3;
+    if (!view.zookeeper || view.druid->is_led(role, now)) return {};
+    const auto& last_proof = view.druid->history_of(role).last_proof;
+    const auto since =
+        std::max(now - flapping_within, last_proof ? last_proof->answered.mono : Monotonic::min());
+    const auto turns =
+        std::ranges::count_if(view.zookeeper->latch_of(role).turns,
+                              [&](const Instant& turn) { return turn.mono > since; });
+    // A master that the agent does not reach may have led meanwhile.
+    const bool was_any_silent = std::ranges::any_of(view.druid->masters, [&](const auto& master) {
+        return master.role(role) && master.role(role)->leads.silent_at() > since;
+    });
+    if (turns < turns_that_prove || was_any_silent) return {};
+    return fmt::format(
+        " {}s win the election and fail to start, again and again. Look for `becomeLeader() "
+        "failed` in their log.",
+        display_name(role));
 }
 
 }  // namespace druidwatch::invariants::role

@@ -4,6 +4,7 @@
 #include "invariants/ensemble.hpp"
 #include "invariants/role.hpp"
 #include "invariants/role_words.hpp"
+#include "invariants/standbys.hpp"
 
 // The rows that compare witnesses of a leader: what masters say of themselves and of each other,
 // the latch, and where standbys redirect.
@@ -103,7 +104,12 @@ Verdict redirect_of(const ClusterView& view, Role role, const Master& standby,
                                    standby.node, leader.node));
     };
     const auto* seen = answers.request.evidence(now);
-    if (!seen || !seen->answer) return not_seen();
+    if (!seen) return not_seen();
+    if (!seen->answer) {
+        return unknown(fmt::format("It is not known whether {} redirects.{}", standby.node,
+                                   last_error(standby.node, answers.request, now)),
+                       {said(standby.node, *seen, {})});
+    }
     const auto leaders_url = url_in_latch(view, role, leader, now);
     const auto& location = seen->answer->location;
     const bool is_of_a_known_master = view.druid->named_by(location) != location;
@@ -124,9 +130,20 @@ Verdict redirect_of(const ClusterView& view, Role role, const Master& standby,
 Verdict candidacy_of(const ClusterView& view, Role role, const Master& master, Monotonic now) {
     const auto* leads = master.role(role)->leads.current(now);
     if (leads && *leads) return holds();
+    const auto& named = master.role(role)->leader;
+    if (fails_to_read_election(view, role, master, now)) {
+        return violated(fmt::format("{} {} can't read the election in {}, so it can't take over.",
+                                    display_name(role), master.node, place_of_election(view)),
+                        {said(master.node, *named.newest(), {})});
+    }
     const auto place = place_in_latch(view, role, master, now);
     if (place == LatchPlace::first || place == LatchPlace::waits) return holds();
     if (!leads) return unknown(fmt::format("{} does not answer.", master.node));
+    if (place == LatchPlace::elsewhere) {
+        if (named.current(now)) return holds();
+        return unknown(fmt::format("{} has not said who leads.{}", master.node,
+                                   last_error(master.node, named, now)));
+    }
     if (const auto unseen = unknown_if_unseen(place)) return *unseen;
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
@@ -176,7 +193,7 @@ Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
 
 Verdict latch_mismatch(const ClusterView& view, Role role, Monotonic now) {
     const auto claimants = view.druid->claimants(role, now);
-    if (claimants.empty()) return holds();
+    if (claimants.empty()) return holds_if_any_answered(view, role);
     for (const auto* master : claimants) {
         const auto place = place_in_latch(view, role, *master, now);
         if (const auto unseen = unknown_if_unseen(place)) return *unseen;

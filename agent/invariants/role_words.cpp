@@ -36,6 +36,19 @@ void add_latch(EvidenceList& list, const ClusterView& view, Role role) {
     }
 }
 
+std::string_view place_of_election(const ClusterView& view) {
+    const auto type = view.druid->discovery_type();
+    if (type == "k8s") return "the API server of Kubernetes";
+    if (type == "consul") return "Consul";
+    return type == "curator" || view.zookeeper ? "ZooKeeper" : "ZooKeeper or Kubernetes";
+}
+
+Verdict holds_if_any_answered(const ClusterView& view, Role role) {
+    if (!view.druid->history_of(role).claims.empty()) return holds();
+    return unknown("No master has said yet whether it leads.", evidence_of_all(view, role))
+        .ending_alert();
+}
+
 std::optional<Verdict> unknown_if_unseen(LatchPlace place) {
     switch (place) {
         case LatchPlace::first:

@@ -172,7 +172,7 @@ Verdict duties_of(const Master& master, Monotonic now) {
         return unknown(seen && !seen->answer ? describe(seen->answer.error())
                                              : "It did not report its duties.");
     }
-    if (seen->answer->are_listed && seen->answer->groups.empty()) {
+    if (seen->answer->groups.empty()) {
         return violated(fmt::format("{} is the leading Coordinator but has no duties: it does not "
                                     "do its work. Restart it.",
                                     master.node),
@@ -209,7 +209,15 @@ Verdicts leader_not_initialized(const ClusterView& view, Role role, Monotonic no
     });
 }
 
+bool lists_no_duties(const ClusterView& view, Monotonic now) {
+    return std::ranges::any_of(view.druid->masters, [&](const Master& master) {
+        const auto* duties = master.duties.current(now);
+        return duties && !duties->are_listed && master.claims(Role::coordinator, now);
+    });
+}
+
 Verdicts duties_stale(const ClusterView& view, Role role, Monotonic now) {
+    if (lists_no_duties(view, now)) return {};
     return judge_each_master(view, role,
                              [&](const cluster::Master& master) { return duties_of(master, now); });
 }

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "invariants/broker.hpp"
+#include "invariants/entry_points.hpp"
 #include "invariants/life.hpp"
 #include "invariants/role_words.hpp"
 #include "invariants/told_processes.hpp"
@@ -35,13 +37,93 @@ enum class Route { leads, broken, unclear, none };
 Route route_of(const Router& router, Role role, Monotonic now) {
     const auto& track = router.routed_leader[static_cast<std::size_t>(role)];
     const auto reached = cluster::reach(track, now);
-    // By default a Router has no management proxy and forwards nothing to masters. Then there is no
-    // route to judge.
-    if (reached == Reach::not_allowed) return Route::none;
+    if (is_switched_off(track.failure(now))) return Route::none;
     if (reached == Reach::answers) return *track.current(now) ? Route::leads : Route::broken;
     const auto* failure = track.failure(now);
     const bool says_so = failure && failure->reason == Reason::unavailable;
     return says_so ? Route::broken : Route::unclear;
+}
+
+/// Whether the Router says that it has no way to the leader, or waits for the leader in vain while
+/// it answers other questions.
+bool fails_to_reach(const Router& router, Role role, Monotonic now) {
+    if (!router.healthy.current(now)) return false;
+    const auto& track = router.routed_leader[static_cast<std::size_t>(role)];
+    const bool waits = cluster::reach(track, now) == Reach::silent &&
+                       router.healthy.silent_at() <= track.newest()->asked.mono;
+    return waits || route_of(router, role, now) == Route::broken;
+}
+
+/// Without a management proxy, the agent lists the masters by `sys.servers`. A Broker answers that
+/// only after the leader has answered it (SystemSchema.java), but `SELECT 1` at once.
+bool waits_for_list(const Router& router, Monotonic now) {
+    if (cluster::reach(router.cluster, now) != Reach::silent || !router.query.current(now))
+        return false;
+    const auto& seen = *router.cluster.newest();
+    const bool was_all_silent =
+        std::max(router.healthy.silent_at(), router.query.silent_at()) > seen.asked.mono;
+    return !was_all_silent && seen.answered.mono - seen.asked.mono >= hang_hold;
+}
+
+std::string why_route_is_unclear(const Router& router, Monotonic now) {
+    for (const auto& track : router.routed_leader) {
+        if (!track.failure(now)) continue;
+        return fmt::format("It is not known whether {} reaches the leaders.{}", router.node,
+                           last_error(router.node, track, now));
+    }
+    return fmt::format("{} was not asked whether it reaches the leaders.", router.node);
+}
+
+/// Whether a Broker hangs and stays announced. Then Routers go on sending queries to it.
+bool hangs_in_rotation(const ClusterView& view, const cluster::Broker& broker, Monotonic now) {
+    return broker.ready.was_accepted_while_silent() && life_of(view, broker, now) != Life::down &&
+           *broker.ready.failing_since() + failover_budget(view) < now;
+}
+
+/// nullopt if the Router neither forwards SQL nor lists its Brokers.
+std::optional<Verdict> broker_route_of(const ClusterView& view, const Router& router,
+                                       Monotonic now) {
+    auto entry = entry_point(view, router, now);
+    auto missing = router.services_without_broker(now);
+    std::erase_if(missing, [&](const auto& service) {
+        return !broker::is_fault_of_router(view, router, service, now);
+    });
+    if (missing.empty() && entry.status != EntryPoint::Status::fails) {
+        if (entry.status == EntryPoint::Status::answers) return holds();
+        const bool has_no_sql =
+            entry.status == EntryPoint::Status::untested && router.query.current(now);
+        if (has_no_sql && router.brokers.current(now)) return holds();
+        if (has_no_sql && is_switched_off(router.brokers.failure(now))) return {};
+        return unknown(fmt::format("It is not known whether queries pass through {}.{}",
+                                   router.node, last_error(router.node, router.query, now)),
+                       std::move(entry.evidence));
+    }
+    if (broker::is_any_serving(view, now) != true) {
+        return unknown("No Broker is known to serve, so the Router can't be checked.",
+                       std::move(entry.evidence));
+    }
+    if (!missing.empty()) {
+        add_evidence(entry.evidence, router.node, router.brokers,
+                     [](const auto& known) { return describe(known); });
+        return violated(fmt::format("Router {} knows no Broker of {}, although Brokers serve.",
+                                    router.node, enumerate(missing)),
+                        std::move(entry.evidence));
+    }
+    const auto* failing = broker::may_have_failed_query(view, entry.asked, now);
+    if (!failing) {
+        return violated(
+            fmt::format("Queries through Router {} fail, although Brokers serve.", router.node),
+            std::move(entry.evidence));
+    }
+    append(entry.evidence, broker::evidence_of(*failing));
+    if (hangs_in_rotation(view, *failing, now)) {
+        return violated(fmt::format("Queries through Router {} hang. It may send them to Broker "
+                                    "{}, which hangs but is still announced.",
+                                    router.node, failing->node),
+                        std::move(entry.evidence));
+    }
+    return unknown(fmt::format("A query through {} failed, perhaps at a Broker.", router.node),
+                   std::move(entry.evidence));
 }
 
 }  // namespace
@@ -56,7 +138,7 @@ Verdicts node_down(const ClusterView& view, Monotonic now) {
         const auto reached = cluster::reach(router.healthy, now);
         const auto life = unless_reached(life_of(view, router, reached, now), by_peer);
         if (life == Life::up || (life == Life::down && was_removed(view, router))) return holds();
-        return process_down(life, "Router", router.node, by_peer, evidence_of(router));
+        return process_down(life, reached, "Router", router.node, by_peer, evidence_of(router));
     });
 }
 
@@ -81,14 +163,89 @@ Verdicts no_leader_route(const ClusterView& view, Monotonic now) {
                                    .of(router.node));
         } else if (unclear) {
             verdicts.push_back(
-                unknown(
-                    fmt::format("{} was not asked whether it reaches the leaders.", router.node))
-                    .of(router.node));
+                unknown(why_route_is_unclear(router, now), evidence_of(router)).of(router.node));
         } else {
             verdicts.push_back(holds().of(router.node));
         }
     }
     return verdicts;
+}
+
+Verdicts no_broker_route(const ClusterView& view, Monotonic now) {
+    Verdicts verdicts;
+    for (const auto& router : view.druid->routers) {
+        if (auto verdict = broker_route_of(view, router, now))
+            verdicts.push_back(std::move(*verdict).of(router.node));
+    }
+    return verdicts;
+}
+
+Verdict none_serving(const ClusterView& view, Monotonic now) {
+    using Status = EntryPoint::Status;
+    const auto& routers = view.druid->routers;
+    auto evidence = names_without_address(view, "router", now);
+    if (routers.empty() && evidence.empty())
+        return unknown(why_none_is_watched(view, "router", "Router", now));
+    bool all_fail = true;
+    bool all_refuse = true;
+    bool is_any_untested = false;
+    for (const auto& router : routers) {
+        const auto entry = entry_point(view, router, now);
+        // Without SQL, it counts that the Router runs and has Brokers.
+        if (entry.status == Status::answers ||
+            (entry.status == Status::untested && router.query.current(now)))
+            return holds();
+        append(evidence, entry.evidence);
+        const bool is_its_fault =
+            entry.status == Status::fails &&
+            (router.knows_no_broker(now) || !broker::may_have_failed_query(view, entry.asked, now));
+        all_fail = all_fail && (entry.status == Status::down || is_its_fault);
+        all_refuse = all_refuse && entry.status == Status::down && !entry.hangs;
+        is_any_untested = is_any_untested || (entry.status == Status::untested && !entry.hangs);
+    }
+    const auto brokers_serve = broker::is_any_serving(view, now);
+    if (!all_fail || brokers_serve == false) {
+        return unknown("It is not known whether a Router can pass queries to a Broker.",
+                       std::move(evidence))
+            .ending_alert(is_any_untested);
+    }
+    auto verdict = violated(
+        brokers_serve ? "No Router answers queries, although Brokers serve."
+                      : "No Router answers queries. It is not known whether Brokers serve.",
+        std::move(evidence));
+    return all_refuse ? verdict : std::move(verdict).after(hang_hold);
+}
+
+bool is_switched_off(const Failure* failure) {
+    // Older recordings have no status.
+    return failure && (failure->http_status == 404 ||
+                       (failure->http_status == 0 && failure->reason == Reason::not_allowed));
+}
+
+std::optional<cluster::Evidence> reached_leader_since(const ClusterView& view, Role role,
+                                                      Monotonic since, Monotonic now) {
+    for (const auto& router : view.druid->routers) {
+        const auto& track = router.routed_leader[static_cast<std::size_t>(role)];
+        if (route_of(router, role, now) != Route::leads || track.newest()->asked.mono < since)
+            continue;
+        return said(router.node, *track.newest(),
+                    fmt::format("reaches the leading {}", role::display_name(role)));
+    }
+    return {};
+}
+
+EvidenceList none_reaches_leader(const ClusterView& view, Role role, Monotonic now) {
+    EvidenceList evidence;
+    for (const auto& router : view.druid->routers) {
+        if (route_of(router, role, now) == Route::leads) return {};
+        if (role == Role::coordinator && waits_for_list(router, now))
+            evidence.push_back(said(router.node, *router.cluster.newest(), {}));
+        if (!fails_to_reach(router, role, now)) continue;
+        evidence.push_back(said(router.node,
+                                *router.routed_leader[static_cast<std::size_t>(role)].newest(),
+                                fmt::format("reaches no leading {}", role::display_name(role))));
+    }
+    return evidence;
 }
 
 }  // namespace druidwatch::invariants::router

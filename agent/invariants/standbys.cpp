@@ -34,6 +34,23 @@ std::optional<int> count_ready(const Nodes& nodes, Judge readiness) {
 
 }  // namespace
 
+bool fails_to_read_election(const ClusterView& view, Role role, const cluster::Master& master,
+                            Monotonic now) {
+    constexpr milliseconds longer_than_a_slow_answer = 10s;
+    const auto& answers = *master.role(role);
+    // Its age does not count, because the agent asks rarely after a timeout.
+    const auto* seen = answers.leader.newest();
+    if (!seen || seen->answer || !answers.leads.current(now)) return false;
+    const bool was_gone =
+        std::max(answers.leads.silent_at(), answers.leads.refused_at()) >= seen->asked.mono;
+    if (was_gone) return false;
+    const auto reason = seen->answer.error().reason;
+    if (reason == Reason::unavailable) return true;
+    // After an outage of ZooKeeper, Curator lets the answer wait. The latch shows more then.
+    return reason == Reason::timed_out && !view.zookeeper &&
+           seen->answered.mono - *answers.leader.failing_since() >= longer_than_a_slow_answer;
+}
+
 Readiness readiness_of(const ClusterView& view, Role role, const cluster::Master& master,
                        Monotonic now) {
     const auto* answers = master.role(role);
@@ -43,12 +60,13 @@ Readiness readiness_of(const ClusterView& view, Role role, const cluster::Master
         return life_of(view, master, now) == Life::down ? Readiness::unfit : Readiness::unclear;
     }
     if (*leads) return Readiness::leads;
+    if (fails_to_read_election(view, role, master, now)) return Readiness::unfit;
     switch (place_in_latch(view, role, master, now)) {
         case LatchPlace::waits:
             // While ZooKeeper can't write, the entry of a process that has died stays.
             return is_quorum_proven(*view.zookeeper, now) ? Readiness::ready : Readiness::unclear;
         case LatchPlace::elsewhere:
-            return Readiness::ready;
+            return answers->leader.current(now) ? Readiness::ready : Readiness::unclear;
         case LatchPlace::first:
             return Readiness::next;
         case LatchPlace::absent:

@@ -15,7 +15,13 @@ enum class Readiness {
     unclear,  ///< that is not known
 };
 
-/// A master is ready if it is healthy and waits in the latch.
+/// Whether the master runs, but can't say who leads. `/leader` reads the election itself: in
+/// ZooKeeper, in Consul, or at the API server of Kubernetes. Who can't read it can't win it.
+bool fails_to_read_election(const cluster::ClusterView& view, cluster::Role role,
+                            const cluster::Master& master, Monotonic now);
+
+/// A master is ready if it is healthy and waits in the latch. Without a latch, it must answer
+/// `/leader`.
 Readiness readiness_of(const cluster::ClusterView& view, cluster::Role role,
                        const cluster::Master& master, Monotonic now);
 

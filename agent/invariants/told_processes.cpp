@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "cluster/announced_names.hpp"
+#include "invariants/witness.hpp"
 
 namespace druidwatch::invariants {
 namespace {
@@ -47,6 +50,73 @@ std::vector<std::string> names_of_kind(const Announcements& told, std::string_vi
         names.push_back(std::move(all.front()));
     }
     return names;
+}
+
+WallTime wall_time(const ClusterView& view, Monotonic now) {
+    return (view.started + (now - view.started.mono)).wall;
+}
+
+cluster::Evidence evidence_of(const cluster::UnresolvedName& name, WallTime at) {
+    const auto* what = name.is_certain ? "the name has no address" : "no name server answers";
+    return {name.node, name.error.empty() ? what : fmt::format("{}: {}", what, name.error), at};
+}
+
+cluster::EvidenceList names_without_address(const ClusterView& view, std::string_view tier,
+                                            Monotonic now) {
+    cluster::EvidenceList proof;
+    for (const auto& name : view.druid->unresolved) {
+        if (name.tier != tier) continue;
+        if (!name.is_certain) return {};
+        proof.push_back(evidence_of(name, wall_time(view, now)));
+    }
+    return proof;
+}
+
+cluster::EvidenceList proof_of_no_master(const ClusterView& view, cluster::Role role,
+                                         Monotonic now) {
+    const auto* listed = told_processes(view, now);
+    const auto kind = cluster::announced_name(role);
+    if (auto names = names_without_address(view, name_of(role), now); !names.empty()) {
+        // The file may have a wrong name for the Overlords, while the Coordinators have both roles.
+        const auto is_watched = [&](const cluster::Master& master) {
+            return std::ranges::any_of(names_of_kind(*listed, kind),
+                                       [&](const auto& name) { return master.is_called(name); });
+        };
+        if (listed && std::ranges::any_of(view.druid->masters, is_watched)) return {};
+        return names;
+    }
+    const auto lacks_role = [&](const Announcements* all) {
+        return all && all->unreadable.empty() && (all->has_folders || !all->processes.empty()) &&
+               names_of_kind(*all, kind).empty();
+    };
+    const auto line = fmt::format("no process has the role {}", name_of(role));
+    if (lacks_role(listed)) return {said("announcements", *last_told_processes(view), line)};
+    for (const auto& router : view.druid->routers) {
+        if (lacks_role(router.cluster.current(now)))
+            return {said(router.node, *router.cluster.newest(), line)};
+    }
+    return {};
+}
+
+std::string why_none_is_watched(const ClusterView& view, std::string_view tier,
+                                std::string_view kind, Monotonic now) {
+    const auto& names = view.druid->unresolved;
+    if (const auto name = std::ranges::find(names, tier, &cluster::UnresolvedName::tier);
+        name != names.end()) {
+        return fmt::format("No {} is watched. {}: {}.", kind, name->node,
+                           evidence_of(*name, {}).said);
+    }
+    if (view.zookeeper && view.zookeeper->announcements.failure(now)) {
+        return fmt::format(
+            "No {} is watched, because the agent can't read ZooKeeper. If ZooKeeper demands a "
+            "login, set `digest`, or write `discovery: coordinator` and list `coordinators`.",
+            kind);
+    }
+    auto text = fmt::format("No {} is watched, because none was found. You can list them in `{}s`.",
+                            kind, tier);
+    for (const auto& router : view.druid->routers)
+        text += last_error(router.node, router.cluster, now);
+    return text;
 }
 
 }  // namespace druidwatch::invariants

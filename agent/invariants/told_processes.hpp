@@ -23,6 +23,27 @@ const cluster::Announcements* told_processes(const cluster::ClusterView& view, M
 /// host:port of each process of a kind, such as "BROKER".
 std::vector<std::string> names_of_kind(const cluster::Announcements& told, std::string_view kind);
 
+/// The current time by the wall clock, for evidence that has no time of its own.
+WallTime wall_time(const cluster::ClusterView& view, Monotonic now);
+
+/// "the name has no address: Name or service not known"
+cluster::Evidence evidence_of(const cluster::UnresolvedName& name, WallTime at);
+
+/// For a tier without a known node: proves that none runs, because the name server has no address
+/// for any of its names in the file. Empty if that is not so.
+cluster::EvidenceList names_without_address(const cluster::ClusterView& view, std::string_view tier,
+                                            Monotonic now);
+
+/// For a role without a known master: proves that none runs, by the name server or by Druid's list
+/// of processes. Empty if nothing proves it.
+cluster::EvidenceList proof_of_no_master(const cluster::ClusterView& view, cluster::Role role,
+                                         Monotonic now);
+
+/// Says why the agent has found no node of this tier, and what to write into the file. `kind` is
+/// what a person calls such a node: "Broker".
+std::string why_none_is_watched(const cluster::ClusterView& view, std::string_view tier,
+                                std::string_view kind, Monotonic now);
+
 /// Whether a process that is down was removed from the cluster, as in a scale-down or a rolling
 /// update: it ended normally, and the configuration does not name it. Nobody misses it. If too few
 /// processes of its kind are left, other invariants say so.

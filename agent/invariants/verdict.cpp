@@ -16,6 +16,10 @@ std::string_view name_of(State state) {
     std::unreachable();
 }
 
+Verdict holds_by_witness(std::string text, cluster::EvidenceList evidence) {
+    return {.state = State::holds, .text = std::move(text), .evidence = std::move(evidence)};
+}
+
 Verdict violated(std::string text, cluster::EvidenceList evidence) {
     return {.state = State::violated, .text = std::move(text), .evidence = std::move(evidence)};
 }

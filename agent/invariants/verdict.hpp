@@ -28,6 +28,9 @@ struct Verdict {
     std::optional<Instant> since;      ///< since when it is violated, if the evidence tells it
     /// Only another agent has proved it. That agent must not take it as a second proof.
     bool by_peer = false;
+    /// For `unknown`: the node that was down runs again, but does not let the agent check the rest.
+    /// Its alert ends, because no other proof will come.
+    bool ends_alert = false;
 
     bool operator==(const Verdict&) const = default;
 
@@ -39,6 +42,10 @@ struct Verdict {
         hold = another_hold;
         return std::move(*this);
     }
+    Verdict ending_alert(bool so = true) && {
+        ends_alert = so;
+        return std::move(*this);
+    }
     Verdict from(Instant moment) && {
         since = moment;
         return std::move(*this);
@@ -46,6 +53,8 @@ struct Verdict {
 };
 
 inline Verdict holds() { return {.state = State::holds}; }
+/// The agent can't see the nodes themselves, but another node proves that they work.
+Verdict holds_by_witness(std::string text, cluster::EvidenceList evidence);
 Verdict violated(std::string text, cluster::EvidenceList evidence);
 Verdict unknown(std::string text, cluster::EvidenceList evidence = {});
 

@@ -15,6 +15,7 @@
 #include "invariants/moment.hpp"
 #include "invariants/router.hpp"
 #include "invariants/standbys.hpp"
+#include "invariants/told_processes.hpp"
 #include "invariants/witness.hpp"
 #include "invariants/zookeeper.hpp"
 
@@ -115,8 +116,7 @@ std::map<std::string, Verdict, std::less<>> unclear_nodes(const Moment& moment, 
         }
     };
     const auto no_usable_answer = [](Reach reached) { return reached != Reach::answers; };
-    // Other alerts report a Druid process that answers with errors.
-    const auto silent = [](Reach reached) { return reached == Reach::silent; };
+
     if (ensemble && !quorum_lost && !do_all_members_grant_sessions(*ensemble, now)) {
         const auto down = zookeeper::member_down(*ensemble, now);
         add(down, no_usable_answer);
@@ -134,9 +134,9 @@ std::map<std::string, Verdict, std::less<>> unclear_nodes(const Moment& moment, 
         add(metadata::node_down(*view.metadata, now), no_usable_answer);
     }
     if (view.druid && !quorum_lost) {
-        add(master::node_down(view, now), silent);
-        add(broker::node_down(view, now), silent);
-        add(router::node_down(view, now), silent);
+        add(master::node_down(view, now), no_usable_answer);
+        add(broker::node_down(view, now), no_usable_answer);
+        add(router::node_down(view, now), no_usable_answer);
     }
     return unclear;
 }
@@ -167,8 +167,7 @@ Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now)
     Gaps gaps;
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
         if (!track.failing_since()) return;
-        // By default, Routers forward nothing to masters. Then there is nothing to watch.
-        if (asked.tier == "router" && asked.irregularly) return;
+        if (asked.tier == "router" && router::is_switched_off(track.failure(now))) return;
         // They matter only to ViewDiverges, which says then that they are not known.
         if (asked.tier == "broker" && asked.question == "properties") return;
         const auto reached = reach(track, now);
@@ -186,6 +185,11 @@ Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now)
 void add_gaps(const Ensemble& ensemble, Monotonic now, Gaps& gaps) {
     const auto voters = unwatched_voters(ensemble);
     if (voters) gaps[cluster::whole_ensemble].push_back(*voters);
+    const auto& announcements = ensemble.view->announcements;
+    if (const auto* all = announcements.current(now); all && !all->unreadable.empty()) {
+        gaps[cluster::whole_ensemble].push_back(
+            said(cluster::whole_ensemble, *announcements.newest(), all->unreadable));
+    }
     for (const auto& member : ensemble.view->members) {
         const auto* session = member.new_session.current(now);
         if (session && session->wants_authentication) {
@@ -209,6 +213,8 @@ void add_gaps(const Ensemble& ensemble, Monotonic now, Gaps& gaps) {
 
 void add_gaps(const cluster::MetadataView& metadata, Monotonic now, Gaps& gaps) {
     for (const auto& node : metadata.nodes) {
+        if (auto doubt = metadata::unknown_druid_user(metadata, node, now))
+            gaps[node.node].push_back(*std::move(doubt));
         const auto* state = node.state.current(now);
         if (!state || state->hidden.empty()) continue;
         gaps[node.node].push_back({node.node, "replication can't be seen: " + state->hidden,
@@ -222,6 +228,10 @@ void add_gaps(const ClusterView& view, Monotonic now, Gaps& gaps) {
         if (others) gaps[others->who].push_back(*std::move(others));
     };
     if (now - view.started.mono >= znodes_found_within) add(master::wrong_base_path(view, now));
+    for (const auto& name : view.druid->unresolved) {
+        if (!name.error.empty() && !gaps.contains(name.node))
+            add(evidence_of(name, wall_time(view, now)));
+    }
     // With a single watched master or Broker, the agent can't tell whether another one could take
     // over.
     if (view.druid->brokers.size() == 1) add(broker::unwatched_brokers(view, now));
@@ -230,6 +240,19 @@ void add_gaps(const ClusterView& view, Monotonic now, Gaps& gaps) {
             view.druid->masters, [&](const auto& master) { return master.role(role) != nullptr; });
         if (masters == 1) add(unwatched_masters(view, role, now));
     }
+}
+
+/// Violated if the agent has looked for masters in vain, and no other alert tells of that.
+std::optional<Verdict> no_master_is_watched(const ClusterView& view, bool quorum_lost,
+                                            Monotonic now) {
+    const auto& druid = view.druid;
+    if (!druid || !druid->looks_for_masters || !druid->masters.empty() ||
+        now - view.started.mono < znodes_found_within)
+        return {};
+    const bool has_other_alert =
+        quorum_lost || !druid->unresolved.empty() || told_processes(view, now);
+    if (has_other_alert) return {};
+    return violated(why_none_is_watched(view, "coordinator", "master", now), {}).of("cluster");
 }
 
 /// One verdict for all nodes, if only a peer reaches the cluster. `unreachable` says so. What else
@@ -247,17 +270,26 @@ Verdicts one_for_all(Verdict all, const std::vector<std::string_view>& nodes) {
 Verdict unreachable(const Moment& moment) {
     const auto& [view, now, ensemble, words] = moment;
     EvidenceList evidence;
+    bool was_any_accepted = false;
     for (const auto& [node, word] : words) {
         if (word.reach == Reach::unknown) continue;
         if (word.reach != Reach::silent) return holds();
         evidence.push_back({std::string(node), describe(*word.failure), word.told});
+        was_any_accepted = was_any_accepted || word.failure->was_accepted;
     }
-    if (words.empty()) return unknown("Nothing was asked yet.");
+    if (words.empty() && view.druid) {
+        for (const auto& name : view.druid->unresolved) {
+            if (name.is_certain) return holds();  // the name server has answered
+            if (!name.error.empty()) evidence.push_back(evidence_of(name, wall_time(view, now)));
+        }
+    }
+    if (words.empty() && evidence.empty()) return unknown("Nothing was asked yet.");
     if (evidence.empty()) return unknown("Every login waits for its next try.");
     auto text = fmt::format(
         "No node of {} answers or refuses a connection. The network between this agent and the "
         "cluster may be broken.",
         view.name);
+    if (was_any_accepted) text += " But connections are accepted, so the processes may hang.";
     std::set<std::string> peers;
     for_each_node(view, [&](const auto& node) {
         const auto* by_peer = node.reached_by(now);
@@ -319,6 +351,8 @@ Verdicts target_unknown(const Moment& moment) {
         }
         verdict.node = node;
     }
+    if (auto masters = no_master_is_watched(view, quorum_lost, now))
+        verdicts.push_back(*std::move(masters));
     return verdicts;
 }
 

@@ -35,6 +35,20 @@ void add_evidence(cluster::EvidenceList& list, const std::string& who,
     if (list.empty() || list.back() != line) list.push_back(std::move(line));
 }
 
+/// The newest failure of a question as a sentence that follows another one; empty if there is none:
+/// " b1:8082: POST /druid/v2/sql: HTTP 400."
+template <class T>
+std::string last_error(const std::string& who, const cluster::Track<T>& track, Monotonic now) {
+    const auto* failure = track.failure(now);
+    // The text of a timeout changes with each answer, and explains nothing.
+    if (!failure || failure->reason == Reason::timed_out) return {};
+    return " " + who + ": " + describe(*failure) + ".";
+}
+
+inline void append(cluster::EvidenceList& list, const cluster::EvidenceList& more) {
+    list.insert(list.end(), more.begin(), more.end());
+}
+
 /// "zk1:2181, zk2:2181 and zk3:2181"; "nobody" for an empty list.
 std::string enumerate(const std::vector<std::string>& names);
 

@@ -246,7 +246,14 @@ Verdict multiple_leaders(const Ensemble& ensemble, Monotonic now) {
 Verdict ensemble_size_unsafe(const Ensemble& ensemble) {
     const auto voters = ensemble.quorum.voters_with_weight().size();
     const bool tie_is_possible = voters % 2 == 0 && !ensemble.quorum.weighted();
-    if (ensemble.quorum.asks_oracle() || (voters >= 3 && !tie_is_possible)) return holds();
+    if (ensemble.quorum.asks_oracle() || (voters >= 3 && !tie_is_possible)) {
+        // Until a member answers, the number comes from the file alone.
+        const bool has_any_answered = std::ranges::any_of(ensemble.members, [](const auto& member) {
+            return member.asked->state.last_answer() || member.asked->new_session.last_answer() ||
+                   member.asked->membership.last_answer();
+        });
+        return has_any_answered ? holds() : unknown("No ZooKeeper member has answered yet.");
+    }
     EvidenceList evidence;
     for (const auto& member : ensemble.members) {
         if (member.ours) add_membership(evidence, *member.asked);

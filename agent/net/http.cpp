@@ -159,6 +159,7 @@ class HttpClient::Impl {
         std::optional<Endpoint> proxy{};
         std::string bytes{};
         bool may_be_dying = false;  ///< the server has closed a connection, and not answered since
+        bool was_accepted = false;  ///< the host of the server has accepted a new connection
 
         bool is_https() const { return request.url.starts_with("https:"); }
         const Endpoint& first_hop() const { return proxy ? *proxy : origin->host; }
@@ -166,9 +167,12 @@ class HttpClient::Impl {
         std::unexpected<Failure> failure(Reason reason, std::string answer) const {
             if (reason == Reason::timed_out) answer = timeout_text(request.deadline);
             const auto path = without_query(path_of_url(request.url));
-            return std::unexpected(
-                Failure{reason, fmt::format("{} {}", request.method, path.empty() ? "/" : path),
-                        to_string(origin->host), std::move(answer)});
+            return std::unexpected(Failure{
+                .reason = reason,
+                .attempted = fmt::format("{} {}", request.method, path.empty() ? "/" : path),
+                .target = to_string(origin->host),
+                .answer = std::move(answer),
+                .was_accepted = was_accepted && reason == Reason::timed_out});
         }
         std::unexpected<Failure> failure(const Failure& cause) const {
             return failure(cause.reason, cause.answer);
@@ -325,6 +329,7 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask(PendingRequest& pending,
 Task<Result<std::shared_ptr<HttpConnection>>> HttpClient::Impl::open(
     PendingRequest& pending, boost::asio::ip::address address) {
     auto stream = co_await connect(pending, address);
+    pending.was_accepted = stream && !pending.proxy;
     if (!stream) co_return pending.failure(stream.error());
     if (pending.is_https()) {
         const auto started = co_await start_tls(pending, *stream);

@@ -70,7 +70,7 @@ Addresses own_addresses() {
 
 struct Resolver::Name {
     std::optional<Addresses> addresses;
-    std::string error = "no answer from the resolver";
+    std::optional<NoAddress> error;  ///< of the last look-up
     Monotonic first_asked{};
     Monotonic answered{};
     bool in_flight = false;
@@ -114,6 +114,11 @@ std::optional<Addresses> Resolver::last_known(const std::string& host) const {
     return name == names_.end() ? std::nullopt : name->second->addresses;
 }
 
+std::optional<Resolver::NoAddress> Resolver::last_error(const std::string& host) const {
+    const auto name = names_.find(host);
+    return name == names_.end() ? std::nullopt : name->second->error;
+}
+
 bool Resolver::was_answered(const std::string& host) const {
     const auto name = names_.find(host);
     return addresses_without_look_up(host) || (name != names_.end() && name->second->was_answered);
@@ -138,7 +143,8 @@ Task<Result<Addresses>> Resolver::resolve(std::string host, Monotonic deadline,
         co_await answered.wait();
     }
     if (!name->addresses) {
-        co_return std::unexpected(Failure{Reason::unreachable, "look up", host, name->error});
+        auto why = name->error ? name->error->text : "no answer from the resolver";
+        co_return std::unexpected(Failure{Reason::unreachable, "look up", host, std::move(why)});
     }
     co_return *name->addresses;
 }
@@ -187,10 +193,11 @@ void Resolver::answered(const std::string& host, std::expected<Addresses, NoAddr
     if (answer) {
         name.was_answered = true;
         name.addresses = std::move(*answer);
+        name.error.reset();
     } else {
         const bool is_over = name.answered >= name.first_asked + patience;
         name.was_answered = name.was_answered || !answer.error().is_temporary || is_over;
-        name.error = std::move(answer.error().text);
+        name.error = std::move(answer.error());
     }
     for (auto* waiter : name.waiting) waiter->wake();
 }

@@ -61,6 +61,9 @@ class Resolver {
     /// The same without any look-up: the addresses that the probes have used last.
     std::optional<Addresses> last_known(const std::string& host) const;
 
+    /// Why the last look-up failed; nullopt if it gave addresses, or if none has ended yet.
+    std::optional<NoAddress> last_error(const std::string& host) const;
+
     /// Whether it is known if the name has an address. Temporary errors tell this only after
     /// `patience`.
     bool was_answered(const std::string& host) const;

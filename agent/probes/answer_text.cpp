@@ -43,7 +43,11 @@ Failure unreadable(std::string_view answer) {
 }
 
 Failure failure_of_status(int status, std::string_view body) {
-    return {reason_of(status), {}, {}, excerpt(fmt::format("HTTP {} {}", status, excerpt(body)))};
+    return {reason_of(status),
+            {},
+            {},
+            excerpt(fmt::format("HTTP {} {}", status, excerpt(body))),
+            status};
 }
 
 std::string_view take_line(std::string_view& rest) {

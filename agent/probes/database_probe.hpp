@@ -25,6 +25,9 @@ class DatabaseProbe : public Probe {
     /// at once and from time to time, although the last login failed.
     void look_for_primary();
 
+    /// Counts the sessions of this user as Druid's from now on.
+    virtual void set_druid_user(std::string user) = 0;
+
   protected:
     /// `counted_login` names this login if the server counts unfinished handshakes. Such logins are
     /// remembered together with those of other probes, and after the run.

@@ -50,4 +50,21 @@ net::Task<HttpExchange> exchange(net::Loop& loop, net::HttpClient& client,
     co_return went;
 }
 
+OpenRequest::OpenRequest(net::Loop& loop, const net::HttpRequest& request)
+    : attempted(attempted_by(request)), asked(loop.now()), answered(loop.wheel()) {}
+
+net::Task<void> OpenRequest::send(std::shared_ptr<OpenRequest> open, net::HttpClient& client,
+                                  net::HttpRequest request) {
+    open->response = co_await client.send(std::move(request));
+    open->answered.wake();
+}
+
+HttpExchange OpenRequest::exchange(Instant now) {
+    if (response) return {attempted, asked, now, std::move(*response)};
+    const auto waited = std::chrono::round<milliseconds>(now.mono - asked.mono);
+    return {attempted, asked, now,
+            std::unexpected(
+                Failure{Reason::timed_out, attempted, {}, "timed out after " + human(waited)})};
+}
+
 }  // namespace druidwatch::probes

@@ -2,11 +2,13 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "cluster/observation.hpp"
 #include "net/http.hpp"
+#include "net/timer_wheel.hpp"
 
 namespace druidwatch::net {
 class Loop;
@@ -49,6 +51,23 @@ net::Task<HttpExchange> exchange(net::Loop& loop, net::HttpClient& client,
 
 /// Returns the method and the path of a request: "GET /status/health".
 std::string attempted_by(const net::HttpRequest& request);
+
+/// A request that may go on after its caller has given up. So the caller and the request share it.
+struct OpenRequest {
+    OpenRequest(net::Loop& loop, const net::HttpRequest& request);
+
+    /// Sends the request, stores the response and wakes `answered`.
+    static net::Task<void> send(std::shared_ptr<OpenRequest> open, net::HttpClient& client,
+                                net::HttpRequest request);
+
+    /// Moves the response out. While there is none, the result is "timed out".
+    HttpExchange exchange(Instant now);
+
+    std::string attempted;
+    Instant asked;
+    net::Wakeup answered;
+    std::optional<Result<net::HttpResponse>> response;
+};
 
 /// Makes an observation of an exchange. `read` gets the response.
 template <class T, class Read>

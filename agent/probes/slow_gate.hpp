@@ -33,7 +33,6 @@ class SlowGate {
     /// asked. `opened` is called when questions were turned away before, and may be asked now.
     SlowGate(net::Loop& loop, net::HttpClient& client, milliseconds interval,
              std::function<bool()> quorum, std::function<void()> opened);
-    ~SlowGate();
 
     /// The node has answered a fast question.
     void node_answered();
@@ -48,13 +47,9 @@ class SlowGate {
     void close_connections(const std::string& url) { client_.forget(url); }
 
   private:
-    struct Question;
     bool may_ask();
     void look_later();
     void look_again();
-    HttpExchange silence() const;
-    static net::Task<void> keep_open(std::shared_ptr<Question> question, net::HttpClient& client,
-                                     net::HttpRequest request);
 
     net::Loop& loop_;
     net::HttpClient& client_;
@@ -63,7 +58,7 @@ class SlowGate {
     SlowQuestionLimit question_limit_;
     net::ConcurrencyLimit concurrency_limit_;
     std::unique_ptr<net::Alarm> next_look_;  ///< set while a question that was turned away waits
-    std::shared_ptr<Question> open_;         ///< the last question, unless it was answered in time
+    std::shared_ptr<OpenRequest> open_;      ///< the last question, unless it was answered in time
     net::TaskHandle request_;
 };
 

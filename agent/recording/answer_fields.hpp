@@ -4,6 +4,7 @@
 
 #include "cluster/database_state.hpp"
 #include "cluster/druid_answers.hpp"
+#include "cluster/druid_view.hpp"
 #include "cluster/observation.hpp"
 #include "cluster/zookeeper_answers.hpp"
 
@@ -15,7 +16,7 @@ namespace druidwatch {
 
 BOOST_DESCRIBE_ENUM(Reason, refused, unreachable, timed_out, reset, closed, exhausted, starting_up,
                     tls, authentication, not_allowed, unavailable, protocol, too_large)
-BOOST_DESCRIBE_STRUCT(Failure, (), (reason, attempted, target, answer))
+BOOST_DESCRIBE_STRUCT(Failure, (), (reason, attempted, target, answer, http_status, was_accepted))
 
 }  // namespace druidwatch
 
@@ -36,7 +37,7 @@ BOOST_DESCRIBE_STRUCT(NodeCreation, (), (czxid, ctime))
 BOOST_DESCRIBE_STRUCT(Contender, (), (znode, sequence, url, owner))
 BOOST_DESCRIBE_STRUCT(Latch, (), (contenders, read_through, path))
 BOOST_DESCRIBE_STRUCT(Announcement, (), (role, host, plaintext_port, tls_port, service))
-BOOST_DESCRIBE_STRUCT(Announcements, (), (processes, read_through, whole))
+BOOST_DESCRIBE_STRUCT(Announcements, (), (processes, read_through, whole, has_folders, unreadable))
 
 // Druid
 BOOST_DESCRIBE_ENUM(Role, coordinator, overlord)
@@ -48,10 +49,14 @@ BOOST_DESCRIBE_STRUCT(Duties, (), (groups, are_listed))
 BOOST_DESCRIBE_STRUCT(DruidProperties, (),
                       (session_timeout, zookeeper, base_path, connect_uri, storage_type,
                        tables_base, discovery, time_zone, start_delay, coordinator_path, host,
-                       plaintext_port, tls_port, has_tls))
+                       plaintext_port, tls_port, has_tls, database_user))
 BOOST_DESCRIBE_STRUCT(BrokerSettings, (), (service, watches_all))
 BOOST_DESCRIBE_STRUCT(ServersSeen, (), (historicals, empty, brokers))
 BOOST_DESCRIBE_STRUCT(AnsweredBy, (), (broker))
+BOOST_DESCRIBE_ENUM(QueryResult, answered, sql_off, not_found)
+BOOST_DESCRIBE_STRUCT(RouterBrokers::Service, (), (name, brokers))
+BOOST_DESCRIBE_STRUCT(RouterBrokers, (), (services))
+BOOST_DESCRIBE_STRUCT(UnresolvedName, (), (tier, node, error, is_certain))
 
 // the metadata store
 BOOST_DESCRIBE_ENUM(Product, postgresql, mysql, mariadb)
@@ -69,6 +74,7 @@ BOOST_DESCRIBE_STRUCT(DatabaseState, (),
                       (product, version, standby, writable, lineage, identity, timeline, address,
                        current, received, replayed, executed, applied, written, errant, channels,
                        stopped_channels, delay, restored_segment, clients, slots, slot_limit,
-                       synchronous, group, flow_paused, hidden, druid_sessions, hidden_sessions))
+                       synchronous, group, flow_paused, hidden, druid_sessions, hidden_sessions,
+                       may_have_clients))
 
 }  // namespace druidwatch::cluster

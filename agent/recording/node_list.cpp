@@ -111,7 +111,8 @@ cluster::NodeChanges changes_to(const NodeList& list, const DruidView& view, Mon
 NodeList node_list(const DruidView& view, Monotonic started) {
     NodeList list{.out_of_reach = view.out_of_reach,
                   .names_compared = view.names_compared,
-                  .knows_all_masters = view.knows_all_masters};
+                  .knows_all_masters = view.knows_all_masters,
+                  .unresolved = view.unresolved};
     for_each_tier(view, [&](std::string_view tier, const auto& nodes) {
         for (const auto& node : nodes) {
             auto& one = list.processes.emplace_back(recorded(node, tier, started));
@@ -135,6 +136,7 @@ void apply(const NodeList& list, DruidView& view, const cluster::NodeMaker& make
     view.out_of_reach = list.out_of_reach;
     view.names_compared = list.names_compared;
     view.knows_all_masters = list.knows_all_masters;
+    view.unresolved = list.unresolved;
     for_each_tier(view, [&](std::string_view tier, auto& nodes) {
         const auto processes = of_tier(list, tier);
         for (auto& node : nodes) {

@@ -44,11 +44,13 @@ struct NodeList {
     std::vector<std::string> out_of_reach;
     bool names_compared = true;
     bool knows_all_masters = true;
+    std::vector<cluster::UnresolvedName> unresolved{};
 
     bool operator==(const NodeList&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(NodeList, (),
-                      (processes, aliases, out_of_reach, names_compared, knows_all_masters))
+                      (processes, aliases, out_of_reach, names_compared, knows_all_masters,
+                       unresolved))
 
 /// `started` is when the agent started.
 NodeList node_list(const cluster::DruidView& view, Monotonic started);

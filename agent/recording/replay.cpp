@@ -94,12 +94,12 @@ void add_druid(const watch::ViewWriter& writer, cluster::DruidView& view, Answer
     }
     for (auto& balancer : view.balancers) {
         const auto sinks = writer.sinks_of(balancer);
-        add(all, balancer, balancer.node, {}, sinks.ready, sinks.answered_by);
+        add(all, balancer, balancer.node, {}, sinks.ready, sinks.answered_by, sinks.query);
     }
     for (auto& router : view.routers) {
         const auto sinks = writer.sinks_of(router);
         add(all, router, router.node, {}, sinks.healthy, sinks.routed_leader[0],
-            sinks.routed_leader[1]);
+            sinks.routed_leader[1], sinks.query, sinks.brokers, sinks.cluster);
     }
 }
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/endpoint.hpp"
+#include "base/text.hpp"
 #include "cluster/discovery.hpp"
 
 namespace druidwatch::watch {
@@ -20,12 +21,16 @@ Told answered(const cluster::Track<Announcements>& track, Monotonic now) {
     return seen && seen->answer ? std::optional(*seen) : std::nullopt;
 }
 
+bool is_this_host(const std::string& host, net::Resolver& resolver) {
+    return is_loopback(host) || is_same_host(resolver, "localhost", host) == true;
+}
+
 /// Whether druid.host of a master is localhost although the agent asks it on another host.
 bool is_master_elsewhere_on_localhost(const cluster::Master& master, net::Resolver& resolver) {
     const auto* told = master.properties.last_answer();
     const auto asked_at = endpoint_of_url(master.url);
     return told && is_loopback(told->answer->host) && asked_at &&
-           is_same_host(resolver, "localhost", asked_at->host) != true;
+           !is_this_host(asked_at->host, resolver);
 }
 
 /// Leaves out processes that call their host localhost if that is another host than ours. `told_by`
@@ -35,11 +40,10 @@ Told within_reach(Told told, const ClusterView& view, const std::string& told_by
                   net::Resolver& resolver) {
     if (!told) return told;
     const auto teller = parse_endpoint(told_by);
-    const bool is_told_here =
-        (!teller || is_same_host(resolver, "localhost", teller->host) == true) &&
-        std::ranges::none_of(view.druid->masters, [&](const auto& master) {
-            return is_master_elsewhere_on_localhost(master, resolver);
-        });
+    const bool is_told_here = (!teller || is_this_host(teller->host, resolver)) &&
+                              std::ranges::none_of(view.druid->masters, [&](const auto& master) {
+                                  return is_master_elsewhere_on_localhost(master, resolver);
+                              });
     if (is_told_here) return told;
     std::erase_if(told->answer->processes,
                   [](const auto& process) { return is_loopback(process.host); });
@@ -224,6 +228,50 @@ Told by_coordinator(const ClusterView& view, net::Resolver& resolver, Instant no
     return by_named_leaders(view, now);
 }
 
+/// The masters and Brokers that were listed through this Router, or else the Brokers that it knows.
+Told through_router(const cluster::Router& router, bool tls, Instant now) {
+    if (auto listed = answered(router.cluster, now.mono)) return listed;
+    const auto* known = router.brokers.current(now.mono);
+    if (!known) return {};
+    Announcements all{.whole = false};
+    for (const auto& [service, brokers] : known->services) {
+        for (const auto& broker : brokers) {
+            const auto endpoint = parse_endpoint(broker);
+            if (!endpoint) continue;
+            all.processes.push_back(announcement_of(tls ? "https:" : "http:", "BROKER", *endpoint));
+            all.processes.back().service = service;
+        }
+    }
+    return told_now(std::move(all), now);
+}
+
+/// Whether the first list through this Router may still come. It tells the ports of a Broker for
+/// both schemes, and the Router's own list of Brokers does not.
+bool may_soon_list(const cluster::Router& router, Monotonic now) {
+    const auto& routed = router.routed_leader[static_cast<std::size_t>(cluster::Role::coordinator)];
+    const auto* reaches = routed.current(now);
+    return !router.cluster.newest() && (!routed.newest() || (reaches && *reaches));
+}
+
+Told by_routers(const ClusterView& view, const config::Druid& druid, net::Resolver& resolver,
+                Instant now) {
+    auto best = by_coordinator(view, resolver, now);
+    for (const auto& router : view.druid->routers) {
+        if ((best && best->answer->whole) || may_soon_list(router, now.mono)) continue;
+        auto its = within_reach(through_router(router, druid.tls.has_value(), now), view,
+                                router.node, resolver);
+        const bool has_more =
+            its && (!best || its->answer->processes.size() > best->answer->processes.size());
+        if (has_more) best = std::move(its);
+    }
+    // The addresses in the file are those that users take. If one is a Service of Kubernetes, the
+    // Routers behind it must not replace it.
+    if (best)
+        std::erase_if(best->answer->processes,
+                      [](const auto& one) { return one.role == "ROUTER"; });
+    return best;
+}
+
 /// Takes only the IPv4 addresses if there are any. A host that has addresses of both kinds is still
 /// one host.
 net::Addresses of_one_family(const net::Addresses& all) {
@@ -232,30 +280,46 @@ net::Addresses of_one_family(const net::Addresses& all) {
     return some.empty() ? all : some;
 }
 
-void add_addresses(Announcements& all, const std::vector<std::string>& urls, std::string role,
-                   net::Resolver& resolver) {
-    for (const auto& url : urls) {
-        const auto endpoint = endpoint_of_url(url);
-        const auto addresses = endpoint ? resolver.known(endpoint->host) : std::nullopt;
-        if (!addresses) {
-            all.whole = false;
-            continue;
-        }
-        for (const auto& address : of_one_family(*addresses)) {
-            all.processes.push_back(
-                announcement_of(url, role, Endpoint{address.to_string(), endpoint->port}));
+/// What the name server says about the names of a file with `discovery: dns`.
+struct ResolvedNames {
+    Announcements processes;
+    std::vector<cluster::UnresolvedName> unresolved;
+
+    void add(const std::vector<std::string>& urls, const std::string& role,
+             net::Resolver& resolver) {
+        for (const auto& url : urls) {
+            const auto endpoint = endpoint_of_url(url);
+            if (!endpoint) continue;
+            // The resolver keeps the last addresses even if the name has none any more.
+            const auto addresses = resolver.known(endpoint->host);
+            const auto error = resolver.last_error(endpoint->host);
+            const bool has_none = error && !error->is_temporary;
+            if (has_none || !addresses) {
+                unresolved.push_back(
+                    {lower_case(role), to_string(*endpoint), error ? error->text : "", has_none});
+                processes.whole = processes.whole && has_none;
+                continue;
+            }
+            for (const auto& address : of_one_family(*addresses)) {
+                processes.processes.push_back(
+                    announcement_of(url, role, Endpoint{address.to_string(), endpoint->port}));
+            }
         }
     }
+};
+
+ResolvedNames resolve_names(const config::Druid& druid, net::Resolver& resolver) {
+    ResolvedNames names;
+    names.add(druid.coordinators, "COORDINATOR", resolver);
+    names.add(druid.overlords.empty() ? druid.coordinators : druid.overlords, "OVERLORD", resolver);
+    names.add(druid.brokers, "BROKER", resolver);
+    names.add(druid.routers, "ROUTER", resolver);
+    return names;
 }
 
 Told by_dns(const config::Druid& druid, net::Resolver& resolver, Instant now) {
-    Announcements all;
-    add_addresses(all, druid.coordinators, "COORDINATOR", resolver);
-    const auto& overlords = druid.overlords.empty() ? druid.coordinators : druid.overlords;
-    add_addresses(all, overlords, "OVERLORD", resolver);
-    add_addresses(all, druid.brokers, "BROKER", resolver);
-    add_addresses(all, druid.routers, "ROUTER", resolver);
-    return Observation<Announcements>{.asked = now, .answered = now, .answer = std::move(all)};
+    return Observation<Announcements>{
+        .asked = now, .answered = now, .answer = resolve_names(druid, resolver).processes};
 }
 
 }  // namespace
@@ -267,6 +331,8 @@ Told discovered_processes(const ClusterView& view, const config::Druid& druid,
             return by_zookeeper(view, resolver, now.mono);
         case config::Discovery::coordinator:
             return by_coordinator(view, resolver, now);
+        case config::Discovery::router:
+            return by_routers(view, druid, resolver, now);
         case config::Discovery::dns:
             return by_dns(druid, resolver, now);
         case config::Discovery::fixed:
@@ -276,12 +342,23 @@ Told discovered_processes(const ClusterView& view, const config::Druid& druid,
     return {};
 }
 
+std::vector<cluster::UnresolvedName> unresolved_names(const config::Druid& druid,
+                                                      net::Resolver& resolver) {
+    if (druid.discovery != config::Discovery::dns) return {};
+    return resolve_names(druid, resolver).unresolved;
+}
+
 bool is_first_list_awaited(const ClusterView& view, const config::Druid& druid, Monotonic now,
                            milliseconds poll_timeout) {
     // A busy server may be silent until the timeout.
     const auto patience = std::max(first_list_patience, 3 * poll_timeout);
     if (druid.discovery == config::Discovery::zookeeper) {
         return view.zookeeper && may_soon_be_read(view.zookeeper->announcements, now, patience);
+    }
+    if (druid.discovery == config::Discovery::dns) {
+        return now < view.started.mono + patience &&
+               std::ranges::any_of(
+                   view.druid->unresolved, [](const auto& name) { return name.error.empty(); });
     }
     if (druid.discovery != config::Discovery::coordinator) return false;
     if (knows_all_masters(view, druid)) return false;
@@ -294,12 +371,14 @@ bool is_first_list_awaited(const ClusterView& view, const config::Druid& druid, 
 
 bool knows_all_masters(const ClusterView& view, const config::Druid& druid) {
     const auto& masters = view.druid->masters;
+    const auto has_listed = [](const auto& node) { return node.cluster.last_answer() != nullptr; };
     switch (druid.discovery) {
         case config::Discovery::zookeeper:
             return !view.zookeeper || view.zookeeper->announcements.last_answer();
         case config::Discovery::coordinator:
-            return std::ranges::any_of(
-                masters, [](const auto& master) { return master.cluster.last_answer(); });
+        case config::Discovery::router:
+            return std::ranges::any_of(masters, has_listed) ||
+                   std::ranges::any_of(view.druid->routers, has_listed);
         case config::Discovery::dns:
         case config::Discovery::fixed:
             return view.zookeeper || std::ranges::none_of(masters, is_asked_for_list_soon) ||

@@ -13,6 +13,10 @@ std::optional<cluster::Observation<cluster::Announcements>> discovered_processes
     const cluster::ClusterView& view, const config::Druid& druid, net::Resolver& resolver,
     Instant now);
 
+/// The names in the file that have no address now; empty unless it has `discovery: dns`.
+std::vector<cluster::UnresolvedName> unresolved_names(const config::Druid& druid,
+                                                      net::Resolver& resolver);
+
 /// How long the agent at least waits for the first list of processes. After that, it takes each
 /// configured address for a process.
 inline constexpr milliseconds first_list_patience = 10s;

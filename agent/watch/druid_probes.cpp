@@ -38,8 +38,9 @@ MasterProbe::Paces paces_of_masters(const ProbeSetup& setup) {
                              .duties = poll.duties,
                              .servers = poll.broker_view};
     // ZooKeeper has the same list.
-    if (!setup.cluster.zookeeper ||
-        setup.cluster.druid->discovery == config::Discovery::coordinator) {
+    const auto discovery = setup.cluster.druid->discovery;
+    if (!setup.cluster.zookeeper || discovery == config::Discovery::coordinator ||
+        discovery == config::Discovery::router) {
         paces.cluster =
             config::Pace{cluster::cluster_interval, cluster::suspicious_cluster_interval};
     }
@@ -63,7 +64,7 @@ std::shared_ptr<BrokerProbe> make_broker(const ProbeSetup& setup, const HttpTarg
     return probes::make_probe<BrokerProbe>(
         setup.context, http, setup.slow_http,
         BrokerProbe::Paces{poll.broker, poll.broker_query, poll.broker_view, poll.properties},
-        quorum(setup), setup.writer.sinks_of(broker));
+        quorum(setup), setup.writer.sinks_of(broker), setup.sql_engine);
 }
 
 std::shared_ptr<BalancerProbe> make_balancer(const ProbeSetup& setup, const HttpTarget& http,
@@ -71,18 +72,23 @@ std::shared_ptr<BalancerProbe> make_balancer(const ProbeSetup& setup, const Http
     return probes::make_probe<BalancerProbe>(
         setup.context, http,
         BalancerProbe::Paces{setup.global.poll.balancer,
-                             {cluster::answerer_interval, cluster::answerer_interval}},
-        setup.writer.sinks_of(balancer));
+                             {cluster::answerer_interval, cluster::answerer_interval},
+                             setup.global.poll.broker_query},
+        setup.writer.sinks_of(balancer), setup.sql_engine);
 }
 
 std::shared_ptr<RouterProbe> make_router(const ProbeSetup& setup, const HttpTarget& http,
                                          cluster::Router& router) {
     const auto& poll = setup.global.poll;
-    auto sinks = setup.writer.sinks_of(router);
-    router.tells_brokers = false;  // not until it has answered
-    sinks.tells_brokers = [&router](bool tells) { router.tells_brokers = tells; };
-    return probes::make_probe<RouterProbe>(setup.context, http, setup.slow_http, poll.router,
-                                           poll.router_slow, quorum(setup), std::move(sinks));
+    auto probe = probes::make_probe<RouterProbe>(
+        setup.context, http, setup.slow_http,
+        RouterProbe::Paces{poll.router, poll.router_slow, poll.broker_query}, quorum(setup),
+        setup.writer.sinks_of(router), setup.sql_engine);
+    if (setup.cluster.druid->discovery == config::Discovery::router) {
+        // A leading Coordinator that the agent reaches is asked directly.
+        probe->list_processes_while([led = is_led(setup)] { return !led(Role::coordinator); });
+    }
+    return probe;
 }
 
 bool is_asked(const TierProbes& probes, std::string_view tier, const cluster::Process& process) {

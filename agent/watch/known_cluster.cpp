@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "alerting/maintenance.hpp"
 #include "cluster/carry_over.hpp"
 #include "cluster/every_track.hpp"
 #include "cluster/memberships.hpp"
 #include "cluster/peer_reach.hpp"
 #include "invariants/ensemble.hpp"
 #include "invariants/lost_hosts.hpp"
-#include "watch/sentence.hpp"
+#include "watch/health.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -26,6 +27,7 @@ KnownCluster::KnownCluster(const config::Cluster& cluster, const config::Global&
                            const config::Alerting& alerting, Instant now)
     : view_(cluster::empty_view(cluster, global, now)),
       overrides_(alerting.overrides),
+      maintenance_(alerting.maintenance),
       lifecycle_(alerting.flap_damping) {}
 
 bool KnownCluster::hear(const std::string& peer, alerting::PeerVerdicts::Proved proved,
@@ -72,12 +74,14 @@ void KnownCluster::restore(std::span<const alerting::RememberedAlert> remembered
 
 void KnownCluster::use_settings(const config::Alerting& alerting) {
     overrides_ = alerting.overrides;
+    maintenance_ = alerting.maintenance;
     lifecycle_.set_flap_damping(alerting.flap_damping);
 }
 
 void KnownCluster::take_over(KnownCluster& before, const config::Cluster& was,
                              const config::Cluster& is, const config::Config& config) {
     cluster::carry_over({before.view_, was}, {view_, is}, config.global);
+    cluster::follow_database_user(view_);
     view_.same_hosts = std::move(before.view_.same_hosts);
     view_.lost_hosts = std::move(before.view_.lost_hosts);
     auto alerts = std::exchange(before.lifecycle_, alerting::Lifecycle{});
@@ -106,7 +110,10 @@ bool KnownCluster::may_ask_blocking_questions(Monotonic now) const {
 }
 
 bool KnownCluster::complete() const {
-    bool all = true;
+    // With `discovery: dns`, the first questions go to the name server.
+    bool all = !view_.druid || std::ranges::none_of(view_.druid->unresolved, [](const auto& name) {
+        return name.error.empty();
+    });
     cluster::for_each_track(view_, [&](const cluster::Asked& asked, const auto& track) {
         all = all && (track.newest() || asked.irregularly);
     });
@@ -115,11 +122,14 @@ bool KnownCluster::complete() const {
 
 ClusterSnapshot KnownCluster::snapshot(Instant now) const {
     auto headroom = invariants::headroom(view_, now.mono);
-    auto text = sentence(view_.name, alerts(), judged_.rows(), headroom, now.wall);
+    auto its_alerts = alerts();
+    for (auto& alert : its_alerts)
+        alert.in_maintenance = alerting::in_maintenance(maintenance_, alert, now.wall);
+    auto health = health_of(view_, judged_.rows(), headroom, its_alerts, now);
     return {.view = view_,
             .judged = judged_,
             .headroom = std::move(headroom),
-            .sentence = std::move(text),
+            .health = std::move(health),
             .complete = complete(),
             .counters = counters_};
 }

@@ -89,6 +89,7 @@ class KnownCluster {
 
     cluster::ClusterView view_;
     std::vector<config::Override> overrides_;
+    std::vector<config::Maintenance> maintenance_;
     alerting::JudgedCatalog judged_;
     alerting::PeerVerdicts peers_;
     alerting::Lifecycle lifecycle_;

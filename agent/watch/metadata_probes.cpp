@@ -11,6 +11,10 @@ using DatabaseSink = probes::Sink<cluster::DatabaseState>;
 
 using Kind = probes::DatabaseProbe::Kind;
 
+const std::string& druid_user_of(const ProbeSetup& setup) {
+    return setup.writer.known.view().metadata->druid_user.name;
+}
+
 template <class NodeProbe>
 std::shared_ptr<probes::DatabaseProbe> probe_of_product(const ProbeSetup& setup,
                                                         const config::DatabaseTarget& target,
@@ -21,7 +25,7 @@ std::shared_ptr<probes::DatabaseProbe> probe_of_product(const ProbeSetup& setup,
         .target = {.endpoint = target.endpoint,
                    .parameters = target.parameters,
                    .password = secret(setup.secrets, store.password_file)},
-        .druid_user = store.druid_user,
+        .druid_user = druid_user_of(setup),
         .kind = kind};
     return probes::make_probe<NodeProbe>(
         setup.context, std::move(settings),
@@ -38,6 +42,14 @@ TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target
     if (kind == Kind::endpoint) {
         made.waits_for = Occasion::primary_found;
         made.react = [probe] { probe->look_for_primary(); };
+    } else {
+        made.waits_for = Occasion::properties_told;
+        made.react = [probe, &setup, user = druid_user_of(setup)]() mutable {
+            if (user == druid_user_of(setup)) return;
+            user = druid_user_of(setup);
+            probe->set_druid_user(user);
+            probe->ask_now();
+        };
     }
     return made;
 }

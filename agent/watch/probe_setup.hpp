@@ -22,6 +22,8 @@ struct ProbeSetup {
     const config::Global& global;
     const Secrets& secrets;
     ViewWriter writer;
+    std::shared_ptr<probes::druid::SqlEngine> sql_engine =
+        std::make_shared<probes::druid::SqlEngine>();
 };
 
 /// Something that one probe has found, and that others react to.

@@ -16,6 +16,7 @@
 #include "alerting/judge.hpp"
 #include "history/status.hpp"
 #include "invariants/headroom.hpp"
+#include "watch/health.hpp"
 
 namespace druidwatch::watch {
 
@@ -50,7 +51,7 @@ struct ClusterSnapshot {
     cluster::ClusterView view;
     alerting::JudgedCatalog judged;
     std::vector<invariants::Headroom> headroom;
-    std::string sentence;  ///< whether it works, what is wrong, how many more nodes may fail
+    Health health;
     /// Every question was asked at least once, except those with `asked_irregularly`.
     bool complete = false;
     ClusterCounters counters{};

@@ -5,6 +5,18 @@
 
 namespace druidwatch::watch {
 
+namespace {
+
+/// Whether the answers of this tier can refute the alert of another tier. They must come before its
+/// hold is over.
+bool is_witness(std::string_view tier, const alerting::AlertKey& alert) {
+    if (alert.name == "NoLeader") return tier == "router";
+    if (alert.name != "NoneServing") return false;
+    return tier == "router" || (tier == "balancer" && alert.tier == "broker");
+}
+
+}  // namespace
+
 void Suspicion::note_pending(const std::vector<alerting::AlertKey>& alerts, Monotonic now) {
     const auto before = std::exchange(pending_since_, {});
     for (const auto& alert : alerts) {
@@ -20,7 +32,8 @@ bool Suspicion::is_suspicious(std::string_view tier, Monotonic now) const {
     const auto change = last_change_.find(tier);
     if (change != last_change_.end() && now - change->second < after_change) return true;
     return std::ranges::any_of(pending_since_, [&](const auto& alert) {
-        return alert.first.tier == tier && now - alert.second < while_pending;
+        return (alert.first.tier == tier || is_witness(tier, alert.first)) &&
+               now - alert.second < while_pending;
     });
 }
 

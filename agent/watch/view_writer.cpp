@@ -15,6 +15,7 @@ MasterProbe::Sinks ViewWriter::sinks_of(cluster::Master& master) const {
         .properties =
             [this, &master](Observation<cluster::DruidProperties> observation) {
                 sink_into("master", master.properties)(std::move(observation));
+                cluster::follow_database_user(known.view());
                 properties_told();
             },
         .duties = sink_of_duties(master),
@@ -65,7 +66,10 @@ BrokerProbe::Sinks ViewWriter::sinks_of(cluster::Broker& broker) const {
 RouterProbe::Sinks ViewWriter::sinks_of(cluster::Router& router) const {
     return {.healthy = sink_into("router", router.healthy),
             .routed_leader = {sink_into("router", router.routed_leader[0]),
-                              sink_into("router", router.routed_leader[1])}};
+                              sink_into("router", router.routed_leader[1])},
+            .query = sink_into("router", router.query),
+            .brokers = sink_into("router", router.brokers),
+            .cluster = sink_into("router", router.cluster)};
 }
 
 BalancerProbe::Sinks ViewWriter::sinks_of(cluster::Balancer& balancer) const {
@@ -79,7 +83,7 @@ BalancerProbe::Sinks ViewWriter::sinks_of(cluster::Balancer& balancer) const {
         // Broker answers than before.
         if (balancer.record_answerer(std::move(observation))) changed("balancer", true);
     };
-    return {passages, answerers};
+    return {passages, answerers, sink_into("balancer", balancer.query)};
 }
 
 probes::Sink<cluster::ServerState> ViewWriter::sink_of_state(std::size_t index) const {

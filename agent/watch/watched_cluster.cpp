@@ -24,6 +24,8 @@ WatchedCluster::WatchedCluster(const config::Cluster& cluster, Shared shared, In
         missed_before_ = before->missed_rounds();  // a counter never goes down
         known_.take_over(before->known_, before->config_, config_, shared_.settings->config);
     }
+    if (config_.druid)
+        known_.view().druid->unresolved = unresolved_names(*config_.druid, shared_.loop.resolver());
     add_zookeeper_probes(setup_, probes_);
     add_metadata_probes(setup_, probes_);
     add_druid_probes(setup_, probes_);
@@ -197,6 +199,7 @@ void WatchedCluster::look_for_nodes() {
         doubles_found_ = doubles.names_compared;
         change_nodes(doubles);
     }
+    nodes.unresolved = unresolved_names(*druid, resolver);
     auto told = discovered_processes(view, *druid, resolver, now);
     // The list can be lost, for example with the session that reads it. Its names are compared to
     // the end, because an address that leads to several processes must not count as one.

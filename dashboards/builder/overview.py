@@ -2,10 +2,10 @@
 from .frame import AGENT_URL, CLUSTER_PAGE
 from .model import (Color, Column, Dashboard, Lines, Link, Query, Section, Stat, State, Table,
                     Timeline, Unit)
-from .promql import each_tier, in_range, of_agents, of_cluster, over
+from .promql import coded, each_tier, in_range, of_agents, of_cluster, over
 from .shared import HEADROOM, SERVING, changes, headroom, leading, to
-from .states import (NO_FAILOVER, NONE_IS_BETTER, NONE_IS_GOOD, PLAIN, STANDS, SURVIVES, TROUBLES,
-                     above)
+from .states import (NO_FAILOVER, NONE_IS_BETTER, NONE_IS_GOOD, PARTS, PLAIN, STANDS, SURVIVES,
+                     TROUBLES, above)
 
 ZOOKEEPER, METADATA, TIERS, AGENTS = (
     to("druidwatch-zookeeper", "ZooKeeper"), to("druidwatch-metadata", "Metadata store"),
@@ -19,13 +19,8 @@ UNWATCHED = f"absent({of_cluster('druid_ha_watch_complete')})"  # no agent expor
 
 
 def stands() -> str:
-    """The same as on the agent's own page: no if a tier has stopped or a critical alert fires. No
-    value while the headroom of a tier is unknown."""
-    tiers = over("min", of_cluster("druid_ha_headroom", tier=SERVING), "druid_cluster")
-    critical = of_cluster("druid_ha_alerts", severity="critical", state="firing")
-    alerts = over("max", critical, "druid_cluster")
-    lowest = over("min", of_cluster("druid_ha_headroom", tier="cluster"), "druid_cluster")
-    return f"({tiers} >= bool 0) == 0 or ({alerts} == bool 0) == 0 or {lowest} >= bool 0"
+    """The verdict of the agent's own page. It has no value while it is unknown."""
+    return over("min", of_cluster("druid_ha_healthy"), "druid_cluster")
 
 
 def not_serving() -> str:
@@ -51,9 +46,8 @@ def answers() -> Section:
     age = f"time() - {of_agents('druidwatch_snapshot_timestamp_seconds')}"
     return Section("", (
         Stat(title="Is it healthy?",
-             description="Yes: every tier serves, and no critical alert fires. No: a tier has "
-                         "stopped, or a critical alert fires. Unknown: a tier could not be checked, "
-                         "or no agent answers.",
+             description="Yes: every watched part is proved to work. No: a part has stopped, or has "
+                         "a critical alert. Unknown: a proof is missing, or no agent answers.",
              queries=(Query(stands(), "{{druid_cluster}}"),), unit=Unit.STATE, width=4,
              states=STANDS),
         Stat(title="Can it lose another node?",
@@ -82,6 +76,11 @@ def answers() -> Section:
                          "agents the older results count. An agent that hangs sends no alerts.",
              queries=(Query(f"max({age})", "age"),), unit=Unit.SECONDS, width=4, decimals=0,
              steps=above(60, 120), links=(AGENTS,)),
+        Stat(title="What is proved",
+             description="The parts that decide whether the cluster is healthy. If two agents "
+                         "differ, the worse state is shown.",
+             queries=(Query(coded("druid_ha_part_state", PARTS, "state", "part"), "{{part}}"),),
+             unit=Unit.STATE, width=24, states=PARTS, named=True),
     ))
 
 

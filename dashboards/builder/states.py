@@ -16,6 +16,9 @@ NO_FAILOVER = (State(0, "no failover", Color.BLUE),)
 VERDICTS = (State(1, "holds", Color.GREEN), State(2, "unknown", Color.PURPLE),
             State(3, "violated", Color.RED))
 
+PARTS = (State(1, "proved", Color.GREEN), State(2, "not_watched", Color.GREY),
+         State(3, "unknown", Color.PURPLE), State(4, "broken", Color.RED))
+
 NODE_STATES = (State(1, "up", Color.GREEN), State(2, "leading", Color.BLUE),
                State(3, "not_allowed", Color.PURPLE), State(4, "unknown", Color.GREY),
                State(5, "degraded", Color.YELLOW), State(6, "silent", Color.ORANGE),

@@ -22,6 +22,20 @@ void verdicts(const ClusterScrape& cluster, Samples& samples) {
     }
 }
 
+void cluster_health(const ClusterScrape& cluster, Samples& samples) {
+    const auto is_healthy = cluster.snapshot.health.is_healthy;
+    if (is_healthy) samples.add({cluster.name()}, *is_healthy ? 1 : 0);
+}
+
+void part_states(const ClusterScrape& cluster, Samples& samples) {
+    using enum watch::PartState;
+    static const std::array states{name_of(proved), name_of(broken), name_of(unknown),
+                                   name_of(not_watched)};
+    for (const auto& [name, state] : cluster.snapshot.health.parts) {
+        samples.add_states({cluster.name(), name}, states, name_of(state), {});
+    }
+}
+
 void headroom(const ClusterScrape& cluster, Samples& samples) {
     for (const auto& [tier, nodes] : cluster.snapshot.headroom) {
         samples.add({cluster.name(), tier}, nodes);
@@ -72,6 +86,20 @@ Subject availability_metrics() {
         .title = "High availability",
         .families =
             {
+                {.name = "druid_ha_healthy",
+                 .unit = "0 or 1",
+                 .labels = of_cluster,
+                 .help = "Whether the cluster is healthy, as on the status page: 1 if every "
+                         "watched part is proved to work, 0 if one is broken.",
+                 .absent = "while it is not known",
+                 .sample = each_cluster(cluster_health)},
+                {.name = "druid_ha_part_state",
+                 .unit = "0 or 1",
+                 .labels = {"druid_cluster", "part", "state"},
+                 .help = "What is known of a part (zookeeper, metadata, coordinator, overlord, "
+                         "queries): 1 for its current state (proved, broken, unknown, "
+                         "not_watched), 0 for the others.",
+                 .sample = each_cluster(part_states)},
                 {.name = "druid_ha_invariant",
                  .unit = "0 or 1",
                  .labels = {"druid_cluster", "invariant", "node", "state", "tier"},

@@ -101,7 +101,8 @@ bool broker_ready(const ClusterView& view, Monotonic now) {
 }
 
 bool router_healthy(const ClusterView& view, Monotonic now) {
-    return yes(view.druid->routers.front().healthy, now);
+    const auto& router = view.druid->routers.front();
+    return yes(router.healthy, now) && router.services_without_broker(now).empty();
 }
 
 bool balancer_ready(const ClusterView& view, Monotonic now) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "exporters/rows/tier_rows.hpp"
+#include "invariants/entry_points.hpp"
 #include "invariants/latch_place.hpp"
 #include "invariants/standbys.hpp"
 
@@ -53,6 +54,8 @@ NodeRow row_of(const cluster::ClusterView& view, const Master& master, Role role
     row.note = readiness == Readiness::next    ? "holds the latch, but does not lead"
                : readiness == Readiness::unfit ? "standby · not in the latch"
                                                : "standby";
+    if (invariants::fails_to_read_election(view, role, master, now))
+        row.note = "standby · /leader fails";
     if (row.note != "standby") row.state = NodeState::degraded;
     return row;
 }
@@ -102,12 +105,29 @@ std::vector<NodeRow> balancer_rows(const cluster::DruidView& view, Monotonic now
     return rows;
 }
 
-std::vector<NodeRow> router_rows(const cluster::DruidView& view, Monotonic now) {
+std::vector<NodeRow> router_rows(const cluster::ClusterView& view, Monotonic now) {
     std::vector<NodeRow> rows;
-    for (const auto& router : view.routers) {
-        rows.push_back(ready_row(router.node, router.healthy, now));
+    for (const auto& router : view.druid->routers) {
+        auto& row = rows.emplace_back(ready_row(router.node, router.healthy, now));
+        const bool lacks_broker = !router.services_without_broker(now).empty();
+        if (lacks_broker || invariants::entry_point(view, router, now).status ==
+                                invariants::EntryPoint::Status::fails) {
+            row.state = NodeState::degraded;
+            row.note = lacks_broker ? "a service has no Broker" : "SELECT 1 fails";
+        }
     }
     return rows;
+}
+
+void add_unresolved_names(const cluster::DruidView& view, std::string_view tier,
+                          std::vector<NodeRow>& rows) {
+    for (const auto& name : view.unresolved) {
+        if (name.tier != tier || name.error.empty()) continue;
+        auto& row = rows.emplace_back(NodeRow{
+            .node = name.node, .state = name.is_certain ? NodeState::down : NodeState::unknown});
+        row.note = "no address";
+        row.said = name.error;
+    }
 }
 
 }  // namespace druidwatch::exporters

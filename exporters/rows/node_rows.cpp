@@ -31,7 +31,8 @@ std::string_view name_of(NodeState state) {
 
 std::vector<TierRows> node_rows(const cluster::ClusterView& view, Monotonic now) {
     std::vector<TierRows> tiers;
-    const auto add = [&tiers](std::string_view tier, std::vector<NodeRow> rows) {
+    const auto add = [&](std::string_view tier, std::vector<NodeRow> rows) {
+        if (view.druid) add_unresolved_names(*view.druid, tier, rows);
         rows.shrink_to_fit();  // a scrape keeps the rows of all clusters
         if (!rows.empty()) tiers.push_back({tier, std::move(rows)});
     };
@@ -43,7 +44,7 @@ std::vector<TierRows> node_rows(const cluster::ClusterView& view, Monotonic now)
         }
         add("broker", broker_rows(*view.druid, now));
         add("balancer", balancer_rows(*view.druid, now));
-        add("router", router_rows(*view.druid, now));
+        add("router", router_rows(view, now));
     }
     return tiers;
 }
@@ -61,7 +62,9 @@ std::optional<int> leaders(const TierRows& tier) {
 }
 
 std::optional<bool> answers_query(const cluster::Broker& broker, Monotonic now) {
-    if (const auto* answer = broker.query.current(now)) return *answer;
+    if (const auto* answer = broker.query.current(now)) {
+        return *answer == cluster::QueryResult::answered ? std::optional(true) : std::nullopt;
+    }
     const auto* failure = broker.query.failure(now);
     if (!failure || cluster::reach_of(failure->reason) == cluster::Reach::not_allowed) return {};
     return false;

@@ -30,6 +30,7 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
     object["summary"] = alert.summary;
     object["description"] = alert.description;
     object["probable_cause"] = alert.probable_cause;
+    object["probable_cause_text"] = invariants::describe_cause(alert.probable_cause);
     object["runbook_url"] = runbook_url(links.runbooks, alert);
     if (!alertmanager.empty()) object["silence_url"] = silence_url(alertmanager, alert);
     object["evidence"] = evidence_json(alert.evidence);

@@ -87,4 +87,8 @@ std::string words_of(const cluster::BrokerSettings& settings) {
 
 std::string words_of(const cluster::AnsweredBy& answerer) { return answerer.broker; }
 
+std::string words_of(cluster::QueryResult result) { return std::string(describe(result)); }
+
+std::string words_of(const cluster::RouterBrokers& known) { return describe(known); }
+
 }  // namespace druidwatch::exporters

@@ -22,5 +22,7 @@ std::string words_of(const cluster::Duties& duties);
 std::string words_of(const cluster::ServersSeen& servers);
 std::string words_of(const cluster::BrokerSettings& settings);
 std::string words_of(const cluster::AnsweredBy& answerer);
+std::string words_of(cluster::QueryResult result);
+std::string words_of(const cluster::RouterBrokers& known);
 
 }  // namespace druidwatch::exporters

@@ -123,25 +123,18 @@ json::array invariants_json(const watch::Snapshot& snapshot,
 
 }  // namespace
 
-std::optional<bool> is_healthy(const watch::Snapshot& snapshot,
-                               const watch::ClusterSnapshot& cluster) {
-    const bool stopped = std::ranges::any_of(
-        cluster.headroom, [](const auto& tier) { return tier.nodes.value_or(0) < 0; });
-    const bool critical = std::ranges::any_of(snapshot.alerts, [&](const alerting::Alert& alert) {
-        return alert.key.cluster == cluster.view.name && !alert.in_maintenance &&
-               alert.severity == invariants::Severity::critical &&
-               alert.state == alerting::AlertState::firing;
-    });
-    if (stopped || critical) return false;
-    if (!invariants::lowest(cluster.headroom)) return {};
-    return true;
+json::object parts_json(const watch::Health& health) {
+    json::object parts;
+    for (const auto& [name, state] : health.parts) parts[name] = name_of(state);
+    return parts;
 }
 
 json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster) {
-    const auto healthy = is_healthy(snapshot, cluster);
+    const auto healthy = cluster.health.is_healthy;
     return {{"name", cluster.view.name},
             {"stands", healthy ? json::value(*healthy) : json::value(nullptr)},
-            {"sentence", cluster.sentence},
+            {"sentence", cluster.health.sentence},
+            {"parts", parts_json(cluster.health)},
             {"complete", cluster.complete},
             {"headroom", headroom_json(cluster)},
             {"tiers", tiers_json(snapshot, cluster)},

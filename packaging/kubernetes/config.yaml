@@ -22,9 +22,9 @@ data:
         druid:
           discovery: dns                                   # every address of headless services
           coordinators: [http://druid-coordinators.druid.svc:8081]
-          overlords: [http://druid-overlords.druid.svc:8090]
+          overlords: [http://druid-overlords.druid.svc:8090]     # remove it if the Coordinators have both roles
           brokers: [http://druid-brokers.druid.svc:8082]
-          routers: [http://druid-routers.druid.svc:8888]
+          routers: [http://druid-routers.druid.svc:8888]         # a name without an address raises an alert
           load_balancers: [http://druid-broker.druid.svc:8082]   # a service with an address of its own
     alerting:
       alertmanagers:

@@ -79,7 +79,8 @@ TEST_CASE("an event stream begins with the whole document, and sends it after ea
     CHECK_THAT(client.until("\n\n"), Contains(R"("clusters":[)"));
 
     auto changed = *healthy_snapshot();
-    test::change_first_cluster(changed, [](auto& cluster) { cluster.sentence = "It has fallen."; });
+    test::change_first_cluster(changed,
+                               [](auto& cluster) { cluster.health.sentence = "It has fallen."; });
     served.board.publish(std::make_shared<const watch::Snapshot>(changed));
     std::string event;
     do {
@@ -111,7 +112,7 @@ TEST_CASE("a client that takes no events is dropped, while others are served") {
     Served served({.write = 50ms}, {.coalesce = 0ms, .pulse = 1ms, .renewal = 1ms});
     auto large = *healthy_snapshot();
     test::change_first_cluster(
-        large, [](auto& cluster) { cluster.sentence = std::string(1'000'000, 'x'); });
+        large, [](auto& cluster) { cluster.health.sentence = std::string(1'000'000, 'x'); });
     served.board.publish(std::make_shared<const watch::Snapshot>(large));
     Client scraper(served.server);
     const auto descriptors = [&] {

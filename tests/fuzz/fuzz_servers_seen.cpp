@@ -17,6 +17,18 @@ void examine(std::string_view bytes) {
             for (const auto& server : seen->historicals) require_one_line(server);
         }
     }
+    for (const int status : http_statuses) {
+        const auto listed =
+            parsed([&] { return parse_sys_processes(status, bytes); }, http_failures);
+        if (listed) {
+            for (const auto& process : listed->processes) require_one_line(process.host);
+        }
+        const auto known =
+            parsed([&] { return parse_router_brokers(status, bytes); }, http_failures);
+        if (known) {
+            for (const auto& service : known->services) require_one_line(service.name);
+        }
+    }
 }
 
 }  // namespace druidwatch::fuzz

@@ -70,7 +70,7 @@ class Commands(Watched):
     def test_status_tells_that_all_is_well_and_of_a_fault_who_said_what(self):
         well = self.run_command("status")
         self.assertEqual((well.returncode, well.stderr), (0, ""), well.stdout)
-        self.assertRegex(well.stdout, r"^lab is healthy\. Spare: 1 ZooKeeper member\.\n\nTIER +SPARE +NODE")
+        self.assertRegex(well.stdout, r"^ZooKeeper of lab works\. Spare: 1 ZooKeeper member\. Not watched: .* Druid\.\n\nTIER +SPARE +NODE")
         self.assertNotIn("\x1b", well.stdout)
 
         member = self.kill_follower()
@@ -135,7 +135,7 @@ class Commands(Watched):
     def test_status_watches_on_a_terminal_in_colour_until_it_is_interrupted(self):
         screen = Terminal(self.command("status", "--watch"))
         self.addCleanup(screen.close)
-        wait.until(lambda: "\x1b[32mlab is healthy." in screen.text, DRAWN, "all is well, in green")
+        wait.until(lambda: "\x1b[32mZooKeeper of lab works." in screen.text, DRAWN, "all is well, in green")
         member = self.kill_follower()
         told = f"{MEMBER_DOWN}, zookeeper {member.address}, firing"
         wait.until(lambda: told in screen.text, DOWN_KNOWN + DRAWN, "the fault is drawn")

@@ -174,7 +174,7 @@ class Check(Configured):
             return result if result.returncode == 0 else None
 
         whole = wait.until(check_until_healthy, CHECKS_SECONDS, "the ensemble is healthy", poll=1)
-        self.assertRegex(whole.stdout, r"^DRUID OK - lab is healthy\..* \| 'lab_zookeeper_headroom'=1;1:;0:\nconfiguration: .*druidwatch\.yml\n$")
+        self.assertRegex(whole.stdout, r"^DRUID OK - ZooKeeper of lab works\..* \| 'lab_zookeeper_headroom'=1;1:;0:\nconfiguration: .*druidwatch\.yml\n$")
 
         first, second = ensemble.followers()
         first.kill()
@@ -196,7 +196,7 @@ class Check(Configured):
         result = self.check(member.address for member in ensemble.members)
         # To prove a lost quorum, the agent needs two rounds. The second one may not end in time, and then the state is unknown.
         self.assertIn(result.returncode, (2, 3))
-        self.assertNotIn("- lab is healthy", result.stdout)
+        self.assertNotIn("- ZooKeeper of lab works", result.stdout)
 
     def test_nothing_that_answers_is_could_not_check(self):
         rogue = Rogue(self.lab).start().await_ready()

@@ -6,6 +6,7 @@ from lab import druid_hosts
 from lab.agent import Agent, password_file
 from lab.mariadb import MariaReplication, installed
 from lab.place import Lab, in_parallel
+from lab.postgresql import DRUID_PASSWORD
 from lab.replication import Replication
 from lab.standin_druid import StandInDruid
 from stage import wait, yaml
@@ -21,10 +22,11 @@ class DruidsDatabase(unittest.TestCase):
         self.lab = Lab(in_memory=True)
         self.addCleanup(self.lab.remove)
 
-    def watch(self, store, uris):
+    def watch(self, store, uris, properties=()):
         """An agent that watches a cluster for each URI. Each has one master, which tells the URI, and all have the same `store`."""
         druids = {name: StandInDruid(self.lab, name, properties={"druid.metadata.storage.type": store.kind,
-                                                                 "druid.metadata.storage.connector.connectURI": uri})
+                                                                 "druid.metadata.storage.connector.connectURI": uri,
+                                                                 **dict(properties).get(name, {})})
                   for name, uri in uris.items()}
         in_parallel([druid.start().await_ready for druid in druids.values()])
         section = {"kind": store.kind, "password_file": str(password_file(self.lab.root)),
@@ -47,6 +49,26 @@ class DruidsDatabase(unittest.TestCase):
             wait.until(lambda: verdicts() == {name: states for name, (_, states) in expected.items()}, KNOWN, "every address is judged")
         except wait.NotInTime as late:
             self.fail(f"{late}: {verdicts()}")
+
+    def check_other_user(self, store, user):
+        """Only one of two masters tells that Druid logs in as `user`, who has a session on the standby."""
+        store.nodes[1].session("app", user=user).start()
+        agent = self.watch(store, {"told": "", "untold": ""}, {"told": {"druid.metadata.storage.connector.user": user}})
+
+        def verdicts():
+            return {cluster["name"]: verdict["state"] for cluster in agent.clusters() for verdict in cluster["invariants"]
+                    if verdict["name"] == "DruidOnStandby" and verdict["node"] == store.nodes[1].address}
+        wait.until(lambda: verdicts() == {"told": "violated", "untold": "unknown"}, KNOWN, "the sessions on the standby are found")
+
+    def test_the_masters_tell_the_user_of_postgresql(self):
+        store = Replication(self.lab).start().await_streaming()
+        store.first.query(f"CREATE ROLE druid_app LOGIN PASSWORD '{DRUID_PASSWORD}'")
+        wait.for_server(lambda: store.nodes[1].query("SELECT 1 FROM pg_roles WHERE rolname = 'druid_app'"), "the standby has the user")
+        self.check_other_user(store, "druid_app")
+
+    @unittest.skipUnless(installed(), "MariaDB is not installed")
+    def test_the_masters_tell_the_user_of_mariadb(self):
+        self.check_other_user(MariaReplication(self.lab).start().await_streaming(), "root")
 
     def test_the_host_is_judged_that_the_driver_of_postgresql_takes(self):
         store = Replication(self.lab).start().await_streaming()

@@ -58,7 +58,7 @@ class LivePage(unittest.TestCase):
         leader = self.ensemble.await_leader()
         with Browser() as page:
             page.open(self.agent.url + "/")
-            self.assertIn("production is healthy", page.text("#sentence"))
+            self.assertIn("ZooKeeper of production works", page.text("#sentence"))
             page.run(WATCH_DELAYS)
             usual = page.run(ROUND_TRIP)
             leader.kill()
@@ -70,7 +70,7 @@ class LivePage(unittest.TestCase):
                 page.wait(f"document.querySelector('#lanes .words').innerText.startsWith('{successor.address} leads')")
             finally:
                 leader.start().await_ready()
-            page.wait("document.querySelector('#sentence').innerText === 'production is healthy.'")
+            page.wait("document.querySelector('#sentence').innerText === 'ZooKeeper of production works.'")
             delays = page.run("delays")
             self.assertGreaterEqual(len(delays), 2)
             self.assertLessEqual(statistics.median(delays), SOON + usual, delays)

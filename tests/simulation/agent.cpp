@@ -33,6 +33,17 @@ config::Cluster config_of(const World& world) {
     return cluster;
 }
 
+/// The host of a frozen process accepts its connections, and the timeout says so.
+probes::Sink<bool> noting_accept(const Server& server, probes::Sink<bool> record) {
+    return [&server, record = std::move(record)](Observation<bool> seen) {
+        if (!seen.answer && seen.answer.error().reason == Reason::timed_out) {
+            seen.answer.error().was_accepted =
+                !server.is_host_gone && !server.is_cut_off_from_agent;
+        }
+        record(std::move(seen));
+    };
+}
+
 }  // namespace
 
 Agent::Agent(World& world, Chance& chance, Instant start, bool srvr_only)
@@ -249,22 +260,23 @@ void Agent::add_master(std::size_t index, cluster::Master& view) {
     nodes_.push_back({&server, contact_with(server), {}});
     for (const auto role : cluster::both_roles) {
         const auto slot = static_cast<std::size_t>(role);
-        const probes::Sink<bool> record = [=, &gate, &slow, &duties, &properties,
-                                           keep = sinks.leads[slot]](Observation<bool> seen) {
-            const auto says = seen.answer ? std::optional(*seen.answer) : std::nullopt;
-            const auto before = std::exchange(state->leads[slot], says);
-            if (says) {
-                gate.limit.note_answer();
-                if (state->recheck.take_due(seen.answered.mono)) properties.ask_now();
-            } else if (seen.answer.error().reason == Reason::refused) {
-                state->recheck.refused();
-            }
-            if (says && says != before) {
-                slow.ask_now();
-                duties.ask_now();
-            }
-            keep(std::move(seen));
-        };
+        const probes::Sink<bool> record =
+            [=, &gate, &slow, &duties, &properties,
+             keep = noting_accept(server, sinks.leads[slot])](Observation<bool> seen) {
+                const auto says = seen.answer ? std::optional(*seen.answer) : std::nullopt;
+                const auto before = std::exchange(state->leads[slot], says);
+                if (says) {
+                    gate.limit.note_answer();
+                    if (state->recheck.take_due(seen.answered.mono)) properties.ask_now();
+                } else if (seen.answer.error().reason == Reason::refused) {
+                    state->recheck.refused();
+                }
+                if (says && says != before) {
+                    slow.ask_now();
+                    duties.ask_now();
+                }
+                keep(std::move(seen));
+            };
         auto& leads = add(
             "master", fmt::format("{} {}", server.name, name_of(role)), poll.master,
             make_exchange(record, [this, index, role] { return answers_.is_leader(index, role); }));
@@ -287,7 +299,7 @@ void Agent::add_broker(std::size_t index, cluster::Broker& view) {
     const auto sinks = writer_->sinks_of(view);
     auto& gate = add_gate(poll.broker_view.interval);
     auto& ready = add("broker", server.name + " readiness", poll.broker,
-                      make_exchange(opening(gate, sinks.ready),
+                      make_exchange(opening(gate, noting_accept(server, sinks.ready)),
                                     [this, index] { return answers_.readiness(index); }));
     add("broker", server.name + " query", poll.broker_query,
         make_exchange(sinks.query, [this, index] { return answers_.query(index); }));
@@ -313,7 +325,8 @@ const Broker* Agent::next_broker() {
 
 /// A request through the load balancer stays with the Broker that it was sent to.
 template <class T>
-Exchange Agent::through_balancer(probes::Sink<T> sink, std::function<T(const Broker&)> answer) {
+Exchange Agent::through_balancer(probes::Sink<T> sink,
+                                 std::function<Reply<T>(const Broker&)> answer) {
     const auto sent = std::make_shared<std::optional<const Broker*>>();
     auto request = make_exchange(std::move(sink), [this, sent, answer]() -> Reply<T> {
         if (world_.druid.balancer().has_no_address)
@@ -339,7 +352,12 @@ void Agent::add_balancer(cluster::Balancer& view) {
     const auto sinks = writer_->sinks_of(view);
     add("balancer", "readiness through it", global_.poll.balancer,
         through_balancer<bool>(
-            sinks.ready, [this](const Broker& broker) { return world_.druid.is_ready(broker); }));
+            noting_accept(world_.druid.balancer(), sinks.ready),
+            [this](const Broker& broker) { return Result<bool>(world_.druid.is_ready(broker)); }));
+    add("balancer", "query through it", global_.poll.broker_query,
+        through_balancer<cluster::QueryResult>(sinks.query, [this](const Broker& broker) {
+            return answers_.forwarded_query(broker);
+        }));
     add("balancer", "who answers", {cluster::answerer_interval, cluster::answerer_interval},
         through_balancer<cluster::AnsweredBy>(sinks.answered_by, [](const Broker& broker) {
             return cluster::AnsweredBy{broker.server.node};
@@ -355,6 +373,13 @@ void Agent::add_router(cluster::Router& view) {
                         make_exchange(opening(gate, sinks.healthy),
                                       [this] { return answers_.health_of_router(); }));
     nodes_.push_back({&server, contact_with(server), {&healthy}});
+    const auto turn = std::make_shared<std::size_t>();
+    const probes::Sink<cluster::QueryResult> next_turn = [turn, record = sinks.query](auto seen) {
+        ++*turn;
+        record(std::move(seen));
+    };
+    add("router", "query", poll.broker_query,
+        make_exchange(next_turn, [this, turn] { return answers_.routed_query(*turn); }));
     std::vector<SlowRound::Part> parts;
     for (const auto role : cluster::both_roles) {
         parts.push_back({[] { return true; },

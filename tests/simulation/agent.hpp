@@ -87,7 +87,7 @@ class Agent {
     bool record_pong(std::size_t member, const Attempt& attempt);
     static probes::Sink<bool> opening(SlowGate& gate, probes::Sink<bool> record);
     template <class T>
-    Exchange through_balancer(probes::Sink<T> sink, std::function<T(const Broker&)> answer);
+    Exchange through_balancer(probes::Sink<T> sink, std::function<Reply<T>(const Broker&)> answer);
     const Broker* next_broker();
 
     World& world_;

@@ -182,10 +182,27 @@ Reply<bool> Answers::readiness(std::size_t broker) const {
     return always(asked.server, [&] { return world_.druid.is_ready(asked); });
 }
 
-Reply<bool> Answers::query(std::size_t broker) const {
-    auto reply = readiness(broker);
-    if (reply && *reply && !**reply) return std::unexpected(failure(Reason::unavailable));
-    return reply;
+Reply<cluster::QueryResult> Answers::query(std::size_t broker) const {
+    const auto& asked = world_.druid.brokers()[broker];
+    return from(asked.server, [&] { return forwarded_query(asked); });
+}
+
+Reply<cluster::QueryResult> Answers::forwarded_query(const Broker& broker) const {
+    if (broker.server.is_silent()) return std::nullopt;
+    if (!world_.druid.is_ready(broker)) return std::unexpected(failure(Reason::unavailable));
+    return cluster::QueryResult::answered;
+}
+
+/// A Router takes the announced Brokers in turn. If there is none, it tries an earlier one.
+Reply<cluster::QueryResult> Answers::routed_query(std::size_t turn) const {
+    const auto& brokers = world_.druid.brokers();
+    return from(world_.druid.router().server, [&] {
+        const auto& next = brokers[turn % brokers.size()];
+        const auto announced =
+            std::ranges::find_if(brokers, [](const Broker& one) { return one.announced_by != 0; });
+        return forwarded_query(next.announced_by != 0 || announced == brokers.end() ? next
+                                                                                    : *announced);
+    });
 }
 
 Reply<bool> Answers::health_of_router() const {

@@ -37,8 +37,11 @@ class Answers {
     static Reply<cluster::BrokerSettings> broker_settings(const Server& asked);
 
     Reply<bool> readiness(std::size_t broker) const;
-    Reply<bool> query(std::size_t broker) const;
+    Reply<cluster::QueryResult> query(std::size_t broker) const;
 
+    /// What a Broker answers to a Router or a load balancer.
+    Reply<cluster::QueryResult> forwarded_query(const Broker& broker) const;
+    Reply<cluster::QueryResult> routed_query(std::size_t turn) const;
     Reply<bool> health_of_router() const;
     Reply<bool> routed_leader(Role role) const;
 

@@ -209,6 +209,14 @@ void Expectations::add_masters() {
                 masters, [](const Master& master) { return master.server.is_stopped(); });
         },
         Deadline{14s, masters_});
+    add(
+        "master NoneServing",
+        [&] {
+            return std::ranges::none_of(masters, [](const Master& master) {
+                return master.server.works() || master.server.is_host_gone;
+            });
+        },
+        Deadline{30s, masters_});
     add("master NoneServing", [&] {
         return std::ranges::none_of(masters,
                                     [](const Master& master) { return master.server.works(); });
@@ -335,9 +343,20 @@ void Expectations::add_query_nodes() {
             return broker.server.is_silent() || broker.server.is_cut_off_from_agent;
         });
     };
+    // A Broker that the agent does not watch serves the users, too.
+    const auto is_none_ready = [&druid, &brokers] {
+        return std::ranges::none_of(brokers,
+                                    [&](const Broker& broker) { return druid.is_ready(broker); });
+    };
     add(
-        "broker NoneServing", [=] { return serving() == 0 && none_silent(); },
+        "broker NoneServing", [=] { return is_none_ready() && none_silent(); },
         Deadline{15s, brokers_});
+    // Also if they hang, or if their hosts are gone. The balancer is the witness then.
+    auto brokers_and_balancer = brokers_;
+    brokers_and_balancer.push_back(&druid.balancer());
+    add(
+        "broker NoneServing", [=, &druid] { return is_none_ready() && druid.balancer().works(); },
+        Deadline{30s, brokers_and_balancer});
     add("broker NoneServing", [=] { return serving() == 0; });
     add(
         "broker NoRedundancy", [=] { return serving() < 2 && none_silent(); },
@@ -371,8 +390,6 @@ void Expectations::add_query_nodes() {
         return contact_with(server) != Contact::answers;
     };
     const auto& balancer = druid.balancer();
-    auto brokers_and_balancer = brokers_;
-    brokers_and_balancer.push_back(&balancer);
     add(
         "balancer Down lb",
         [=, &balancer] { return !balancer.works() && serving() > 0 && none_silent(); },
@@ -398,6 +415,11 @@ void Expectations::add_query_nodes() {
         [this, &router] { return !router.server.works() && can_read_zookeeper(); },
         Deadline{world_.session_timeout + 30s, {&router.server}, true});
     add("router NodeDown r1", [&router] { return !router.server.works(); });
+    add("router NoBrokerRoute r1", [&brokers] {
+        return std::ranges::any_of(brokers, [](const Broker& broker) {
+            return broker.server.is_silent() && broker.announced_by != 0;
+        });
+    });
     // The agent asks a Router for the leaders only if it knows that there is a quorum.
     auto members_and_router = members_;
     members_and_router.push_back(&router.server);

@@ -114,6 +114,8 @@ Scene& Scene::all_is_well() {
     for (auto& one : view_.druid->brokers) one.settings.record(answer(BrokerSettings{}));
     for (int i = 0; i < 10; ++i) answers_through_balancer("b1").answers_through_balancer("b2");
     view_.druid->balancers.front().addresses = 2;
+    passes_query("lb").passes_query("r1").router_knows(
+        "r1", {{"druid/broker", {node("b1"), node("b2")}}});
     checks_router("r1")
         .routes_to_leader("r1", Role::coordinator, true)
         .routes_to_leader("r1", Role::overlord, true);
@@ -121,14 +123,16 @@ Scene& Scene::all_is_well() {
 }
 
 Scene& Scene::again() {
-    for (auto& zk : view_.zookeeper->members) {
-        renew(zk.new_session);
-        renew(zk.ruok);
-        renew(zk.state);
+    if (view_.zookeeper) {
+        for (auto& zk : view_.zookeeper->members) {
+            renew(zk.new_session);
+            renew(zk.ruok);
+            renew(zk.state);
+        }
+        pings_again();
+        for (auto& latch : view_.zookeeper->latches) renew(latch.track);
+        renew(view_.zookeeper->announcements);
     }
-    pings_again();
-    for (auto& latch : view_.zookeeper->latches) renew(latch.track);
-    renew(view_.zookeeper->announcements);
     for (std::size_t i = 0; i < view_.metadata->nodes.size(); ++i) {
         if (const auto* newest = view_.metadata->nodes[i].state.newest()) {
             view_.metadata->record(i, {now_ + -1ms, now_, Trigger::poll, newest->answer});

@@ -78,6 +78,13 @@ class Scene {
     /// Every Broker and the leading Coordinator list these Historicals.
     Scene& sees_servers(std::vector<std::string> historicals);
     Scene& answers_through_balancer(const std::string& broker);
+    // A query through "lb" or a Router.
+    Scene& passes_query(const std::string& name);
+    Scene& fails_query_through(const std::string& name, Reason reason);
+    Scene& router_knows(const std::string& router,
+                        std::vector<cluster::RouterBrokers::Service> services);
+    /// A master or Broker accepts a connection, and does not answer.
+    Scene& hangs(const std::string& name);
     Scene& checks_router(const std::string& router);
     Scene& fails_router(const std::string& router, Reason reason);
     Scene& fails_route(const std::string& router, cluster::Role role, Reason reason);
@@ -107,6 +114,7 @@ class Scene {
   private:
     std::size_t index_of(const std::string& member) const;
     cluster::ZooKeeperMember& member(const std::string& name);
+    cluster::Track<cluster::QueryResult>& query_through(const std::string& name);
     void pings_again();
     void druid_again();
     /// The same answer, at the current time.

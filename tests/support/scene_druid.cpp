@@ -51,7 +51,7 @@ Scene& Scene::names_leader_at(const std::string& name, std::string at, Role role
 
 Scene& Scene::broker_serves(const std::string& name) {
     broker(name).ready.record(answer(true));
-    broker(name).query.record(answer(true));
+    broker(name).query.record(answer(QueryResult::answered));
     return *this;
 }
 
@@ -62,12 +62,12 @@ Scene& Scene::broker_not_ready(const std::string& name) {
 
 Scene& Scene::fails_broker(const std::string& name, Reason reason) {
     broker(name).ready.record(failure<bool>(name, reason));
-    broker(name).query.record(failure<bool>(name, reason));
+    broker(name).query.record(failure<QueryResult>(name, reason));
     return *this;
 }
 
 Scene& Scene::fails_query(const std::string& name, Reason reason) {
-    broker(name).query.record(failure<bool>(name, reason));
+    broker(name).query.record(failure<QueryResult>(name, reason));
     return *this;
 }
 
@@ -141,6 +141,36 @@ Scene& Scene::answers_through_balancer(const std::string& name) {
     return *this;
 }
 
+Track<QueryResult>& Scene::query_through(const std::string& name) {
+    return name == "lb" ? view_.druid->balancers.front().query : router(name).query;
+}
+
+Scene& Scene::passes_query(const std::string& name) {
+    query_through(name).record(answer(QueryResult::answered));
+    return *this;
+}
+
+Scene& Scene::fails_query_through(const std::string& name, Reason reason) {
+    query_through(name).record(failure<QueryResult>(name, reason));
+    return *this;
+}
+
+Scene& Scene::router_knows(const std::string& name, std::vector<RouterBrokers::Service> services) {
+    router(name).brokers.record(answer(RouterBrokers{std::move(services)}));
+    return *this;
+}
+
+Scene& Scene::hangs(const std::string& name) {
+    auto silence = failure<bool>(name, Reason::timed_out);
+    silence.answer.error().was_accepted = true;
+    if (name.starts_with('m')) {
+        for (const auto role : both_roles) view_.druid->record_claim(master(name), role, silence);
+    } else {
+        fails_query(name, Reason::timed_out).broker(name).ready.record(silence);
+    }
+    return *this;
+}
+
 Scene& Scene::checks_router(const std::string& name) {
     router(name).healthy.record(answer(true));
     return *this;
@@ -177,9 +207,12 @@ void Scene::druid_again() {
     }
     for (auto& one : view_.druid->balancers) {
         if (const auto* newest = one.ready.newest()) one.record_passage(renewed(*newest));
+        renew(one.query);
     }
     for (auto& one : view_.druid->routers) {
         renew(one.healthy);
+        renew(one.query);
+        renew(one.brokers);
         for (auto& routed : one.routed_leader) renew(routed);
     }
 }

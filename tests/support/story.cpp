@@ -3,7 +3,7 @@
 #include <map>
 
 #include "alerting/judge.hpp"
-#include "watch/sentence.hpp"
+#include "watch/health.hpp"
 
 namespace druidwatch::test {
 namespace {
@@ -115,8 +115,8 @@ watch::ClusterSnapshot judged(const cluster::ClusterView& view,
     watch::ClusterSnapshot snapshot{.view = view,
                                     .judged = alerting::judge(view, now.mono),
                                     .headroom = invariants::headroom(view, now.mono)};
-    snapshot.sentence =
-        watch::sentence(view.name, alerts, snapshot.judged.rows(), snapshot.headroom, now.wall);
+    snapshot.health =
+        watch::health_of(view, snapshot.judged.rows(), snapshot.headroom, alerts, now);
     snapshot.complete = view.zookeeper->members.front().new_session.newest() != nullptr;
     return snapshot;
 }

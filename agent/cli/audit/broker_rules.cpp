@@ -4,6 +4,7 @@
 
 #include "cli/audit/rules.hpp"
 #include "invariants/balancer.hpp"
+#include "invariants/broker.hpp"
 #include "invariants/witness.hpp"
 
 namespace druidwatch::cli::auditing {
@@ -24,9 +25,12 @@ EvidenceList words_of_brokers(const AuditInput& input) {
         invariants::add_evidence(evidence, broker.node, broker.ready, [](bool ready) {
             return std::string(ready ? "readiness: ready" : "readiness: not ready");
         });
-        invariants::add_evidence(evidence, broker.node, broker.query, [](bool right) {
-            return std::string(right ? "SELECT 1: 1" : "SELECT 1: not 1");
-        });
+        invariants::add_evidence(
+            evidence, broker.node, broker.query, [](cluster::QueryResult result) {
+                return fmt::format("SELECT 1: {}", result == cluster::QueryResult::answered
+                                                       ? "1"
+                                                       : describe(result));
+            });
     }
     return evidence;
 }
@@ -73,9 +77,12 @@ Outcome several_brokers(const AuditInput& input) {
 
 Outcome every_broker_answers(const AuditInput& input) {
     if (!has_brokers(input)) return no_broker_known();
+    const auto* text = std::ranges::any_of(input.druid()->brokers, invariants::broker::is_sql_off)
+                           ? "Each is ready. Where SQL is switched off, no query was tried."
+                           : "Each is ready and answers SELECT 1.";
     return by_catalog(input,
                       {{"broker", "NodeDown"}, {"broker", "NotReady"}, {"broker", "QueryFails"}},
-                      kept("Each is ready and answers SELECT 1.", words_of_brokers(input)));
+                      kept(text, words_of_brokers(input)));
 }
 
 Outcome balancer_in_front(const AuditInput& input) {

@@ -199,8 +199,11 @@ class Search {
         probes::HttpTarget target{http_, std::move(url), nullptr};
         auto seen =
             co_await probes::ask_once(loop_, std::move(target), path, limit, question, read);
-        if (!seen.answer) co_return std::unexpected(std::move(seen.answer.error()));
-        co_return std::move(*seen.answer);
+        if (seen.answer) co_return std::move(*seen.answer);
+        auto& failure = seen.answer.error();
+        // The usual text names a key of the configuration, but this command reads none.
+        if (failure.http_status == 401) failure.answer = "HTTP 401, and `discover` can't log in";
+        co_return std::unexpected(std::move(failure));
     }
 
     void gap(std::string what, std::string remedy) {

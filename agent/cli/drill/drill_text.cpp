@@ -5,6 +5,7 @@
 
 #include "cli/drill/drill_report.hpp"
 #include "cli/terminal.hpp"
+#include "invariants/catalog.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -26,7 +27,8 @@ std::string line_of(const DrillReport& report, const DrillAlert& alert) {
     if (alert.fired_at) line += ", fired " + after(report, *alert.fired_at);
     line += ", " + over_words(report, alert) + "\n";
     line += "      " + alert.description + "\n";
-    if (!alert.cause.empty()) line += "      cause: " + alert.cause + "\n";
+    if (!alert.cause.empty())
+        line += "      cause: " + invariants::describe_cause(alert.cause) + "\n";
     return line;
 }
 

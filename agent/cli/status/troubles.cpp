@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "cli/status/parts.hpp"
+#include "invariants/catalog.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -31,7 +32,8 @@ std::string told_of(const ToldAlert& alert, WallTime now, const Look& look) {
                         colour_of_severity(alert.severity), look) +
                 "\n";
     text += indented(alert.description, Colour::none, look);
-    if (!alert.cause.empty()) text += indented("cause: " + alert.cause, Colour::none, look);
+    if (!alert.cause.empty())
+        text += indented("cause: " + invariants::describe_cause(alert.cause), Colour::none, look);
     for (const auto& [who, said, at] : alert.evidence) {
         text += indented(fmt::format("{}: {} ({})", who, said, rfc3339(at)), Colour::none, look);
     }

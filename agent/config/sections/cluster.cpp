@@ -25,7 +25,10 @@ void check(Cluster& cluster, const Value& map, Problems& problems) {
         problems.add(asked->place, "discovery by ZooKeeper needs a section `zookeeper`",
                      "add zookeeper, or write coordinator, dns or static");
     } else {
-        cluster.druid->discovery = Discovery::fixed;
+        auto& druid = *cluster.druid;
+        const bool has_only_routers = !druid.routers.empty() && druid.coordinators.empty() &&
+                                      druid.overlords.empty() && druid.brokers.empty();
+        druid.discovery = has_only_routers ? Discovery::router : Discovery::fixed;
     }
 }
 

@@ -14,6 +14,9 @@ void check_druid(const Druid& druid, const Value& map, Problems& problems) {
     if (druid.discovery == Discovery::coordinator && druid.coordinators.empty()) {
         problems.add(map.place, "discovery by the Coordinator needs a list of Coordinators",
                      "add coordinators: [http://host:8081]");
+    } else if (druid.discovery == Discovery::router && druid.routers.empty()) {
+        problems.add(map.place, "discovery through a Router needs a list of Routers",
+                     "add routers: [http://host:8888]");
     } else if (druid.discovery != Discovery::zookeeper && lists_no_process(druid)) {
         problems.add(map.place, "no process of Druid is listed",
                      "add coordinators, brokers, routers or load_balancers");
@@ -24,6 +27,7 @@ void check_druid(const Druid& druid, const Value& map, Problems& problems) {
 Codec<Discovery> discovery() {
     auto codec = one_of<Discovery>({{"zookeeper", Discovery::zookeeper},
                                     {"coordinator", Discovery::coordinator},
+                                    {"router", Discovery::router},
                                     {"dns", Discovery::dns},
                                     {"static", Discovery::fixed}});
     codec.read = [read = codec.read](const Value& value,
@@ -47,8 +51,10 @@ Codec<Druid> druid_section() {
         {key("discovery", &Druid::discovery, discovery(),
              "How the agent finds processes that are not listed here. `zookeeper`: it reads their "
              "announcements in ZooKeeper. `coordinator`: it asks the Coordinator's cluster "
-             "endpoint. `dns`: it asks every address of each listed name. `static`: it looks for "
-             "no others. Without a section `zookeeper`, the default is `static`."),
+             "endpoint. `router`: it asks through the Routers. `dns`: it asks every address of "
+             "each listed name. `static`: it looks for no others. Without a section `zookeeper`, "
+             "the default is `router` if Routers are the only listed processes, and else "
+             "`static`."),
          key("coordinators", &Druid::coordinators, urls(pages),
              "Each Coordinator. A master with both roles belongs here."),
          key("overlords", &Druid::overlords, urls(pages),

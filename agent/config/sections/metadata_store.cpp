@@ -116,7 +116,8 @@ Codec<MetadataStore> metadata_store_section() {
              "The address that Druid connects to, if it is not the address of a node. It can be a "
              "virtual address that moves to the new primary, or a proxy."),
          key("druid_user", &MetadataStore::druid_user, free_text("a user name"),
-             "Druid's user in the database. Its sessions must be on the primary."),
+             "Druid's user in the database. Its sessions must be on the primary. Without this key, "
+             "the agent takes the user from the masters' properties, or else `druid`."),
          group("max_lag", max_lag(), "A standby that is further behind the primary lags."),
          key("max_retained", &MetadataStore::max_retained_bytes, size(),
              "How much WAL a replication slot may keep.")},

@@ -17,8 +17,9 @@ Result<cluster::AnsweredBy> parse_answered_by(int status, std::string_view body)
     auto told = druid::parse_properties(status, body);
     if (!told) return std::unexpected(std::move(told.error()));
     if (told->host.empty()) {
-        return std::unexpected(
-            unreadable("the Broker that answered does not tell its druid.host and port"));
+        auto failure = unreadable("the Broker that answered does not tell its druid.host and port");
+        failure.http_status = status;
+        return std::unexpected(std::move(failure));
     }
     const int port = told->has_tls ? told->tls_port.value_or(tls_port_of_brokers)
                                    : told->plaintext_port.value_or(port_of_brokers);

@@ -37,7 +37,8 @@ Result<bool> parse_routed_leader(int status, std::string_view body) {
     if (status == 200 && says_leader(body, true)) return true;
     if (status == 404 && says_leader(body, false)) return false;
     // A Router that is overloaded also answers 503, but with another text.
-    if (status == 503 && body.contains("Unable to determine destination")) return false;
+    if ((status == 503 || status == 400) && body.contains("Unable to determine destination"))
+        return false;
     auto failure = failure_of_answer(status, body, Permission::user);
     if (status == 404) {
         failure.reason = Reason::not_allowed;
@@ -221,6 +222,25 @@ Result<cluster::Announcements> parse_cluster_listing(int status, std::string_vie
     return listing;
 }
 
+Result<cluster::Announcements> parse_sys_processes(int status, std::string_view body) {
+    if (status != 200)
+        return std::unexpected(failure_of_answer(status, body, Permission::sys_servers));
+    const auto document = parse_json(body);
+    const auto* rows = document.if_array();
+    if (!rows) return std::unexpected(unreadable(body));
+    // The columns have no druid.service, so only the Coordinator's list is complete.
+    cluster::Announcements listing{.whole = false};
+    for (const auto& value : *rows) {
+        const auto* row = value.if_object();
+        if (!row || !row->contains("host")) return std::unexpected(unreadable(body));
+        listing.processes.push_back({.role = announced_role(text_of(*row, "server_type")),
+                                     .host = host_of_druid(*row),
+                                     .plaintext_port = port_of(*row, "plaintext_port"),
+                                     .tls_port = port_of(*row, "tls_port")});
+    }
+    return listing;
+}
+
 // Historicals and Brokers
 
 namespace {
@@ -289,14 +309,24 @@ Result<bool> parse_health(int status, std::string_view body) {
     return std::unexpected(failure_of_answer(status, body, Permission::none));
 }
 
-std::optional<bool> has_all_brokers(int status, std::string_view body) {
+Result<cluster::RouterBrokers> parse_router_brokers(int status, std::string_view body) {
+    if (status != 200)
+        return std::unexpected(failure_of_answer(status, body, Permission::state_read));
     const auto document = parse_json(body);
-    const auto* services = status == 200 ? document.if_object() : nullptr;
-    if (!services) return {};
-    return std::ranges::none_of(*services, [](const auto& service) {
-        const auto* brokers = service.value().if_array();
-        return brokers && brokers->empty();
-    });
+    const auto* services = document.if_object();
+    if (!services) return std::unexpected(unreadable(body));
+    cluster::RouterBrokers known;
+    for (const auto& [name, brokers] : *services) {
+        if (!brokers.is_array()) return std::unexpected(unreadable(body));
+        cluster::RouterBrokers::Service service{.name = excerpt(name)};
+        for (const auto& broker : brokers.get_array()) {
+            if (!broker.is_string()) return std::unexpected(unreadable(body));
+            service.brokers.push_back(excerpt(broker.get_string()));
+        }
+        sort_without_doubles(service.brokers);
+        known.services.push_back(std::move(service));
+    }
+    return known;
 }
 
 // SELECT 1
@@ -312,13 +342,12 @@ bool is_one(std::string_view body) {
 
 }  // namespace
 
-bool is_without_sql(int status) { return status == 404 || status == 405; }
-
-Result<bool> parse_select_one(int status, std::string_view body) {
-    if (is_without_sql(status)) return true;
+Result<cluster::QueryResult> parse_select_one(int status, std::string_view body) {
+    if (status == 405) return cluster::QueryResult::sql_off;
+    if (status == 404) return cluster::QueryResult::not_found;
     if (status != 200) return std::unexpected(failure_of_answer(status, body, Permission::user));
     if (!is_one(body)) return std::unexpected(unreadable(body));
-    return true;
+    return cluster::QueryResult::answered;
 }
 
 // The version

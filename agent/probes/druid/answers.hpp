@@ -30,8 +30,8 @@ Result<bool> parse_is_leader(int status, std::string_view body);
 ///
 ///     503 {"error":"Unable to determine destination[...]; is your coordinator/overlord running?"}
 ///
-/// If the Router knows a leader but can't reach it (502), the failure is `unavailable`. If the
-/// Router forwards nothing, it is `not_allowed`.
+/// Druid 28 and older send this text with 400. If the Router knows a leader but can't reach it
+/// (502), the failure is `unavailable`. If the Router forwards nothing, it is `not_allowed`.
 Result<bool> parse_routed_leader(int status, std::string_view body);
 
 // /leader
@@ -107,13 +107,24 @@ inline constexpr std::size_t cluster_limit = 4 << 20;
 /// The roles get the names that they have in ZooKeeper: middleManager becomes MIDDLE_MANAGER.
 Result<cluster::Announcements> parse_cluster_listing(int status, std::string_view body);
 
+/// A query for a Router whose management proxy is switched off, which is Druid's default.
+inline constexpr std::string_view sys_processes_query =
+    "SELECT host, plaintext_port, tls_port, server_type FROM sys.servers "
+    "WHERE server_type IN ('coordinator', 'overlord', 'broker')";
+
+/// Reads the masters and Brokers in `sys.servers`:
+///
+///     [{"host":"127.0.0.1","plaintext_port":8081,"tls_port":-1,"server_type":"overlord"}]
+Result<cluster::Announcements> parse_sys_processes(int status, std::string_view body);
+
 // Historicals and Brokers
 
 /// A query for a Broker, which asks ZooKeeper or the leader before it answers. The table has every
 /// server that is announced. If the Broker can't learn a server's segments, the size is 0
 /// (SystemSchema.java).
-inline constexpr std::string_view sys_servers_body =
-    R"json({"query":"SELECT server, server_type, curr_size FROM sys.servers WHERE server_type IN ('historical', 'broker')"})json";
+inline constexpr std::string_view sys_servers_query =
+    "SELECT server, server_type, curr_size FROM sys.servers "
+    "WHERE server_type IN ('historical', 'broker')";
 
 /// A path for the leading Coordinator.
 inline constexpr std::string_view servers_path = "/druid/coordinator/v1/servers?simple";
@@ -151,31 +162,25 @@ Result<bool> parse_health(int status, std::string_view body);
 /// A path for a Router, which answers it from memory.
 inline constexpr std::string_view brokers_of_router_path = "/druid/router/v1/brokers";
 
-/// Reads whether a Router has a Broker for each druid.service to which it sends queries:
+/// Reads the Brokers that a Router has for each druid.service to which it sends queries:
 ///
 ///     {"druid/broker-hot":["b1:8082"],"druid/broker-cold":[]}
 ///
-/// The services are those in druid.router.tierToBrokerMap (TieredBrokerHostSelector.java). nullopt
-/// if the Router does not tell its Brokers, for example because the user has no right to know them.
-std::optional<bool> has_all_brokers(int status, std::string_view body);
+/// The services are those in druid.router.tierToBrokerMap (TieredBrokerHostSelector.java).
+Result<cluster::RouterBrokers> parse_router_brokers(int status, std::string_view body);
 
 // SELECT 1
 
-inline constexpr std::string_view sql_path = "/druid/v2/sql";
-inline constexpr std::string_view select_one_body = R"({"query":"SELECT 1"})";
-
-/// Whether the status means that SQL is switched off (druid.sql.enable or druid.sql.http.enable).
-/// Druid 33 then answers `405 Method Not Allowed` with `Allow: DELETE,OPTIONS`, because it takes
-/// "sql" for the id of a query.
-bool is_without_sql(int status);
+inline constexpr std::string_view select_one_query = "SELECT 1";
 
 /// Reads the answer to SELECT 1. It must be one row with one column that is 1, whatever the name of
 /// the column is:
 ///
 ///     [{"EXPR$0":1}]
 ///
-/// Also true if SQL is switched off: then only the readiness counts.
-Result<bool> parse_select_one(int status, std::string_view body);
+/// If SQL is switched off (druid.sql.enable or druid.sql.http.enable), Druid 33 answers `405 Method
+/// Not Allowed`, because it takes "sql" for the id of a query.
+Result<cluster::QueryResult> parse_select_one(int status, std::string_view body);
 
 // The version
 

@@ -8,12 +8,15 @@ namespace druidwatch::probes::druid {
 using cluster::Trigger;
 
 BrokerProbe::BrokerProbe(ProbeContext context, HttpTarget http, net::HttpClient& slow, Paces paces,
-                         std::function<bool()> quorum, Sinks sinks)
+                         std::function<bool()> quorum, Sinks sinks,
+                         std::shared_ptr<SqlEngine> engine)
     : Probe(std::move(context), "broker", http.node()),
       http_(std::move(http)),
       scheme_(loop()),
       slow_(loop(), slow, paces.servers.interval, std::move(quorum),
             [this] { servers_.ask_now(); }),
+      engine_(std::move(engine)),
+      queries_(loop(), http_.client),
       sinks_(std::move(sinks)),
       readiness_(ask_every(paces.readiness, "readiness",
                            [this](Round& round) { return ask_readiness(round); })),
@@ -39,19 +42,17 @@ net::Task<void> BrokerProbe::ask_readiness(Round& round) {
     auto went = co_await exchange(loop(), http_.client, http_.get(readiness_path, timeout()));
     co_await scheme_.explain(http_.url, went);
     if (went.response) slow_.node_answered();
+    queries_.note_liveness(went.response.has_value());
     report("readiness", round, observe(std::move(went), parse_readiness), sinks_.ready);
 }
 
 net::Task<void> BrokerProbe::ask_query(Round& round) {
-    auto request = http_.post_json(sql_path, select_one_body, timeout());
-    auto went = co_await exchange(loop(), http_.client, std::move(request));
+    auto went = co_await queries_.ask(engine_->request(http_, select_one_query, timeout()));
     report("select_one", round, observe(std::move(went), parse_select_one), sinks_.query);
 }
 
 net::Task<void> BrokerProbe::ask_servers(Round& round) {
-    auto request = http_.post_json(sql_path, sys_servers_body, timeout());
-    request.max_body = servers_limit;
-    auto went = co_await slow_.ask(std::move(request));
+    auto went = co_await engine_->ask_system_table(slow_, http_, sys_servers_query, timeout());
     if (!went) co_return;
     report("sys_servers", round, observe(std::move(*went), parse_sys_servers), sinks_.servers);
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/druid_view.hpp"
+#include "probes/druid/sql.hpp"
 #include "probes/druid/url_scheme.hpp"
 #include "probes/http_exchange.hpp"
 #include "probes/probe.hpp"
@@ -22,14 +23,15 @@ class BrokerProbe final : public Probe {
 
     struct Sinks {
         Sink<bool> ready;
-        Sink<bool> query;
+        Sink<cluster::QueryResult> query;
         Sink<cluster::ServersSeen> servers;
         Sink<cluster::BrokerSettings> settings;
     };
 
     /// `slow` is the client for slow questions. `quorum` says whether ZooKeeper has a quorum.
     BrokerProbe(ProbeContext context, HttpTarget http, net::HttpClient& slow, Paces paces,
-                std::function<bool()> quorum, Sinks sinks);
+                std::function<bool()> quorum, Sinks sinks,
+                std::shared_ptr<SqlEngine> engine = std::make_shared<SqlEngine>());
 
     /// Asks for readiness at once.
     void ask_now(cluster::Trigger trigger = cluster::Trigger::poll);
@@ -45,6 +47,8 @@ class BrokerProbe final : public Probe {
     HttpTarget http_;
     UrlScheme scheme_;
     SlowGate slow_;
+    std::shared_ptr<SqlEngine> engine_;
+    QueryGate queries_;
     Sinks sinks_;
     Poller& readiness_;
     Poller& servers_;

@@ -198,6 +198,7 @@ Result<cluster::DruidProperties> parse_properties(int status, std::string_view b
         .discovery = excerpt(value_if_told("druid.discovery.type", "curator")),
         .time_zone = excerpt(value("user.timezone", "")),
         .host = host_of(value("druid.host", "")),
+        .database_user = excerpt(value("druid.metadata.storage.connector.user", "")),
     };
     if (value("druid.zk.service.enabled", "true") == "false") told.zookeeper.clear();
     const auto timeout = to_integer<std::uint32_t>(value("druid.zk.service.sessionTimeoutMs", ""));
@@ -213,6 +214,15 @@ Result<cluster::DruidProperties> parse_properties(int status, std::string_view b
         // 200,000 simulated failovers took 84 s.
         told.session_timeout = duration("druid.discovery.k8s.leaseDuration", 60s) +
                                5 * duration("druid.discovery.k8s.retryPeriod", 5s);
+    }
+    if (told.discovery == "consul") {
+        // Consul may take twice the TTL to end the leader's session. Then come its lock delay, and
+        // one interval until the standby looks (ConsulLeaderSelector.java).
+        constexpr milliseconds lock_delay = 5s;
+        const auto interval = duration("druid.discovery.consul.service.healthCheckInterval", 10s);
+        const auto ttl = duration("druid.discovery.consul.leader.leaderSessionTtl",
+                                  std::max<milliseconds>(45s, 3 * interval));
+        told.session_timeout = 2 * ttl + lock_delay + interval;
     }
     told.start_delay = duration("druid.coordinator.startDelay", told.start_delay);
     constexpr std::string_view coordinator_path = "druid.zk.paths.coordinatorPath";

@@ -99,10 +99,12 @@ std::string hex_literal(std::string_view text) {
 
 // A user with the right to read performance_schema.threads sees all sessions there. The statement
 // uses an index. So it does not get into the slow log because of log_queries_not_using_indexes.
+// The index does not show whether other users have sessions, so `clients` assumes that they do.
 std::string sessions_by_index(const std::string& druid_user) {
     return fmt::format(
         "SELECT COUNT(*) AS sessions, SUBSTRING_INDEX(USER(), '@', 1) = {0} AS is_ours, "
-        "1 AS process FROM performance_schema.threads WHERE PROCESSLIST_USER = _utf8mb4 {0}",
+        "1 AS clients, 1 AS process FROM performance_schema.threads WHERE PROCESSLIST_USER = "
+        "_utf8mb4 {0}",
         druid_user);
 }
 
@@ -121,6 +123,8 @@ std::string sessions(const Dialect& dialect, std::string_view druid_user, Tables
         "SELECT COALESCE(SUM(USER = {0}), 0) AS sessions, "
         "SUBSTRING_INDEX(USER(), '@', 1) = {0} AS is_ours, "
         "COALESCE(SUM(USER <> SUBSTRING_INDEX(USER(), '@', 1)), 0) AS others, "
+        "COALESCE(SUM(DB IS NOT NULL AND USER NOT IN (SUBSTRING_INDEX(USER(), '@', 1), 'system "
+        "user')), 0) AS clients, "
         "(SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'PROCESS' "
         "AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')) AS process "
         "FROM {1}.processlist",

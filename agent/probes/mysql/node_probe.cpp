@@ -157,7 +157,7 @@ std::vector<Part> NodeProbe::open_parts(const NodeAnswers& told) const {
 // Usually sends one batch. Sends another one if the answers showed that more is worth asking, as in
 // the first round, and for the statements after one that the server refused.
 net::Task<Result<void>> NodeProbe::ask_all(NodeAnswers& told, Monotonic until) {
-    const auto& user = settings_.druid_user;
+    const auto user = settings_.druid_user;  // a copy, because it may change during the round
     for (auto parts = open_parts(told); !parts.empty(); parts = open_parts(told)) {
         const auto statements = statements_of(usable_, parts, user);
         auto answers = co_await query(fmt::format("{}", fmt::join(statements, ";")), until);

@@ -20,6 +20,8 @@ class NodeProbe final : public DatabaseProbe {
     NodeProbe(ProbeContext context, Settings settings, config::Pace pace,
               Sink<cluster::DatabaseState> sink);
 
+    void set_druid_user(std::string user) override { settings_.druid_user = std::move(user); }
+
   private:
     net::Task<Result<cluster::DatabaseState>> read_state(Instant& asked, Monotonic until) override;
     bool connected() const override { return session_.connected(); }

@@ -149,6 +149,7 @@ void take_sessions(DatabaseState& state, const NodeAnswers& told, const Figures&
                                           excerpt(identity.text("account")));
     } else {
         state.druid_sessions = sessions.number("sessions");
+        state.may_have_clients = sessions.number("clients") > 0;
     }
 }
 

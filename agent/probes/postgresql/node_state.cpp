@@ -234,6 +234,7 @@ Result<DatabaseState> parse_node_state(const net::Rows& rows) {
     // replayed.
     state.received = std::max(cells.position("received"), state.replayed);
     state.druid_sessions = cells.integer("druid_sessions");
+    state.may_have_clients = cells.integer("other_sessions") > 0;
     if (const auto delay = to_finite(cells.text("delay").value_or("")); delay && *delay > 0) {
         state.delay = seconds{static_cast<seconds::rep>(std::min(*delay, 1e9))};
     }

@@ -72,7 +72,9 @@ SELECT current_setting('server_version_num') AS version,
                    'longest', extract(epoch FROM clock_timestamp() - min(query_start)))
           FROM pg_stat_activity WHERE wait_event = 'SyncRep') AS waiting_commits,
        (SELECT count(*) FROM pg_stat_activity
-         WHERE usename = $1 AND application_name <> $2) AS druid_sessions
+         WHERE usename = $1 AND application_name <> $2) AS druid_sessions,
+       (SELECT count(*) FROM pg_stat_activity
+         WHERE usename <> current_user AND datname IS NOT NULL) AS other_sessions
   FROM node
 )sql";
 
@@ -86,7 +88,9 @@ SELECT current_setting('server_version_num') AS version,
        host(inet_server_addr()) AS address,
        inet_server_port() AS port,
        (SELECT count(*) FROM pg_stat_activity
-         WHERE usename = $1 AND application_name <> $2) AS druid_sessions
+         WHERE usename = $1 AND application_name <> $2) AS druid_sessions,
+       (SELECT count(*) FROM pg_stat_activity
+         WHERE usename <> current_user AND datname IS NOT NULL) AS other_sessions
 )sql";
 
 // As AWS documents these functions. A writer without logical wal_level refuses

@@ -120,6 +120,8 @@ net::Task<void> EnsembleProbe::ask_announcements(Round& round) {
     seen.answer = co_await read_announcements();
     seen.answered = loop().now();
     if (!seen.answer) retry_after(seen.answer.error(), *announced_);
+    // The session works again, and the next round of the configuration may be minutes away.
+    if (seen.answer && had_no_session_for_config_) config_->ask_now();
     report("announcements", round, std::move(seen), sinks_.announcements);
 }
 
@@ -129,6 +131,7 @@ net::Task<void> EnsembleProbe::ask_config(Round& round) {
     seen.answer = co_await read_config();
     seen.answered = loop().now();
     if (!seen.answer) retry_after(seen.answer.error(), *config_);
+    had_no_session_for_config_ = !seen.answer && !session_->connected_member();
     report("config", round, std::move(seen), sinks_.config_node);
 }
 
@@ -190,22 +193,24 @@ net::Task<Result<cluster::Latch>> EnsembleProbe::read_latch(std::string path) {
 net::Task<Result<cluster::Announcements>> EnsembleProbe::read_announcements() {
     const auto member = member_read_from();
     if (!member) co_return std::unexpected(member.error());
+    cluster::Announcements announced{.read_through = *member};
     for (const auto role : announced_roles) {
-        auto read = co_await read_role(std::string(role));
+        auto read = co_await read_role(std::string(role), announced);
         if (!read) co_return std::unexpected(std::move(read.error()));
     }
     if (member_read_from() != member) co_return std::unexpected(moved_away());
 
-    cluster::Announcements announced{.read_through = *member};
     for (const auto& [path, process] : known_) announced.processes.push_back(process);
     co_return announced;
 }
 
-net::Task<Result<void>> EnsembleProbe::read_role(std::string role) {
+net::Task<Result<void>> EnsembleProbe::read_role(std::string role,
+                                                 cluster::Announcements& announced) {
     const auto folder = discovery_path_ + "/" + role + "/";
     auto names = co_await session_->children(discovery_path_ + "/" + role, true, deadline());
     if (!names) co_return std::unexpected(std::move(names.error()));
 
+    announced.has_folders = announced.has_folders || names->has_value();
     std::set<std::string> present;
     for (const auto& name : names->value_or(std::vector<std::string>{})) {
         const auto path = folder + name;
@@ -216,7 +221,11 @@ net::Task<Result<void>> EnsembleProbe::read_role(std::string role) {
         if (!*node) continue;  // removed since then; the watch tells it
         // If one announcement can't be read, the others still count.
         auto process = parse_announcement(role, (*node)->bytes);
-        if (process) known_.emplace(path, std::move(*process));
+        if (process) {
+            known_.emplace(path, std::move(*process));
+        } else if (announced.unreadable.empty()) {
+            announced.unreadable = path + ": " + process.error().answer;
+        }
     }
     std::erase_if(known_, [&](const auto& entry) {
         return entry.first.starts_with(folder) && !present.contains(entry.first);

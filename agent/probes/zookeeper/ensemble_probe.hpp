@@ -42,7 +42,7 @@ class EnsembleProbe final : public Probe {
     net::Task<void> ask_config(Round& round);
     net::Task<Result<cluster::Latch>> read_latch(std::string path);
     net::Task<Result<cluster::Announcements>> read_announcements();
-    net::Task<Result<void>> read_role(std::string role);
+    net::Task<Result<void>> read_role(std::string role, cluster::Announcements& announced);
     net::Task<Result<cluster::Membership>> read_config();
     Result<std::string> member_read_from();
     Failure not_connected() const;
@@ -63,6 +63,7 @@ class EnsembleProbe final : public Probe {
     std::array<Poller*, 2> latches_{};
     Poller* announced_ = nullptr;
     Poller* config_ = nullptr;
+    bool had_no_session_for_config_ = false;
     /// By path. An announcement does not change until it is removed.
     std::map<std::string, cluster::Announcement> known_;
 };

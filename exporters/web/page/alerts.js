@@ -80,7 +80,7 @@ function drawAlert(item, tree, isConsequence) {
   setText(part(item, "description"), alert.description);
   const cause = part(item, "cause");
   cause.hidden = isConsequence || !alert.probable_cause;
-  setText(cause, `Probable cause: ${alert.probable_cause}`);
+  setText(cause, `Probable cause: ${alert.probable_cause_text}`);
   const proof = part(item, "proof");
   if (!proof.dataset.drawn) proof.open = !isConsequence && alert.evidence.length <= EVIDENCE_OPEN;  // from then on as a person leaves it
   proof.dataset.drawn = "yes";

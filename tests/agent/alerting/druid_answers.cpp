@@ -81,8 +81,11 @@ void hear(Scene& scene, const Heard& heard) {
     }
     if (node.starts_with("b")) {
         auto& broker = scene.broker(node);
-        auto& track = heard.question() == "readiness" ? broker.ready : broker.query;
-        track.record(seen(scene, node, heard.said, true));
+        if (heard.question() == "readiness") {
+            broker.ready.record(seen(scene, node, heard.said, true));
+        } else {
+            broker.query.record(seen(scene, node, heard.said, cluster::QueryResult::answered));
+        }
     }
     scene.took(1ms);
 }

@@ -40,11 +40,12 @@ TEST_CASE("without a quorum no master leads, and after it two masters lead") {
 
 TEST_CASE("if only the false leader leads, LatchMismatch fires") {
     // The capturing program asked so often that the masters fell silent. So nobody knows whether
-    // one of them led at that time, or how long the failover took.
+    // one of them led at that time, or how long the failover took. The Brokers fell silent, too,
+    // and HAProxy answered 503.
     const auto& replay = replayed("d-zk-quorum-lost.v33");
     CHECK(replay.fired() == together(together(failed_over, no_standby),
-                                     {"overlord MultipleLeaders", "coordinator LatchMismatch",
-                                      "router NoLeaderRoute r1"}));
+                                     {"broker NoneServing", "overlord MultipleLeaders",
+                                      "coordinator LatchMismatch", "router NoLeaderRoute r1"}));
     check_firings(replay, failed_over, soon_after(62959ms));
     check_firing(replay, "coordinator NoStandby", soon_after(77959ms), {},
                  "coordinator StandbyNotCandidate");

@@ -271,4 +271,23 @@ TEST_CASE("an alert about the past names the cause that fired at that time") {
     CHECK(cause(61s).empty());
 }
 
+TEST_CASE("a fault that begins later is no cause") {
+    Watched watched;
+    std::string expected;
+    SECTION("of an event") {
+        watched.judgement.looks_back = 15min;
+        watched.judgement.since = Instant{} + 1h;
+    }
+    SECTION("of a fault that has lasted without it") {
+        watched.judgement.absent_causes = {{"metadata", "NoPrimary"}};
+    }
+    SECTION("but it may be only proved later") { expected = "metadata NoPrimary"; }
+    watched.is(State::violated, 0s);
+    watched.is(State::violated, 30s);
+    watched.judgement.absent_causes.clear();
+    watched.judgement.cause = "metadata NoPrimary";
+    watched.is(State::violated, 1min);
+    CHECK(watched.lifecycle.alerts().front().probable_cause == expected);
+}
+
 }  // namespace test_lifecycle

@@ -51,6 +51,7 @@ TEST_CASE("a good file is ok, and the check lists what it watches") {
         "2 Brokers, 1 Router, 1 load balancer\n"
         "    Druid is looked for below /druid/production in ZooKeeper\n"
         "  staging: 1 Coordinator\n"
+        "    No query is tried, so the health stays unknown: add brokers or routers\n"
         "  alerts are sent to 2 Alertmanagers\n"));
 }
 

@@ -11,8 +11,9 @@ namespace {
 /// A snapshot of one cluster in which the named row of the catalog is in the given state.
 watch::Snapshot with(std::string_view tier, std::string_view name, State state) {
     watch::Snapshot snapshot;
-    watch::ClusterSnapshot cluster{.headroom = {{"zookeeper", 1}, {"broker", std::nullopt}},
-                                   .sentence = "production is healthy."};
+    watch::ClusterSnapshot cluster{
+        .headroom = {{"zookeeper", 1}, {"broker", std::nullopt}},
+        .health = {.is_healthy = true, .sentence = "production is healthy."}};
     cluster.view.name = "production";
     invariants::Verdict verdict{.state = state, .text = "What is so."};
     if (state == State::violated) verdict.evidence = {{"zk1:2181", "a | b=1", {}}};

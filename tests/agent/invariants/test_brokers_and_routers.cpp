@@ -1,4 +1,5 @@
 #include "invariants/broker.hpp"
+#include "invariants/life.hpp"
 #include "judged.hpp"
 
 namespace test_brokers_and_routers {
@@ -56,14 +57,16 @@ TEST_CASE("Brokers that are ready and silent to queries may only be busy for som
     const auto none_serves = [&] { return judged(scene, "broker", "NoneServing"); };
     scene.at(5s);
     for (const auto* name : {"b1", "b2"}) {
-        scene.broker(name).query.record(scene.failure<bool>(name, Reason::timed_out));
+        scene.broker(name).query.record(
+            scene.failure<cluster::QueryResult>(name, Reason::timed_out));
     }
     scene.at(6s);
     for (const auto* name : {"b1", "b2"}) scene.broker(name).ready.record(scene.answer(true));
     CHECK(none_serves().state == State::violated);
-    CHECK(none_serves().hold == invariants::broker::busy_hold);
+    CHECK(none_serves().hold == invariants::hang_hold);
     for (const auto* name : {"b1", "b2"}) {
-        scene.broker(name).query.record(scene.failure<bool>(name, Reason::unavailable));
+        scene.broker(name).query.record(
+            scene.failure<cluster::QueryResult>(name, Reason::unavailable));
     }
     CHECK(none_serves().state == State::violated);
     CHECK(!none_serves().hold);
@@ -112,12 +115,13 @@ TEST_CASE("a Router proves that a dead Broker was the last one of its service") 
     scene.at(1s).fails_broker("b2", Reason::refused);
     const auto none_serves = [&] { return judged(scene, "broker", "NoneServing"); };
     CHECK(none_serves().state == State::holds);  // the Router has other Brokers
-    scene.router("r1").healthy.record(scene.answer(false));
+    scene.router_knows("r1", {{"druid/hot", {"b1:8082"}}, {"druid/cold", {}}});
     CHECK(none_serves().state == State::violated);
-    CHECK(none_serves().hold == invariants::broker::busy_hold);
+    CHECK(none_serves().hold == invariants::hang_hold);
     scene.fails_router("r1", Reason::timed_out);
     CHECK(none_serves().state == State::unknown);
-    scene.checks_router("r1").router("r1").tells_brokers = false;  // it answered 403
+    scene.checks_router("r1").router("r1").brokers.record(
+        scene.failure<cluster::RouterBrokers>("r1", Reason::not_allowed));
     CHECK(none_serves().state == State::unknown);
 }
 
@@ -125,13 +129,13 @@ TEST_CASE("a Router tells of a service whose Brokers all died before the agent s
     auto scene = healthy();
     for (const auto* name : {"b1", "b2"}) scene.broker(name).service = "druid/hot";
     CHECK(state(scene, "broker", "NoneServing") == State::holds);
-    scene.router("r1").healthy.record(scene.answer(false));
+    scene.router_knows("r1", {{"druid/hot", {"b1:8082"}}, {"druid/cold", {}}});
     const auto verdict = judged(scene, "broker", "NoneServing");
     CHECK(verdict.state == State::violated);
-    CHECK(verdict.hold == invariants::broker::busy_hold);
+    CHECK(verdict.hold == invariants::hang_hold);
     CHECK(verdict.text ==
-          "Router r1:8888 has no Broker for a druid.service to which it sends queries, so Druid "
-          "does not answer them.");
+          "Router r1:8888 has no Broker for druid/cold, so Druid does not answer the queries for "
+          "it.");
     CHECK(invariants::broker::fewest_serving(scene.view(), scene.now()) == 0);
 }
 
@@ -155,6 +159,8 @@ TEST_CASE("without ZooKeeper, a process that replaces another is known up to 30 
 TEST_CASE("all Brokers may have died before the agent started") {
     auto scene = healthy();
     scene.view().druid->brokers.clear();
+    scene.view().druid->balancers.clear();
+    scene.view().druid->routers.clear();
     const auto& row = *invariants::find({"broker", "NoneServing"});
     const auto hear = [&](const std::vector<std::string>& kinds) {
         cluster::Announcements all{.read_through = Scene::node("zk1")};
@@ -169,8 +175,8 @@ TEST_CASE("all Brokers may have died before the agent started") {
         return row.evaluate(scene.view(), scene.now());
     };
     if (GENERATE(false, true)) scene.view().zookeeper.reset();
-    CHECK(hear({"COORDINATOR"}).empty());  // there is nothing to query
-    CHECK(hear({"COORDINATOR", "HISTORICAL", "BROKER"}).empty());
+    CHECK(hear({"COORDINATOR"}).at(0).state == State::unknown);  // there is nothing to query
+    CHECK(hear({"COORDINATOR", "HISTORICAL", "BROKER"}).at(0).state == State::unknown);
     const auto verdicts = hear({"COORDINATOR", "HISTORICAL"});
     REQUIRE(verdicts.size() == 1);
     CHECK(verdicts.front().state == State::violated);
@@ -288,7 +294,9 @@ TEST_CASE("Brokers that answer by names that nobody knows tell nothing about the
         return !row->evaluate(scene.view(), scene.now()).empty();
     };
     CHECK(is_judged());
-    balancer.record_answerer(scene.failure<cluster::AnsweredBy>("lb", Reason::protocol));
+    auto nameless = scene.failure<cluster::AnsweredBy>("lb", Reason::protocol);
+    nameless.answer.error().http_status = 200;
+    balancer.record_answerer(nameless);
     CHECK(!is_judged());  // they do not tell their druid.host
     for (int i = 0; i < 20; ++i) {
         balancer.record_answerer(scene.answer(cluster::AnsweredBy{"10.0.0.1:8082"}));

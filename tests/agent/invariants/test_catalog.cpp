@@ -1,5 +1,6 @@
 #include <set>
 
+#include "cluster/every_track.hpp"
 #include "invariants/catalog.hpp"
 #include "judged.hpp"
 
@@ -58,6 +59,29 @@ TEST_CASE("before anything was asked nothing is violated") {
     }
 }
 
+TEST_CASE("no row holds or vanishes without an answer that the agent can use") {
+    Scene scene;
+    const auto reason = GENERATE(as<std::optional<Reason>>(), std::nullopt, Reason::authentication,
+                                 Reason::protocol, Reason::timed_out);
+    for_each_track(
+        scene.at(1s).view(), [&]<class T>(const cluster::Asked&, const cluster::Track<T>& track) {
+            if (reason)
+                const_cast<cluster::Track<T>&>(track).record(scene.failure<T>("m1", *reason));
+        });
+    Scene well;
+    well.all_is_well();
+    // A refusal proves that a node can be reached, and that a database runs.
+    const std::set<invariants::InvariantId> of_reach{
+        {"cluster", "Unreachable"}, {"agent", "TargetUnknown"}, {"metadata", "NodeDown"}};
+    for (const auto& row : invariants::catalog()) {
+        CAPTURE(row.id.tier, row.id.name, reason ? name_of(*reason) : "not asked");
+        const auto verdicts = row.evaluate(scene.view(), scene.now());
+        CHECK(verdicts.size() >= row.evaluate(well.view(), well.now()).size());
+        if (!of_reach.contains(row.id))
+            CHECK(std::ranges::count(verdicts, State::holds, &invariants::Verdict::state) == 0);
+    }
+}
+
 TEST_CASE("what was true an hour ago is unknown, not violated") {
     Scene scene;
     scene.at(1s).all_is_well();
@@ -73,8 +97,7 @@ TEST_CASE("what was true an hour ago is unknown, not violated") {
 TEST_CASE("of what a cluster does not have, nothing is said") {
     Scene scene;
     scene.at(1s).all_is_well();
-    scene.view().druid->brokers.clear();
-    scene.view().druid->masters.clear();
+    scene.view().druid.emplace();
     scene.view().metadata->endpoint.reset();
     scene.view().zookeeper.reset();
     for (const auto& row : invariants::catalog()) {

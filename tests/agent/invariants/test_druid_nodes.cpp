@@ -149,7 +149,7 @@ TEST_CASE("a query that needs a password leaves the Broker unknown") {
         .fails_query("b1", Reason::authentication)
         .fails_query("b2", Reason::authentication);
     CHECK(state(scene, "broker", "NoneServing") == State::unknown);
-    CHECK(state(scene, "broker", "QueryFails", "b1") == State::holds);
+    CHECK(state(scene, "broker", "QueryFails", "b1") == State::unknown);
     CHECK(state(scene, "agent", "TargetUnknown", "b1") == State::violated);
 }
 

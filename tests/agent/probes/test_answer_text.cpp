@@ -20,7 +20,8 @@ TEST_CASE("the excerpt of an HTML page is its title") {
     CHECK(excerpt(page.body) == "Error 401 User authentication failed.");
     CHECK(
         failure_of_status(page.status, page.body) ==
-        Failure{Reason::authentication, {}, {}, "HTTP 401 Error 401 User authentication failed."});
+        Failure{
+            Reason::authentication, {}, {}, "HTTP 401 Error 401 User authentication failed.", 401});
 }
 
 TEST_CASE("an HTTP status that means a failure has its reason") {
@@ -29,7 +30,7 @@ TEST_CASE("an HTTP status that means a failure has its reason") {
     CHECK(failure_of_status(502, "").reason == Reason::unavailable);
     CHECK(failure_of_status(307, "").reason == Reason::protocol);
     CHECK(failure_of_status(200, "<html>").reason == Reason::protocol);
-    CHECK(failure_of_status(503, "") == Failure{Reason::unavailable, {}, {}, "HTTP 503"});
+    CHECK(failure_of_status(503, "") == Failure{Reason::unavailable, {}, {}, "HTTP 503", 503});
 }
 
 TEST_CASE("a line ends with LF, with CR and LF, or with the text") {

@@ -52,6 +52,8 @@ TEST_CASE("if both masters are killed, each alert fires after its hold and names
         .again()
         .fails_master("m1", Reason::refused)
         .fails_master("m2", Reason::refused);
+    for (const auto role : cluster::both_roles)
+        watched.scene.fails_route("r1", role, Reason::unavailable);
     CHECK(!watched.evaluate());
     CHECK(watched.watch.suspicious("master", watched.scene.now()));
     watched.scene.at(6s).again();

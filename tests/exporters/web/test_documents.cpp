@@ -165,7 +165,8 @@ TEST_CASE("the document of the event stream has the clusters and the alerts") {
 
 TEST_CASE("no document has a line break, because that would end an event") {
     auto snapshot = test::story("two-leaders").until(100s).snapshot();
-    test::change_first_cluster(snapshot, [](auto& cluster) { cluster.sentence = "two\nlines"; });
+    test::change_first_cluster(snapshot,
+                               [](auto& cluster) { cluster.health.sentence = "two\nlines"; });
     CHECK(whole_document(snapshot, {}).find('\n') == std::string::npos);
 }
 

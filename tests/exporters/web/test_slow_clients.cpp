@@ -46,8 +46,8 @@ constexpr std::string_view half_a_handshake("\x16\x03\x01\x02\x00\x01\x00\x01\xf
 
 watch::SnapshotPtr large_snapshot(std::size_t bytes) {
     auto large = *healthy_snapshot();
-    test::change_first_cluster(large,
-                               [&](auto& cluster) { cluster.sentence = std::string(bytes, 'x'); });
+    test::change_first_cluster(
+        large, [&](auto& cluster) { cluster.health.sentence = std::string(bytes, 'x'); });
     return std::make_shared<const watch::Snapshot>(std::move(large));
 }
 

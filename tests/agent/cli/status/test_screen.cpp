@@ -48,7 +48,7 @@ TEST_CASE("a cause stands above its consequence, with evidence and runbook") {
               "✕ warning DruidHaNodeDown, overlord m2:8090, firing since "
               "2026-11-24T02:59:30.000Z, for 30 s\n"
               "    m2:8090 is down.\n"
-              "    cause: zookeeper QuorumLost\n"));
+              "    cause: ZooKeeper can't write.\n"));
     CHECK(!has(screen, "DruidHaNoLeader"));
 }
 

@@ -21,7 +21,7 @@ struct Stage {
     ProbeContext context() { return {.loop = loop, .timeout = answer_in}; }
     auto sys_servers_asked() const {
         return std::ranges::count_if(process.requests, [](const auto& request) {
-            return request.ends_with(sys_servers_body);
+            return request.contains(sys_servers_query);
         });
     }
 
@@ -36,7 +36,8 @@ struct Stage {
 /// Asks the stage's process as a load balancer, whenever it is poked.
 std::shared_ptr<balancer::BalancerProbe> start_balancer_probe(Stage& stage, Heard<bool>& ready) {
     auto probe = make_probe<balancer::BalancerProbe>(
-        stage.context(), stage.target(), balancer::BalancerProbe::Paces{on_demand, on_demand},
+        stage.context(), stage.target(),
+        balancer::BalancerProbe::Paces{on_demand, on_demand, on_demand},
         balancer::BalancerProbe::Sinks{ready.sink(), {}});
     probe->start();
     return probe;
@@ -51,7 +52,7 @@ TEST_CASE("a Broker is asked for its readiness, a query and its properties") {
     stage.process.answer("/status/properties", 200,
                          R"({"druid.broker.segment.ignoredTiers":"[]"})");
     Heard<bool> ready;
-    Heard<bool> query;
+    Heard<cluster::QueryResult> query;
     Heard<cluster::BrokerSettings> settings;
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = make_probe<BrokerProbe>(
@@ -64,7 +65,7 @@ TEST_CASE("a Broker is asked for its readiness, a query and its properties") {
         probe->start();
         CHECK(!(co_await settings.next()).answer->watches_all);
         CHECK((co_await ready.next()).answer == true);
-        CHECK((co_await query.next()).answer == true);
+        CHECK((co_await query.next()).answer == cluster::QueryResult::answered);
         stage.process.answer("/druid/broker/v1/readiness", 503, "");
         probe->ask_now();
         CHECK((co_await ready.next()).answer == false);
@@ -123,8 +124,8 @@ TEST_CASE("a Router is asked for its health, and for a leader of each role throu
     Heard<bool> overlord;
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = make_probe<RouterProbe>(
-            stage.context(), stage.target(), stage.slow_client, on_demand,
-            config::Pace{.interval = 20ms, .suspicious = 20ms}, [] { return true; },
+            stage.context(), stage.target(), stage.slow_client,
+            RouterProbe::Paces{on_demand, often, on_demand}, [] { return true; },
             RouterProbe::Sinks{.healthy = healthy.sink(),
                                .routed_leader = {coordinator.sink(), overlord.sink()}});
         probe->start();
@@ -134,50 +135,89 @@ TEST_CASE("a Router is asked for its health, and for a leader of each role throu
     });
 }
 
-TEST_CASE("a Router that has no Broker for a service is not healthy") {
+TEST_CASE("a Router is asked for its Brokers before its first health counts, and gets a query") {
     Stage stage;
-    const std::string path = "/druid/router/v1/brokers";
     stage.process.answer("/status/health", 200, "true");
-    stage.process.answer(path, 200, R"({"druid/hot":["b1:8082"],"druid/cold":[]})");
+    stage.process.answer("/druid/router/v1/brokers", 200, R"({"druid/cold":[]})");
+    stage.process.answer("/druid/v2/sql", 500, "");
     Heard<bool> healthy;
+    Heard<cluster::QueryResult> query;
+    cluster::RouterBrokers known;
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = make_probe<RouterProbe>(
-            stage.context(), stage.target(), stage.slow_client, often, often, [] { return true; },
-            RouterProbe::Sinks{.healthy = healthy.sink(), .routed_leader = {}});
+            stage.context(), stage.target(), stage.slow_client,
+            RouterProbe::Paces{often, on_demand, on_demand}, [] { return true; },
+            RouterProbe::Sinks{.healthy = healthy.sink(),
+                               .query = query.sink(),
+                               .brokers = [&](const auto& seen) { known = *seen.answer; }});
         probe->start();
-        const auto becomes = [&](bool expected) -> net::Task<void> {
-            while ((co_await healthy.next()).answer != expected) {
-            }
-        };
-        co_await becomes(false);
-        stage.process.answer(path, 200, R"({"druid/hot":["b1:8082"],"druid/cold":["b2:8082"]})");
-        co_await becomes(true);
-        stage.process.answer(path, 200, R"({"druid/hot":[]})");
-        co_await becomes(false);
-        stage.process.answer(path, 403, "");
-        co_await becomes(true);
+        co_await healthy.next();
+        CHECK(describe(known) == "druid/cold: no Broker");
+        CHECK((co_await query.next()).answer.error().reason == Reason::unavailable);
     });
 }
 
-TEST_CASE("the first health of a Router also tells whether it has all Brokers") {
+TEST_CASE("two queries at most wait in a Druid that hangs, and each round tells of them") {
     Stage stage;
-    const std::string path = "/druid/router/v1/brokers";
-    stage.process.answer("/status/health", 200, "true");
-    const auto tells = GENERATE(true, false);
-    if (tells) stage.process.answer(path, 200, R"({"druid/cold":[]})");
-    if (!tells) stage.process.answer(path, 403, "");
-    Heard<bool> healthy;
-    std::optional<bool> told;
+    stage.process.answer("/druid/v2/sql", 200, R"([{"EXPR$0":1}])");
+    stage.process.hold("/druid/v2/sql");
+    const auto pause = GENERATE(0ms, milliseconds(1h));
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = make_probe<RouterProbe>(
-            stage.context(), stage.target(), stage.slow_client, often, on_demand,
-            [] { return true; },
-            RouterProbe::Sinks{.healthy = healthy.sink(),
-                               .routed_leader = {},
-                               .tells_brokers = [&](bool so) { told = so; }});
-        probe->start();
-        CHECK((co_await healthy.next()).answer == !tells);
-        CHECK(told == tells);
+        QueryGate gate(stage.loop, stage.client, pause);
+        const auto ask = [&](milliseconds timeout) {
+            return gate.ask(SqlEngine().request(stage.target(), select_one_query, timeout));
+        };
+        for (int round = 0; round < 10; ++round)
+            CHECK((co_await ask(20ms)).response.error().reason == Reason::timed_out);
+        stage.process.release();
+        while (!gate.may_send()) co_await stage.loop.wheel().sleep_until(stage.loop.in(5ms));
+        CHECK((co_await ask(2s)).response->status == 200);
+        CHECK(stage.process.asked("/druid/v2/sql") == (pause == 0ms ? 3 : 2));
+    });
+}
+
+TEST_CASE("open queries are given up when the process answers again") {
+    Stage stage;
+    stage.process.hold("/druid/v2/sql");
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        QueryGate gate(stage.loop, stage.client, 1h);
+        co_await gate.ask(SqlEngine().request(stage.target(), select_one_query, 20ms));
+        gate.note_liveness(true);
+        CHECK(!gate.may_send());
+        gate.note_liveness(false);
+        gate.note_liveness(true);
+        CHECK(gate.may_send());
+    });
+}
+
+TEST_CASE("queries name the native engine only after Dart has refused a system table") {
+    Stage stage;
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        SqlEngine engine;
+        SlowGate gate(stage.loop, stage.slow_client, 1s, [] { return true; }, [] {});
+        gate.node_answered();
+        const auto target = stage.target();
+        stage.process.answer("/druid/v2/sql", 400, "another mistake");
+        co_await engine.ask_system_table(gate, target, sys_servers_query, 2s);
+        CHECK(engine.request(target, select_one_query, 2s).body == R"({"query":"SELECT 1"})");
+        stage.process.answer("/druid/v2/sql", 400,
+                             "Cannot query table(s) [sys.servers] with SQL engine [msq-dart]");
+        co_await engine.ask_system_table(gate, target, sys_servers_query, 2s);
+        CHECK(stage.process.requests.back().contains("native"));
+        CHECK(engine.request(target, select_one_query, 2s).body ==
+              R"({"query":"SELECT 1","context":{"engine":"native"}})");
+    });
+}
+
+TEST_CASE("a timeout says that the host has accepted a connection only if that is a new one") {
+    Stage stage;
+    stage.process.hold("/hangs");
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        co_await stage.client.send(stage.target().get("/", 2s));
+        CHECK(
+            !(co_await stage.client.send(stage.target().get("/hangs", 20ms))).error().was_accepted);
+        CHECK(
+            (co_await stage.client.send(stage.target().get("/hangs", 500ms))).error().was_accepted);
     });
 }
 
@@ -191,8 +231,8 @@ TEST_CASE("a Router is not asked for leaders before it has answered any question
     Heard<bool> coordinator;
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = make_probe<RouterProbe>(
-            stage.context(), stage.target(), stage.slow_client, often, on_demand,
-            [] { return true; },
+            stage.context(), stage.target(), stage.slow_client,
+            RouterProbe::Paces{often, on_demand, on_demand}, [] { return true; },
             RouterProbe::Sinks{.healthy = healthy.sink(),
                                .routed_leader = {coordinator.sink(), {}}});
         probe->start();
@@ -211,15 +251,18 @@ TEST_CASE("a balancer is asked on a new connection each time, also which Broker 
     stage.process.answer("/druid/broker/v1/readiness", 200, "");
     Heard<bool> ready;
     Heard<cluster::AnsweredBy> answered_by;
+    Heard<cluster::QueryResult> query;
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = make_probe<balancer::BalancerProbe>(
-            stage.context(), stage.target(), balancer::BalancerProbe::Paces{on_demand, on_demand},
-            balancer::BalancerProbe::Sinks{ready.sink(), answered_by.sink()});
+            stage.context(), stage.target(),
+            balancer::BalancerProbe::Paces{on_demand, on_demand, on_demand},
+            balancer::BalancerProbe::Sinks{ready.sink(), answered_by.sink(), query.sink()});
         probe->start();
+        co_await query.next();
         CHECK((co_await answered_by.next()).answer == cluster::AnsweredBy{"b1:8082"});
         for (int round = 1; round <= 3; ++round) {
             CHECK((co_await ready.next()).answer == true);
-            CHECK(stage.process.connections() == round + 1);
+            CHECK(stage.process.connections() == round + 2);
             probe->ask_now();
         }
     });
@@ -238,6 +281,18 @@ TEST_CASE("a load balancer in front of Routers gets a query, because Routers hav
         stage.process.answer("/druid/v2/sql", 429, "");  // of a busy Broker
         probe->ask_now();
         CHECK((co_await ready.next()).answer == true);
+    });
+}
+
+TEST_CASE("a query that hangs behind Routers is no silence of their load balancer") {
+    Stage stage;
+    stage.answer_in = 500ms;
+    stage.process.hold("/druid/v2/sql");
+    Heard<bool> ready;
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        const auto probe = start_balancer_probe(stage, ready);
+        probe->ask_now();  // before the first round of queries
+        CHECK((co_await ready.next()).answer.error().reason != Reason::timed_out);
     });
 }
 
@@ -261,7 +316,8 @@ TEST_CASE("which Broker answers is asked on a new connection each time") {
     Heard<cluster::AnsweredBy> answered_by;
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = make_probe<balancer::BalancerProbe>(
-            stage.context(), stage.target(), balancer::BalancerProbe::Paces{on_demand, often},
+            stage.context(), stage.target(),
+            balancer::BalancerProbe::Paces{on_demand, often, on_demand},
             balancer::BalancerProbe::Sinks{{}, answered_by.sink()});
         probe->start();
         for (int round = 0; round < 5; ++round) co_await answered_by.next();

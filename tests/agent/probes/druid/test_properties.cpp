@@ -184,4 +184,14 @@ TEST_CASE("no bytes break the readers of properties and of connection URIs") {
                       [](const std::string& uri) { (void)without_credentials(uri); });
 }
 
+TEST_CASE("a failover with Consul may take twice the TTL of the leader's session") {
+    const auto takes = [](const std::string& more) {
+        return parse_properties(200, R"({"druid.discovery.type":"consul")" + more + "}")
+            ->session_timeout;
+    };
+    CHECK(takes("") == 105s);
+    CHECK(takes(R"(,"druid.discovery.consul.leader.leaderSessionTtl":"PT20S")") == 55s);
+    CHECK(takes(R"(,"druid.discovery.consul.service.healthCheckInterval":"PT20S")") == 145s);
+}
+
 }  // namespace test_properties

@@ -34,9 +34,9 @@ TEST_CASE("the answer to SELECT 1 is one row with one column that is 1") {
     for (const auto* fixture : {"druid/healthy33.broker1.sql-select1.txt",
                                 "druid/healthy33.lb-checked.sql-select1.txt"}) {
         const auto answer = captured_http(fixture);
-        CHECK(parse_select_one(answer.status, answer.body) == true);
+        CHECK(parse_select_one(answer.status, answer.body) == cluster::QueryResult::answered);
     }
-    CHECK(parse_select_one(200, R"([{"one":1}])") == true);
+    CHECK(parse_select_one(200, R"([{"one":1}])") == cluster::QueryResult::answered);
     for (const auto* body : {"", "[]", "[{}]", "[1]", R"([{"a":2}])", R"([{"a":1},{"a":1}])",
                              R"([{"a":1,"b":1}])", R"([["EXPR$0"],[1]])", R"([{"EXPR$0":1})"}) {
         CAPTURE(body);
@@ -50,7 +50,8 @@ TEST_CASE("a Broker that refuses the query says why") {
     REQUIRE(!refused);
     CHECK(refused.error().reason == Reason::protocol);
     CHECK(refused.error().answer.starts_with(R"(HTTP 400 {"error":"druidException")"));
-    CHECK(parse_select_one(405, "") == true);  // SQL is switched off
+    CHECK(parse_select_one(405, "") == cluster::QueryResult::sql_off);
+    CHECK(parse_select_one(404, "") == cluster::QueryResult::not_found);
     CHECK(parse_select_one(500, "").error().reason == Reason::unavailable);
     CHECK(parse_select_one(429, "").error().reason == Reason::exhausted);
 }
@@ -60,6 +61,20 @@ TEST_CASE("random bytes do not break the readers of a Broker's answers") {
         (void)parse_select_one(200, body);
         (void)parse_health(200, body);
     });
+}
+
+TEST_CASE("a Router lists its Brokers by service") {
+    const cluster::RouterBrokers known{{{"hot", {"b1:8082", "b2:8082"}}, {"cold", {}}}};
+    CHECK(parse_router_brokers(200, R"({"hot":["b2:8082","b1:8082"],"cold":[]})") == known);
+    for (const auto* body : {"[]", "<html>", R"({"hot":1})", R"({"hot":[1]})"}) {
+        CHECK(parse_router_brokers(200, body).error().reason == Reason::protocol);
+    }
+}
+
+TEST_CASE("a Router of Druid 28 says with 400 that it knows no leader") {
+    CHECK(parse_routed_leader(400, R"({"error":"Unable to determine destination for [/x]"})") ==
+          false);
+    CHECK(!parse_routed_leader(400, "something else"));
 }
 
 }  // namespace test_readiness

@@ -1,0 +1,287 @@
+#include "watch/health.hpp"
+
+#include <array>
+
+#include <fmt/format.h>
+
+#include "invariants/broker.hpp"
+#include "invariants/metadata.hpp"
+#include "invariants/role.hpp"
+#include "invariants/witness.hpp"
+
+namespace druidwatch::watch {
+namespace {
+
+using alerting::Alert;
+using alerting::AlertState;
+using invariants::Headroom;
+using invariants::Severity;
+using invariants::State;
+
+/// Whether something is wrong now. An event is no fault.
+bool is_open_fault(const Alert& alert) {
+    return alert.state != AlertState::resolved && alert.violated_now &&
+           alert.severity <= Severity::warning;
+}
+
+/// A consequence is left out while its cause is an open fault, too. It may outlast the cause.
+bool is_told_by_its_cause(const Alert& alert, const std::vector<Alert>& alerts) {
+    return !alert.probable_cause.empty() && std::ranges::any_of(alerts, [&](const Alert& other) {
+        return is_open_fault(other) &&
+               invariants::to_string({other.key.tier, other.key.name}) == alert.probable_cause;
+    });
+}
+
+std::string_view phrase_of(const Alert& alert) {
+    const auto* row = invariants::find({alert.key.tier, alert.key.name});
+    return row ? row->phrase : std::string_view("has a problem");
+}
+
+std::string_view node_kind(std::string_view tier) {
+    if (tier == "zookeeper") return "ZooKeeper member";
+    if (tier == "metadata") return "metadata store node";
+    if (tier == "coordinator") return "Coordinator";
+    if (tier == "overlord") return "Overlord";
+    if (tier == "broker") return "Broker";
+    return "balancer";
+}
+
+/// How many more nodes of each tier may fail: " Spare: 1 ZooKeeper member, no Overlord." Balancers
+/// are left out: one address may move from host to host, so it does not tell what the next failure
+/// does.
+std::string spare_nodes(const std::vector<Headroom>& headroom) {
+    std::string text;
+    for (const auto& [tier, nodes] : headroom) {
+        if (tier == "balancer" || !nodes) continue;
+        text += text.empty() ? " Spare: " : ", ";
+        text.append(*nodes > 0 ? std::to_string(*nodes) : "no").append(" ").append(node_kind(tier));
+        if (*nodes > 1) text += 's';
+    }
+    return text.empty() ? text : text + '.';
+}
+
+bool is_critical_now(const Alert& alert) {
+    return alert.severity == Severity::critical && !alert.in_maintenance &&
+           alert.state != AlertState::resolved;
+}
+
+/// How a part is judged.
+struct PartRule {
+    std::string_view name;
+    std::string_view title;                       ///< in "Not watched: ..."
+    std::vector<std::string_view> tiers;          ///< whose alerts and headroom count
+    std::vector<invariants::InvariantId> proofs;  ///< each must have a verdict, and hold
+    bool is_of_druid;
+    bool (*is_watched)(const cluster::ClusterView&);
+
+    bool has(std::string_view tier) const { return std::ranges::count(tiers, tier) > 0; }
+};
+
+bool watches_zookeeper(const cluster::ClusterView& view) {
+    return static_cast<bool>(view.zookeeper);
+}
+bool watches_metadata(const cluster::ClusterView& view) { return static_cast<bool>(view.metadata); }
+template <cluster::Role Which>
+bool watches_role(const cluster::ClusterView& view) {
+    return view.druid && (view.druid->looks_for_masters || view.druid->has(Which));
+}
+bool watches_queries(const cluster::ClusterView& view) {
+    const auto& druid = view.druid;
+    return druid &&
+           (druid->looks_for_brokers || !druid->balancers.empty() || !druid->routers.empty());
+}
+
+const std::array<PartRule, 5> part_rules{{
+    {"zookeeper",
+     "ZooKeeper",
+     {"zookeeper"},
+     {{"zookeeper", "QuorumLost"}},
+     false,
+     watches_zookeeper},
+    {"metadata",
+     "the metadata store",
+     {"metadata"},
+     {{"metadata", "NoPrimary"}},
+     false,
+     watches_metadata},
+    {"coordinator",
+     "the Coordinators",
+     {"coordinator", "master"},
+     {{"coordinator", "NoLeader"}, {"coordinator", "MultipleLeaders"}},
+     true,
+     watches_role<cluster::Role::coordinator>},
+    {"overlord",
+     "the Overlords",
+     {"overlord", "master"},
+     {{"overlord", "NoLeader"}, {"overlord", "MultipleLeaders"}},
+     true,
+     watches_role<cluster::Role::overlord>},
+    {"queries",
+     "the Brokers",
+     {"broker", "balancer", "router"},
+     {{"broker", "NoneServing"}},
+     true,
+     watches_queries},
+}};
+
+/// Everything that the health of a cluster follows from.
+struct HealthInput {
+    const cluster::ClusterView& view;
+    const std::vector<alerting::JudgedInvariant>& judged;
+    const std::vector<Headroom>& headroom;
+    const std::vector<Alert>& alerts;
+    Instant now;
+
+    /// Of a row that has one verdict; nullptr if it has none.
+    const invariants::Verdict* verdict_of(invariants::InvariantId id) const {
+        const auto row =
+            std::ranges::find_if(judged, [&](const auto& one) { return one.invariant->id == id; });
+        return row == judged.end() ? nullptr : row->verdicts.begin();
+    }
+};
+
+/// Whether Druid may be connected to a standby, under a user name that the agent does not know.
+bool is_druid_user_unknown(const HealthInput& input) {
+    const auto& store = *input.view.metadata;
+    return std::ranges::any_of(store.nodes, [&](const auto& node) {
+        return invariants::metadata::unknown_druid_user(store, node, input.now.mono).has_value();
+    });
+}
+
+PartState state_of(const PartRule& part, const HealthInput& input) {
+    const auto is_its = [&](const Alert& alert) {
+        return is_critical_now(alert) && part.has(alert.key.tier);
+    };
+    if (std::ranges::any_of(input.alerts, is_its)) return PartState::broken;
+    bool is_proved = true;
+    for (const auto& [tier, nodes] : input.headroom) {
+        if (!part.has(tier)) continue;
+        if (nodes.value_or(0) < 0) return PartState::broken;
+        is_proved = is_proved && nodes.has_value();
+    }
+    if (!part.is_watched(input.view)) return PartState::not_watched;
+    for (const auto id : part.proofs) {
+        const auto* verdict = input.verdict_of(id);
+        is_proved = is_proved && verdict && verdict->state == State::holds;
+    }
+    // Brokers that serve are of no use while no Router passes the queries of users to them.
+    const auto* routers =
+        part.has("router") ? input.verdict_of({"router", "NoneServing"}) : nullptr;
+    if (routers && routers->state != State::holds) is_proved = false;
+    if (part.has("metadata") && is_druid_user_unknown(input)) is_proved = false;
+    return is_proved ? PartState::proved : PartState::unknown;
+}
+
+/// Why the part is not proved, as a sentence after a space.
+std::string why_not_proved(const PartRule& part, const HealthInput& input) {
+    for (const auto id : part.proofs) {
+        const auto* verdict = input.verdict_of(id);
+        if (verdict && verdict->state != State::holds) return " " + verdict->text;
+    }
+    for (const auto& [invariant, verdicts] : input.judged) {
+        if (!part.has(invariant->id.tier)) continue;
+        const auto unknown =
+            std::ranges::find(verdicts, State::unknown, &invariants::Verdict::state);
+        if (unknown != verdicts.end()) return " " + unknown->text;
+    }
+    return input.judged.empty() ? " Nothing was asked yet."
+                                : fmt::format(" The agent could not check {}.", part.title);
+}
+
+/// The alert to name: the worst fault that lasts, or else a critical alert that still fires.
+std::optional<std::string> what_is_wrong(const HealthInput& input) {
+    const auto& alerts = input.alerts;
+    const auto worst = std::ranges::find_if(alerts, [&](const Alert& alert) {
+        return is_open_fault(alert) && !is_told_by_its_cause(alert, alerts);
+    });
+    if (worst != alerts.end()) {
+        return fmt::format("{} {}, for {}.", input.view.name, phrase_of(*worst),
+                           human(input.now.wall - worst->violated_since));
+    }
+    const auto firing = std::ranges::find_if(alerts, is_critical_now);
+    if (firing == alerts.end()) return {};
+    return fmt::format("{} has a critical alert that still fires. It says: {}", input.view.name,
+                       firing->summary);
+}
+
+/// "production is healthy." Without a `druid` section, it speaks only of what is watched.
+std::string all_is_well(const cluster::ClusterView& view) {
+    if (view.druid) return view.name + " is healthy.";
+    if (!view.metadata) return fmt::format("ZooKeeper of {} works.", view.name);
+    if (!view.zookeeper) return fmt::format("The metadata store of {} works.", view.name);
+    return fmt::format("ZooKeeper and the metadata store of {} work.", view.name);
+}
+
+/// " Not watched: ZooKeeper and the metadata store."
+std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInput& input) {
+    const auto& view = input.view;
+    std::vector<std::string> titles;
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        const auto& rule = part_rules[i];
+        if (parts[i].state == PartState::not_watched && (view.druid || !rule.is_of_druid))
+            titles.emplace_back(rule.title);
+    }
+    if (!view.druid) {
+        titles.emplace_back("Druid");
+    } else {
+        if (watches_queries(view) && !view.druid->looks_for_brokers)
+            titles.emplace_back("single Brokers");
+        if (std::ranges::any_of(view.druid->brokers, invariants::broker::is_sql_off))
+            titles.emplace_back("queries (SQL is switched off)");
+        if (invariants::role::lists_no_duties(view, input.now.mono))
+            titles.emplace_back("the Coordinator's duties (before Druid 32)");
+    }
+    return titles.empty() ? "" : fmt::format(" Not watched: {}.", invariants::enumerate(titles));
+}
+
+}  // namespace
+
+std::string_view name_of(PartState state) {
+    switch (state) {
+        case PartState::proved:
+            return "proved";
+        case PartState::broken:
+            return "broken";
+        case PartState::unknown:
+            return "unknown";
+        case PartState::not_watched:
+            return "not_watched";
+    }
+    std::unreachable();
+}
+
+Health health_of(const cluster::ClusterView& view,
+                 const std::vector<alerting::JudgedInvariant>& judged,
+                 const std::vector<Headroom>& headroom, const std::vector<Alert>& alerts,
+                 Instant now) {
+    const HealthInput input{view, judged, headroom, alerts, now};
+    Health health;
+    health.parts.reserve(part_rules.size());
+    bool is_broken = std::ranges::any_of(alerts, is_critical_now);
+    bool is_proved = true;
+    std::string why;
+    for (const auto& rule : part_rules) {
+        const auto state = state_of(rule, input);
+        health.parts.push_back({rule.name, state});
+        is_broken = is_broken || state == PartState::broken;
+        if (state == PartState::not_watched) {
+            is_proved = is_proved && !(rule.is_of_druid && view.druid);
+        } else if (state != PartState::proved) {
+            is_proved = false;
+            if (why.empty()) why = why_not_proved(rule, input);
+        }
+    }
+    if (is_broken || is_proved) health.is_healthy = !is_broken;
+
+    if (const auto wrong = what_is_wrong(input)) {
+        health.sentence = *wrong + (is_broken ? "" : why);
+    } else if (is_proved) {
+        health.sentence = all_is_well(view) + spare_nodes(headroom);
+    } else {
+        health.sentence = fmt::format("It is not known whether {} is healthy.{}", view.name, why);
+    }
+    health.sentence += what_is_not_watched(health.parts, input);
+    return health;
+}
+
+}  // namespace druidwatch::watch

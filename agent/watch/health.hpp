@@ -1,0 +1,46 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "alerting/alert.hpp"
+#include "alerting/judge.hpp"
+#include "invariants/headroom.hpp"
+
+namespace druidwatch::watch {
+
+/// What is known of one part of a cluster.
+enum class PartState {
+    proved,       ///< fresh answers show that it works
+    broken,       ///< it has stopped, or it has a critical alert
+    unknown,      ///< the agent has asked in vain
+    not_watched,  ///< the file does not name it
+};
+
+std::string_view name_of(PartState state);
+
+struct Part {
+    std::string_view name;  ///< "zookeeper", "metadata", "coordinator", "overlord" or "queries"
+    PartState state = PartState::unknown;
+};
+
+/// The verdict about a whole cluster. The page, the API, the metrics and the exit status of
+/// `status` and `check` all take it from here, so that they can't disagree.
+struct Health {
+    /// False if a part is broken. True if every watched part is proved. With a `druid` section,
+    /// both roles and the queries must be among them. Otherwise nullopt.
+    std::optional<bool> is_healthy;
+    std::vector<Part> parts;
+    /// What a person reads first: whether the cluster works, what is wrong and for how long, how
+    /// many more failures it survives, and what is not watched.
+    std::string sentence;
+};
+
+/// `alerts` are the cluster's own, worst first.
+Health health_of(const cluster::ClusterView& view,
+                 const std::vector<alerting::JudgedInvariant>& judged,
+                 const std::vector<invariants::Headroom>& headroom,
+                 const std::vector<alerting::Alert>& alerts, Instant now);
+
+}  // namespace druidwatch::watch

@@ -1,0 +1,141 @@
+#include "support/catch.hpp"
+#include "support/scene.hpp"
+#include "watch/health.hpp"
+
+namespace test_health {
+
+using namespace druidwatch;
+using namespace druidwatch::watch;
+using alerting::Alert;
+using alerting::AlertState;
+using test::Scene;
+
+namespace {
+
+Scene healthy() {
+    Scene scene;
+    scene.all_is_well();
+    return scene;
+}
+
+Health health(const Scene& scene, const std::vector<Alert>& alerts = {}) {
+    return health_of(scene.view(), alerting::judge(scene.view(), scene.now()),
+                     invariants::headroom(scene.view(), scene.now()), alerts, scene.instant());
+}
+
+std::string_view state(const Health& health, std::string_view part) {
+    return name_of(std::ranges::find(health.parts, part, &Part::name)->state);
+}
+
+Alert alert(const std::string& tier, const std::string& name, seconds age,
+            AlertState state = AlertState::firing) {
+    return {.key = {"production", tier, name, ""},
+            .severity = invariants::Severity::critical,
+            .state = state,
+            .violated_since = Scene().instant().wall - age};
+}
+
+}  // namespace
+
+TEST_CASE("a healthy cluster says how many nodes are spare") {
+    const auto found = health(healthy());
+    CHECK(found.is_healthy == true);
+    for (const auto& part : found.parts) CHECK(part.state == PartState::proved);
+    CHECK(found.sentence ==
+          "production is healthy. Spare: 1 ZooKeeper member, 1 metadata store node, 1 Coordinator, "
+          "1 Overlord, 1 Broker.");
+    CHECK(health(healthy().fails_broker("b2", Reason::refused)).sentence.ends_with(", no Broker."));
+}
+
+TEST_CASE("the sentence says what is wrong and for how long") {
+    const auto found = health(healthy(), {alert("overlord", "MultipleLeaders", 14s)});
+    CHECK(found.sentence == "production has two leading Overlords, for 14 s.");
+    CHECK(found.is_healthy == false);
+    CHECK(state(found, "overlord") == "broken");
+    CHECK(state(found, "coordinator") == "proved");
+}
+
+TEST_CASE("the sentence names the cause, and its consequence only if that lasts longer") {
+    auto consequence = alert("coordinator", "NoLeader", 20s);
+    consequence.probable_cause = "zookeeper QuorumLost";
+    auto cause = alert("zookeeper", "QuorumLost", 30s);
+    CHECK(health(healthy(), {consequence, cause}).sentence ==
+          "production has a ZooKeeper that can't write, for 30 s.");
+    cause.state = AlertState::resolved;
+    CHECK(health(healthy(), {consequence, cause}).sentence.ends_with(", for 20 s."));
+}
+
+TEST_CASE("a critical alert counts until it resolves, unless it is in maintenance") {
+    auto kept = alert("overlord", "MultipleLeaders", 14s);
+    kept.violated_now = false;
+    CHECK(health(healthy(), {kept}).is_healthy == false);
+    CHECK(!health(healthy(), {kept}).sentence.contains("healthy"));
+    kept.in_maintenance = true;
+    CHECK(health(healthy(), {kept}).is_healthy == true);
+    CHECK(health(healthy(), {alert("overlord", "MultipleLeaders", 14s, AlertState::resolved)})
+              .is_healthy == true);
+}
+
+TEST_CASE("a cluster is not healthy without fresh answers") {
+    for (const auto& found : {health(Scene()), health(healthy().at(1h))}) {
+        CHECK(!found.is_healthy.has_value());
+        CHECK(found.sentence.starts_with("It is not known whether production is healthy. "));
+        for (const auto& part : found.parts) CHECK(part.state == PartState::unknown);
+    }
+}
+
+TEST_CASE("a cluster is not healthy if its masters are not watched") {
+    auto scene = healthy();
+    scene.view().druid->masters.clear();
+    SECTION("because the file names none") {
+        scene.view().druid->looks_for_masters = false;
+        CHECK(state(health(scene), "overlord") == "not_watched");
+        CHECK(health(scene).sentence ==
+              "It is not known whether production is healthy. Not watched: the Coordinators and "
+              "the Overlords.");
+    }
+    SECTION("because ZooKeeper can't be read") {
+        scene.view().druid->routers.clear();
+        scene.view().zookeeper->record_announcements(
+            scene.failure<cluster::Announcements>("zk1", Reason::not_allowed));
+        CHECK(state(health(scene), "overlord") == "unknown");
+        CHECK(health(scene).sentence.contains("No master is watched"));
+        CHECK(health(scene).sentence.contains("`discovery: coordinator`"));
+    }
+    CHECK(!health(scene).is_healthy.has_value());
+}
+
+TEST_CASE("the sentence names what is not watched") {
+    auto scene = healthy();
+    scene.view().metadata.reset();
+    scene.broker("b1").query.record(scene.answer(cluster::QueryResult::sql_off));
+    scene.master("m1").record_duties(scene.answer(cluster::Duties{.are_listed = false}));
+    CHECK(health(scene).is_healthy == true);
+    CHECK(health(scene).sentence.ends_with(
+        "Not watched: the metadata store, queries (SQL is switched off) and the Coordinator's "
+        "duties (before Druid 32)."));
+    scene.view().druid.reset();
+    CHECK(health(scene).is_healthy == true);
+    CHECK(health(scene).sentence ==
+          "ZooKeeper of production works. Spare: 1 ZooKeeper member. Not watched: the metadata "
+          "store and Druid.");
+}
+
+TEST_CASE("clients on a standby may be Druid as long as its user is not known") {
+    auto scene = healthy();
+    auto standby = test::standby_state("pg2", 0x3000000, "streaming", 1);
+    standby.may_have_clients = true;
+    scene.says_database("pg2", standby);
+    CHECK(state(health(scene), "metadata") == "unknown");
+    CHECK(health(scene).sentence.contains("set `druid_user`"));
+
+    auto properties = Scene::properties();
+    properties.database_user = "druid_app";
+    auto& user = scene.view().metadata->druid_user;
+    user.is_configured = GENERATE(false, true);
+    cluster::follow_database_user(scene.tells("m1", properties).view());
+    CHECK(user.name == (user.is_configured ? "druid" : "druid_app"));
+    CHECK(state(health(scene), "metadata") == "proved");
+}
+
+}  // namespace test_health
