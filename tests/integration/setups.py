@@ -32,7 +32,8 @@ class Shipped:
         self.hot, self.cold = ([make(Broker, f"{name}{number}", properties) for number in (1, 2)]
                                for name, properties in (("broker", {}), ("cold", cold)))
         self.brokers = self.hot + self.cold
-        self.routers = [make(Router, "router1")]
+        # Twenty clusters send their first query at once. On two cores, the Router then needs more than its usual time to connect.
+        self.routers = [make(Router, "router1", {"druid.router.http.clientConnectTimeout": 10_000})]
         self.druids = [*self.coordinators, *self.overlords, *self.brokers, *self.routers, make(Historical, "historical1")]
         self.balancers = [Balancer(lab, self.hot, "balancer-hot"), Balancer(lab, self.cold, "balancer-cold"),
                           Balancer(lab, self.routers, "balancer-routers", check="/status/health")]
