@@ -30,10 +30,10 @@ std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {
 Verdict routes_of(const Balancer& balancer, Monotonic now) {
     const auto& passages = balancer.passages;
     if (!balancer.ready.evidence(now)) return unknown("No request was sent through it lately.");
-    const auto* failure = balancer.ready.failure(now);
-    if (failure && (failure->reason == Reason::protocol ||
-                    cluster::reach_of(failure->reason) == Reach::not_allowed)) {
-        return unknown("No request passes." + last_error(balancer.node, balancer.ready, now));
+    if (std::ranges::none_of(passages, &cluster::BalancerRequest::passed)) {
+        return unknown(fmt::format("No request passes through {}.{}", balancer.node,
+                                   last_error(balancer.node, balancer.ready, now)))
+            .ending_alert();
     }
     const auto newest = std::ranges::find(passages, false, &cluster::BalancerRequest::passed);
     if (newest == passages.end()) return holds();

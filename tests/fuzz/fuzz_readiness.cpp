@@ -10,7 +10,7 @@ void examine(std::string_view bytes) {
         const auto healthy = parsed([&] { return parse_health(status, bytes); }, http_failures);
         const auto one = parsed([&] { return parse_select_one(status, bytes); }, http_failures);
         require(!healthy || status == 200);
-        require(!one || status == 200 || is_without_sql(status));
+        require(one != cluster::QueryResult::answered || status == 200);
     }
 }
 

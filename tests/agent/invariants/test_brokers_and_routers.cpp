@@ -268,7 +268,9 @@ TEST_CASE("a balancer that passed one request long ago does not route to the dea
 TEST_CASE("a balancer that passes nothing is down, and does not merely route to the dead") {
     auto scene = healthy();
     for (int i = 1; i <= 20; ++i) scene.at(i * 1s).fails_balancer(Reason::refused);
-    CHECK(state(scene, "balancer", "RoutesToDead", "lb") == State::holds);
+    const auto verdict = judged(scene, "balancer", "RoutesToDead", "lb");
+    CHECK(verdict.state == State::unknown);
+    CHECK(verdict.ends_alert);
 }
 
 TEST_CASE("a ready Broker that gave none of twenty answers is left out") {

@@ -166,14 +166,15 @@ TEST_CASE(
 TEST_CASE("a name without an address is an outage only if the name server says so") {
     auto scene = on_kubernetes();
     auto& druid = *scene.view().druid;
-    druid.brokers.clear();
-    druid.masters.clear();
     const bool is_certain = GENERATE(true, false);
     for (const auto* tier : {"coordinator", "overlord", "broker", "router"})
         druid.unresolved.push_back({tier, "pods:8088", "an error", is_certain});
-    for (const auto* tier : {"master", "broker", "router"}) {
-        CHECK(state(scene, tier, "NoneServing") == (is_certain ? State::violated : State::unknown));
-    }
+    const auto expected = is_certain ? State::violated : State::unknown;
+    CHECK(state(scene, "router", "NoneServing") == expected);
+    druid.brokers.clear();
+    druid.masters.clear();
+    CHECK(state(scene, "master", "NoneServing") == expected);
+    CHECK(state(scene, "broker", "NoneServing") == expected);
     CHECK(judged(scene, "broker", "NoneServing").text.contains("pods:8088"));
     CHECK(judged(scene, "overlord", "NoLeader").text.contains("pods:8088"));
 }

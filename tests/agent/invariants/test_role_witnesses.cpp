@@ -259,10 +259,10 @@ TEST_CASE("without ZooKeeper the latch is out of sight, and a healthy standby is
     scene.view().zookeeper.reset();
     CHECK(coordinator(scene, "NoStandby") == State::holds);
     CHECK(coordinator(scene, "NoLeader") == State::holds);
-    for (const auto* about_latch : {"LatchMismatch", "StandbyNotCandidate"}) {
-        const auto* row = invariants::find({"coordinator", about_latch});
-        CHECK(row->evaluate(scene.view(), scene.now()).empty());
-    }
+    CHECK(invariants::find({"coordinator", "LatchMismatch"})
+              ->evaluate(scene.view(), scene.now())
+              .empty());
+    CHECK(state(scene, "coordinator", "StandbyNotCandidate", "m2") == State::holds);  // by /leader
 }
 
 }  // namespace test_role_witnesses

@@ -211,7 +211,9 @@ TEST_CASE("a leader that lists no duties does not work, and one before Druid 32 
     CHECK(verdict.state == State::violated);
     CHECK(verdict.hold == 35s);
     scene.master("m1").record_duties(scene.answer(Duties{.groups = {}, .are_listed = false}));
-    CHECK(state(scene, "coordinator", "DutiesStale", "m1") == State::holds);
+    CHECK(invariants::find({"coordinator", "DutiesStale"})
+              ->evaluate(scene.view(), scene.now())
+              .empty());
 }
 
 TEST_CASE("a standby has no duties") {
