@@ -76,7 +76,8 @@ Subject druid_metrics() {
                  .unit = "0 or 1",
                  .labels = of_node,
                  .help = "Whether a Broker answers SELECT 1.",
-                 .absent = "while it was not asked, or if the agent has no permission",
+                 .absent = "while it was not asked, if SQL is switched off, or if the agent has no "
+                           "permission",
                  .sample = per_process(&DruidView::brokers, answers_query)},
                 {.name = "druid_ha_servers_seen",
                  .unit = "nodes",

@@ -42,14 +42,15 @@ Codec<Poll> poll_section() {
          pace("properties", &Poll::properties,
               "Which ZooKeeper and metadata store a process uses, and its session timeout."),
          pace("broker", &Poll::broker, "Whether each Broker is ready."),
-         pace("broker_query", &Poll::broker_query, "SELECT 1 at each Broker."),
+         pace("broker_query", &Poll::broker_query,
+              "SELECT 1 at each Broker, and through each Router and load balancer."),
          pace("broker_view", &Poll::broker_view,
               "sys.servers at each Broker, and the list of servers at the leading Coordinator."),
          pace("balancer", &Poll::balancer,
               "Whether a Broker answers through the load balancer that it is ready."),
          pace("router", &Poll::router, "The health of each Router."),
          pace("router_slow", &Poll::router_slow,
-              "isLeader for both roles, through each Router.")}});
+              "isLeader for both roles, through each Router, and its list of Brokers.")}});
 }
 
 /// A duration, or `auto`, which leaves the budget empty.
