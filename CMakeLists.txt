@@ -46,7 +46,7 @@ target_include_directories(druidwatch_cli PRIVATE ${PROJECT_BINARY_DIR})
 add_executable(druidwatch agent/main.cpp)
 target_link_libraries(druidwatch PRIVATE druidwatch_cli)
 # With 10,000 masters, glibc's malloc took a quarter of the CPU time. Sanitizers have their own.
-if(NOT DRUIDWATCH_SANITIZE)
+if(jemalloc_FOUND AND NOT DRUIDWATCH_SANITIZE)
   target_link_libraries(druidwatch PRIVATE PkgConfig::jemalloc)
 endif()
 druidwatch_settle(druidwatch)

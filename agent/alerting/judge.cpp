@@ -121,11 +121,7 @@ std::vector<Judgement> make_judgements(const std::string& cluster,
     std::vector<Judgement> all;
     all.reserve(judged.size() / 2);  // an estimate: most rows hold, and are left out
     for (const auto& [invariant, verdicts] : judged) {
-        // Most names differ in length, so it is faster to compare them first.
-        const auto is_this_row = [&id = invariant->id](const InvariantId& other) {
-            return other.name == id.name && other.tier == id.tier;
-        };
-        const bool may_end_an_alert = !alerts || std::ranges::any_of(open, is_this_row);
+        const bool may_end_an_alert = !alerts || std::ranges::count(open, invariant->id) > 0;
         for (const auto& verdict : verdicts) {
             if (verdict.state == State::holds && !may_end_an_alert) continue;
             const bool is_wrong = verdict.state == State::violated;

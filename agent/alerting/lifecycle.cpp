@@ -173,7 +173,7 @@ bool Lifecycle::fires(std::string_view cluster, std::string_view cause) const {
     return !cause.empty() && std::ranges::any_of(entries_, [&](const auto& item) {
         const auto& [key, entry] = item;
         return key.cluster == cluster && entry.alert.state == AlertState::firing &&
-               cause.ends_with(key.name) && invariants::to_string({key.tier, key.name}) == cause;
+               invariants::to_string({key.tier, key.name}) == cause;
     });
 }
 

@@ -158,17 +158,6 @@ std::optional<Endpoint> endpoint_of_url(std::string_view url) {
     return parse_endpoint(url, port);
 }
 
-std::optional<std::string_view> written_address(std::string_view url) {
-    if (!url.starts_with("http://") && !url.starts_with("https://")) return {};
-    url.remove_prefix(url.starts_with("https") ? 8 : 7);
-    const auto* colon = std::ranges::find_if_not(url, is_in_name);
-    if (colon == url.begin() || colon == url.end() || *colon != ':') return {};
-    const auto* end = std::find_if_not(colon + 1, url.end(), is_digit);
-    const bool has_port = end != colon + 1 && colon[1] != '0';
-    if (!has_port || (end != url.end() && *end != '/')) return {};
-    return std::string_view(url.begin(), end);
-}
-
 std::string address_of_url(const std::string& url) {
     const auto endpoint = endpoint_of_url(url);
     return endpoint ? to_string(*endpoint) : url;

@@ -45,10 +45,6 @@ bool is_loopback(std::string_view host);
 /// https.
 std::optional<Endpoint> endpoint_of_url(std::string_view url);
 
-/// "m1:8081" of "http://m1:8081/path". nullopt unless the URL has just this form: a name or an IPv4
-/// address, a port, and no login. It is several times as fast as `endpoint_of_url`.
-std::optional<std::string_view> written_address(std::string_view url);
-
 /// host:port of a URL, as labels have it; the text itself if it is no URL.
 std::string address_of_url(const std::string& url);
 

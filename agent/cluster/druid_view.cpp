@@ -101,8 +101,6 @@ bool Process::is_called(std::string_view name) const {
 }
 
 bool Process::is_at(std::string_view at) const {
-    // The rules call this often. Druid's own URLs have a port, so they need no parsing.
-    if (const auto address = written_address(at)) return is_called(*address);
     const auto endpoint = endpoint_of_url(at);
     return endpoint && is_called(to_string(*endpoint));
 }

@@ -384,15 +384,9 @@ bool same_ensemble(const ZooKeeperMember& a, const ZooKeeperMember& b, Monotonic
            same_ensemble(*one->answer, *other->answer);
 }
 
-SharedComparison::SharedComparison(ZooKeeperView& view, Monotonic now) : view_(view) {
-    view.compared = std::make_shared<const Memberships>(compare_memberships(view, now));
-}
-
 Memberships compare_memberships(const ZooKeeperView& view, Monotonic now) {
-    if (view.compared && view.compared->at == now) return *view.compared;
     Memberships result{.of = std::vector(view.members.size(), MembershipStatus::untold),
-                       .ids = std::vector(view.members.size(), Membership::nobody),
-                       .at = now};
+                       .ids = std::vector(view.members.size(), Membership::nobody)};
     const auto groups = groups_of(view, now);
     const bool undecided = groups.size() > 1 && groups[0].size() == groups[1].size();
     if (!undecided)

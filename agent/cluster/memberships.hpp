@@ -29,7 +29,6 @@ struct Memberships {
     /// The ensemble's own list of servers, of the highest version. nullptr if no member tells one,
     /// or if two ensembles have equally many of the members.
     const Membership* of_the_ensemble = nullptr;
-    Monotonic at{};  ///< when they were compared
 };
 
 /// Whether two members may be of the same ensemble, by their lists of servers. A reconfiguration
@@ -43,20 +42,6 @@ bool same_ensemble(const Membership& a, const Membership& b);
 bool same_ensemble(const ZooKeeperMember& a, const ZooKeeperMember& b, Monotonic now);
 
 Memberships compare_memberships(const ZooKeeperView& view, Monotonic now);
-
-/// Lets all rules of a judgement share one comparison of the members. While this object lives,
-/// `compare_memberships` returns the same result for this view and time. So the members must not
-/// change meanwhile.
-class SharedComparison {
-  public:
-    SharedComparison(ZooKeeperView& view, Monotonic now);
-    ~SharedComparison() { view_.compared.reset(); }
-    SharedComparison(const SharedComparison&) = delete;
-    SharedComparison& operator=(const SharedComparison&) = delete;
-
-  private:
-    ZooKeeperView& view_;
-};
 
 /// Whether what is read through such a member is the ensemble's own data.
 bool has_the_ensembles_data(MembershipStatus status);

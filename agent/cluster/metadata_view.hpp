@@ -6,8 +6,6 @@
 #include <string>
 #include <vector>
 
-#include <boost/container/small_vector.hpp>
-
 #include "base/shared.hpp"
 #include "cluster/claims.hpp"
 #include "cluster/connect_uri.hpp"
@@ -172,7 +170,7 @@ struct MetadataView {
     void confirm_guessed_primary(Monotonic now);
     void note_failover(const DatabaseNode& node, const Observation<DatabaseState>& observation);
     Lag lag_of(const DatabaseState& standby, Monotonic now) const;
-    using CrossedLimits = boost::container::small_vector<bool, 16>;
+    using CrossedLimits = std::vector<bool>;
     CrossedLimits figures_of(const DatabaseNode& node) const;
 
     Shared<LogHead> head_;  ///< the node whose log `positions` holds samples of

@@ -136,9 +136,7 @@ bool ZooKeeperView::belongs(const std::string& node, Monotonic now) const {
     const auto member = std::ranges::find(members, node, &ZooKeeperMember::node);
     if (member == members.end()) return true;
     const auto index = static_cast<std::size_t>(member - members.begin());
-    const bool is_compared = compared && compared->at == now;
-    return has_the_ensembles_data(is_compared ? compared->of[index]
-                                              : compare_memberships(*this, now).of[index]);
+    return has_the_ensembles_data(compare_memberships(*this, now).of[index]);
 }
 
 bool ZooKeeperView::is_without_druid(Monotonic now) const {

@@ -98,8 +98,6 @@ struct RoleLatch {
     bool record(Observation<Latch> observation);
 };
 
-struct Memberships;
-
 struct ZooKeeperView {
     std::vector<ZooKeeperMember> members;
     Track<Membership> config_node;     ///< /zookeeper/config, which every version since 3.5 has
@@ -112,7 +110,6 @@ struct ZooKeeperView {
     double max_outstanding = 10;  ///< requests; a member with more has a backlog
     milliseconds max_latency{100};
     bool has_oracle = false;  ///< an oracle decides for two voters when one of them is gone
-    std::shared_ptr<const Memberships> compared;  ///< set only by `SharedComparison`
 
     const RoleLatch& latch_of(Role role) const { return latches[static_cast<std::size_t>(role)]; }
     RoleLatch& latch_of(Role role) { return latches[static_cast<std::size_t>(role)]; }

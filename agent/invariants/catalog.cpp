@@ -46,19 +46,6 @@ constexpr InvariantId host_of_master{"master", "HostDown"};
 constexpr InvariantId host_of_broker{"broker", "HostDown"};
 constexpr InvariantId host_of_router{"router", "HostDown"};
 
-/// Calls `Rule`, which returns one verdict or several.
-template <auto Rule, class... Arguments>
-Verdicts verdicts_of(const Arguments&... arguments) {
-    if constexpr (std::is_same_v<decltype(Rule(arguments...)), Verdicts>) {
-        return Rule(arguments...);
-    } else {
-        Verdicts one;
-        one.reserve(1);
-        add_verdict(one, [&] { return Rule(arguments...); });
-        return one;
-    }
-}
-
 /// The functions of the invariants take only what they need, and return one verdict or several.
 /// `rule<Rule>` has the same type for all of them. If the cluster does not have what a function
 /// needs, there is no verdict. `Arguments` stand between the view and the time.
@@ -67,16 +54,16 @@ Verdicts rule(const Moment& moment) {
     using Function = decltype(Rule);
     const auto& [view, now, ensemble, newest_results] = moment;
     if constexpr (std::is_invocable_v<Function, const Moment&>) {
-        return verdicts_of<Rule>(moment);
+        return Verdicts{Rule(moment)};
     } else if constexpr (std::is_invocable_v<Function, const Ensemble&>) {
-        return ensemble ? verdicts_of<Rule>(*ensemble) : Verdicts{};
+        return ensemble ? Verdicts{Rule(*ensemble)} : Verdicts{};
     } else if constexpr (std::is_invocable_v<Function, const Ensemble&, Monotonic>) {
-        return ensemble ? verdicts_of<Rule>(*ensemble, now) : Verdicts{};
+        return ensemble ? Verdicts{Rule(*ensemble, now)} : Verdicts{};
     } else if constexpr (std::is_invocable_v<Function, const cluster::MetadataView&,
                                              decltype(Arguments)..., Monotonic>) {
-        return view.metadata ? verdicts_of<Rule>(*view.metadata, Arguments..., now) : Verdicts{};
+        return view.metadata ? Verdicts{Rule(*view.metadata, Arguments..., now)} : Verdicts{};
     } else {
-        return verdicts_of<Rule>(view, Arguments..., now);
+        return Verdicts{Rule(view, Arguments..., now)};
     }
 }
 

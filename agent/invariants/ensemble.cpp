@@ -338,14 +338,6 @@ Ensemble assess(const ZooKeeperView& view, Monotonic now) {
     return ensemble;
 }
 
-bool is_quorum_proven(const ZooKeeperView& view, Monotonic now) {
-    const auto proves_it = [&](const ZooKeeperMember& member) {
-        const auto* session = member.new_session.current(now);
-        return session && !session->read_only && view.belongs(member.node, now);
-    };
-    return std::ranges::any_of(view.members, proves_it) || assess(view, now).proven;
-}
-
 std::optional<cluster::Evidence> unwatched_voters(const Ensemble& ensemble) {
     if (ensemble.not_configured.empty()) return {};
     WallTime told{};

@@ -49,9 +49,6 @@ struct Ensemble {
 
 Ensemble assess(const cluster::ZooKeeperView& view, Monotonic now);
 
-/// The same as `assess(view, now).proven`, but faster while a member grants sessions.
-bool is_quorum_proven(const cluster::ZooKeeperView& view, Monotonic now);
-
 /// Evidence that some voters are missing in the configuration, and what to do; nullopt if none is
 /// missing.
 std::optional<cluster::Evidence> unwatched_voters(const Ensemble& ensemble);

@@ -28,7 +28,7 @@ std::optional<bool> announced(const ClusterView& view, const cluster::Process& p
         if (also && (!found || *also)) found = also;
     }
     // While ZooKeeper can't write, a process that has started again can't announce itself.
-    if (found == false && !is_quorum_proven(*view.zookeeper, now)) return {};
+    if (found == false && !assess(*view.zookeeper, now).proven) return {};
     return found;
 }
 

@@ -38,15 +38,12 @@ std::optional<Ensemble> ensemble_of(const ClusterView& view, Monotonic now) {
 
 /// A lost host has at least two nodes.
 bool do_several_nodes_fail(const ClusterView& view) {
-    const std::string* first = nullptr;
-    bool several = false;
+    std::set<std::string_view> failing;
     cluster::for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
-        if (!track.newest() || track.newest()->answer) return;
-        if (&asked.node == &cluster::whole_ensemble) return;
-        if (!first) first = &asked.node;
-        several = several || first != &asked.node;
+        if (track.failing_since() && asked.node != cluster::whole_ensemble)
+            failing.insert(asked.node);
     });
-    return several;
+    return failing.size() > 1;
 }
 
 /// For how long a host is remembered after all its nodes are up again. If it fails again and again,

@@ -101,12 +101,6 @@ struct Told {
 };
 
 bool differ(const std::vector<Told>& all, const Property& property) {
-    const auto text_of = [&](const Told& one) -> const std::string& {
-        return (*one.seen->answer).*property.text;
-    };
-    // Usually all masters have the same text. Then nothing must be parsed.
-    if (std::ranges::all_of(all, [&](const Told& one) { return text_of(one) == text_of(all[0]); }))
-        return false;
     std::set<std::string> values;
     for (const auto& one : all) {
         const auto value = property.read(*one.seen->answer);

@@ -176,7 +176,7 @@ Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
         return unknown("No master names a leader.", evidence_of_named_leaders(view, role));
     if (named.size() == 1) return holds();
     // Masters read the leader's name in ZooKeeper. Without a quorum, some still have the old one.
-    if (view.zookeeper && !is_quorum_proven(*view.zookeeper, now)) {
+    if (view.zookeeper && !assess(*view.zookeeper, now).proven) {
         return unknown("Masters name different leaders, but ZooKeeper has no quorum.",
                        evidence_of_named_leaders(view, role));
     }

@@ -134,7 +134,7 @@ Verdict initialized(const ClusterView& view, Role role, const Master& master, Mo
     if (has_older_entry(view, role, master, now)) return holds();
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
-    if (!is_quorum_proven(*view.zookeeper, now)) {
+    if (!assess(*view.zookeeper, now).proven) {
         return unknown(fmt::format("While ZooKeeper can't write, the first entry of {} may be of a "
                                    "session that has ended.",
                                    master.node),

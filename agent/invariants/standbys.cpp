@@ -64,7 +64,7 @@ Readiness readiness_of(const ClusterView& view, Role role, const cluster::Master
     switch (place_in_latch(view, role, master, now)) {
         case LatchPlace::waits:
             // While ZooKeeper can't write, the entry of a process that has died stays.
-            return is_quorum_proven(*view.zookeeper, now) ? Readiness::ready : Readiness::unclear;
+            return assess(*view.zookeeper, now).proven ? Readiness::ready : Readiness::unclear;
         case LatchPlace::elsewhere:
             return answers->leader.current(now) ? Readiness::ready : Readiness::unclear;
         case LatchPlace::first:

@@ -60,35 +60,21 @@ Verdict unknown(std::string text, cluster::EvidenceList evidence = {});
 
 using Verdicts = std::vector<Verdict>;
 
-/// Adds the verdict that `judge` returns. It is made in its place, because moving a verdict takes
-/// as long as most rules.
-template <class Judge>
-Verdict& add_verdict(Verdicts& all, const Judge& judge) {
-    struct InPlace {
-        const Judge& make;
-        operator Verdict() const { return make(); }
-    };
-    return all.emplace_back(InPlace{judge});
-}
-
 /// Judges every node, and names the node in its verdict.
 template <class Nodes, class Judge>
 Verdicts judge_each(const Nodes& nodes, Judge judge) {
     Verdicts all;
     all.reserve(nodes.size());
-    for (const auto& node : nodes) add_verdict(all, [&] { return judge(node); }).node = node.node;
+    for (const auto& node : nodes) all.push_back(judge(node).of(node.node));
     return all;
 }
 
 /// Does the same for every master that has the role.
 template <class Judge>
 Verdicts judge_each_master(const cluster::ClusterView& view, cluster::Role role, Judge judge) {
-    const auto& masters = view.druid->masters;
-    const auto has_role = [role](const cluster::Master& one) { return one.role(role) != nullptr; };
     Verdicts all;
-    all.reserve(static_cast<std::size_t>(std::ranges::count_if(masters, has_role)));
-    for (const auto& master : masters) {
-        if (has_role(master)) add_verdict(all, [&] { return judge(master); }).node = master.node;
+    for (const auto& master : view.druid->masters) {
+        if (master.role(role)) all.push_back(judge(master).of(master.node));
     }
     return all;
 }

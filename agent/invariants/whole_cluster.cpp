@@ -34,13 +34,6 @@ constexpr std::size_t usual_number_of_nodes = 16;
 NewestResults newest_results(const ClusterView& view, Monotonic now) {
     NewestResults words;
     words.reserve(usual_number_of_nodes);
-    // The questions of a node follow each other, so one search serves them all.
-    auto last = words.end();
-    const auto word_of = [&](std::string_view node) -> NewestResult& {
-        if (last == words.end() || last->first.data() != node.data())
-            last = words.try_emplace(node).first;
-        return last->second;
-    };
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
         const auto* newest = track.newest();
         // The ensemble is no node: latches are read through members, which are asked themselves.
@@ -54,7 +47,7 @@ NewestResults newest_results(const ClusterView& view, Monotonic now) {
             at = {};
             if (reached != Reach::silent) reached = Reach::unknown;
         }
-        auto& word = word_of(asked.node);
+        auto& word = words[asked.node];
         if (at < word.at) return;
         word = {.reach = reached,
                 .at = at,
@@ -341,7 +334,7 @@ Verdicts target_unknown(const Moment& moment) {
     const auto unclear = unclear_nodes(moment, quorum_lost);
     for (const auto node : nodes) {
         if (reached_only_by_peers.contains(node)) continue;
-        auto& verdict = add_verdict(verdicts, holds);
+        auto& verdict = verdicts.emplace_back(holds());
         if (const auto gap = gaps.find(node); gap != gaps.end()) {
             auto& list = gap->second;
             auto text = fmt::format("{} can be watched only in part: {}.", node, list.front().said);

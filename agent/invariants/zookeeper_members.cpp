@@ -30,7 +30,7 @@ Verdicts judge_members(const Ensemble& ensemble, Judge judge) {
     Verdicts all;
     all.reserve(ensemble.members.size());
     for (const auto& member : ensemble.members) {
-        add_verdict(all, [&] { return judge(member); }).node = member.asked->node;
+        all.push_back(judge(member).of(member.asked->node));
     }
     return all;
 }

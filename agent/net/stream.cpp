@@ -246,13 +246,6 @@ Task<Result<std::string>> Stream::read_to_end(Monotonic deadline, std::size_t by
     }
 }
 
-Task<Failure> Stream::wait_for_end() {
-    char byte = 0;
-    const auto [error, count] = co_await impl_->read({&byte, 1});
-    if (error) co_return impl_->failure(error, nullptr);
-    co_return impl_->failure(Reason::protocol, "unexpected bytes from the server");
-}
-
 void Stream::send_without_waiting(std::string_view bytes) noexcept {
     error_code ignored;
     const auto buffer = asio::buffer(bytes.data(), bytes.size());

@@ -59,10 +59,6 @@ class Stream {
     /// bytes are a failure: too_large.
     Task<Result<std::string>> read_to_end(Monotonic deadline, std::size_t byte_limit);
 
-    /// Waits on a connection on which no bytes are expected. Returns how the connection ended, or
-    /// `protocol` if bytes came.
-    Task<Failure> wait_for_end();
-
     /// Sends as much of a last message as possible without waiting. No other call may be in
     /// progress.
     void send_without_waiting(std::string_view bytes) noexcept;

@@ -37,8 +37,6 @@ bool KnownCluster::hear(const std::string& peer, alerting::PeerVerdicts::Proved 
 }
 
 bool KnownCluster::evaluate(Instant now) {
-    std::optional<cluster::SharedComparison> of_members;
-    if (view_.zookeeper) of_members.emplace(*view_.zookeeper, now.mono);
     look_for_lost_hosts(now.mono);
     judged_ = alerting::judge(view_, now.mono);
     auto judgements =

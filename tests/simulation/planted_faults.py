@@ -34,7 +34,7 @@ FAULTS = {
     "a frozen leader is blamed for its work": Fault(
         "agent/invariants/role_work.cpp", "!seen || is_older || was_silent_since(answers, *seen)", "!seen"),
     "while ZooKeeper can't write, a restarted master holds the latch": Fault(
-        "agent/invariants/role_work.cpp", "!is_quorum_proven(*view.zookeeper, now)", "false"),
+        "agent/invariants/role_work.cpp", "!assess(*view.zookeeper, now).proven", "false"),
     "a process that only the agent can't reach is down": Fault(
         "agent/invariants/life.cpp", "announced(view, process, now) == false ? Life::down : Life::unclear", "Life::down"),
     "a lost host pages for its database after the consequences": Fault(

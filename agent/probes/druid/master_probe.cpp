@@ -95,8 +95,7 @@ void MasterProbe::reconnect_if_leader_is_missing(Role role) {
     watch_connection();
 }
 
-void MasterProbe::record_is_leader(RoleState& state, bool answered,
-                                   const cluster::Outcome<bool>& word) {
+void MasterProbe::record_is_leader(RoleState& state, bool answered, const Result<bool>& word) {
     const auto before = state.is_leader;
     const auto says = word ? std::optional(*word) : std::nullopt;
     state.is_leader = says;
@@ -115,7 +114,7 @@ void MasterProbe::record_is_leader(RoleState& state, bool answered,
     }
 }
 
-void MasterProbe::notice_restart(const cluster::Outcome<bool>& answer) {
+void MasterProbe::notice_restart(const Result<bool>& answer) {
     if (answer) {
         if (properties_recheck_.take_due(loop().now().mono)) properties_.ask_now();
     } else if (answer.error().reason == Reason::refused) {

@@ -90,8 +90,8 @@ class MasterProbe final : public Probe {
     };
 
     net::Task<void> ask_leads(RoleState& state, Round& round);
-    void record_is_leader(RoleState& state, bool answered, const cluster::Outcome<bool>& word);
-    void notice_restart(const cluster::Outcome<bool>& answer);
+    void record_is_leader(RoleState& state, bool answered, const Result<bool>& word);
+    void notice_restart(const Result<bool>& answer);
     void watch_connection();
     void reconnect_if_leader_is_missing(cluster::Role role);
     net::Task<void> ask_properties(Round& round);

@@ -18,7 +18,7 @@ constexpr std::size_t short_answer = 1024;
 constexpr config::Pace only_when_wanted{.interval = 24h, .suspicious = 24h};
 
 // Whether the member could be reached. If it could not, it does not answer other words either.
-bool was_reached(const cluster::Outcome<bool>& answer) {
+bool was_reached(const Result<bool>& answer) {
     if (answer) return true;
     const auto reason = answer.error().reason;
     return reason != Reason::refused && reason != Reason::unreachable &&

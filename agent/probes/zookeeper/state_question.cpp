@@ -8,11 +8,11 @@ namespace {
 using cluster::ServerMode;
 using cluster::ServerState;
 
-bool failed_with(const cluster::Outcome<ServerState>& answer, Reason reason) {
+bool failed_with(const Result<ServerState>& answer, Reason reason) {
     return !answer && answer.error().reason == reason;
 }
 
-bool serves(const cluster::Outcome<ServerState>& answer) {
+bool serves(const Result<ServerState>& answer) {
     return answer && answer->mode != ServerMode::not_serving;
 }
 

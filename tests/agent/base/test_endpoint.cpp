@@ -37,16 +37,6 @@ TEST_CASE("the endpoint of a URL has the scheme's port and no credentials") {
     CHECK(!endpoint_of_url("ftp://m1"));
 }
 
-TEST_CASE("the address in a URL is taken as it is written only if parsing would not change it") {
-    CHECK(written_address("http://m1:8081") == "m1:8081");
-    CHECK(written_address("https://10.0.0.1:8281/druid?x=1") == "10.0.0.1:8281");
-    for (const auto* other : {"http://m1", "http://m1:", "http://m1:08081", "http://u:1@m1:8081",
-                              "http://[::1]:8081", "ftp://m1:21", "http://:8081", ""}) {
-        CAPTURE(other);
-        CHECK(!written_address(other));
-    }
-}
-
 TEST_CASE("different ways to write one host are equal") {
     CHECK(is_same_host("Master1", "master1"));
     CHECK(is_same_host("master1.example.com.", "master1.example.com"));

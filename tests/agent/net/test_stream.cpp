@@ -152,23 +152,6 @@ TEST_CASE("a reset and a close have different reasons") {
     });
 }
 
-TEST_CASE("`wait_for_end` returns at once how an idle connection ended") {
-    Loop loop;
-    const ScriptedServer server(loop, [](Socket& socket, int connection) -> Task<void> {
-        co_await hear(socket, "go");
-        if (connection == 2) reset(socket);
-        if (connection == 3) co_await say(socket, "surprise");
-    });
-    run(loop, [&]() -> Task<void> {
-        for (const auto reason : {Reason::closed, Reason::reset, Reason::protocol}) {
-            auto stream = co_await connect(loop, server.endpoint());
-            REQUIRE(stream);
-            co_await stream->write_all("go", loop.in(10s));
-            CHECK((co_await stream->wait_for_end()).reason == reason);
-        }
-    });
-}
-
 TEST_CASE("`close` ends a call that is in progress") {
     Loop loop;
     const ScriptedServer silent(loop, stay_silent);
@@ -176,7 +159,8 @@ TEST_CASE("`close` ends a call that is in progress") {
         auto stream = co_await connect(loop, silent.endpoint());
         REQUIRE(stream);
         loop.post([&] { stream->close(); });
-        CHECK((co_await stream->wait_for_end()).reason == Reason::closed);
+        char bytes[1];
+        CHECK((co_await stream->read_some(bytes, loop.in(10s))).error().reason == Reason::closed);
     });
 }
 
