@@ -138,6 +138,7 @@ std::vector<Judgement> make_judgements(const std::string& cluster,
             judgement.summary = invariant->summary;
             judgement.possible_causes = invariant->because_of;
             judgement.since = verdict.since;
+            judgement.last_proof = verdict.last_proof;
             if (is_wrong) find_causes(judgement, *invariant, judged);
             if (is_wrong || !alerts) {
                 judgement.text = verdict.text;

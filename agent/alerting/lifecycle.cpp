@@ -15,6 +15,16 @@ namespace {
 /// For how long it is remembered that a verdict was unknown. Usual holds are much shorter.
 constexpr milliseconds unknown_remembered = 24h;
 
+/// How much of the time up to now no answer has confirmed yet. While a hold runs, the next answer
+/// is due after the fast interval and the timeout, 2 s each. One answer never proves more than half
+/// a hold.
+Monotonic::duration unconfirmed_time(const Judgement& judgement, Monotonic now) {
+    if (!judgement.last_proof || judgement.hold == 0ms) return {};
+    const auto proved_until =
+        *judgement.last_proof + std::min<milliseconds>(4s, judgement.hold / 2);
+    return now - std::min(proved_until, now);
+}
+
 std::size_t hash_of(const AlertKey& key) {
     return boost::hash_value(std::tie(key.cluster, key.tier, key.name, key.node));
 }
@@ -153,7 +163,8 @@ bool Lifecycle::record_violation(Entry& entry, const Judgement& judgement, Insta
     if (judgement.looks_back > 0ms && judgement.since) alert.happened_at = judgement.since->wall;
     entry.hold = judgement.hold;
     entry.evidence_until = judgement.since.value_or(now).mono + judgement.looks_back;
-    const bool fires_now = alert.state != AlertState::firing && entry.violated_for >= entry.hold;
+    const auto proved_for = entry.violated_for - unconfirmed_time(judgement, now.mono);
+    const bool fires_now = alert.state != AlertState::firing && proved_for >= entry.hold;
     if (fires_now) {
         alert.state = AlertState::firing;
         alert.firing_since = now.wall;
@@ -235,7 +246,9 @@ std::optional<Monotonic> Lifecycle::next_deadline() const {
     std::optional<Monotonic> next;
     const auto consider = [&](Monotonic at) { next = next ? std::min(*next, at) : at; };
     for (const auto& [key, entry] : entries_) {
-        if (entry.is_pending()) consider(entry.last_step + (entry.hold - entry.violated_for));
+        // If the hold is over, the alert waits for an answer and not for a time.
+        if (entry.is_pending() && entry.violated_for < entry.hold)
+            consider(entry.last_step + (entry.hold - entry.violated_for));
         const bool kept =
             entry.alert.state == AlertState::firing && !entry.was_violated && !entry.unseen_until;
         if (kept && entry.keep_until && *entry.keep_until > entry.last_step) {

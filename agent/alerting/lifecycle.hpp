@@ -33,8 +33,9 @@ struct Judgement {
     std::span<const invariants::InvariantId> possible_causes;
     std::vector<invariants::InvariantId> absent_causes{};  ///< those of them that hold now
     cluster::EvidenceList evidence;
-    std::optional<Instant> since;  ///< since when it is violated, if the evidence tells it
-    PeerVerdict peers{};           ///< what other agents prove about it
+    std::optional<Instant> since;           ///< since when it is violated, if the evidence tells it
+    std::optional<Monotonic> last_proof{};  ///< see `Verdict::last_proof`
+    PeerVerdict peers{};                    ///< what other agents prove about it
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.

@@ -102,7 +102,6 @@ void continue_node(const Master& before, Master& master) {
         continue_answers(*old, *answers);
         answers->leads_since = old->leads_since;
         answers->did_not_lead = old->did_not_lead;
-        answers->stalled_at = old->stalled_at;
     }
     continue_answers(before, master);
     master.duty_progress = before.duty_progress;

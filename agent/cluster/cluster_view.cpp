@@ -148,7 +148,7 @@ void follow_database_user(ClusterView& view) {
         const auto* seen = master.properties.last_answer();
         if (!seen || seen->answer->database_user.empty()) continue;
         const auto& name = seen->answer->database_user;
-        if (name != user.name) user = {.name = name, .since = seen->answered.mono};
+        if (name != user.name) user = {.name = name, .epoch = Epoch(seen->answered.mono)};
         user.is_confirmed = true;
         return;
     }

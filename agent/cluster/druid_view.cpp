@@ -18,9 +18,6 @@ namespace {
 /// Masters are asked every second, and need time to answer.
 constexpr milliseconds one_round{1100};
 
-/// A master answers isLeader from its memory. If that takes so long, its process has stood still.
-constexpr milliseconds late_after{500};
-
 Instant between(Instant earlier, Instant later) {
     return earlier + std::chrono::round<milliseconds>((later.mono - earlier.mono) / 2);
 }
@@ -129,13 +126,10 @@ bool Master::is_several_processes(Monotonic now) const {
     constexpr milliseconds elected_for = 10s;
     return std::ranges::any_of(roles, [&](const auto& answers) {
         if (!answers || !answers->leads_since) return false;
-        const auto* leads = answers->leads.current(now);
-        const auto* request = answers->request.current(now);
-        if (!leads || !*leads || !request) return false;
-        const auto& seen = *answers->request.newest();
-        return request->fate == LeaderRequest::Fate::redirected &&
-               seen.asked.mono >= answers->leads_since->mono + elected_for &&
-               answers->leads.newest()->asked.mono >= seen.answered.mono;
+        const auto* request =
+            answers->request.current(now, Epoch(answers->leads_since->mono + elected_for));
+        return request && request->fate == LeaderRequest::Fate::redirected &&
+               answers->leads.current(now, Epoch(answers->request.newest()->answered.mono));
     });
 }
 
@@ -203,7 +197,6 @@ bool DruidView::record_claim(Master& master, Role role, Observation<bool> observ
     if (observation.answer) {
         claim = Claim{master.node, *observation.answer, observation.asked, observation.answered};
         remember(past.claims, *claim);
-        if (now.mono - claim->asked.mono >= late_after) master.role(role)->stalled_at = now.mono;
         auto& since = master.role(role)->leads_since;
         if (!claim->made) since.reset();
         if (claim->made && !since) since = claim->asked;
@@ -283,16 +276,14 @@ std::string DruidView::named_by(std::string_view url) const {
     return master != masters.end() ? master->node : std::string(url);
 }
 
-Monotonic DruidView::last_change(Role role) const {
-    Monotonic last{};
-    for (const auto& master : masters) {
-        const auto* answers = master.role(role);
-        if (answers && answers->leads_since) last = std::max(last, answers->leads_since->mono);
-    }
+Epoch DruidView::term(Role role) const {
     // The new leader may have stopped again.
     const auto& failovers = history_of(role).failovers;
-    if (!failovers.empty()) last = std::max(last, failovers.front().began.mono);
-    return last;
+    auto epoch = failovers.empty() ? Epoch() : Epoch(failovers.front().began.mono);
+    for (const auto& master : masters) {
+        if (master.role(role)) epoch = epoch & master.role(role)->term();
+    }
+    return epoch;
 }
 
 std::string DruidView::coordinator_path(std::string_view base_path) const {

@@ -85,10 +85,12 @@ struct RoleAnswers {
     Track<LeaderRequest> request;
     std::optional<Instant> leads_since{};  ///< when the first claim after its last denial was asked
     std::optional<TimeWithoutLead> did_not_lead{};  ///< since its last claim
-    Monotonic stalled_at{};                         ///< when a late answer to isLeader came last
     /// When the master announced this role last. The time while the whole master is gone does not
     /// count.
     std::optional<Monotonic> announced_at{};
+
+    /// Since this master leads; all time if it does not.
+    Epoch term() const { return leads_since ? Epoch(leads_since->mono) : Epoch(); }
 
     static constexpr auto questions = std::tuple{
         Question{"", "isLeader", [](auto& role) -> auto& { return role.leads; }},
@@ -337,9 +339,9 @@ struct DruidView {
     /// The label of the master that the URL leads to; the URL itself if it leads to no master here.
     std::string named_by(std::string_view url) const;
 
-    /// When the last leader began to lead, whether it still leads or not; the clock's epoch if
-    /// nobody has led. An answer about the leader counts only if it was asked after this time.
-    Monotonic last_change(Role role) const;
+    /// Since the last leader began to lead, whether it still leads or not. An answer about the
+    /// leader must be of this epoch.
+    Epoch term(Role role) const;
 
     /// The path that has the Coordinator's latch, if druid.zk.paths.coordinatorPath sets it; else
     /// empty. `base_path` is Druid's base path as the agent sees it. If it begins with a chroot,

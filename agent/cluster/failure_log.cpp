@@ -35,12 +35,4 @@ std::vector<FailurePeriod> FailureLog::last_hour(Monotonic now) const {
     return by_reason;
 }
 
-std::optional<Monotonic> FailureLog::last_at(Reason reason) const {
-    std::optional<Monotonic> last;
-    for (const auto& period : periods_) {
-        if (period.reason == reason) last = period.last.mono;
-    }
-    return last;
-}
-
 }  // namespace druidwatch::cluster

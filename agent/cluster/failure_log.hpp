@@ -32,9 +32,6 @@ class FailureLog {
     /// may begin up to five minutes earlier. After very many failures, the oldest are missing.
     std::vector<FailurePeriod> last_hour(Monotonic now) const;
 
-    /// When the question last failed for this reason; nullopt if the log has no such failure.
-    std::optional<Monotonic> last_at(Reason reason) const;
-
   private:
     std::vector<FailurePeriod> periods_;  ///< ordered by their beginning
 };

@@ -106,7 +106,7 @@ struct DruidUser {
     std::string name = "druid";
     bool is_configured = false;
     bool is_confirmed = false;  ///< a master has told it, or a node has had a session of it
-    Monotonic since{};          ///< older answers have counted the sessions of another user
+    Epoch epoch{};              ///< older answers have counted the sessions of another user
 };
 
 struct MetadataView {

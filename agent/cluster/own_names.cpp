@@ -46,10 +46,8 @@ std::string by_leading(const DruidView& view, const Master& master, Monotonic no
     for (const auto role : both_roles) {
         if (!master.claims(role, now) || view.claimants(role, now).size() != 1) continue;
         const auto* answers = master.role(role);
-        const auto* named = answers->leader.evidence(now);
-        if (!named || !named->answer || !answers->leads_since) continue;
-        if (named->asked.mono < answers->leads_since->mono) continue;
-        const auto endpoint = endpoint_of_url(named->answer->url);
+        const auto* named = answers->leader.current(now, answers->term());
+        const auto endpoint = named ? endpoint_of_url(named->url) : std::nullopt;
         if (!endpoint) continue;
         auto name = to_string(*endpoint);
         if (!is_name_of_another(view, master, role, name, now)) return name;

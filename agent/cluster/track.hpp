@@ -7,7 +7,7 @@
 #include <boost/container/static_vector.hpp>
 
 #include "base/shared.hpp"
-#include "cluster/failure_log.hpp"
+#include "cluster/epoch.hpp"
 #include "cluster/observation.hpp"
 
 namespace druidwatch::cluster {
@@ -37,13 +37,12 @@ class Track {
         const auto* before = newest();
         const bool changed = !before || !same_meaning<T>(before->answer, observation.answer);
         Kept kept(std::move(observation));
-        auto& [all, last_answer, trouble] = past_.edit();
-        if (kept->answer) {
-            last_answer = kept;
-            if (failing_since()) trouble.edit().failing_since.reset();
-        } else {
-            trouble.edit().note(kept->answer.error(), kept->asked, kept->answered);
-        }
+        auto& [all, last_answer, interruptions] = past_.edit();
+        const auto& [asked, answered, trigger, answer] = *kept;
+        if (answer) last_answer = kept;
+        const bool is_in_time = answer && answered.mono - asked.mono < Timeline::freeze_after;
+        if (!is_in_time || timeline().is_interrupted())
+            interruptions.edit().add(answer ? nullptr : &answer.error(), asked, answered);
         if (all.size() == depth) all.pop_back();
         all.insert(all.begin(), std::move(kept));
         while (all.size() > needed_ && is_oldest_a_repetition(all)) all.pop_back();
@@ -64,16 +63,14 @@ class Track {
     /// The newest observation that has an answer, whatever its age and whatever failed since.
     const Observation<T>* last_answer() const { return past().last_answer.get(); }
 
-    /// The newest observation; nullptr if it is too old to be evidence.
-    const Observation<T>* evidence(Monotonic now) const {
-        const auto* observation = newest();
-        return observation && now <= observation->answered.mono + stale_after_ ? observation
-                                                                               : nullptr;
+    /// The newest observation, if it still counts: it is not too old, and belongs to `epoch`.
+    const Observation<T>* evidence(Monotonic now, Epoch epoch = {}) const {
+        return now <= stale_at() && epoch.contains(*newest()) ? newest() : nullptr;
     }
 
-    /// The newest answer; nullptr if it is too old to be evidence, or if the question failed since.
-    const T* current(Monotonic now) const {
-        const auto* observation = evidence(now);
+    /// The newest answer; nullptr if it does not count any more, or if the question failed since.
+    const T* current(Monotonic now, Epoch epoch = {}) const {
+        const auto* observation = evidence(now, epoch);
         return observation && observation->answer ? &*observation->answer : nullptr;
     }
 
@@ -84,21 +81,25 @@ class Track {
         return observation && !observation->answer ? &observation->answer.error() : nullptr;
     }
 
-    /// The failures of the last hour, which go further back than the observations.
-    const FailureLog& failures() const { return trouble().failures; }
+    const Timeline& timeline() const {
+        static const Timeline uninterrupted;
+        return past().timeline ? *past().timeline : uninterrupted;
+    }
+    std::optional<Monotonic> failing_since() const { return timeline().failing_since(); }
 
-    /// If the newest observation is a failure: when the first of the failures in a row was asked.
-    std::optional<Monotonic> failing_since() const { return trouble().failing_since; }
+    /// Since the check fails; all time if it does not. What others say about the node must be of
+    /// this epoch.
+    Epoch since_failing() const { return Epoch(failing_since()); }
+    /// Since the newest request was sent.
+    Epoch since_request() const { return newest() ? Epoch(newest()->asked.mono) : Epoch(); }
 
-    /// When the question last timed out or did not reach the node; nullopt if that never happened.
-    std::optional<Monotonic> silent_at() const { return trouble().silent_at; }
-
-    /// Whether the node's host has accepted a new connection since the question got silent. One is
-    /// enough: the host stops accepting when the backlog of a process that hangs is full.
-    bool was_accepted_while_silent() const { return failing_since() && trouble().was_accepted; }
-
-    /// When the node's host last refused the connection; nullopt if that did not happen lately.
-    std::optional<Monotonic> refused_at() const { return failures().last_at(Reason::refused); }
+    /// For a liveness check: whether the node was in sight during the whole of `other`. If it was
+    /// not, the network may have lost that request.
+    template <class U>
+    bool was_in_sight_during(const Observation<U>& other) const {
+        return timeline().since_silence().contains(other) &&
+               newest()->asked.mono >= other.asked.mono;
+    }
 
     /// Takes over the observations of `before`, but keeps its own limit for when they are too old.
     void continue_from(const Track& before) { past_ = before.past_; }
@@ -114,27 +115,10 @@ class Track {
     using Kept = Shared<Observation<T>>;
     using Observations = boost::container::static_vector<Kept, depth>;
 
-    struct Trouble {
-        FailureLog failures;
-        std::optional<Monotonic> failing_since;
-        std::optional<Monotonic> silent_at;
-        bool was_accepted = false;
-
-        void note(const Failure& failure, Instant asked, Instant ended) {
-            const auto reason = failure.reason;
-            const bool is_same_silence = failing_since && reason == Reason::timed_out;
-            was_accepted = failure.was_accepted || (was_accepted && is_same_silence);
-            if (!failing_since) failing_since = asked.mono;
-            failures.note(reason, ended);
-            if (reason == Reason::timed_out || reason == Reason::unreachable)
-                silent_at = ended.mono;
-        }
-    };
-
     struct Past {
         Observations observations;  ///< newest first
         Kept last_answer;
-        Shared<Trouble> trouble;  ///< empty if the question has never failed
+        Shared<Timeline> timeline;  ///< empty until the first interruption
     };
 
     static bool is_oldest_a_repetition(const Observations& all) {
@@ -149,12 +133,6 @@ class Track {
         if (past_) return *past_;
         static const Past never_asked;
         return never_asked;
-    }
-
-    const Trouble& trouble() const {
-        if (past_ && past_->trouble) return *past_->trouble;
-        static const Trouble never_failed;
-        return never_failed;
     }
 
     Shared<Past> past_;

@@ -114,7 +114,8 @@ Verdict passes_queries(const cluster::ClusterView& view, const Balancer& balance
     }
     return violated(fmt::format("No query passes through {}, but Brokers serve.", balancer.node),
                     std::move(entry.evidence))
-        .after(hang_hold);
+        .after(hang_hold)
+        .proved_by(balancer.query);
 }
 
 /// Judges a balancer that passes no request, while no Broker behind it serves the agent. If the

@@ -118,7 +118,7 @@ std::optional<EntryPoint> serves_users_only(const ClusterView& view,
         since = std::max(since, of_readiness ? of_readiness : broker.query.failing_since());
     }
     if (!since && !groups.empty()) return {};
-    return answering_entry_point(view, since.value_or(Monotonic::min()), now);
+    return answering_entry_point(view, cluster::Epoch(since), now);
 }
 
 /// Whether a ready Broker answers through a balancer at which the agent can't try a query.

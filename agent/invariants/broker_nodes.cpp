@@ -127,9 +127,7 @@ std::optional<bool> serves(const ClusterView& view, const Broker& broker, Monoto
     if (!fails_query(broker, now)) return {};
     // A Broker that is silent to both questions, or was until a moment ago, may have been cut off
     // from the agent.
-    const auto asked = broker.query.newest()->asked.mono;
-    const bool was_cut_off =
-        broker.ready.newest()->asked.mono < asked || broker.ready.silent_at() > asked;
+    const bool was_cut_off = !broker.ready.was_in_sight_during(*broker.query.newest());
     const bool is_silent = cluster::reach(broker.query, now) == Reach::silent;
     return is_silent && was_cut_off ? std::nullopt : std::optional(false);
 }
@@ -145,10 +143,10 @@ const Broker* may_have_failed_query(const ClusterView& view, Monotonic asked, Mo
     for (const auto& broker : view.druid->brokers) {
         if (broker.unannounced_since && *broker.unannounced_since + in_rotation_for < asked)
             continue;
-        const bool was_silent =
-            std::max(broker.ready.silent_at(), broker.query.silent_at()) >= asked;
+        const auto in_sight =
+            broker.ready.timeline().since_silence() & broker.query.timeline().since_silence();
         const bool has_just_died = broker.ready.failing_since() > asked - in_rotation_for;
-        if (was_silent || has_just_died || fails_query(broker, now)) return &broker;
+        if (!in_sight.contains(asked) || has_just_died || fails_query(broker, now)) return &broker;
     }
     return nullptr;
 }
@@ -178,8 +176,9 @@ Verdicts query_fails(const ClusterView& view, Monotonic now) {
         }
         if (!*ready || !fails_query(broker, now)) return holds();
         return violated(
-            fmt::format("Broker {} says that it is ready, but fails SELECT 1.", broker.node),
-            evidence_of(broker));
+                   fmt::format("Broker {} says that it is ready, but fails SELECT 1.", broker.node),
+                   evidence_of(broker))
+            .proved_by(broker.query);
     });
 }
 

@@ -92,8 +92,9 @@ bool others_lost_their_standby(const MetadataView& view, const DatabaseNode& sta
         // The source may have died, too, after it told that it had lost the standby.
         return std::ranges::any_of(view.nodes, [&](const DatabaseNode& other) {
             const auto* told = other.state.last_answer();
-            return other.node == standby.source && told && told->asked.mono >= *since &&
-                   told->answer->hidden.empty() && !find_client(*told->answer, last);
+            return other.node == standby.source && told &&
+                   standby.state.since_failing().contains(*told) && told->answer->hidden.empty() &&
+                   !find_client(*told->answer, last);
         });
     }
     return !may_stream_elsewhere(view, last, now) && view.primary(now) &&

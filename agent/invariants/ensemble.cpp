@@ -62,14 +62,14 @@ Life life_of_member(const ZooKeeperMember& member, bool serves, Monotonic now) {
 /// Whether a reply came, even if it only rejects the question.
 bool got_reply(Reach reached) { return reached == Reach::answers || reached == Reach::rejected; }
 
-/// Since when every `ruok` has got a reply. The beginning of time if none is known to have failed.
-Monotonic has_got_replies_since(const cluster::Track<bool>& ruok) {
-    Monotonic since{};
+/// Since when every `ruok` has got a reply. All time if none is known to have failed.
+cluster::Epoch since_replying(const cluster::Track<bool>& ruok) {
+    cluster::Epoch since;
     for (const auto& seen : ruok.observations()) {
         if (!seen.answer && !got_reply(cluster::reach_of(seen.answer.error().reason))) {
             return since;
         }
-        since = seen.answered.mono;
+        since = cluster::Epoch(seen.answered.mono);
     }
     return {};
 }
@@ -79,8 +79,8 @@ Monotonic has_got_replies_since(const cluster::Track<bool>& ruok) {
 /// after a silence of `ruok` proves nothing either, because the next new session may be granted.
 bool runs_but_grants_nothing(const ZooKeeperMember& member) {
     const auto silent_since = fails_since(member);
-    return silent_since && member.ruok.newest()->asked.mono >= silent_since->mono &&
-           member.new_session.newest()->asked.mono >= has_got_replies_since(member.ruok);
+    return silent_since && cluster::Epoch(silent_since->mono).contains(*member.ruok.newest()) &&
+           since_replying(member.ruok).contains(*member.new_session.newest());
 }
 
 /// `ours`: whether the member belongs to the watched ensemble.

@@ -19,10 +19,7 @@ Status status_by_query(const Track<QueryResult>& query, const Track<bool>& liven
         return *seen->answer == QueryResult::not_found ? Status::untested : Status::answers;
     const auto& failure = seen->answer.error();
     if (failure.reason == Reason::exhausted) return Status::answers;  // 429 of a busy Broker
-    // If both questions were silent, the network may have lost the query.
-    const bool hangs = failure.reason == Reason::timed_out &&
-                       liveness.silent_at() <= seen->asked.mono &&
-                       liveness.newest()->asked.mono >= seen->asked.mono;
+    const bool hangs = failure.reason == Reason::timed_out && liveness.was_in_sight_during(*seen);
     return hangs || is_server_error(failure) ? Status::fails : Status::untested;
 }
 
@@ -47,9 +44,7 @@ template <class Node>
 EntryPoint by_liveness(const cluster::ClusterView& view, const Node& node,
                        const Track<bool>& liveness, Monotonic now) {
     // A proxy may let only queries pass.
-    const bool has_newer_query =
-        node.query.current(now) && node.query.newest()->asked.mono > liveness.failing_since();
-    if (has_newer_query) return by_query(node, liveness, now);
+    if (node.query.current(now, liveness.since_failing())) return by_query(node, liveness, now);
     const auto witness = witness_of_failure(view, node, liveness, now);
     const bool is_down = witness || life_of(view, node, reach(liveness, now), now) == Life::down;
     auto entry = shown_by(node, is_down && !node.reached_by(now) ? Status::down : Status::unknown,
@@ -95,10 +90,10 @@ std::vector<EntryPoint> entry_points(const cluster::ClusterView& view, Monotonic
     return all;
 }
 
-std::optional<EntryPoint> answering_entry_point(const cluster::ClusterView& view, Monotonic since,
-                                                Monotonic now) {
+std::optional<EntryPoint> answering_entry_point(const cluster::ClusterView& view,
+                                                cluster::Epoch epoch, Monotonic now) {
     for (auto& entry : entry_points(view, now)) {
-        if (entry.status == Status::answers && entry.asked >= since) return std::move(entry);
+        if (entry.status == Status::answers && epoch.contains(entry.asked)) return std::move(entry);
     }
     return {};
 }

@@ -35,9 +35,9 @@ EntryPoint entry_point(const cluster::ClusterView& view, const cluster::Router& 
 /// All load balancers, then all Routers.
 std::vector<EntryPoint> entry_points(const cluster::ClusterView& view, Monotonic now);
 
-/// The first one that has answered a query which was sent at `since` or later.
-std::optional<EntryPoint> answering_entry_point(const cluster::ClusterView& view, Monotonic since,
-                                                Monotonic now);
+/// The first one that has answered a query of this epoch.
+std::optional<EntryPoint> answering_entry_point(const cluster::ClusterView& view,
+                                                cluster::Epoch epoch, Monotonic now);
 
 /// Adds the newest answer to SELECT 1 as evidence.
 void add_query(cluster::EvidenceList& list, const std::string& who,

@@ -45,14 +45,14 @@ bool has_lost_the_lock(const ClusterView& view, const Master& master, Monotonic 
     });
 }
 
-/// An answer of another process on the host of `node`, to a question after `since`.
+/// An answer of another process on the host of `node`, in this epoch.
 std::optional<cluster::Evidence> answer_from_host(const ClusterView& view, const std::string& node,
-                                                  Monotonic since, Monotonic now) {
+                                                  cluster::Epoch epoch, Monotonic now) {
     const auto host = view.host_of(node);
     std::optional<cluster::Evidence> found;
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
-        if (found || host.empty() || asked.node == node || !track.current(now)) return;
-        if (track.newest()->asked.mono < since || view.host_of(asked.node) != host) return;
+        if (found || host.empty() || asked.node == node || !track.current(now, epoch)) return;
+        if (view.host_of(asked.node) != host) return;
         found = said(asked.node, *track.newest(), "answers on the host of " + node);
     });
     return found;
@@ -100,7 +100,7 @@ std::optional<cluster::Evidence> witness_of_failure(const ClusterView& view,
     if (is_server_error(*failure))
         return cluster::Evidence{process.node, "runs, but fails requests", seen.answered.wall};
     if (failure->reason != Reason::timed_out) return {};
-    if (question.was_accepted_while_silent()) {
+    if (question.timeline().was_accepted_while_silent()) {
         return cluster::Evidence{process.node, "accepts connections, but does not answer",
                                  seen.answered.wall};
     }
@@ -109,7 +109,7 @@ std::optional<cluster::Evidence> witness_of_failure(const ClusterView& view,
     if (view.zookeeper ||
         (view.druid->is_led(cluster::Role::coordinator, now) && told_processes(view, now)))
         return {};
-    return answer_from_host(view, process.node, seen.asked.mono, now);
+    return answer_from_host(view, process.node, question.since_request(), now);
 }
 
 Verdict reached_by_peer(const std::string& node, const cluster::PeerWord& word,

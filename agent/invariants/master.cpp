@@ -70,10 +70,8 @@ std::string leader_by(const ClusterView& view, const Master& master, cluster::Ro
     if (!leads) return {};
     // Two masters may lead with one ZooKeeper, after an outage of it. Then both name the same one.
     if (*leads && view.druid->claimants(role, now).size() == 1) return master.node;
-    const auto* names = answers->leader.evidence(now);
-    return names && names->answer && names->asked.mono >= view.druid->last_change(role)
-               ? view.druid->named_by(names->answer->url)
-               : std::string{};
+    const auto* named = answers->leader.current(now, view.druid->term(role));
+    return named ? view.druid->named_by(named->url) : std::string{};
 }
 
 enum class OneZooKeeper { yes, no, unclear };
@@ -149,14 +147,14 @@ std::optional<cluster::Evidence> wrong_base_path(const ClusterView& view, Monoto
 
 Verdict none_serving(const ClusterView& view, Monotonic now) {
     const auto& masters = view.druid->masters;
-    auto failing_since = Monotonic::min();  // of the master that failed last
+    cluster::Epoch all_fail;
     for (const auto& master : masters) {
         if (reach(master, now) == cluster::Reach::answers) return holds();
-        failing_since = std::max(failing_since, liveness_of(master).failing_since().value_or(now));
+        all_fail = all_fail & cluster::Epoch(liveness_of(master).failing_since().value_or(now));
     }
     EvidenceList of_routers;
     for (const auto role : cluster::both_roles) {
-        if (auto witness = router::reached_leader_since(view, role, failing_since, now)) {
+        if (auto witness = router::reached_leader_since(view, role, all_fail, now)) {
             return holds_by_witness("This agent reaches no master, but a Router does.",
                                     {*std::move(witness)});
         }

@@ -139,9 +139,9 @@ bool druid_writes_to_a_replica(const MetadataView& view, Monotonic now) {
     return std::ranges::any_of(view.endpoint->hosts, [&](const DatabaseNode& host) {
         const auto* led_to = host.state.current(now);
         if (!led_to || !led_to->writable || !is_a_replica(*led_to)) return false;
-        const auto asked = host.state.newest()->asked.mono;
+
         return std::ranges::all_of(view.nodes, [&](const DatabaseNode& node) {
-            return node.state.failing_since().value_or(asked) <= asked;
+            return host.state.current(now, node.state.since_failing()) != nullptr;
         });
     });
 }

@@ -259,7 +259,7 @@ Verdicts druid_on_standby(const MetadataView& view, Monotonic now) {
             return unknown(fmt::format("It can't be seen whose sessions {} has: {}.", node.node,
                                        state->hidden_sessions));
         }
-        if (node.state.newest()->asked.mono < view.druid_user.since) {
+        if (!node.state.current(now, view.druid_user.epoch)) {
             return unknown(
                 fmt::format("The sessions of {} were not counted yet.", view.druid_user.name));
         }

@@ -32,11 +32,11 @@ std::string other_holder_of_lock(const ClusterView& view, Role role, const Maste
     if (type != "k8s" && type != "consul") return {};
     std::string holder;
     for (const auto& one : view.druid->masters) {
-        const auto* seen = one.role(role) ? one.role(role)->leader.evidence(now) : nullptr;
-        if (!seen || !seen->answer || seen->asked.mono < view.druid->last_change(role)) continue;
-        if (master.is_at(seen->answer->url)) return {};
-        if (view.druid->named_by(seen->answer->url) != seen->answer->url)
-            holder = seen->answer->url;
+        const auto* named =
+            one.role(role) ? one.role(role)->leader.current(now, view.druid->term(role)) : nullptr;
+        if (!named) continue;
+        if (master.is_at(named->url)) return {};
+        if (view.druid->named_by(named->url) != named->url) holder = named->url;
     }
     return holder;
 }
@@ -55,14 +55,12 @@ std::string what_tells_it_is_false(const ClusterView& view, Role role, const Mas
     std::vector<std::string> signs;
     if (place == LatchPlace::absent) signs.emplace_back("it has no entry in the latch");
     const auto& answers = *master.role(role);
-    const auto* names = answers.leader.current(now);
-    const bool is_newer = names && answers.leads_since &&
-                          answers.leader.newest()->asked.mono >= answers.leads_since->mono;
+    const auto* names = answers.leader.current(
+        now, place == LatchPlace::absent ? cluster::Epoch() : answers.term());
     // Without a latch, the agent may not know the name that the master has for itself.
     const bool is_comparable =
         names && (place != LatchPlace::elsewhere || view.druid->named_by(names->url) != names->url);
-    if (is_comparable && (place == LatchPlace::absent || is_newer) && !names->url.empty() &&
-        !master.is_at(names->url)) {
+    if (is_comparable && !names->url.empty() && !master.is_at(names->url)) {
         signs.push_back(fmt::format("its own /leader names {}", names->url));
     }
     return fmt::format("{}", fmt::join(signs, "; "));
@@ -106,15 +104,13 @@ bool is_given_up(const ClusterView& view, Role role, const Master& master, Monot
     const auto silent_since = master.role(role)->leads.failing_since();
     const auto place = place_in_latch(view, role, master, now);
     if (!silent_since || place == LatchPlace::first || place == LatchPlace::waits) return false;
-    const auto replaced_at = *silent_since + failover_budget(view);
+    const cluster::Epoch after_failover(*silent_since + failover_budget(view));
     bool is_any_told = false;
     for (const auto& other : view.druid->masters) {
         const auto* answers = other.role(role);
-        const auto* named = answers && &other != &master ? answers->leader.current(now) : nullptr;
-        if (!named || !answers->leads.current(now) ||
-            answers->leader.newest()->asked.mono < replaced_at) {
-            continue;
-        }
+        const auto* named =
+            answers && &other != &master ? answers->leader.current(now, after_failover) : nullptr;
+        if (!named || !answers->leads.current(now)) continue;
         if (master.is_at(named->url)) return false;
         is_any_told = true;
     }
@@ -146,8 +142,7 @@ milliseconds longest_without_leader(const ClusterView& view, Role role, Monotoni
 /// lead to another process now than when the agent asked for druid.host.
 bool may_lead_elsewhere(const Master& master, Role role) {
     const auto* told = master.properties.last_answer();
-    const auto& leads_since = master.role(role)->leads_since;
-    return !master.was_listed() && told && leads_since && told->asked.mono < leads_since->mono;
+    return !master.was_listed() && told && !master.role(role)->term().contains(*told);
 }
 
 /// Whether two claimants may be two addresses of one process.
@@ -162,13 +157,14 @@ bool may_be_one(const std::vector<const Master*>& claimants, Role role) {
 /// A master that names this one as the leader, and was asked after this one fell silent; empty if
 /// there is none. If the latch can't be seen, this shows who leads.
 std::string who_names(const ClusterView& view, Role role, const Master& leader, Monotonic now) {
-    const auto silent_since = leader.role(role)->leads.failing_since();
+    const auto& leads = leader.role(role)->leads;
+    if (!leads.failing_since()) return {};
     for (const auto& master : view.druid->masters) {
         const auto* answers = master.role(role);
-        const auto* named = answers && &master != &leader ? answers->leader.current(now) : nullptr;
-        if (!named || !answers->leads.current(now) || !leader.is_at(named->url)) continue;
-        if (silent_since && answers->leader.newest()->asked.mono >= *silent_since)
-            return master.node;
+        const auto* named = answers && &master != &leader
+                                ? answers->leader.current(now, leads.since_failing())
+                                : nullptr;
+        if (named && answers->leads.current(now) && leader.is_at(named->url)) return master.node;
     }
     return {};
 }
@@ -176,13 +172,13 @@ std::string who_names(const ClusterView& view, Role role, const Master& leader, 
 /// Whether a Router reaches the leader of this role. A Router is asked one slow question at a time.
 /// While the agent waits for its answer about one role, it can't ask about the other role. So if
 /// any of these questions failed since the leader fell silent, the older answer does not count.
-bool reaches_leader(const cluster::Router& router, Role role, std::optional<Monotonic> silent_since,
+bool reaches_leader(const cluster::Router& router, Role role, cluster::Epoch leader_fails,
                     Monotonic now) {
     const auto* reaches = router.routed_leader[static_cast<std::size_t>(role)].current(now);
     if (!reaches || !*reaches) return false;
     return std::ranges::none_of(router.routed_leader, [&](const auto& routed) {
         const auto* newest = routed.newest();
-        return newest && !newest->answer && silent_since && newest->answered.mono >= *silent_since;
+        return newest && !newest->answer && leader_fails.contains(newest->answered.mono);
     });
 }
 
@@ -221,7 +217,7 @@ Verdict leader_health(const ClusterView& view, Role role, const Master& master, 
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
     for (const auto& router : view.druid->routers) {
-        if (reaches_leader(router, role, leads.failing_since(), now))
+        if (reaches_leader(router, role, leads.since_failing(), now))
             return unknown(fmt::format("This agent can't reach {}, but Router {} can.", master.node,
                                        router.node),
                            std::move(evidence));
@@ -242,9 +238,8 @@ std::optional<Instant> first_was_silent_until(const ClusterView& view, Role role
     if (seen.answer->contenders.empty()) return {};
     for (const auto& master : view.druid->masters) {
         if (!master.role(role) || !master.is_at(seen.answer->contenders.front().url)) continue;
-        const auto silent_at = master.role(role)->leads.silent_at();
-        if (silent_at >= seen.answered.mono)
-            return seen.answered + (*silent_at - seen.answered.mono);
+        const auto in_sight = master.role(role)->leads.timeline().since_silence();
+        if (!in_sight.contains(seen.answered.mono)) return in_sight.proved_since(seen.answered);
     }
     return {};
 }
@@ -278,7 +273,7 @@ std::optional<cluster::Evidence> leader_behind_router(const ClusterView& view, R
         since = std::max(since, failing);
     }
     if (!since && view.druid->has(role)) return {};
-    return router::reached_leader_since(view, role, since.value_or(Monotonic::min()), now);
+    return router::reached_leader_since(view, role, cluster::Epoch(since), now);
 }
 
 /// The verdict of NoLeader by the Routers, if neither the masters nor the latch show who leads.

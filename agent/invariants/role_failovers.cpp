@@ -41,7 +41,7 @@ bool is_disputed(const ClusterView& view, Role role, const cluster::Failover& fa
     if (place == LatchPlace::first) return false;
     const bool is_against_latch =
         (place == LatchPlace::absent || place == LatchPlace::waits) &&
-        latch_of(view, role)->newest()->asked.mono > failover.first_proof_of_new.mono;
+        latch_of(view, role)->current(now, cluster::Epoch(failover.first_proof_of_new.mono));
     return claimants.size() > 1 || is_against_latch;
 }
 
@@ -119,7 +119,8 @@ std::string failed_starts(const ClusterView& view, Role role, Monotonic now) {
                               [&](const Instant& turn) { return turn.mono > since; });
     // A master that the agent does not reach may have led meanwhile.
     const bool was_any_silent = std::ranges::any_of(view.druid->masters, [&](const auto& master) {
-        return master.role(role) && master.role(role)->leads.silent_at() > since;
+        return master.role(role) &&
+               !master.role(role)->leads.timeline().since_silence().contains(since);
     });
     if (turns < turns_that_prove || was_any_silent) return {};
     return fmt::format(

@@ -98,7 +98,7 @@ Verdict redirect_of(const ClusterView& view, Role role, const Master& standby,
         return unknown("It is not known where it should redirect to.", evidence_of_all(view, role));
     }
     const auto& leader = *leaders.front();
-    const auto& since = leader.role(role)->leads_since;
+
     const auto not_seen = [&] {
         return unknown(fmt::format("It is not known yet whether {} redirects to the new leader {}.",
                                    standby.node, leader.node));
@@ -119,11 +119,12 @@ Verdict redirect_of(const ClusterView& view, Role role, const Master& standby,
     }
     const auto fault = fault_of(*seen->answer, standby, leader, leaders_url);
     if (fault.empty()) return holds();
-    if (since && seen->asked.mono < since->mono) return not_seen();
+    if (!leader.role(role)->term().contains(*seen)) return not_seen();
     EvidenceList evidence{said(standby.node, *seen, fault)};
     for (auto& line : evidence_of_all(view, role)) evidence.push_back(std::move(line));
     return violated(fmt::format("{} {} {}.", display_name(role), standby.node, fault),
-                    std::move(evidence));
+                    std::move(evidence))
+        .proved_by(answers.request);
 }
 
 /// Judges whether a master that does not lead could take over.
@@ -134,7 +135,8 @@ Verdict candidacy_of(const ClusterView& view, Role role, const Master& master, M
     if (fails_to_read_election(view, role, master, now)) {
         return violated(fmt::format("{} {} can't read the election in {}, so it can't take over.",
                                     display_name(role), master.node, place_of_election(view)),
-                        {said(master.node, *named.newest(), {})});
+                        {said(master.node, *named.newest(), {})})
+            .proved_by(named);
     }
     const auto place = place_in_latch(view, role, master, now);
     if (place == LatchPlace::first || place == LatchPlace::waits) return holds();
@@ -161,11 +163,9 @@ Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
     auto settled_until = Monotonic::max();
     for (const auto& master : view.druid->masters) {
         const auto* answers = master.role(role);
-        const auto* newest = answers ? answers->leader.current(now) : nullptr;
-        // An answer does not count if the master is silent now, or if another one began to lead
-        // since.
+        const auto* newest =
+            answers ? answers->leader.current(now, view.druid->term(role)) : nullptr;
         if (!newest || newest->url.empty() || !answers->leads.current(now)) continue;
-        if (answers->leader.newest()->asked.mono < view.druid->last_change(role)) continue;
         const auto since = names_one_leader_since(answers->leader);
         settled_from = std::max(settled_from, since.value_or(Monotonic::max()));
         settled_until = std::min(settled_until, answers->leader.newest()->answered.mono);
@@ -188,7 +188,8 @@ Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
     return violated(fmt::format("Masters name different leaders for the role {}: {}.",
                                 display_name(role), enumerate(named)),
                     evidence_of_named_leaders(view, role))
-        .after(session_timeout(view));
+        .after(session_timeout(view))
+        .proved_at(settled_until);
 }
 
 Verdict latch_mismatch(const ClusterView& view, Role role, Monotonic now) {
@@ -200,16 +201,11 @@ Verdict latch_mismatch(const ClusterView& view, Role role, Monotonic now) {
         if (place == LatchPlace::first) return holds();
     }
     // A member that has just lost the ensemble still tells the latch as it was.
-    const auto read_at = latch_of(view, role)->newest()->asked.mono;
-    if (read_at < view.druid->last_change(role)) {
-        return unknown("The latch was read before the leader changed.");
-    }
-    const auto has_restarted = [&](const cluster::Master* master) {
-        return master->role(role)->leads.refused_at() > read_at;
-    };
-    if (std::ranges::any_of(claimants, has_restarted)) {
-        return unknown("The latch was read before the leader restarted.");
-    }
+    auto epoch = view.druid->term(role);
+    for (const auto* master : claimants)
+        epoch = epoch & master->role(role)->leads.timeline().since_restart();
+    if (!latch_of(view, role)->current(now, epoch))
+        return unknown("The latch was read before the leader changed or restarted.");
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
     return violated(

@@ -47,17 +47,6 @@ std::optional<std::string> what_it_lacks(const cluster::Track<LeaderRequest>& tr
     return {};
 }
 
-/// Whether the master was silent to isLeader since this question was asked and failed. Then it was
-/// frozen or out of reach, and the failure may be over. After such a silence, the next slow
-/// question comes only after a pause. A short freeze shows only as a late answer to isLeader.
-bool was_silent_since(const cluster::RoleAnswers& answers,
-                      const cluster::Observation<LeaderRequest>& seen) {
-    if (seen.answer && seen.answer->fate == LeaderRequest::Fate::answered) return false;
-    const bool has_stalled = answers.stalled_at >= seen.asked.mono;
-    const bool is_quick_again = answers.leads.newest()->answered.mono > answers.stalled_at;
-    return answers.leads.silent_at() >= seen.asked.mono || (has_stalled && is_quick_again);
-}
-
 milliseconds start_delay_of(const Master& master) {
     const auto* told = master.properties.last_answer();
     return told ? told->answer->start_delay : DruidProperties{}.start_delay;
@@ -81,10 +70,14 @@ bool may_still_read_segments(const ClusterView& view, Role role, const Master& m
 /// Judges whether a master that says it leads also does the leader's work.
 Verdict work_of_leader(const ClusterView& view, Role role, const Master& master, Monotonic now) {
     const auto& answers = *master.role(role);
-    const auto* seen = answers.request.evidence(now);
-    const bool is_older =
-        seen && answers.leads_since && seen->asked.mono < answers.leads_since->mono;
-    if (!seen || is_older || was_silent_since(answers, *seen)) {
+    const auto* request = answers.request.current(now);
+    const bool works = request && request->fate == LeaderRequest::Fate::answered;
+    // A failure while the master was frozen or out of sight may be over.
+    const auto& timeline = answers.leads.timeline();
+    const auto undisturbed =
+        works ? cluster::Epoch() : timeline.since_silence() & timeline.since_freeze();
+    const auto* seen = answers.request.evidence(now, answers.term() & undisturbed);
+    if (!seen) {
         return unknown(
             fmt::format("It was not checked yet whether {} does the leader's work.", master.node));
     }
@@ -106,7 +99,8 @@ Verdict work_of_leader(const ClusterView& view, Role role, const Master& master,
     return violated(fmt::format("{} {} says that it leads, but does not do its work: {}.",
                                 display_name(role), master.node, *lack),
                     std::move(evidence))
-        .after(failover_budget(view));
+        .after(failover_budget(view))
+        .proved_by(answers.request);
 }
 
 /// Whether the master has several entries in the latch. A process that has started again joins the
@@ -177,7 +171,8 @@ Verdict duties_of(const Master& master, Monotonic now) {
                                     "do its work. Restart it.",
                                     master.node),
                         {said(master.node, *seen, "no groups of duties")})
-            .after(no_duties_hold);
+            .after(no_duties_hold)
+            .proved_by(master.duties);
     }
     std::vector<std::string> late;
     auto unfinished = milliseconds::max();
@@ -196,9 +191,11 @@ Verdict duties_of(const Master& master, Monotonic now) {
     }
     if (late.empty()) return holds();
     return violated(
-        fmt::format("Duties of the leading Coordinator {} have not finished for more than {}: {}.",
-                    master.node, human(unfinished), enumerate(late)),
-        std::move(evidence));
+               fmt::format(
+                   "Duties of the leading Coordinator {} have not finished for more than {}: {}.",
+                   master.node, human(unfinished), enumerate(late)),
+               std::move(evidence))
+        .proved_by(master.duties);
 }
 
 }  // namespace

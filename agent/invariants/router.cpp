@@ -50,7 +50,7 @@ bool fails_to_reach(const Router& router, Role role, Monotonic now) {
     if (!router.healthy.current(now)) return false;
     const auto& track = router.routed_leader[static_cast<std::size_t>(role)];
     const bool waits = cluster::reach(track, now) == Reach::silent &&
-                       router.healthy.silent_at() <= track.newest()->asked.mono;
+                       router.healthy.timeline().since_silence().contains(*track.newest());
     return waits || route_of(router, role, now) == Route::broken;
 }
 
@@ -60,9 +60,9 @@ bool waits_for_list(const Router& router, Monotonic now) {
     if (cluster::reach(router.cluster, now) != Reach::silent || !router.query.current(now))
         return false;
     const auto& seen = *router.cluster.newest();
-    const bool was_all_silent =
-        std::max(router.healthy.silent_at(), router.query.silent_at()) > seen.asked.mono;
-    return !was_all_silent && seen.answered.mono - seen.asked.mono >= hang_hold;
+    const auto in_sight =
+        router.healthy.timeline().since_silence() & router.query.timeline().since_silence();
+    return in_sight.contains(seen) && seen.answered.mono - seen.asked.mono >= hang_hold;
 }
 
 std::string why_route_is_unclear(const Router& router, Monotonic now) {
@@ -76,7 +76,8 @@ std::string why_route_is_unclear(const Router& router, Monotonic now) {
 
 /// Whether a Broker hangs and stays announced. Then Routers go on sending queries to it.
 bool hangs_in_rotation(const ClusterView& view, const cluster::Broker& broker, Monotonic now) {
-    return broker.ready.was_accepted_while_silent() && life_of(view, broker, now) != Life::down &&
+    return broker.ready.timeline().was_accepted_while_silent() &&
+           life_of(view, broker, now) != Life::down &&
            *broker.ready.failing_since() + failover_budget(view) < now;
 }
 
@@ -111,9 +112,10 @@ std::optional<Verdict> broker_route_of(const ClusterView& view, const Router& ro
     }
     const auto* failing = broker::may_have_failed_query(view, entry.asked, now);
     if (!failing) {
-        return violated(
-            fmt::format("Queries through Router {} fail, although Brokers serve.", router.node),
-            std::move(entry.evidence));
+        return violated(fmt::format("Queries through Router {} fail, although Brokers serve.",
+                                    router.node),
+                        std::move(entry.evidence))
+            .proved_by(router.query);
     }
     append(entry.evidence, broker::evidence_of(*failing));
     if (hangs_in_rotation(view, *failing, now)) {
@@ -148,9 +150,14 @@ Verdicts no_leader_route(const ClusterView& view, Monotonic now) {
         std::vector<std::string> broken;
         bool unclear = false;
         bool forwards = false;
+        Monotonic broken_at{};
         for (const auto role : cluster::both_roles) {
             const auto route = route_of(router, role, now);
-            if (route == Route::broken) broken.push_back(role::display_name(role));
+            if (route == Route::broken) {
+                broken.push_back(role::display_name(role));
+                const auto& routed = router.routed_leader[static_cast<std::size_t>(role)];
+                broken_at = std::max(broken_at, routed.newest()->answered.mono);
+            }
             unclear = unclear || route == Route::unclear;
             forwards = forwards || route != Route::none;
         }
@@ -160,6 +167,7 @@ Verdicts no_leader_route(const ClusterView& view, Monotonic now) {
                                                     router.node, enumerate(broken)),
                                         evidence_of(router))
                                    .after(std::max(shortest_route_hold, failover_budget(view)))
+                                   .proved_at(broken_at)
                                    .of(router.node));
         } else if (unclear) {
             verdicts.push_back(
@@ -223,11 +231,10 @@ bool is_switched_off(const Failure* failure) {
 }
 
 std::optional<cluster::Evidence> reached_leader_since(const ClusterView& view, Role role,
-                                                      Monotonic since, Monotonic now) {
+                                                      cluster::Epoch epoch, Monotonic now) {
     for (const auto& router : view.druid->routers) {
         const auto& track = router.routed_leader[static_cast<std::size_t>(role)];
-        if (route_of(router, role, now) != Route::leads || track.newest()->asked.mono < since)
-            continue;
+        if (route_of(router, role, now) != Route::leads || !track.current(now, epoch)) continue;
         return said(router.node, *track.newest(),
                     fmt::format("reaches the leading {}", role::display_name(role)));
     }

@@ -19,9 +19,9 @@ bool is_switched_off(const Failure* failure);
 
 // Routers as witnesses of the masters.
 
-/// A Router that has reached the leader with a request that was sent at `since` or later.
+/// A Router that has reached the leader with a request of this epoch.
 std::optional<cluster::Evidence> reached_leader_since(const cluster::ClusterView& view,
-                                                      cluster::Role role, Monotonic since,
+                                                      cluster::Role role, cluster::Epoch epoch,
                                                       Monotonic now);
 
 /// The Routers that fail to reach the leader; empty if another one reaches it.

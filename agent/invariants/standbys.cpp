@@ -41,9 +41,8 @@ bool fails_to_read_election(const ClusterView& view, Role role, const cluster::M
     // Its age does not count, because the agent asks rarely after a timeout.
     const auto* seen = answers.leader.newest();
     if (!seen || seen->answer || !answers.leads.current(now)) return false;
-    const bool was_gone =
-        std::max(answers.leads.silent_at(), answers.leads.refused_at()) >= seen->asked.mono;
-    if (was_gone) return false;
+    const auto& timeline = answers.leads.timeline();
+    if (!(timeline.since_silence() & timeline.since_restart()).contains(*seen)) return false;
     const auto reason = seen->answer.error().reason;
     if (reason == Reason::unavailable) return true;
     // After an outage of ZooKeeper, Curator lets the answer wait. The latch shows more then.

@@ -26,6 +26,10 @@ struct Verdict {
     cluster::EvidenceList evidence;
     std::optional<milliseconds> hold;  ///< the hold for this case, if it differs from the row's
     std::optional<Instant> since;      ///< since when it is violated, if the evidence tells it
+    /// When the answer came that proves the violation. Set it if that check has a long interval or
+    /// may
+    /// be left out: then the hold does not end on an old answer.
+    std::optional<Monotonic> last_proof{};
     /// Only another agent has proved it. That agent must not take it as a second proof.
     bool by_peer = false;
     /// For `unknown`: the node that was down runs again, but does not let the agent check the rest.
@@ -45,6 +49,14 @@ struct Verdict {
     Verdict ending_alert(bool so = true) && {
         ends_alert = so;
         return std::move(*this);
+    }
+    Verdict proved_at(Monotonic time) && {
+        last_proof = time;
+        return std::move(*this);
+    }
+    template <class T>
+    Verdict proved_by(const cluster::Track<T>& check) && {
+        return std::move(*this).proved_at(check.newest()->answered.mono);
     }
     Verdict from(Instant moment) && {
         since = moment;

@@ -110,8 +110,8 @@ bool serves_nobody_by_its_setting(const ZooKeeperMember& member, Monotonic now) 
 std::optional<Instant> fails_while_running_since(const ZooKeeperMember& member) {
     const auto since = fails_since(member);
     if (!since) return {};
-    const auto gone_at = std::max(member.ruok.silent_at(), member.ruok.refused_at());
-    return gone_at > since->mono ? *since + (*gone_at - since->mono) : since;
+    const auto& timeline = member.ruok.timeline();
+    return (timeline.since_silence() & timeline.since_restart()).proved_since(*since);
 }
 
 /// Whether another member has granted each of its last sessions in time, and was not silent lately.
@@ -119,8 +119,8 @@ std::optional<Instant> fails_while_running_since(const ZooKeeperMember& member) 
 /// has just come back and this member has not caught up yet.
 bool others_grant_in_time(const Ensemble& ensemble, const Member& member, Monotonic now) {
     return std::ranges::any_of(ensemble.members, [&](const Member& other) {
-        if (other.asked->new_session.silent_at() > now - ensemble.view->gives_up_after())
-            return false;
+        const auto in_sight = other.asked->new_session.timeline().since_silence();
+        if (!in_sight.contains(now - ensemble.view->gives_up_after())) return false;
         const auto sessions = other.asked->new_session.observations();
         return &other != &member && other.ours && !sessions.empty() &&
                std::ranges::all_of(sessions, [](const auto& seen) {

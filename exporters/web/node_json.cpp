@@ -42,7 +42,7 @@ json::object question_json(const cluster::Asked& asked, const cluster::Track<T>&
         object["last_answer_at"] = rfc3339(last->answered.wall);
         object["last_answer"] = words_of(*last->answer);
     }
-    object["failures"] = failures_json(track.failures(), now);
+    object["failures"] = failures_json(track.timeline().failures(), now);
     return object;
 }
 

@@ -32,7 +32,7 @@ FAULTS = {
     "a lost quorum counts from a member's earlier restart": Fault(
         "agent/invariants/ensemble.cpp", "!since || failing->mono > since->mono", "!since || failing->mono < since->mono"),
     "a frozen leader is blamed for its work": Fault(
-        "agent/invariants/role_work.cpp", "!seen || is_older || was_silent_since(answers, *seen)", "!seen"),
+        "agent/invariants/role_work.cpp", "answers.term() & undisturbed", "cluster::Epoch()"),
     "while ZooKeeper can't write, a restarted master holds the latch": Fault(
         "agent/invariants/role_work.cpp", "!assess(*view.zookeeper, now).proven", "false"),
     "a process that only the agent can't reach is down": Fault(

@@ -132,9 +132,10 @@ TEST_CASE(
     CHECK(replayed(v37.name).fired() == expected);
     check_firing(replayed(v33.name), "router NoLeaderRoute r1", {39s, 43s}, Between{57548ms, 73s},
                  "overlord NoLeader");
-    check_firing(replayed(v33.name), "coordinator LeaderNotInitialized m2", soon_after(27130ms),
+    // One timeout does not prove the whole hold, and the next request follows it after 20 s.
+    check_firing(replayed(v33.name), "coordinator LeaderNotInitialized m2", soon_after(42s),
                  v33.works_again, by_database);
-    check_firing(replayed(v37.name), "coordinator LeaderNotInitialized m2", soon_after(23516ms),
+    check_firing(replayed(v37.name), "coordinator LeaderNotInitialized m2", soon_after(36s),
                  v37.works_again, by_database);
     for (const auto& one : {v33, v37}) {
         const auto& replay = replayed(one.name);

@@ -53,7 +53,7 @@ TEST_CASE("a track logs how asking failed, beyond its last observations") {
     };
     record(0s, std::unexpected(Failure{Reason::reset, "ask", "n:1", ""}));
     for (std::size_t i = 1; i <= Track<bool>::depth; ++i) record(seconds(i), true);
-    const auto told = track.failures().last_hour(after(10s));
+    const auto told = track.timeline().failures().last_hour(after(10s));
     REQUIRE(told.size() == 1);
     CHECK(told[0].reason == Reason::reset);
 }

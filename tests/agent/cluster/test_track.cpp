@@ -107,10 +107,10 @@ TEST_CASE("a copy of a track keeps its answers and failures while the track goes
     track.record(answered_at(2s, refused()));
     track.record(answered_at(3s, false));
     CHECK(!track.failing_since());
-    CHECK(track.failures().last_hour(second(3)).at(0).times == 2);
+    CHECK(track.timeline().failures().last_hour(second(3)).at(0).times == 2);
     CHECK(copy.last_answer() == nullptr);
     CHECK(copy.failing_since() == second(1));
-    CHECK(copy.failures().last_hour(second(3)).at(0).times == 1);
+    CHECK(copy.timeline().failures().last_hour(second(3)).at(0).times == 1);
 }
 
 }  // namespace test_track

@@ -75,7 +75,7 @@ TEST_CASE("a role has not stopped if a master leads that is not watched") {
 TEST_CASE("without any Broker, their tier has stopped") {
     Scene scene;
     scene.at(1s).all_is_well().view().druid->brokers.clear();
-    scene.fails_balancer(Reason::refused).fails_router("r1", Reason::refused);
+    scene.at(2s).fails_balancer(Reason::refused).fails_router("r1", Reason::refused);
     scene.view().zookeeper->record_announcements(scene.answer(cluster::Announcements{
         {{.role = "HISTORICAL", .host = "h1", .plaintext_port = 8083}}, Scene::node("zk1")}));
     CHECK(of(scene, "broker") == -1);

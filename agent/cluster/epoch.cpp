@@ -1,0 +1,21 @@
+#include "cluster/epoch.hpp"
+
+namespace druidwatch::cluster {
+
+void Timeline::add(const Failure* failure, Instant asked, Instant ended) {
+    is_late_ = !failure && ended.mono - asked.mono >= freeze_after;
+    if (is_late_) freeze_ = Epoch(ended.mono);
+    if (!failure) {
+        failing_since_.reset();
+        was_accepted_ = false;
+        return;
+    }
+    const auto reason = failure->reason;
+    was_accepted_ = failure->was_accepted || (was_accepted_ && reason == Reason::timed_out);
+    if (!failing_since_) failing_since_ = asked.mono;
+    if (reason == Reason::refused) restart_ = Epoch(ended.mono);
+    if (reason == Reason::timed_out || reason == Reason::unreachable) silence_ = Epoch(ended.mono);
+    failures_.note(reason, ended);
+}
+
+}  // namespace druidwatch::cluster
