@@ -18,7 +18,7 @@ include(cmake/embed.cmake)
 option(DRUIDWATCH_TESTS "Build the tests and benchmarks" ON)
 
 # Floors of ARCHITECTURE.md, from the ground up: a room links only what stands below it.
-druidwatch_room(base agent/base LINK fmt::fmt)
+druidwatch_room(base agent/base LINK fmt::fmt Boost::json)
 druidwatch_room(config agent/config SELDOM NEEDS base LINK yaml-cpp Boost::url)
 druidwatch_room(cluster agent/cluster NEEDS config)
 druidwatch_room(net agent/net NEEDS config

@@ -12,7 +12,7 @@ using invariants::State;
 /// A judgement about an agent, with what the catalog says about the alert.
 Judgement about(const std::string& agent, std::string_view name, bool is_violated) {
     const auto& alert = invariants::agent_alert(name);
-    return {.key = {.tier = "agent", .name = std::string(name), .node = agent},
+    return {.key = {.tier = Tier::agent, .name = std::string(name), .node = agent},
             .severity = alert.severity,
             .hold = alert.hold,
             .state = is_violated ? State::violated : State::holds,

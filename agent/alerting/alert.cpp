@@ -28,7 +28,7 @@ void sort_worst_first(std::vector<Alert>& alerts) {
 }
 
 bool is_watchdog(const Alert& alert) {
-    return alert.key.tier == "agent" && alert.key.name == "Watchdog";
+    return alert.key.tier == Tier::agent && alert.key.name == "Watchdog";
 }
 
 bool fires_without_proof(const Alert& alert) {
@@ -39,7 +39,7 @@ LabelSet labels_of(const Alert& alert) {
     LabelSet labels{
         {"alertname", invariants::alert_name(alert.key.name)},
         {"severity", std::string(invariants::name_of(alert.severity))},
-        {"tier", alert.key.tier},
+        {"tier", std::string(name_of(alert.key.tier))},
     };
     if (!alert.key.cluster.empty()) labels.emplace("druid_cluster", alert.key.cluster);
     if (!alert.key.node.empty()) labels.emplace("node", alert.key.node);

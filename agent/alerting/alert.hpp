@@ -14,12 +14,13 @@ namespace druidwatch::alerting {
 /// Identifies an alert. `cluster` is empty for an alert about the agent itself.
 struct AlertKey {
     std::string cluster;
-    std::string tier;
+    Tier tier{};
     std::string name;  ///< as in the catalog, without the prefix DruidHa
     std::string node;  ///< empty if the alert is about the whole tier
 
     auto operator<=>(const AlertKey&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(AlertKey, (), (cluster, tier, name, node))
 
 /// Labels of an alert and their values.
 using LabelSet = std::map<std::string, std::string>;

@@ -17,8 +17,8 @@ using invariants::State;
 using invariants::Verdict;
 using invariants::Verdicts;
 
-constexpr InvariantId unreachable{"cluster", "Unreachable"};
-constexpr InvariantId target_unknown{"agent", "TargetUnknown"};
+constexpr InvariantId unreachable{Tier::cluster, "Unreachable"};
+constexpr InvariantId target_unknown{Tier::agent, "TargetUnknown"};
 
 /// Whether any verdict is violated; if `node` is given, only the verdict of that node counts.
 bool is_violated(const JudgedInvariant& judged, std::string_view node = {}) {

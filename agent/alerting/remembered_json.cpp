@@ -30,7 +30,7 @@ AlertState state_of(std::string_view name) {
 
 Alert read_alert(const json::object& object) {
     Alert alert{.key = {.cluster = text(object.at("cluster")),
-                        .tier = text(object.at("tier")),
+                        .tier = parse_tier(text(object.at("tier"))).value(),
                         .name = text(object.at("name")),
                         .node = text(object.at("node"))}};
     alert.severity =
@@ -58,7 +58,7 @@ Alert read_alert(const json::object& object) {
 std::string to_json(const RememberedAlert& remembered) {
     const auto& alert = remembered.alert;
     json::object object{{"cluster", alert.key.cluster},
-                        {"tier", alert.key.tier},
+                        {"tier", name_of(alert.key.tier)},
                         {"name", alert.key.name},
                         {"node", alert.key.node},
                         {"severity", invariants::name_of(alert.severity)},

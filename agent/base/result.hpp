@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include <boost/describe.hpp>
+
 namespace druidwatch {
 
 /// Why a question got no usable answer. `cluster::reach_of` says what that means for the node.
@@ -22,6 +24,8 @@ enum class Reason {
     protocol,        ///< the answer could not be understood
     too_large,       ///< the answer has more bytes than the limit
 };
+BOOST_DESCRIBE_ENUM(Reason, refused, unreachable, timed_out, reset, closed, exhausted, starting_up,
+                    tls, authentication, not_allowed, unavailable, protocol, too_large)
 
 inline constexpr Reason all_reasons[] = {
     Reason::refused,        Reason::unreachable, Reason::timed_out,   Reason::reset,
@@ -48,6 +52,7 @@ struct Failure {
 
     bool operator==(const Failure&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Failure, (), (reason, attempted, target, answer, http_status, was_accepted))
 
 /// "new session on zk1:2181: timed out after 2 s".
 std::string to_string(const Failure& failure);

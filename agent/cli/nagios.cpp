@@ -50,7 +50,7 @@ void add(Findings& findings, const alerting::Judgement& judgement, bool in_maint
     // One round does not prove that a cluster is down. If no node answered, the reason can also be
     // the network of this machine.
     const bool is_unreachable =
-        judgement.key.tier == "cluster" && judgement.key.name == "Unreachable";
+        judgement.key.tier == Tier::cluster && judgement.key.name == "Unreachable";
     if (judgement.state == State::unknown || is_unreachable) {
         add_unknown(findings, judgement);
         return;

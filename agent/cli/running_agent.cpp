@@ -73,14 +73,13 @@ std::string recording_folder(const std::optional<config::Storage>& storage) {
 }
 
 std::unique_ptr<recording::RecordingThread> recording_of(
-    const std::optional<config::Storage>& storage, const watch::SnapshotBoard& board,
-    const net::Log& log) {
+    const std::optional<config::Storage>& storage, const net::Log& log) {
     const auto folder = recording_folder(storage);
     if (folder.empty()) return nullptr;
     return std::make_unique<recording::RecordingThread>(
         recording::RecordingThread::Settings{folder,
                                              static_cast<std::uint64_t>(storage->recording_size)},
-        board, log);
+        log);
 }
 
 std::optional<std::filesystem::path> login_memory_of(const Options& options,
@@ -116,7 +115,7 @@ class RunningAgent {
     std::unique_ptr<alerting::Heartbeat> heartbeat_of(const watch::Settings& settings);
     void await_hangup();
     std::unique_ptr<exporters::WebServer> serve();
-    std::function<bool()> watch_recording() const;
+    watch::Listeners listeners();
     std::shared_ptr<probes::LoginMemory> remembered_logins();
     std::string status() const { return "watching; page: " + options_.page_url + "/"; }
 
@@ -161,20 +160,14 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const net::L
           history::ArchiveSettings{settings_->config.storage, agent_name(options),
                                    std::string(version())},
           system_now, log)),
-      recording_(recording_of(settings_->config.storage, board_, log)),
+      recording_(recording_of(settings_->config.storage, log)),
       loop_(system_now, log),
       probes_(std::make_shared<exporters::ProbeRunner>(settings_->config, settings_->secrets,
                                                        agent_info(options))),
       web_(serve()),
       alertmanagers_(loop_, http_, agent_links(options)),
       heartbeat_(heartbeat_of(*settings_)),
-      conductor_(
-          loop_, http_, settings_, agent_info(options), board_,
-          {.alertmanagers = &alertmanagers_,
-           .heartbeat = heartbeat_.get(),
-           .remember = [this](const auto& alerts) { archive_->remember(documents_of(alerts)); },
-           .archive = archive_.get(),
-           .is_recording_written = watch_recording()}) {
+      conductor_(loop_, http_, settings_, agent_info(options), board_, listeners()) {
     probes_->use_settings(settings_);
     set_alertmanagers(*settings_);
     conductor_.restore(remembered_alerts(*archive_, loop_.now().wall));
@@ -191,9 +184,17 @@ std::shared_ptr<probes::LoginMemory> RunningAgent::remembered_logins() {
     return logins;
 }
 
-std::function<bool()> RunningAgent::watch_recording() const {
-    if (!recording_) return nullptr;
-    return [this] { return recording_->is_written(); };
+watch::Listeners RunningAgent::listeners() {
+    watch::Listeners all{
+        .alertmanagers = &alertmanagers_,
+        .heartbeat = heartbeat_.get(),
+        .remember = [this](const auto& alerts) { archive_->remember(documents_of(alerts)); },
+        .archive = archive_.get()};
+    if (recording_) {
+        all.record = std::bind_front(&recording::RecordingThread::add, recording_.get());
+        all.is_recording_written = [this] { return recording_->is_written(); };
+    }
+    return all;
 }
 
 /// Starts the web server. This must happen before anything is spawned on the loop, because it may

@@ -216,7 +216,7 @@ std::vector<NamedAlert> all_alerts() {
                           std::string(name_of(alert.severity)), alert.name != "Watchdog"});
     }
     for (const auto& row : invariants::catalog()) {
-        alerts.push_back({invariants::alert_name(row.id.name), std::string(row.id.tier),
+        alerts.push_back({invariants::alert_name(row.id.name), std::string(name_of(row.id.tier)),
                           std::string(name_of(row.severity)), row.of_a_node});
     }
     return alerts;

@@ -52,19 +52,16 @@ void learn(std::list<Node>& nodes, const Announcements& all, const SameHost& sam
 }
 
 void learn_roles(std::list<Master>& masters, const Announcements& all, Monotonic now) {
-    for (const auto& announced : all.processes) {
-        const auto role = master_role(announced);
-        for (auto& master : masters) {
-            if (!role || !master.role(*role) || !is_announced_as(master, announced)) continue;
-            master.role(*role)->announced_at = now;
-        }
-    }
-    // A master that comes back announces one role after the other. So the time while it was gone
-    // does not count.
     for (auto& master : masters) {
-        if (!master.unannounced_since) continue;
-        for (auto& answers : master.roles) {
-            if (answers && answers->announced_at) answers->announced_at = now;
+        for (const auto role : master.role_list()) {
+            auto& until = master.role_announced_until[static_cast<std::size_t>(role)];
+            // A master that comes back announces one role after the other. So the time while it was
+            // gone does not count.
+            if (announces_role(master, role, all) || (until && master.unannounced_since)) {
+                until = Monotonic::max();
+            } else if (until) {
+                until = std::min(*until, now);
+            }
         }
     }
 }
@@ -72,7 +69,7 @@ void learn_roles(std::list<Master>& masters, const Announcements& all, Monotonic
 }  // namespace
 
 std::string_view announced_name(Role role) {
-    return role == Role::coordinator ? "COORDINATOR" : "OVERLORD";
+    return Master::kind.announced_as[static_cast<std::size_t>(role)];
 }
 
 std::optional<Role> master_role(const Announcement& announced) {
@@ -91,15 +88,15 @@ std::vector<std::string> names_of(const Announcement& announced) {
     return names;
 }
 
-bool is_of_kind(const Announcement& announced, const Master&) {
-    return master_role(announced).has_value();
-}
-bool is_of_kind(const Announcement& announced, const Broker&) { return announced.role == "BROKER"; }
-bool is_of_kind(const Announcement& announced, const Router&) { return announced.role == "ROUTER"; }
-
 bool is_announced_as(const Process& process, const Announcement& announced) {
     return std::ranges::any_of(names_of(announced),
                                [&](const auto& name) { return process.has_announced_name(name); });
+}
+
+bool announces_role(const Process& process, Role role, const Announcements& all) {
+    return std::ranges::any_of(all.processes, [&](const auto& announced) {
+        return master_role(announced) == role && is_announced_as(process, announced);
+    });
 }
 
 std::optional<bool> leads_to(const Process& process, const Announcement& announced,
@@ -114,10 +111,8 @@ std::optional<bool> leads_to(const Process& process, const Announcement& announc
 
 void learn_names(DruidView& view, const Announcements& announced, const SameHost& same_host,
                  Monotonic now) {
-    learn(view.masters, announced, same_host, now);
+    for_each_process_kind(view, [&](auto& nodes) { learn(nodes, announced, same_host, now); });
     learn_roles(view.masters, announced, now);
-    learn(view.brokers, announced, same_host, now);
-    learn(view.routers, announced, same_host, now);
 }
 
 }  // namespace druidwatch::cluster

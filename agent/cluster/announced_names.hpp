@@ -24,11 +24,14 @@ std::optional<Role> master_role(const Announcement& announced);
 /// host:port of each open port, the TLS port first.
 std::vector<std::string> names_of(const Announcement& announced);
 
-bool is_of_kind(const Announcement& announced, const Master&);
-bool is_of_kind(const Announcement& announced, const Broker&);
-bool is_of_kind(const Announcement& announced, const Router&);
+template <class Node>
+bool is_of_kind(const Announcement& announced, const Node&) {
+    return !announced.role.empty() &&
+           std::ranges::count(Node::kind.announced_as, announced.role) > 0;
+}
 
 bool is_announced_as(const Process& process, const Announcement& announced);
+bool announces_role(const Process& process, Role role, const Announcements& all);
 
 /// Whether the node's URL leads to the announced process; nullopt while a host name is still looked
 /// up. That is so even if the ports differ: until the agent knows the address of the process, it

@@ -3,8 +3,8 @@
 #include <set>
 
 #include "cluster/connect_uri.hpp"
-#include "cluster/druid_nodes.hpp"
 #include "cluster/every_track.hpp"
+#include "cluster/node_list.hpp"
 
 namespace druidwatch::cluster {
 namespace {
@@ -19,35 +19,6 @@ bool is_localhost_elsewhere(const ConnectUri& uri, const DruidView& druid) {
                const auto asked = endpoint_of_url(master.url);
                return asked && !is_loopback(asked->host);
            });
-}
-
-ZooKeeperView empty_zookeeper(const config::ZooKeeper& zookeeper, const config::Global& global) {
-    const auto& poll = global.poll;
-    const auto timeout = global.poll_timeout;
-    ZooKeeperView view;
-    view.base_path = zookeeper.base_path;
-    // The members are asked for a new session one after the other, so each waits for a whole round.
-    const auto round =
-        poll.zookeeper_session.interval * static_cast<int>(zookeeper.ensemble.size());
-    for (const auto& member : zookeeper.ensemble) {
-        view.members.push_back(
-            {.node = to_string(member),
-             .new_session = Track<NewSession>(round, timeout),
-             .ruok = Track<bool>(poll.zookeeper_member.interval, timeout),
-             .state = Track<ServerState>(poll.zookeeper_member.interval, timeout),
-             .membership = Track<Membership>(membership_interval, timeout)});
-    }
-    view.config_node = Track<Membership>(membership_interval, timeout);
-    view.max_outstanding = zookeeper.max_outstanding_requests;
-    view.max_latency = zookeeper.max_latency;
-    view.has_oracle = zookeeper.oracle;
-    for (auto& latch : view.latches) latch.track = Track<Latch>(latch_interval, timeout);
-    view.announcements = Track<Announcements>(latch_interval, timeout);
-    return view;
-}
-
-Track<DatabaseState> endpoint_track(const config::Global& global) {
-    return Track<DatabaseState>(global.poll.database_endpoint.interval, global.poll_timeout);
 }
 
 /// The connectURIs of the masters that answer now. A master that was removed may have an old one.
@@ -69,7 +40,8 @@ std::optional<DatabaseEndpoint> endpoint_of(const std::string& connect_uri, cons
     DatabaseEndpoint endpoint{
         .choice = uri->choice, .told_by_druid = true, .database = uri->database};
     for (const auto& host : uri->hosts) {
-        endpoint.hosts.push_back({.node = to_string(host), .state = endpoint_track(global)});
+        endpoint.hosts.push_back({.node = to_string(host)});
+        set_intervals(endpoint.hosts.back(), std::tie(checks::database_endpoint), global);
     }
     return endpoint;
 }
@@ -77,24 +49,6 @@ std::optional<DatabaseEndpoint> endpoint_of(const std::string& connect_uri, cons
 bool is_same_place(const DatabaseEndpoint& a, const DatabaseEndpoint& b) {
     return a.choice == b.choice && a.database == b.database &&
            std::ranges::equal(a.hosts, b.hosts, {}, &DatabaseNode::node, &DatabaseNode::node);
-}
-
-MetadataView empty_metadata(const config::MetadataStore& store, const config::Global& global) {
-    const auto track = Track<DatabaseState>(global.poll.database.interval, global.poll_timeout);
-    MetadataView view;
-    for (const auto& node : store.nodes) {
-        view.nodes.push_back({.node = to_string(node.endpoint), .state = track});
-    }
-    if (store.endpoint) {
-        view.endpoint = DatabaseEndpoint{.hosts = {{.node = to_string(store.endpoint->endpoint),
-                                                    .state = endpoint_track(global)}}};
-    }
-    view.max_lag_time = store.max_lag_time;
-    view.max_lag_bytes = store.max_lag_bytes;
-    view.max_retained = store.max_retained_bytes;
-    if (!store.druid_user.empty())
-        view.druid_user = {.name = store.druid_user, .is_configured = true};
-    return view;
 }
 
 }  // namespace
@@ -107,15 +61,6 @@ std::string ClusterView::host_of(const std::string& node) const {
     return same == same_hosts.end() ? host : same->second;
 }
 
-ClusterView empty_view(const config::Cluster& cluster, const config::Global& global, Instant now) {
-    ClusterView view{
-        .name = cluster.name, .failover_budget = global.failover_budget, .started = now};
-    if (cluster.zookeeper) view.zookeeper = empty_zookeeper(*cluster.zookeeper, global);
-    if (cluster.metadata_store) view.metadata = empty_metadata(*cluster.metadata_store, global);
-    if (cluster.druid) view.druid = configured_druid(*cluster.druid, global);
-    return view;
-}
-
 milliseconds session_timeout(const ClusterView& view) {
     const auto told = view.druid ? view.druid->session_timeout() : std::nullopt;
     return told.value_or(30s);
@@ -125,8 +70,7 @@ milliseconds failover_budget(const ClusterView& view) {
     return view.failover_budget.value_or(session_timeout(view) + 5s);
 }
 
-bool follow_connect_uri(ClusterView& view, const config::Global& global,
-                        const std::function<void()>& before_change) {
+bool follow_connect_uri(ClusterView& view, const config::Global& global) {
     if (!view.metadata || !view.druid) return false;
     auto& endpoint = view.metadata->endpoint;
     if (endpoint && !endpoint->told_by_druid) return false;
@@ -136,7 +80,7 @@ bool follow_connect_uri(ClusterView& view, const config::Global& global,
     if (endpoint.has_value() == told.has_value() && (!told || is_same_place(*endpoint, *told))) {
         return false;
     }
-    before_change();
+
     endpoint = std::move(told);
     return true;
 }
@@ -161,6 +105,15 @@ std::optional<Monotonic> next_staleness(const ClusterView& view, Monotonic now) 
         if (at && *at >= now && (!next || *at < *next)) next = *at + 1ms;
     });
     return next;
+}
+
+const ClusterView& view_of_all_tables() {
+    static const auto view = [] {
+        ClusterView all{.zookeeper = ZooKeeperView(), .druid = DruidView()};
+        all.metadata.emplace().endpoint.emplace();
+        return all;
+    }();
+    return view;
 }
 
 }  // namespace druidwatch::cluster

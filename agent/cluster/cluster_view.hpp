@@ -18,7 +18,7 @@ namespace druidwatch::cluster {
 /// A host on which every watched node was down, with nodes of several tiers.
 struct LostHost {
     struct Node {
-        std::string tier;
+        Tier tier;
         std::string node;
     };
 
@@ -52,6 +52,12 @@ struct ClusterView {
 /// Creates the view of the configured nodes, before any of them has been asked.
 ClusterView empty_view(const config::Cluster& cluster, const config::Global& global, Instant now);
 
+/// Changes the view of the cluster `was` into that of `is`, after a reload. A node that stays (same
+/// name and tier) keeps all that is known of it. Discovered nodes stay if discovery works by the
+/// same means. What belongs to another ZooKeeper tree or another kind of database is dropped.
+void reconfigure(ClusterView& view, const config::Cluster& was, const config::Cluster& is,
+                 const config::Global& global);
+
 /// How long a role may stay without a leader: as configured, or else Druid's session timeout plus 5
 /// s.
 milliseconds failover_budget(const ClusterView& view);
@@ -61,9 +67,8 @@ milliseconds session_timeout(const ClusterView& view);
 
 /// Makes the address in Druid's connectURI the endpoint of the metadata store, unless the
 /// configuration names one. There is none if the masters disagree, or if the agent can't ask that
-/// address. Calls `before_change` if the endpoint changes, and returns true then.
-bool follow_connect_uri(ClusterView& view, const config::Global& global,
-                        const std::function<void()>& before_change);
+/// address. Returns true if the endpoint has changed.
+bool follow_connect_uri(ClusterView& view, const config::Global& global);
 
 /// Takes Druid's database user from the first master that tells it, unless the configuration names
 /// one.

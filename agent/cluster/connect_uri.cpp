@@ -23,7 +23,7 @@ constexpr std::array schemes{Scheme{"jdbc:postgresql:", Driver::postgresql},
 constexpr std::array<std::string_view, 5> modes{
     "replication:", "loadbalance:", "sequential:", "aurora:", "failover:"};
 
-constexpr std::uint16_t port_of(Driver driver) {
+constexpr std::uint16_t port_in(Driver driver) {
     return driver == Driver::postgresql ? 5432 : 3306;
 }
 
@@ -112,7 +112,7 @@ std::optional<ConnectUri> parse_connect_uri(std::string_view uri) {
         schemes, [&](const Scheme& known) { return uri.starts_with(known.name); });
     if (scheme == schemes.end()) return {};
     ConnectUri read{.driver = scheme->driver};
-    const auto usual = port_of(read.driver);
+    const auto usual = port_in(read.driver);
     uri.remove_prefix(scheme->name.size());
     const auto mode = std::ranges::find_if(modes, [&](auto name) { return uri.starts_with(name); });
     if (mode != modes.end()) uri.remove_prefix(mode->size());

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/describe.hpp>
+
 #include "base/time.hpp"
 #include "cluster/gtid_set.hpp"
 #include "cluster/log_positions.hpp"
@@ -14,6 +16,7 @@
 namespace druidwatch::cluster {
 
 enum class Product { postgresql, mysql, mariadb };
+BOOST_DESCRIBE_ENUM(Product, postgresql, mysql, mariadb)
 
 /// What a standby tells about one stream of changes that it receives and applies. PostgreSQL has
 /// one stream, MySQL and MariaDB have one per channel.
@@ -45,6 +48,9 @@ struct Channel {
 
     bool operator==(const Channel&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Channel, (),
+                      (name, receives, is_new, applies, paused, status, timeline, last_message_age,
+                       behind, source_host, source_port, client_name, slot))
 
 /// The channel of a reader of Aurora, which reads what the writer has stored. `behind`: seconds;
 /// less than 0 if that is unknown.
@@ -62,6 +68,7 @@ struct ReplicationClient {
 
     bool operator==(const ReplicationClient&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(ReplicationClient, (), (name, address, slot, state, sync_state, replay))
 
 /// A replication slot of PostgreSQL.
 struct Slot {
@@ -72,6 +79,7 @@ struct Slot {
 
     bool operator==(const Slot&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Slot, (), (name, active, lost, retained))
 
 /// How commits wait for standbys: by PostgreSQL's synchronous_standby_names, or by MySQL's
 /// semi-synchronous replication.
@@ -89,6 +97,8 @@ struct SynchronousCommits {
 
     bool operator==(const SynchronousCommits&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(SynchronousCommits, (),
+                      (configured, waiting, longest_wait, acknowledging, acknowledged, degraded))
 
 /// What one node tells about its group, whose nodes decide together who may write: MySQL's Group
 /// Replication, or Galera.
@@ -109,6 +119,9 @@ struct Group {
 
     bool operator==(const Group&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Group, (),
+                      (id, view, size, reachable, quorum, multi_primary, state, name, members,
+                       writes_alone))
 
 /// The answer of one database node to the agent's node statement.
 ///
@@ -164,6 +177,12 @@ struct DatabaseState {
 
     bool operator==(const DatabaseState&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(DatabaseState, (),
+                      (product, version, standby, writable, lineage, identity, timeline, address,
+                       current, received, replayed, executed, applied, written, errant, channels,
+                       stopped_channels, delay, restored_segment, clients, slots, slot_limit,
+                       synchronous, group, flow_paused, hidden, druid_sessions, hidden_sessions,
+                       may_have_clients))
 
 /// Whether both answers come from one server that has two names. PostgreSQL's identity is the
 /// lineage and the start time. Where a role may not read the lineage, the time must be enough.

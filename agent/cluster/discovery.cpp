@@ -7,47 +7,23 @@
 namespace druidwatch::cluster {
 namespace {
 
-// What differs between masters, Brokers and Routers.
-
-bool answers(const Master& master, Monotonic now) {
-    return std::ranges::any_of(both_roles, [&](Role role) {
-        return master.role(role) && master.role(role)->leads.current(now);
-    });
+template <class Node>
+bool answers(const Node& node, Monotonic now) {
+    return std::ranges::any_of(liveness_checks(node),
+                               [&](const auto* track) { return track->current(now); });
 }
-bool answers(const Broker& broker, Monotonic now) { return broker.ready.current(now); }
-bool answers(const Router& router, Monotonic now) { return router.healthy.current(now); }
 
-// Since when the node does not answer; nullopt while it answers.
-
-std::optional<Monotonic> failing_since(const Master& master) {
-    std::optional<Monotonic> last;
-    for (const auto& role : master.roles) {
-        if (!role) continue;
-        const auto since = role->leads.failing_since();
-        if (!since) return {};
-        last = std::max(last, since);
+template <class Node>
+bool was_asked(const Node& node) {
+    if constexpr (std::same_as<Node, Master>) {
+        if (!node.properties.newest()) return false;  // they have its own name
     }
-    return last;
+    return std::ranges::all_of(liveness_checks(node), &Track<bool>::newest);
 }
-std::optional<Monotonic> failing_since(const Broker& broker) {
-    return broker.ready.failing_since();
-}
-std::optional<Monotonic> failing_since(const Router& router) {
-    return router.healthy.failing_since();
-}
-
-bool was_asked(const Master& master) {
-    return master.properties.newest() && std::ranges::all_of(both_roles, [&](Role role) {
-               return !master.role(role) || master.role(role)->leads.newest();
-           });
-}
-bool was_asked(const Broker& broker) { return broker.ready.newest(); }
-bool was_asked(const Router& router) { return router.healthy.newest(); }
 
 /// Whether there is no answer now, but there may be one soon. If the last answer is too old, the
 /// agent itself had no time to ask. A slow name server makes a question fail as `unreachable`.
-template <class T>
-bool may_only_be_slow(const Track<T>& question, Monotonic now) {
+bool may_only_be_slow(const Track<bool>& question, Monotonic now) {
     const auto* newest = question.newest();
     if (!newest) return false;
     if (newest->answer) {
@@ -57,44 +33,18 @@ bool may_only_be_slow(const Track<T>& question, Monotonic now) {
     return (reason == Reason::timed_out || reason == Reason::unreachable) &&
            now < *question.failing_since() + slow_for;
 }
-bool may_only_be_slow(const Master& master, Monotonic now) {
-    return std::ranges::any_of(both_roles, [&](Role role) {
-        return master.role(role) && may_only_be_slow(master.role(role)->leads, now);
-    });
-}
-bool may_only_be_slow(const Broker& broker, Monotonic now) {
-    return may_only_be_slow(broker.ready, now);
-}
-bool may_only_be_slow(const Router& router, Monotonic now) {
-    return may_only_be_slow(router.healthy, now);
-}
-
-Alias alias_of(const Master& master, std::vector<std::string> leads_to) {
-    Alias alias{master, "master", {}, std::move(leads_to)};
-    std::ranges::copy_if(both_roles, std::back_inserter(alias.roles),
-                         [&](Role role) { return master.role(role) != nullptr; });
+template <class Node>
+ListedNode alias_of(const Node& node, std::vector<std::string> leads_to) {
+    auto alias = as_listed(node);
+    alias.leads_to = std::move(leads_to);
     return alias;
 }
-Alias alias_of(const Broker& broker, std::vector<std::string> leads_to) {
-    return {broker, "broker", {}, std::move(leads_to)};
-}
-Alias alias_of(const Router& router, std::vector<std::string> leads_to) {
-    return {router, "router", {}, std::move(leads_to)};
-}
 
-// Whether a process does what a node did that is gone.
-
-bool does_the_same(const NodeChanges::MasterChange& one, const Master& gone) {
-    return std::ranges::all_of(both_roles, [&](Role role) {
-        return !gone.role(role) || std::ranges::count(one.roles, role) > 0;
-    });
+/// Whether a process does what a node did that is gone. Routers choose Brokers by their service.
+bool does_the_same(const ListedNode& one, const ListedNode& gone) {
+    return one.tier == gone.tier && (one.tier != Tier::broker || one.service == gone.service) &&
+           std::ranges::all_of(gone.roles, [&](Role role) { return one.has(role); });
 }
-bool does_the_same(const Master& one, const Master& gone) {
-    return std::ranges::all_of(
-        both_roles, [&](Role role) { return !gone.role(role) || one.role(role) != nullptr; });
-}
-bool does_the_same(const Process& one, const Broker& gone) { return one.service == gone.service; }
-bool does_the_same(const Process&, const Router&) { return true; }
 
 /// Whether other masters have all roles of this one.
 bool do_others_have_roles(const Master& master, const std::list<Master>& masters) {
@@ -109,24 +59,6 @@ bool do_others_have_roles(const Node&, const std::list<Node>&) {
     return true;  // only masters have roles
 }
 
-Process& process_of(NodeChanges::MasterChange& one) { return one.process; }
-Process& process_of(Process& one) { return one; }
-
-template <class Node>
-std::optional<bool> ended_normally_of(const DruidView& view, const Node& node) {
-    // Kubernetes kills a process 30 s after it has asked it to end, if nobody sets another time.
-    constexpr milliseconds longest_end = 2min;
-    if (!node.unannounced_since || node.service.empty()) return {};  // DNS knows no services
-    const auto failing = failing_since(node);
-    if (!failing) return true;
-    // A process pings ZooKeeper three times in each session timeout. So if it dies, its session
-    // lasts for two thirds of that time at least. The agent learns within 5 s that an announcement
-    // is gone, also from the leading Coordinator.
-    const auto timeout = view.session_timeout().value_or(30s);
-    return *node.unannounced_since - *failing <= timeout / 3 &&
-           *failing - *node.unannounced_since <= longest_end;
-}
-
 /// Finds the known node that has replaced one that is gone. In a rolling update, Kubernetes may
 /// start the new pod before it ends the old one. And a combined master announces its roles one
 /// after the other, so it could not replace anybody when it was found.
@@ -135,7 +67,8 @@ const Node* successor_of(const DruidView& view, const Node& gone, const std::lis
                          const std::vector<std::string>& taken) {
     if (ended_normally(view, gone) == false) return nullptr;
     const auto found = std::ranges::find_if(nodes, [&](const Node& other) {
-        return other.added_at && !other.unannounced_since && does_the_same(other, gone) &&
+        return other.added_at && !other.unannounced_since &&
+               does_the_same(as_listed(other), as_listed(gone)) &&
                std::chrono::abs(*other.added_at - *gone.unannounced_since) <= forgotten_after &&
                std::ranges::count(taken, other.node) == 0;
     });
@@ -148,9 +81,9 @@ const Node* successor_of(const DruidView& view, const Node& gone, const std::lis
 /// another address. Otherwise the agent waits for `forgotten_after`, and then forgets the node only
 /// if two others do the same, or one if the node ended normally. So no alert about an outage ends
 /// by itself.
-template <class Node, class Found>
-void find_forgotten(const DruidView& view, const std::list<Node>& nodes, std::vector<Found>& found,
-                    Monotonic now, NodeChanges& changes) {
+template <class Node>
+void find_forgotten(const DruidView& view, const std::list<Node>& nodes, Monotonic now,
+                    NodeChanges& changes) {
     auto& forgotten = changes.forgotten;
     std::vector<const Node*> gone;
     for (const auto& node : nodes) {
@@ -165,13 +98,13 @@ void find_forgotten(const DruidView& view, const std::list<Node>& nodes, std::ve
         }
     }
     std::ranges::sort(gone, {}, [](const Node* node) { return *node->unannounced_since; });
-    for (auto& one : found) {
-        auto& process = process_of(one);
+    for (auto& process : changes.found) {
         const bool is_new = !process.on_trial && std::ranges::none_of(nodes, [&](const Node& node) {
             return node.node == process.node;
         });
-        const auto replaced = std::ranges::find_if(
-            gone, [&](const Node* node) { return is_new && does_the_same(one, *node); });
+        const auto replaced = std::ranges::find_if(gone, [&](const Node* node) {
+            return is_new && does_the_same(process, as_listed(*node));
+        });
         if (replaced == gone.end()) continue;
         forgotten.push_back((*replaced)->node);
         process.added_at.reset();
@@ -184,7 +117,8 @@ void find_forgotten(const DruidView& view, const std::list<Node>& nodes, std::ve
             continue;
         }
         const auto others = std::ranges::count_if(nodes, [&](const Node& other) {
-            return &other != node && answers(other, now) && does_the_same(other, *node);
+            return &other != node && answers(other, now) &&
+                   does_the_same(as_listed(other), as_listed(*node));
         });
         const auto others_needed = ended_normally(view, *node) == true ? 1 : 2;
         if (others >= others_needed && now - *node->unannounced_since >= forgotten_after) {
@@ -202,12 +136,17 @@ class Search {
 
     NodeChanges run() && {
         changes_.found_at = now_;
-        find_masters();
-        find_new("BROKER", view_.brokers, changes_.brokers);
-        find_new("ROUTER", view_.routers, changes_.routers);
-        leave_out(view_.masters, changes_.masters);
-        leave_out(view_.brokers, changes_.brokers);
-        leave_out(view_.routers, changes_.routers);
+        find_changed_roles();
+        for_each_process_kind(view_, [&]<class Node>(const std::list<Node>& nodes) {
+            for (const auto role : Node::kind.announced_as) {
+                if (!role.empty()) find_new(role, nodes);
+            }
+        });
+        for_each_process_kind(view_, [&](const auto& nodes) {
+            find_forgotten(view_, nodes, now_, changes_);
+            end_trials(nodes);
+            if (changes_.names_compared) find_aliases(nodes);
+        });
         return std::move(changes_);
     }
 
@@ -221,7 +160,10 @@ class Search {
 
     template <class Node>
     bool may_answer_soon(const Node& node) const {
-        return !was_asked(node) || may_only_be_slow(node, now_);
+        return !was_asked(node) ||
+               std::ranges::any_of(liveness_checks(node), [&](const auto* track) {
+                   return may_only_be_slow(*track, now_);
+               });
     }
 
     template <class Node>
@@ -254,8 +196,7 @@ class Search {
     }
 
     template <class Node>
-    void find_new(std::string_view role, const std::list<Node>& nodes,
-                  std::vector<Process>& found) {
+    void find_new(std::string_view role, const std::list<Node>& nodes) {
         const bool some_stand_for_others = std::ranges::any_of(nodes, &Node::may_be_another);
         // All processes of the first whole list were there before. Until then, the agent may know
         // only the leader.
@@ -264,7 +205,10 @@ class Search {
         for (const auto& announced : all_.processes) {
             if (announced.role != role) continue;
             auto process = process_of(announced, tls_);
-            if (!process || std::ranges::count(found, process->node, &Process::node) > 0) continue;
+            const auto is_it = [&](const ListedNode& one) {
+                return one.tier == Node::kind.tier && one.node == process->node;
+            };
+            if (!process || std::ranges::any_of(changes_.found, is_it)) continue;
             const bool was_out_of_reach = is_out_of_reach(process->node) && !do_names_work(nodes);
             if (some_stand_for_others && was_out_of_reach) continue;
             const auto place = place_of(announced, nodes);
@@ -272,55 +216,40 @@ class Search {
             process->on_trial = place == Place::on_trial;
             if (!is_first_list) process->added_at = now_;
             if (place != Place::is_new) changes_.names_compared = false;
-            if (place != Place::unclear) found.push_back(*std::move(process));
+            if (place != Place::unclear)
+                changes_.found.push_back({*process, Node::kind.tier, announced_roles(*process)});
         }
     }
 
     std::vector<Role> announced_roles(const Process& process) const {
         std::vector<Role> roles;
         for (const auto role : both_roles) {
-            const bool has_it = std::ranges::any_of(all_.processes, [&](const auto& announced) {
-                return master_role(announced) == role && is_announced_as(process, announced);
-            });
-            if (has_it) roles.push_back(role);
+            if (announces_role(process, role, all_)) roles.push_back(role);
         }
         return roles;
     }
 
-    bool was_announced_lately(const RoleAnswers& role) const {
-        return role.announced_at && now_ - *role.announced_at < role_forgotten_after;
+    bool was_announced_lately(const Master& master, Role role) const {
+        return master.role_announced_until[static_cast<std::size_t>(role)] >
+               now_ - role_forgotten_after;
     }
 
     /// Gives each master the roles that it announces, whatever the configuration says. If a master
     /// does not have a role, it may forward questions about this role to another master, so its
     /// answers do not count. If the announcements are not complete, no role is taken away.
-    void find_masters() {
+    void find_changed_roles() {
         for (const auto& master : view_.masters) {
             auto roles = announced_roles(master);
             const bool is_announced = !roles.empty();
             for (const auto role : both_roles) {
                 const auto* known = master.role(role);
-                const bool stays = known && (!all_.whole || was_announced_lately(*known));
+                const bool stays = known && (!all_.whole || was_announced_lately(master, role));
                 if (stays && std::ranges::count(roles, role) == 0) roles.push_back(role);
             }
-            const bool as_thought = std::ranges::all_of(both_roles, [&](Role role) {
-                return (master.role(role) != nullptr) == (std::ranges::count(roles, role) > 0);
-            });
-            if (is_announced && !as_thought) changes_.masters.push_back({master, std::move(roles)});
+            std::ranges::sort(roles);
+            if (is_announced && roles != master.role_list())
+                changes_.found.push_back({master, Tier::master, std::move(roles)});
         }
-        std::vector<Process> found;
-        for (const auto role : both_roles) find_new(announced_name(role), view_.masters, found);
-        for (auto& process : found) {
-            auto roles = announced_roles(process);
-            changes_.masters.push_back({std::move(process), std::move(roles)});
-        }
-    }
-
-    template <class Node, class Found>
-    void leave_out(const std::list<Node>& nodes, std::vector<Found>& found) {
-        find_forgotten(view_, nodes, found, now_, changes_);
-        end_trials(nodes);
-        if (changes_.names_compared) find_aliases(nodes);
     }
 
     template <class Node>
@@ -414,7 +343,7 @@ bool may_be_virtual_hosts(const Endpoint& one, const Endpoint& other) {
 void take_roles(const Master& stays, const Master& goes, NodeChanges& changes) {
     const auto is_new = [&](Role role) { return goes.role(role) && !stays.role(role); };
     if (std::ranges::none_of(both_roles, is_new)) return;
-    changes.masters.push_back({stays, {std::begin(both_roles), std::end(both_roles)}});
+    changes.found.push_back({stays, Tier::master, {std::begin(both_roles), std::end(both_roles)}});
 }
 void take_roles(const Process&, const Process&, NodeChanges&) {}  // others have no roles
 
@@ -468,19 +397,24 @@ bool is_any_missing(const DruidView& view, Monotonic now) {
         const auto since = failing_since(node);
         return since && now - *since < 5min;
     };
-    return std::ranges::any_of(view.masters, is_missing) ||
-           std::ranges::any_of(view.brokers, is_missing) ||
-           std::ranges::any_of(view.routers, is_missing);
+    bool any = false;
+    for_each_process_kind(
+        view, [&](const auto& nodes) { any |= std::ranges::any_of(nodes, is_missing); });
+    return any;
 }
 
-std::optional<bool> ended_normally(const DruidView& view, const Master& master) {
-    return ended_normally_of(view, master);
-}
-std::optional<bool> ended_normally(const DruidView& view, const Broker& broker) {
-    return ended_normally_of(view, broker);
-}
-std::optional<bool> ended_normally(const DruidView& view, const Router& router) {
-    return ended_normally_of(view, router);
+std::optional<bool> ended_normally(const DruidView& view, const Process& node,
+                                   std::optional<Monotonic> failing) {
+    // Kubernetes kills a process 30 s after it has asked it to end, if nobody sets another time.
+    constexpr milliseconds longest_end = 2min;
+    if (!node.unannounced_since || node.service.empty()) return {};  // DNS knows no services
+    if (!failing) return true;
+    // A process pings ZooKeeper three times in each session timeout. So if it dies, its session
+    // lasts for two thirds of that time at least. The agent learns within 5 s that an announcement
+    // is gone, also from the leading Coordinator.
+    const auto timeout = view.session_timeout().value_or(30s);
+    return *node.unannounced_since - *failing <= timeout / 3 &&
+           *failing - *node.unannounced_since <= longest_end;
 }
 
 NodeChanges find_changes(const DruidView& view, const Announcements& announced,
@@ -490,9 +424,8 @@ NodeChanges find_changes(const DruidView& view, const Announcements& announced,
 
 NodeChanges find_doubles(const DruidView& view, const SameHost& same_host) {
     NodeChanges changes;
-    find_doubles_among(view.masters, same_host, changes);
-    find_doubles_among(view.brokers, same_host, changes);
-    find_doubles_among(view.routers, same_host, changes);
+    for_each_process_kind(
+        view, [&](const auto& nodes) { find_doubles_among(nodes, same_host, changes); });
     return changes;
 }
 

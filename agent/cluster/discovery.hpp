@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/announced_names.hpp"
-#include "cluster/node_changes.hpp"
+#include "cluster/node_list.hpp"
 
 namespace druidwatch::cluster {
 
@@ -32,9 +32,12 @@ bool is_localhost_elsewhere(const Announcement& announced, std::string_view told
 /// update: it removed its announcement itself, and then stopped answering. If it crashes, its
 /// announcement stays until the end of ZooKeeper's session timeout; with Kubernetes' discovery, as
 /// long as its pod. nullopt if that is not known: DNS also drops the address of a pod that crashed.
-std::optional<bool> ended_normally(const DruidView& view, const Master& master);
-std::optional<bool> ended_normally(const DruidView& view, const Broker& broker);
-std::optional<bool> ended_normally(const DruidView& view, const Router& router);
+std::optional<bool> ended_normally(const DruidView& view, const Process& node,
+                                   std::optional<Monotonic> failing);
+template <class Node>
+std::optional<bool> ended_normally(const DruidView& view, const Node& node) {
+    return ended_normally(view, node, failing_since(node));
+}
 
 /// Whether a process stopped answering less than five minutes ago. Kubernetes may have replaced it,
 /// or does so soon.

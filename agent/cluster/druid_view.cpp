@@ -9,10 +9,6 @@
 
 namespace druidwatch::cluster {
 
-std::string_view name_of(Role role) {
-    return role == Role::coordinator ? "coordinator" : "overlord";
-}
-
 namespace {
 
 /// Masters are asked every second, and need time to answer.
@@ -64,127 +60,8 @@ void note_whether_it_leads(RoleAnswers& answers, const Observation<bool>& observ
 
 }  // namespace
 
-bool same_meaning(const Duties& a, const Duties& b) {
-    return std::ranges::equal(a.groups, b.groups, [](const DutyGroup& x, const DutyGroup& y) {
-        return x.name == y.name && x.period == y.period && x.paused == y.paused;
-    });
-}
-
-std::string_view describe(QueryResult result) {
-    return result == QueryResult::answered ? "answered" : "SQL is switched off";
-}
-
-std::string describe(const RouterBrokers& known) {
-    std::vector<std::string> parts;
-    parts.reserve(known.services.size());
-    for (const auto& [name, brokers] : known.services) {
-        parts.push_back(brokers.empty() ? name + ": no Broker"
-                                        : fmt::format("{}: {}", name, fmt::join(brokers, ", ")));
-    }
-    return parts.empty() ? "no Broker" : fmt::format("{}", fmt::join(parts, "; "));
-}
-
 Monotonic::duration Failover::gap() const {
     return std::max(began.mono - ended.mono, Monotonic::duration{0});
-}
-
-bool Process::has_announced_name(std::string_view name) const {
-    return is_same_address(node, name) ||
-           std::ranges::any_of(also, [&](const auto& one) { return is_same_address(one, name); });
-}
-
-bool Process::is_called(std::string_view name) const {
-    return has_announced_name(name) || (!own_name.empty() && is_same_address(own_name, name));
-}
-
-bool Process::is_at(std::string_view at) const {
-    const auto endpoint = endpoint_of_url(at);
-    return endpoint && is_called(to_string(*endpoint));
-}
-
-bool Master::claims(Role which, Monotonic now) const {
-    const auto* answers = role(which);
-    const auto* leads = answers ? answers->leads.current(now) : nullptr;
-    return leads && *leads;
-}
-
-const PeerWord* Master::reached_by(Monotonic now) const {
-    Unreached unreached;
-    for (const auto& answers : roles) {
-        if (answers) unreached.add(answers->leads);
-    }
-    return unreached.but_reached_by(peer_word, now);
-}
-
-const std::string& Broker::service_name() const {
-    const auto* told = settings.last_answer();
-    return service.empty() && told ? told->answer->service : service;
-}
-
-bool Master::is_several_processes(Monotonic now) const {
-    // An election takes a moment. So it must have led for a while, and go on after the redirect.
-    constexpr milliseconds elected_for = 10s;
-    return std::ranges::any_of(roles, [&](const auto& answers) {
-        if (!answers || !answers->leads_since) return false;
-        const auto* request =
-            answers->request.current(now, Epoch(answers->leads_since->mono + elected_for));
-        return request && request->fate == LeaderRequest::Fate::redirected &&
-               answers->leads.current(now, Epoch(answers->request.newest()->answered.mono));
-    });
-}
-
-bool Master::record_duties(Observation<Duties> observation) {
-    if (observation.answer) {
-        // A master that is elected again forgets its runs. The agent may have missed that if it
-        // could not ask for long.
-        const bool was_watched = duties.evidence(observation.asked.mono) != nullptr;
-        std::vector<DutyProgress> progress;
-        for (const auto& group : observation.answer->groups) {
-            const auto before = std::ranges::find_if(
-                duty_progress, [&](const auto& one) { return one.group.name == group.name; });
-            // The time of a pause does not count.
-            const bool stands = before != duty_progress.end() && !before->group.paused &&
-                                !group.paused && before->group.last_run_end == group.last_run_end &&
-                                (was_watched || !group.last_run_end.empty());
-            progress.push_back({group, stands ? before->moved : observation.answered});
-        }
-        duty_progress = std::move(progress);
-    }
-    return duties.record(std::move(observation));
-}
-
-bool Balancer::record_passage(Observation<bool> observation) {
-    const bool passed = observation.answer && *observation.answer;
-    const bool turned = passages.empty() || passages.front().passed != passed;
-    passages.push_front({observation.answered, passed});
-    if (passages.size() > passages_kept) passages.pop_back();
-    return ready.record(std::move(observation)) || turned;
-}
-
-bool Balancer::record_answerer(Observation<AnsweredBy> observation) {
-    if (observation.answer) {
-        answerers.push_front(observation.answer->broker);
-        if (answerers.size() > passages_kept) answerers.pop_back();
-    }
-    return answered_by.record(std::move(observation));
-}
-
-std::vector<std::string> Router::services_without_broker(Monotonic now) const {
-    const auto* is_healthy = healthy.current(now);
-    if (is_healthy && !*is_healthy) return {"a druid.service"};
-    const auto* known = brokers.current(now);
-    if (!is_healthy || !known) return {};
-    std::vector<std::string> names;
-    for (const auto& one : known->services) {
-        if (one.brokers.empty()) names.push_back(one.name);
-    }
-    return names;
-}
-
-bool Router::knows_no_broker(Monotonic now) const {
-    const auto* known = healthy.current(now) ? brokers.current(now) : nullptr;
-    return known && std::ranges::all_of(known->services,
-                                        [](const auto& one) { return one.brokers.empty(); });
 }
 
 bool DruidView::record_claim(Master& master, Role role, Observation<bool> observation) {

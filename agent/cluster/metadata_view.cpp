@@ -190,6 +190,7 @@ bool MetadataView::record(std::size_t index, Observation<DatabaseState> observat
     auto& node = nodes[index];
     const auto now = observation.answered.mono;
     const auto before = figures_of(node);
+    node.answers.record(observation);
     node.lag = {};
     if (observation.answer) {
         judge_new_channels(node, *observation.answer);

@@ -7,18 +7,24 @@
 #include <vector>
 
 #include "base/shared.hpp"
+#include "cluster/check.hpp"
 #include "cluster/claims.hpp"
 #include "cluster/connect_uri.hpp"
 #include "cluster/database_state.hpp"
 #include "cluster/evidence.hpp"
 #include "cluster/peer_word.hpp"
-#include "cluster/question.hpp"
 #include "cluster/reach.hpp"
 
 namespace druidwatch::cluster {
 
 struct DatabaseNode {
-    std::string node;  ///< host:port as configured
+    std::string node;                ///< host:port as configured
+    Track<DatabaseState> answers{};  ///< as the server gave them
+
+    // What the agent concludes from the answers.
+
+    /// The answers with the node's role in the store, which one answer alone does not show: a
+    /// replica of MySQL says that it accepts writes.
     Track<DatabaseState> state;
     Lag lag{};
     Boxed<PeerWord> peer_word{};
@@ -42,10 +48,6 @@ struct DatabaseNode {
     /// yet.
     bool is_rebuilt = false;
 
-    static constexpr auto questions = std::tuple{
-        Question{"metadata", "node statement", [](auto& node) -> auto& { return node.state; }},
-    };
-
     /// Whether flow control has stopped commits for so long that this is no normal load.
     bool commits_are_stopped() const { return flow_stopped_for >= 5s; }
 
@@ -54,7 +56,27 @@ struct DatabaseNode {
         return Unreached().add(state).but_reached_by(peer_word, now);
     }
 };
-static_assert(members_with_tracks<DatabaseNode>() == 1, "list the new track in `questions`");
+
+namespace checks {
+
+inline constexpr Check<DatabaseNode, DatabaseState> database_node{
+    {.tier = Tier::metadata,
+     .id = "node",
+     .title = "node statement",
+     .interval = &config::Poll::database},
+    stored_in<&DatabaseNode::answers>};
+/// For each host of the endpoint. It has no role, so its answers are its state.
+inline constexpr Check<DatabaseNode, DatabaseState> database_endpoint{
+    {.tier = Tier::metadata,
+     .id = "node",
+     .title = "endpoint",
+     .interval = &config::Poll::database_endpoint},
+    stored_in<&DatabaseNode::state>};
+
+}  // namespace checks
+
+template <>
+inline constexpr auto checks_of<DatabaseNode> = std::tie(checks::database_node);
 
 /// What Druid's JDBC driver connects to: one address, or several that it tries in their order.
 struct DatabaseEndpoint {

@@ -15,6 +15,7 @@ enum class Trigger {
     connection_closed,  ///< asked again because a held connection ended
     word_of_another,    ///< another node told us
 };
+BOOST_DESCRIBE_ENUM(Trigger, poll, watch, connection_closed, word_of_another)
 
 /// One answer of one target, or the failure to get one. What it tells was true at some moment
 /// between `asked` and `answered`.

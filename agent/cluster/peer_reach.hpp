@@ -3,25 +3,9 @@
 #include <map>
 #include <string>
 
-#include "cluster/cluster_view.hpp"
+#include "cluster/every_track.hpp"
 
 namespace druidwatch::cluster {
-
-/// Calls `visit(node)` for every node that a peer may tell about, of whatever kind.
-template <class View, class Visit>
-void for_each_node(View& view, Visit visit) {
-    if (view.zookeeper) {
-        for (auto& member : view.zookeeper->members) visit(member);
-    }
-    if (view.metadata) {
-        for (auto& node : view.metadata->nodes) visit(node);
-    }
-    if (!view.druid) return;
-    for (auto& master : view.druid->masters) visit(master);
-    for (auto& broker : view.druid->brokers) visit(broker);
-    for (auto& balancer : view.druid->balancers) visit(balancer);
-    for (auto& router : view.druid->routers) visit(router);
-}
 
 /// The nodes of a cluster that one peer reaches: host:port, and how long ago the node last answered
 /// the peer.

@@ -17,19 +17,19 @@ namespace druidwatch::cluster {
 template <class T>
 class Track {
   public:
-    static constexpr std::size_t depth = 6;
+    static constexpr std::uint8_t depth = 6;
 
     Track() = default;
     /// `interval` is the usual time between two answers, `timeout` the deadline of one question.
     /// Both decide when an observation is too old to be evidence.
-    explicit Track(milliseconds interval, milliseconds timeout = 2s)
-        : stale_after_(std::max(3 * interval, interval + 2 * timeout)) {}
+    explicit Track(milliseconds interval, milliseconds timeout = 2s) {
+        configure(interval, timeout, depth);
+    }
 
-    /// For a question whose rules read only the last `needed` observations. The track then forgets
-    /// older ones that say nothing new.
-    Track shallow(std::size_t needed = 1) && {
-        needed_ = static_cast<std::uint8_t>(needed);
-        return std::move(*this);
+    /// Sets them again, and how many observations to keep. The observations stay.
+    void configure(milliseconds interval, milliseconds timeout, std::uint8_t kept) {
+        stale_after_ = std::max(3 * interval, interval + 2 * timeout);
+        kept_ = std::min(kept, depth);
     }
 
     /// Adds an observation. True if it means something else than the one before.
@@ -43,9 +43,8 @@ class Track {
         const bool is_in_time = answer && answered.mono - asked.mono < Timeline::freeze_after;
         if (!is_in_time || timeline().is_interrupted())
             interruptions.edit().add(answer ? nullptr : &answer.error(), asked, answered);
-        if (all.size() == depth) all.pop_back();
+        while (all.size() >= kept_) all.pop_back();
         all.insert(all.begin(), std::move(kept));
-        while (all.size() > needed_ && is_oldest_a_repetition(all)) all.pop_back();
         return changed;
     }
 
@@ -101,9 +100,6 @@ class Track {
                newest()->asked.mono >= other.asked.mono;
     }
 
-    /// Takes over the observations of `before`, but keeps its own limit for when they are too old.
-    void continue_from(const Track& before) { past_ = before.past_; }
-
     /// When the newest observation becomes too old to be evidence.
     std::optional<Monotonic> stale_at() const {
         const auto* observation = newest();
@@ -121,14 +117,6 @@ class Track {
         Shared<Timeline> timeline;  ///< empty until the first interruption
     };
 
-    static bool is_oldest_a_repetition(const Observations& all) {
-        // The recording reads each observation from a snapshot, so it must stay for this time.
-        constexpr milliseconds recorded_within{3500};
-        const auto& oldest = *all.back();
-        return all.front()->answered.mono - oldest.answered.mono > recorded_within &&
-               same_meaning<T>(oldest.answer, all[all.size() - 2]->answer);
-    }
-
     const Past& past() const {
         if (past_) return *past_;
         static const Past never_asked;
@@ -138,7 +126,7 @@ class Track {
     Shared<Past> past_;
     /// 32 bits are enough for 24 days. The longest interval in a configuration is one hour.
     std::chrono::duration<std::int32_t, std::milli> stale_after_{6s};
-    std::uint8_t needed_ = depth;
+    std::uint8_t kept_ = depth;
 };
 
 }  // namespace druidwatch::cluster

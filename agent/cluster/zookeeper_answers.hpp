@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include <boost/describe.hpp>
+
 #include "base/time.hpp"
 
 namespace druidwatch::cluster {
@@ -19,6 +21,7 @@ struct NewSession {
 
     bool operator==(const NewSession&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(NewSession, (), (read_only, wants_authentication))
 
 enum class ServerMode {
     leader,
@@ -28,6 +31,7 @@ enum class ServerMode {
     read_only,
     not_serving,  ///< "This ZooKeeper instance is not currently serving requests"
 };
+BOOST_DESCRIBE_ENUM(ServerMode, leader, follower, observer, standalone, read_only, not_serving)
 
 std::string_view name_of(ServerMode mode);
 
@@ -50,6 +54,10 @@ struct ServerState {
 
     bool operator==(const ServerState&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(ServerState, (),
+                      (told_by, mode, version, zxid, quorum_size, synced_followers,
+                       synced_non_voting_followers, outstanding_requests, latency_sum,
+                       latency_count, connections, local_sessions))
 
 /// Whether the server says that it leads, follows or observes.
 bool takes_part(const ServerState& state);
@@ -68,6 +76,7 @@ struct ListedServer {
 
     bool operator==(const ListedServer&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(ListedServer, (), (id, address, client, participant, weight, group))
 
 /// Returns "zk1" for the address "zk1:2888:3888|other:2888:3888".
 std::string_view host_of_server(std::string_view address);
@@ -86,6 +95,7 @@ struct Membership {
 
     bool operator==(const Membership&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Membership, (), (server_id, tick_time, sync_limit, servers, version))
 
 /// When a znode was created. These values never change. Both are 0 if the node does not exist, and
 /// for the root.
@@ -95,6 +105,7 @@ struct NodeCreation {
 
     bool operator==(const NodeCreation&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(NodeCreation, (), (czxid, ctime))
 
 /// One child of a leader latch. The child with the lowest sequence leads.
 struct Contender {
@@ -105,6 +116,7 @@ struct Contender {
 
     bool operator==(const Contender&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Contender, (), (znode, sequence, url, owner))
 
 /// The children of a latch by ascending sequence; empty if the latch has none or does not exist.
 struct Latch {
@@ -114,6 +126,7 @@ struct Latch {
 
     bool operator==(const Latch&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Latch, (), (contenders, read_through, path))
 
 bool same_meaning(const Latch& a, const Latch& b);
 
@@ -127,6 +140,7 @@ struct Announcement {
 
     bool operator==(const Announcement&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Announcement, (), (role, host, plaintext_port, tls_port, service))
 
 struct Announcements {
     std::vector<Announcement> processes;
@@ -139,6 +153,7 @@ struct Announcements {
 
     bool operator==(const Announcements&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Announcements, (), (processes, read_through, whole, has_folders, unreadable))
 
 bool same_meaning(const Announcements& a, const Announcements& b);
 

@@ -90,9 +90,12 @@ bool ZooKeeperView::record_state(std::size_t index, Observation<ServerState> obs
     return changed || backlogged(member, now) != was_backlogged;
 }
 
-bool ZooKeeperView::record_zxid(std::size_t index, std::uint64_t zxid, Instant asked,
-                                Instant told) {
+bool ZooKeeperView::record_zxid(std::size_t index, const Observation<std::uint64_t>& ping) {
+    const auto& [asked, told, trigger, answer] = ping;
+    if (!answer) return false;
+    const auto zxid = *answer;
     auto& member = members[index];
+    member.ping.record(ping);
     const auto* state = member.state.current(told.mono);
     // The first zxid of a new epoch ends in 0. Followers tell it only with the first transaction,
     // so it is no sample.
@@ -132,8 +135,8 @@ bool ZooKeeperView::backlogged(const ZooKeeperMember& member, Monotonic now) con
            member.mean_latency.value_or(0) > static_cast<double>(max_latency.count());
 }
 
-bool ZooKeeperView::belongs(const std::string& node, Monotonic now) const {
-    const auto member = std::ranges::find(members, node, &ZooKeeperMember::node);
+bool ZooKeeperView::belongs(const std::string& name, Monotonic now) const {
+    const auto member = std::ranges::find(members, name, &ZooKeeperMember::node);
     if (member == members.end()) return true;
     const auto index = static_cast<std::size_t>(member - members.begin());
     return has_the_ensembles_data(compare_memberships(*this, now).of[index]);
@@ -145,9 +148,9 @@ bool ZooKeeperView::is_without_druid(Monotonic now) const {
            belongs(current->read_through, now);
 }
 
-std::optional<bool> ZooKeeperView::announced(const std::string& node, Monotonic now) const {
+std::optional<bool> ZooKeeperView::announced(const std::string& name, Monotonic now) const {
     const auto* current = announcements.current(now);
-    const auto endpoint = parse_endpoint(node);
+    const auto endpoint = parse_endpoint(name);
     if (!current || !endpoint || !announced_once.contains(one_name_of(*endpoint))) return {};
     if (!belongs(current->read_through, now)) return {};
     return std::ranges::any_of(current->processes, [&](const Announcement& process) {

@@ -9,20 +9,14 @@
 #include <vector>
 
 #include "base/endpoint.hpp"
-#include "cluster/druid_answers.hpp"
+#include "cluster/check.hpp"
+#include "cluster/druid/process.hpp"
 #include "cluster/log_positions.hpp"
 #include "cluster/peer_word.hpp"
-#include "cluster/question.hpp"
 #include "cluster/reach.hpp"
 #include "cluster/zookeeper_answers.hpp"
 
 namespace druidwatch::cluster {
-
-/// How often a member's list of servers is asked for. It changes only when a person reconfigures.
-inline constexpr milliseconds membership_interval = 5min;
-/// Watches tell when latches and announcements change. They are also read this often, in case a
-/// watch is missed.
-inline constexpr milliseconds latch_interval = 30s;
 
 /// A log was longer in a second answer than in the one before. So a transaction was committed
 /// between these two times.
@@ -48,26 +42,22 @@ struct ZooKeeperMember {
     Track<bool> ruok;  ///< imok; a member that does not serve says so, too
     Track<ServerState> state;
     Track<Membership> membership;
+    Track<NodeCreation> base_node;  ///< when the znode at the base path was created
+    Track<std::uint64_t> ping;      ///< the zxid that the held session tells
+
+    // What the agent concludes from the answers.
+
     std::optional<double> mean_latency;  ///< ms, of the requests between the last two answers
     bool has_local_sessions = false;     ///< by the last answer that told of them
     /// It answers `srvr`, but not `mntr`. While it does not serve, nobody can tell that, so this is
     /// by its last answer before.
     bool refuses_mntr = false;
     std::optional<LogProgress> log;
-    /// When the znode at the base path was created. It is read when the held session is opened.
-    Track<NodeCreation> base_node;
+
     /// The server in the ensemble's list that this member was when it last answered. The list may
     /// name its host by another name than `node`.
     std::optional<ListedServer> listed_as;
     Boxed<PeerWord> peer_word;
-
-    static constexpr auto questions = std::tuple{
-        Question{"zookeeper", "new session",
-                 [](auto& member) -> auto& { return member.new_session; }},
-        Question{"zookeeper", "ruok", [](auto& member) -> auto& { return member.ruok; }},
-        Question{"zookeeper", "mntr", [](auto& member) -> auto& { return member.state; }},
-        Question{"zookeeper", "conf", [](auto& member) -> auto& { return member.membership; }},
-    };
 
     /// Whether it is an observer. The last answer of any age counts: an observer that is down is
     /// still an observer.
@@ -85,7 +75,6 @@ struct ZooKeeperMember {
     static constexpr milliseconds log_stale_after = 10s;
     const LogProgress* current_log(Monotonic now) const;
 };
-static_assert(members_with_tracks<ZooKeeperMember>() == 5, "list the new track in `questions`");
 
 /// The masters that wait in a latch to lead, and how often another one became the first.
 struct RoleLatch {
@@ -99,6 +88,9 @@ struct RoleLatch {
 };
 
 struct ZooKeeperView {
+    /// The label of what is read through any member.
+    static inline const std::string node = "ensemble";
+
     std::vector<ZooKeeperMember> members;
     Track<Membership> config_node;     ///< /zookeeper/config, which every version since 3.5 has
     std::array<RoleLatch, 2> latches;  ///< by Role
@@ -114,18 +106,6 @@ struct ZooKeeperView {
     const RoleLatch& latch_of(Role role) const { return latches[static_cast<std::size_t>(role)]; }
     RoleLatch& latch_of(Role role) { return latches[static_cast<std::size_t>(role)]; }
 
-    /// What is read through any member.
-    static constexpr auto questions = std::tuple{
-        Question{"zookeeper", "latch of the Coordinators",
-                 [](auto& view) -> auto& { return view.latch_of(Role::coordinator).track; }},
-        Question{"zookeeper", "latch of the Overlords",
-                 [](auto& view) -> auto& { return view.latch_of(Role::overlord).track; }},
-        Question{"zookeeper", "announcements",
-                 [](auto& view) -> auto& { return view.announcements; }},
-        Question{"zookeeper", "/zookeeper/config",
-                 [](auto& view) -> auto& { return view.config_node; }},
-    };
-
     bool record_announcements(Observation<Announcements> observation);
 
     /// Records the state of `members[index]`. True if it means something new, or if a limit was
@@ -134,7 +114,7 @@ struct ZooKeeperView {
 
     /// Records how far the log of `members[index]` has got. True if that was not known before, or
     /// if the member fell behind the leader's log or caught up.
-    bool record_zxid(std::size_t index, std::uint64_t zxid, Instant asked, Instant told);
+    bool record_zxid(std::size_t index, const Observation<std::uint64_t>& ping);
 
     /// How far a member may be behind its leader. Every follower is a little behind.
     milliseconds behind_beyond() const { return 2 * tick_time(); }
@@ -154,16 +134,95 @@ struct ZooKeeperView {
 
     /// Whether what is read through this member belongs to the ensemble. False if the member runs
     /// standalone, was removed or is in another ensemble: it may have another tree.
-    bool belongs(const std::string& node, Monotonic now) const;
+    bool belongs(const std::string& name, Monotonic now) const;
 
     /// Whether ZooKeeper has no Druid process below the base path, and the agent has never seen one
     /// there. The reason may be a chroot that is missing in the base path.
     bool is_without_druid(Monotonic now) const;
 
-    /// Whether `node` is announced now. nullopt if the announcements can't be read, or if `node`
+    /// Whether `name` is announced now. nullopt if the announcements can't be read, or if `name`
     /// was never announced: it may be configured by another name than it announces.
-    std::optional<bool> announced(const std::string& node, Monotonic now) const;
+    std::optional<bool> announced(const std::string& name, Monotonic now) const;
 };
-static_assert(members_with_tracks<ZooKeeperView>() == 3, "list the new track in `questions`");
+
+namespace checks {
+
+inline constexpr Check<ZooKeeperMember, NewSession> new_session{
+    {.tier = Tier::zookeeper,
+     .id = "new_session",
+     .title = "new session",
+     .interval = &config::Poll::zookeeper_session,
+     .answers_kept = 6},
+    stored_in<&ZooKeeperMember::new_session>};
+inline constexpr Check<ZooKeeperMember, bool> ruok{{.tier = Tier::zookeeper,
+                                                    .id = "ruok",
+                                                    .title = "ruok",
+                                                    .interval = &config::Poll::zookeeper_member,
+                                                    .answers_kept = 6},
+                                                   stored_in<&ZooKeeperMember::ruok>};
+inline constexpr Check<ZooKeeperMember, ServerState> mntr{
+    {.tier = Tier::zookeeper,
+     .id = "mntr",
+     .title = "mntr",
+     .interval = &config::Poll::zookeeper_member,
+     .answers_kept = 6},
+    stored_in<&ZooKeeperMember::state>};
+inline constexpr Check<ZooKeeperMember, Membership> conf{
+    {.tier = Tier::zookeeper, .id = "conf", .title = "conf", .interval = &config::Poll::membership},
+    stored_in<&ZooKeeperMember::membership>};
+inline constexpr Check<ZooKeeperMember, NodeCreation> base_node{
+    {.tier = Tier::zookeeper,
+     .id = "base_node",
+     .title = "base node",
+     .interval = &config::Poll::zookeeper_session,
+     .is_listed = false},
+    stored_in<&ZooKeeperMember::base_node>};
+inline constexpr Check<ZooKeeperMember, std::uint64_t> ping{
+    {.tier = Tier::zookeeper,
+     .id = "ping",
+     .title = "ping",
+     .interval = &config::Poll::zookeeper_session,
+     .is_listed = false},
+    stored_in<&ZooKeeperMember::ping>};
+
+}  // namespace checks
+
+template <>
+inline constexpr auto checks_of<ZooKeeperMember> = std::tie(
+    checks::new_session, checks::ruok, checks::mntr, checks::conf, checks::base_node, checks::ping);
+
+namespace checks {
+
+template <Role R>
+inline constexpr Check<ZooKeeperView, Latch> latch{
+    {.tier = Tier::zookeeper,
+     .id = by_role(R, "coordinator_latch", "overlord_latch"),
+     .title = by_role(R, "latch of the Coordinators", "latch of the Overlords"),
+     .interval = &config::Poll::znodes,
+     .answers_kept = 6},
+    [](ZooKeeperView& view) { return &view.latch_of(R).track; }};
+inline constexpr Check<ZooKeeperView, Announcements> announcements{
+    {.tier = Tier::zookeeper,
+     .id = "announcements",
+     .title = "announcements",
+     .interval = &config::Poll::znodes},
+    stored_in<&ZooKeeperView::announcements>};
+inline constexpr Check<ZooKeeperView, Membership> config_node{
+    {.tier = Tier::zookeeper,
+     .id = "config",
+     .title = "/zookeeper/config",
+     .interval = &config::Poll::membership},
+    stored_in<&ZooKeeperView::config_node>};
+
+constexpr const auto& latch_of(Role role) {
+    return role == Role::coordinator ? latch<Role::coordinator> : latch<Role::overlord>;
+}
+
+}  // namespace checks
+
+template <>
+inline constexpr auto checks_of<ZooKeeperView> =
+    std::tie(checks::latch<Role::coordinator>, checks::latch<Role::overlord>, checks::announcements,
+             checks::config_node);
 
 }  // namespace druidwatch::cluster

@@ -26,7 +26,8 @@ struct Poll {
     Pace zookeeper_session{2s, 500ms};
     Pace zookeeper_member{10s, 1s};
     Pace database{2s, 250ms};
-    /// Each question is a new session, and a login costs both sides CPU time.
+    /// Each question is a new session, and a login costs both sides CPU time. With one
+    /// every 2 s, logins by SCRAM took half of the CPU time of the agent.
     Pace database_endpoint{5s, 250ms};
     Pace master{1s, 250ms};
     Pace master_slow{10s, 2s};
@@ -38,6 +39,20 @@ struct Poll {
     Pace balancer{1s, 250ms};
     Pace router{1s, 250ms};
     Pace router_slow{10s, 2s};
+
+    // These have no key in the file.
+
+    /// The list of Druid's processes, if ZooKeeper does not tell it.
+    Pace processes{30s, 5s};
+    /// Which Broker answers through a balancer. Many balancers take the Brokers in turn. If nobody
+    /// else uses Druid, each such question is the 18th or 19th request of the agent, because it
+    /// also asks for the readiness and sends queries. With a fixed even distance, always the same
+    /// one of two Brokers would answer.
+    Pace answered_by{16s, 16s};
+    /// ZooKeeper's list of servers changes only when a person reconfigures it.
+    Pace membership{5min, 5min};
+    /// Latches and announcements are read this often, in case a watch is missed.
+    Pace znodes{30s, 30s};
 
     bool operator==(const Poll&) const = default;
 };

@@ -44,15 +44,14 @@ bool is_on_one_host(const ClusterView& view) {
     return hosts.size() == 1;
 }
 
-std::ptrdiff_t nodes_of(const cluster::DruidView& druid, std::string_view tier) {
-    if (tier == "master") return std::ssize(druid.masters);
-    return tier == "broker" ? std::ssize(druid.brokers) : std::ssize(druid.routers);
+std::ptrdiff_t nodes_of(const cluster::DruidView& druid, Tier tier) {
+    return std::ranges::count(node_list(druid).processes, tier, &cluster::ListedNode::tier);
 }
 
 /// Whether the agent may have found the masters through this address: with `discovery:
 /// coordinator`, it is right that the file names a Service.
-bool leads_to_discovered_masters(const ClusterView& view, const cluster::Alias& alias) {
-    return !view.zookeeper && alias.tier == "master" &&
+bool leads_to_discovered_masters(const ClusterView& view, const cluster::ListedNode& alias) {
+    return !view.zookeeper && alias.tier == Tier::master &&
            !std::ranges::all_of(view.druid->masters, &Master::configured);
 }
 
@@ -100,11 +99,11 @@ Verdicts address_of_others(const ClusterView& view, Monotonic now) {
         // There are as many such addresses as processes, and each address leads to one of them.
         // This is usual if Druid runs in containers on this host.
         const auto alike =
-            std::ranges::count(view.druid->aliases, alias.tier, &cluster::Alias::tier);
+            std::ranges::count(view.druid->aliases, alias.tier, &cluster::ListedNode::tier);
         const bool is_one_of_each =
             alias.leads_to.size() <= 1 && alike >= nodes_of(*view.druid, alias.tier);
         if (is_one_of_each || leads_to_discovered_masters(view, alias)) {
-            verdicts.push_back(holds().of(alias.process.node));
+            verdicts.push_back(holds().of(alias.node));
             continue;
         }
         const auto whom = alias.leads_to.empty()
@@ -115,9 +114,9 @@ Verdicts address_of_others(const ClusterView& view, Monotonic now) {
                 fmt::format(
                     "{} is not a process of its own: it leads to {}. Write the address of each "
                     "process instead, or remove this address if the processes are discovered.",
-                    alias.process.node, whom),
+                    alias.node, whom),
                 {})
-                .of(alias.process.node));
+                .of(alias.node));
     }
     for (const auto& master : view.druid->masters) {
         if (!master.is_several_processes(now)) continue;
@@ -138,9 +137,7 @@ Verdicts address_of_others(const ClusterView& view, Monotonic now) {
                 unknown("It is not known yet whether it leads to other nodes.").of(node.node));
         }
     };
-    add_unclear(view.druid->masters);
-    add_unclear(view.druid->brokers);
-    add_unclear(view.druid->routers);
+    for_each_process_kind(*view.druid, add_unclear);
     return verdicts;
 }
 

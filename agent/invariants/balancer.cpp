@@ -144,8 +144,8 @@ Verdict without_serving_broker(const cluster::ClusterView& view, const Balancer&
 /// chance that one gives none of 16 n answers is one in ten million.
 milliseconds missed_by_chance(std::size_t brokers) {
     const auto answers = 16 * static_cast<int>(brokers) - static_cast<int>(Balancer::passages_kept);
-    return std::clamp<milliseconds>(answers * cluster::answerer_interval, shortest_skewed_hold,
-                                    longest_skewed_hold);
+    return std::clamp<milliseconds>(answers * config::Poll{}.answered_by.interval,
+                                    shortest_skewed_hold, longest_skewed_hold);
 }
 
 }  // namespace

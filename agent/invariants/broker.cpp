@@ -150,7 +150,7 @@ std::optional<Verdict> outage_at_entry_points(const ClusterView& view, Monotonic
 
 /// The verdict of NoneServing if the agent knows no Broker.
 Verdict none_is_known(const ClusterView& view, Monotonic now) {
-    if (auto names = names_without_address(view, "broker", now); !names.empty()) {
+    if (auto names = names_without_address(view, Tier::broker, now); !names.empty()) {
         auto text = fmt::format("{} has no address. No Broker is ready, or the name is wrong.",
                                 names.front().who);
         return violated(std::move(text), std::move(names));
@@ -165,7 +165,7 @@ Verdict none_is_known(const ClusterView& view, Monotonic now) {
     if (auto outage = outage_at_entry_points(view, now)) return *std::move(outage);
     EvidenceList evidence;
     for (const auto& entry : entry_points(view, now)) append(evidence, entry.evidence);
-    return unknown(why_none_is_watched(view, "broker", "Broker", now), std::move(evidence))
+    return unknown(why_none_is_watched(view, Tier::broker, "Broker", now), std::move(evidence))
         .ending_alert(is_any_ready_behind_balancer(view, now));
 }
 

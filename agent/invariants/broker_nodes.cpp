@@ -78,8 +78,7 @@ Verdicts judge_those_with_sql(const ClusterView& view, Judge judge) {
 /// Whether the last two answers agree about this server.
 bool is_steady(const cluster::Track<cluster::ServersSeen>& track, const std::string& server,
                bool listed) {
-    const auto last = track.observations() | std::views::take(cluster::server_lists_compared);
-    return std::ranges::all_of(last, [&](const auto& seen) {
+    return std::ranges::all_of(track.observations(), [&](const auto& seen) {
         return seen.answer &&
                std::ranges::binary_search(seen.answer->historicals, server) == listed;
     });

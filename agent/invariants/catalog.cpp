@@ -29,22 +29,22 @@ using cluster::Role;
 using enum Severity;
 
 // Invariants that are causes of others.
-constexpr InvariantId unreachable{"cluster", "Unreachable"};
-constexpr InvariantId quorum_lost{"zookeeper", "QuorumLost"};
-constexpr InvariantId out_of_sync{"zookeeper", "LearnersOutOfSync"};
-constexpr InvariantId no_primary{"metadata", "NoPrimary"};
-constexpr InvariantId replication_broken{"metadata", "ReplicationBroken"};
-constexpr InvariantId lag_severe{"metadata", "ReplicationLagSevere"};
-constexpr InvariantId endpoint_not_primary{"metadata", "EndpointNotPrimary"};
-constexpr InvariantId no_master{"master", "NoneServing"};
-constexpr InvariantId master_down{"master", "NodeDown"};
-constexpr InvariantId no_broker{"broker", "NoneServing"};
-constexpr InvariantId no_router{"router", "NoneServing"};
-constexpr InvariantId host_of_member{"zookeeper", "HostDown"};
-constexpr InvariantId host_of_database{"metadata", "HostDown"};
-constexpr InvariantId host_of_master{"master", "HostDown"};
-constexpr InvariantId host_of_broker{"broker", "HostDown"};
-constexpr InvariantId host_of_router{"router", "HostDown"};
+constexpr InvariantId unreachable{Tier::cluster, "Unreachable"};
+constexpr InvariantId quorum_lost{Tier::zookeeper, "QuorumLost"};
+constexpr InvariantId out_of_sync{Tier::zookeeper, "LearnersOutOfSync"};
+constexpr InvariantId no_primary{Tier::metadata, "NoPrimary"};
+constexpr InvariantId replication_broken{Tier::metadata, "ReplicationBroken"};
+constexpr InvariantId lag_severe{Tier::metadata, "ReplicationLagSevere"};
+constexpr InvariantId endpoint_not_primary{Tier::metadata, "EndpointNotPrimary"};
+constexpr InvariantId no_master{Tier::master, "NoneServing"};
+constexpr InvariantId master_down{Tier::master, "NodeDown"};
+constexpr InvariantId no_broker{Tier::broker, "NoneServing"};
+constexpr InvariantId no_router{Tier::router, "NoneServing"};
+constexpr InvariantId host_of_member{Tier::zookeeper, "HostDown"};
+constexpr InvariantId host_of_database{Tier::metadata, "HostDown"};
+constexpr InvariantId host_of_master{Tier::master, "HostDown"};
+constexpr InvariantId host_of_broker{Tier::broker, "HostDown"};
+constexpr InvariantId host_of_router{Tier::router, "HostDown"};
 
 /// The functions of the invariants take only what they need, and return one verdict or several.
 /// `rule<Rule>` has the same type for all of them. If the cluster does not have what a function
@@ -104,8 +104,8 @@ bool needs_brokers(const ClusterView& view) {
 /// With a load balancer, users have another way to the Brokers, and Down tells if that fails.
 bool needs_routers(const ClusterView& view) {
     if (!view.druid || has_balancers(view)) return false;
-    return has_routers(view) ||
-           std::ranges::count(view.druid->unresolved, "router", &cluster::UnresolvedName::tier) > 0;
+    return has_routers(view) || std::ranges::count(view.druid->unresolved, Tier::router,
+                                                   &cluster::UnresolvedName::tier) > 0;
 }
 
 /// A tier's row for nodes whose whole host is down. Each tier has its own, so that a lost host
@@ -144,14 +144,14 @@ std::vector<Invariant> of_zookeeper() {
          .summary = "ZooKeeper can't write.",
          .phrase = "has a ZooKeeper that can't write",
          .rule = rule<zookeeper::quorum_lost>},
-        {.id = {"zookeeper", "QuorumAtRisk"},
+        {.id = {Tier::zookeeper, "QuorumAtRisk"},
          .severity = warning,
          .hold = zookeeper::quorum_at_risk_hold,
          .because_of = {host_of_member},
          .summary = "If one more ZooKeeper member fails, there is no quorum.",
          .phrase = "loses its ZooKeeper quorum if one more member fails",
          .rule = rule<zookeeper::quorum_at_risk>},
-        {.id = {"zookeeper", "MultipleLeaders"},
+        {.id = {Tier::zookeeper, "MultipleLeaders"},
          .severity = critical,
          .hold = 0s,           // they lead two ensembles
          .longest_hold = 14s,  // they lead one
@@ -159,7 +159,7 @@ std::vector<Invariant> of_zookeeper() {
          .phrase = "has two ZooKeeper leaders",
          .rule = rule<zookeeper::multiple_leaders>},
         host_down_row<host_of_member>(),
-        {.id = {"zookeeper", "MemberDown"},
+        {.id = {Tier::zookeeper, "MemberDown"},
          .severity = warning,
          .hold = 10s,
          .of_a_node = true,
@@ -167,7 +167,7 @@ std::vector<Invariant> of_zookeeper() {
          .summary = "A ZooKeeper member is down.",
          .phrase = "has a ZooKeeper member down",
          .rule = rule<zookeeper::member_down>},
-        {.id = {"zookeeper", "MemberNotServing"},
+        {.id = {Tier::zookeeper, "MemberNotServing"},
          .severity = warning,
          .hold = zookeeper::member_not_serving_hold,
          .of_a_node = true,
@@ -175,7 +175,7 @@ std::vector<Invariant> of_zookeeper() {
          .summary = "A ZooKeeper member runs but does not serve.",
          .phrase = "has a ZooKeeper member that does not serve",
          .rule = rule<zookeeper::member_not_serving>},
-        {.id = {"zookeeper", "MemberForeign"},
+        {.id = {Tier::zookeeper, "MemberForeign"},
          .severity = critical,
          .hold = 10s,
          .of_a_node = true,
@@ -184,14 +184,14 @@ std::vector<Invariant> of_zookeeper() {
          .rule = rule<zookeeper::member_foreign>},
         // People change the list by restarting one member after the other. Meanwhile a new member
         // is not in all lists, and a member that leaves still runs.
-        {.id = {"zookeeper", "MemberRemoved"},
+        {.id = {Tier::zookeeper, "MemberRemoved"},
          .severity = warning,
          .hold = 5min,
          .of_a_node = true,
          .summary = "A ZooKeeper server is not in the ensemble's list of servers.",
          .phrase = "has a ZooKeeper server that is not in the ensemble's list of servers",
          .rule = rule<zookeeper::member_removed>},
-        {.id = {"zookeeper", "EnsembleSizeUnsafe"},
+        {.id = {Tier::zookeeper, "EnsembleSizeUnsafe"},
          .severity = warning,
          .hold = 5min,
          .summary = "The ZooKeeper ensemble has fewer than 3 voters, or an even number.",
@@ -205,7 +205,7 @@ std::vector<Invariant> of_zookeeper() {
          .summary = "A ZooKeeper member does not keep up with its leader.",
          .phrase = "has a ZooKeeper member that does not keep up",
          .rule = rule<zookeeper::learners_out_of_sync>},
-        {.id = {"zookeeper", "RequestsBacklogged"},
+        {.id = {Tier::zookeeper, "RequestsBacklogged"},
          .severity = warning,
          .hold = 1min,
          .of_a_node = true,
@@ -213,7 +213,7 @@ std::vector<Invariant> of_zookeeper() {
          .summary = "Requests wait in a ZooKeeper member.",
          .phrase = "has a ZooKeeper member with a backlog",
          .rule = rule<zookeeper::requests_backlogged>},
-        {.id = {"zookeeper", "SessionUnusable"},
+        {.id = {Tier::zookeeper, "SessionUnusable"},
          .severity = critical,
          .hold = 10s,
          .of_a_node = true,
@@ -232,7 +232,7 @@ std::vector<Invariant> of_metadata() {
          .summary = "The metadata store has no writable primary.",
          .phrase = "has no metadata store primary",
          .rule = rule<metadata::no_primary>},
-        {.id = {"metadata", "SplitBrain"},
+        {.id = {Tier::metadata, "SplitBrain"},
          .severity = critical,
          .hold = 0s,
          .longest_hold = metadata::longest_disagreement,
@@ -240,7 +240,7 @@ std::vector<Invariant> of_metadata() {
          .phrase = "has two writable metadata store nodes",
          .rule = rule<metadata::split_brain>},
         host_down_row<host_of_database>(),
-        {.id = {"metadata", "NodeDown"},
+        {.id = {Tier::metadata, "NodeDown"},
          .severity = warning,
          .hold = 10s,
          .of_a_node = true,
@@ -264,7 +264,7 @@ std::vector<Invariant> of_metadata() {
          .summary = "A metadata store standby is far behind.",
          .phrase = "has a metadata store standby far behind",
          .rule = rule<metadata::replication_lag, 10>},
-        {.id = {"metadata", "ReplicationLag"},
+        {.id = {Tier::metadata, "ReplicationLag"},
          .severity = warning,
          .hold = 30s,
          .of_a_node = true,
@@ -272,21 +272,21 @@ std::vector<Invariant> of_metadata() {
          .summary = "A metadata store standby lags.",
          .phrase = "has a metadata store standby that lags",
          .rule = rule<metadata::replication_lag, 1>},
-        {.id = {"metadata", "NoFailoverCandidate"},
+        {.id = {Tier::metadata, "NoFailoverCandidate"},
          .severity = warning,
          .hold = 15s,
          .because_of = {host_of_database, no_primary},
          .summary = "No metadata store standby can be promoted without data loss.",
          .phrase = "has no metadata store standby that can be promoted",
          .rule = rule<metadata::no_failover_candidate>},
-        {.id = {"metadata", "ForeignNode"},
+        {.id = {Tier::metadata, "ForeignNode"},
          .severity = critical,
          .hold = 10s,
          .of_a_node = true,
          .summary = "A metadata store node has data that the primary does not have.",
          .phrase = "has a metadata store node with data that the primary does not have",
          .rule = rule<metadata::foreign_node>},
-        {.id = {"metadata", "ErrantTransactions"},
+        {.id = {Tier::metadata, "ErrantTransactions"},
          .severity = warning,
          .hold = 10s,
          .of_a_node = true,
@@ -301,7 +301,7 @@ std::vector<Invariant> of_metadata() {
          .phrase = "has a database address that does not lead to the primary",
          .applies_to = has_endpoint,
          .rule = rule<metadata::endpoint_not_primary>},
-        {.id = {"metadata", "DruidOnStandby"},
+        {.id = {Tier::metadata, "DruidOnStandby"},
          .severity = critical,
          .hold = 30s,
          .of_a_node = true,
@@ -309,13 +309,13 @@ std::vector<Invariant> of_metadata() {
          .summary = "Druid is connected to a database node that is not the primary.",
          .phrase = "has Druid connected to a standby",
          .rule = rule<metadata::druid_on_standby>},
-        {.id = {"metadata", "CommitsStalled"},
+        {.id = {Tier::metadata, "CommitsStalled"},
          .severity = critical,
          .hold = 10s,
          .summary = "Commits in the metadata store wait.",
          .phrase = "has commits that wait in the metadata store",
          .rule = rule<metadata::commits_stalled>},
-        {.id = {"metadata", "RetainedWalGrowing"},
+        {.id = {Tier::metadata, "RetainedWalGrowing"},
          .severity = warning,
          .hold = 1min,
          .of_a_node = true,
@@ -323,7 +323,7 @@ std::vector<Invariant> of_metadata() {
          .summary = "A replication slot retains too much WAL, or was lost.",
          .phrase = "has a replication slot that retains too much WAL",
          .rule = rule<metadata::retained_wal_growing>},
-        {.id = {"metadata", "FailedOver"},
+        {.id = {Tier::metadata, "FailedOver"},
          .severity = info,
          .hold = 0s,
          .looks_back = event_lasts,
@@ -354,7 +354,7 @@ std::vector<Invariant> of_master() {
          .phrase = "has a master down",
          .applies_to = has_masters,
          .rule = rule<master::node_down>},
-        {.id = {"master", "ConfigurationDiverges"},
+        {.id = {Tier::master, "ConfigurationDiverges"},
          .severity = critical,
          .hold = 1min,
          .shortest_hold = master::diverging_leaders_hold,
@@ -362,7 +362,7 @@ std::vector<Invariant> of_master() {
          .phrase = "has masters that are configured for different clusters",
          .applies_to = has_masters,
          .rule = rule<master::configuration_diverges>},
-        {.id = {"master", "NoneFound"},
+        {.id = {Tier::master, "NoneFound"},
          .severity = warning,
          .hold = 1min,
          .because_of = {no_master},
@@ -370,7 +370,7 @@ std::vector<Invariant> of_master() {
          .phrase = "has no master in ZooKeeper",
          .applies_to = looks_for_druid,
          .rule = rule<master::none_found>},
-        {.id = {"master", "HostIsLocalhost"},
+        {.id = {Tier::master, "HostIsLocalhost"},
          .severity = warning,
          .hold = 15s,
          .summary = "A Druid process announces itself as localhost.",
@@ -383,7 +383,7 @@ std::vector<Invariant> of_master() {
 /// The rows that both roles of a master have.
 template <Role Which>
 std::vector<Invariant> of_role() {
-    const auto tier = cluster::name_of(Which);
+    const auto tier = tier_of(Which);
     const auto named = role::display_name(Which);  // "Coordinator"
     const InvariantId no_leader{tier, "NoLeader"};
     const InvariantId several{tier, "MultipleLeaders"};
@@ -497,7 +497,7 @@ std::vector<Invariant> of_role() {
 
 std::vector<Invariant> of_coordinator() {
     auto rows = of_role<Role::coordinator>();
-    rows.push_back({.id = {"coordinator", "DutiesStale"},
+    rows.push_back({.id = {Tier::coordinator, "DutiesStale"},
                     .severity = warning,
                     .hold = 0s,
                     .longest_hold = role::no_duties_hold,
@@ -524,7 +524,7 @@ std::vector<Invariant> of_broker() {
          .compares_nodes = true,
          .rule = rule<broker::none_serving>},
         host_down_row<host_of_broker>(),
-        {.id = {"broker", "NoRedundancy"},
+        {.id = {Tier::broker, "NoRedundancy"},
          .severity = warning,
          .hold = 15s,
          .because_of = {host_of_broker, no_broker},
@@ -533,7 +533,7 @@ std::vector<Invariant> of_broker() {
          .applies_to = has_brokers,
          .compares_nodes = true,
          .rule = rule<broker::no_redundancy>},
-        {.id = {"broker", "NodeDown"},
+        {.id = {Tier::broker, "NodeDown"},
          .severity = warning,
          .hold = 10s,
          .of_a_node = true,
@@ -542,7 +542,7 @@ std::vector<Invariant> of_broker() {
          .phrase = "has a Broker down",
          .applies_to = has_brokers,
          .rule = rule<broker::node_down>},
-        {.id = {"broker", "NotReady"},
+        {.id = {Tier::broker, "NotReady"},
          .severity = warning,
          .hold = 1min,
          .of_a_node = true,
@@ -551,7 +551,7 @@ std::vector<Invariant> of_broker() {
          .phrase = "has a Broker that is not ready",
          .applies_to = has_brokers,
          .rule = rule<broker::not_ready>},
-        {.id = {"broker", "QueryFails"},
+        {.id = {Tier::broker, "QueryFails"},
          .severity = warning,
          .hold = 15s,
          .of_a_node = true,
@@ -560,7 +560,7 @@ std::vector<Invariant> of_broker() {
          .phrase = "has a Broker that fails queries",
          .applies_to = has_brokers,
          .rule = rule<broker::query_fails>},
-        {.id = {"broker", "ViewDiverges"},
+        {.id = {Tier::broker, "ViewDiverges"},
          .severity = warning,
          .hold = 1min,
          .longest_hold = broker::lacks_segments_hold,
@@ -575,7 +575,7 @@ std::vector<Invariant> of_broker() {
 
 std::vector<Invariant> of_balancer() {
     return {
-        {.id = {"balancer", "Down"},
+        {.id = {Tier::balancer, "Down"},
          .severity = critical,
          .hold = 5s,
          .longest_hold = hang_hold,
@@ -583,14 +583,14 @@ std::vector<Invariant> of_balancer() {
          .summary = "The load balancer in front of the Brokers is down.",
          .phrase = "has a load balancer down",
          .rule = rule<balancer::down>},
-        {.id = {"balancer", "RoutesToDead"},
+        {.id = {Tier::balancer, "RoutesToDead"},
          .severity = warning,
          .hold = 15s,
          .of_a_node = true,
          .summary = "The load balancer sends requests to a dead Broker.",
          .phrase = "has a load balancer that routes to a dead Broker",
          .rule = rule<balancer::routes_to_dead>},
-        {.id = {"balancer", "Skewed"},
+        {.id = {Tier::balancer, "Skewed"},
          .severity = warning,
          .hold = balancer::shortest_skewed_hold,
          .longest_hold = balancer::longest_skewed_hold,  // with many Brokers
@@ -600,7 +600,7 @@ std::vector<Invariant> of_balancer() {
          .phrase = "has a Broker that gets no requests from the load balancer",
          .compares_nodes = true,
          .rule = rule<balancer::skewed>},
-        {.id = {"balancer", "SinglePoint"},
+        {.id = {Tier::balancer, "SinglePoint"},
          .severity = info,
          .hold = 1h,
          .summary = "The load balancer has only one address.",
@@ -621,7 +621,7 @@ std::vector<Invariant> of_router() {
          .applies_to = needs_routers,
          .rule = rule<router::none_serving>},
         host_down_row<host_of_router>(),
-        {.id = {"router", "NodeDown"},
+        {.id = {Tier::router, "NodeDown"},
          .severity = warning,
          .hold = 10s,
          .of_a_node = true,
@@ -630,18 +630,18 @@ std::vector<Invariant> of_router() {
          .phrase = "has a Router down",
          .applies_to = has_routers,
          .rule = rule<router::node_down>},
-        {.id = {"router", "NoLeaderRoute"},
+        {.id = {Tier::router, "NoLeaderRoute"},
          .severity = warning,
          .hold = 35s,
          .least_hold = router::shortest_route_hold,
          .waits_for_failover = true,
          .of_a_node = true,
-         .because_of = {{"coordinator", "NoLeader"}, {"overlord", "NoLeader"}, quorum_lost},
+         .because_of = {{Tier::coordinator, "NoLeader"}, {Tier::overlord, "NoLeader"}, quorum_lost},
          .summary = "A Router does not reach a leader.",
          .phrase = "has a Router that does not reach a leader",
          .applies_to = has_routers,
          .rule = rule<router::no_leader_route>},
-        {.id = {"router", "NoBrokerRoute"},
+        {.id = {Tier::router, "NoBrokerRoute"},
          .severity = warning,
          .hold = 15s,
          .of_a_node = true,
@@ -655,7 +655,7 @@ std::vector<Invariant> of_router() {
 
 std::vector<Invariant> of_the_agents_view() {
     return {
-        {.id = {"agent", "TargetUnknown"},
+        {.id = {Tier::agent, "TargetUnknown"},
          .severity = warning,
          .hold = 5min,
          .of_a_node = true,
@@ -663,7 +663,7 @@ std::vector<Invariant> of_the_agents_view() {
          .summary = "A node can be watched only in part.",
          .phrase = "has a node that can be watched only in part",
          .rule = rule<whole_cluster::target_unknown>},
-        {.id = {"agent", "AddressOfOthers"},
+        {.id = {Tier::agent, "AddressOfOthers"},
          .severity = info,
          .hold = 5min,
          .of_a_node = true,
@@ -787,13 +787,14 @@ const Invariant* find(InvariantId id) {
 
 std::string describe_cause(std::string_view cause) {
     const auto space = cause.find(' ');
-    const auto* row = find({cause.substr(0, space), cause.substr(space + 1)});
+    const auto tier = parse_tier(cause.substr(0, space));
+    const auto* row = tier ? find({*tier, cause.substr(space + 1)}) : nullptr;
     return row ? row->summary : std::string(cause);
 }
 
 bool on_the_same_node(const Invariant& row, const Invariant& cause) {
     // The slot is on the primary, but the node that does not read it is a standby.
-    const bool is_a_slot = row.id == InvariantId{"metadata", "RetainedWalGrowing"};
+    const bool is_a_slot = row.id == InvariantId{Tier::metadata, "RetainedWalGrowing"};
     return row.of_a_node && cause.of_a_node && row.id.tier == cause.id.tier && !is_a_slot;
 }
 
@@ -805,8 +806,8 @@ const AgentAlert& agent_alert(std::string_view name) {
 
 std::string runbook_of(InvariantId id) {
     if (id.name == host_of_member.name) return "cluster/HostDown";
-    const bool of_a_role = id.tier == "coordinator" || id.tier == "overlord";
-    return fmt::format("{}/{}", of_a_role ? "role" : id.tier, id.name);
+    const bool of_a_role = id.tier == Tier::coordinator || id.tier == Tier::overlord;
+    return fmt::format("{}/{}", of_a_role ? "role" : name_of(id.tier), id.name);
 }
 
 }  // namespace druidwatch::invariants

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/tier.hpp"
 #include "invariants/verdict.hpp"
 
 namespace druidwatch::invariants {
@@ -18,7 +19,7 @@ std::optional<Severity> parse_severity(std::string_view name);
 
 /// Names an invariant by its tier and name, as the catalog writes them.
 struct InvariantId {
-    std::string_view tier;
+    Tier tier;
     std::string_view name;
 
     auto operator<=>(const InvariantId&) const = default;

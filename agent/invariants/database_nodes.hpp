@@ -11,7 +11,7 @@
 namespace druidwatch::invariants {
 
 /// Whether this is an old failure that was reported again: the login waits for its next try, and
-/// the server was not asked. See `report_again` in probes/probe.hpp.
+/// the server was not asked. See `DatabaseProbe::ask`.
 template <class T>
 bool was_not_asked(const cluster::Observation<T>& seen) {
     return !seen.answer && seen.asked.mono == seen.answered.mono;

@@ -67,18 +67,18 @@ std::optional<int> of_balancers(const ClusterView& view, Monotonic now) {
 
 std::vector<Headroom> headroom(const ClusterView& view, Monotonic now) {
     std::vector<Headroom> tiers;
-    if (view.zookeeper) tiers.push_back({"zookeeper", of_zookeeper(*view.zookeeper, now)});
-    if (view.metadata) tiers.push_back({"metadata", of_metadata(*view.metadata, now)});
+    if (view.zookeeper) tiers.push_back({Tier::zookeeper, of_zookeeper(*view.zookeeper, now)});
+    if (view.metadata) tiers.push_back({Tier::metadata, of_metadata(*view.metadata, now)});
     if (!view.druid) return tiers;
     for (const auto role : cluster::both_roles) {
         if (!view.druid->has(role) && !view.druid->looks_for_masters) continue;
-        tiers.push_back({cluster::name_of(role), of_role(view, role, now)});
+        tiers.push_back({tier_of(role), of_role(view, role, now)});
     }
     if (view.druid->looks_for_brokers || !view.druid->brokers.empty() ||
         broker::are_missing(view)) {
-        tiers.push_back({"broker", of_brokers(view, now)});
+        tiers.push_back({Tier::broker, of_brokers(view, now)});
     }
-    if (!view.druid->balancers.empty()) tiers.push_back({"balancer", of_balancers(view, now)});
+    if (!view.druid->balancers.empty()) tiers.push_back({Tier::balancer, of_balancers(view, now)});
     return tiers;
 }
 

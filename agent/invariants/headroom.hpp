@@ -11,7 +11,7 @@ namespace druidwatch::invariants {
 /// How many more nodes of a tier can fail before it stops serving, if the worst ones fail. Negative
 /// if it has stopped; nullopt if that is not known.
 struct Headroom {
-    std::string_view tier;
+    Tier tier;
     std::optional<int> nodes;
 
     bool operator==(const Headroom&) const = default;

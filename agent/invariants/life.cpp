@@ -70,11 +70,7 @@ Life life_of(const ClusterView& view, const cluster::Process& process, Reach rea
 
 Reach reach(const Master& master, Monotonic now) {
     auto best = Reach::unknown;
-    for (const auto role : cluster::both_roles) {
-        const auto* answers = master.role(role);
-        if (!answers) continue;
-        best = std::min(best, cluster::reach(answers->leads, now));
-    }
+    for (const auto* track : liveness_checks(master)) best = std::min(best, reach(*track, now));
     return best;
 }
 

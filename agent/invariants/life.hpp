@@ -58,7 +58,7 @@ bool may_be_replaced(const cluster::ClusterView& view, const cluster::Process& p
                      const cluster::Track<T>& question, Monotonic now) {
     const auto since = question.failing_since();
     return !view.zookeeper && !process.configured && since &&
-           now < *since + cluster::cluster_interval;
+           now < *since + config::Poll{}.processes.interval;
 }
 
 /// The verdict of NodeDown for a node that only a peer reaches: the network path from here is

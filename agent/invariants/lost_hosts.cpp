@@ -51,16 +51,15 @@ bool do_several_nodes_fail(const ClusterView& view) {
 constexpr milliseconds remembered_for = 30min;
 
 /// Whether each node is down, by tier.
-std::map<std::string_view, Verdicts> down_by_tier(const ClusterView& view,
-                                                  const std::optional<Ensemble>& ensemble,
-                                                  Monotonic now) {
-    std::map<std::string_view, Verdicts> tiers;
-    if (ensemble) tiers["zookeeper"] = zookeeper::member_down(*ensemble, now);
-    if (view.metadata) tiers["metadata"] = metadata::node_down(*view.metadata, now);
+std::map<Tier, Verdicts> down_by_tier(const ClusterView& view,
+                                      const std::optional<Ensemble>& ensemble, Monotonic now) {
+    std::map<Tier, Verdicts> tiers;
+    if (ensemble) tiers[Tier::zookeeper] = zookeeper::member_down(*ensemble, now);
+    if (view.metadata) tiers[Tier::metadata] = metadata::node_down(*view.metadata, now);
     if (!view.druid) return tiers;
-    tiers["master"] = master::node_down(view, now);
-    tiers["broker"] = broker::node_down(view, now);
-    tiers["router"] = router::node_down(view, now);
+    tiers[Tier::master] = master::node_down(view, now);
+    tiers[Tier::broker] = broker::node_down(view, now);
+    tiers[Tier::router] = router::node_down(view, now);
     return tiers;
 }
 
@@ -122,7 +121,7 @@ std::set<std::string> nodes_not_in_service(const ClusterView& view,
 /// What the nodes of one host tell.
 struct HostState {
     LostHost found;
-    std::set<std::string_view> tiers;
+    std::set<Tier> tiers;
     bool any_up = false;
     bool any_up_for_us = false;  ///< not only for a peer
     bool any_down = false;
@@ -130,8 +129,8 @@ struct HostState {
     bool any_silent = false;          ///< without a witness
     bool any_out_of_service = false;  ///< see `nodes_not_in_service`
 
-    void add(std::string_view tier, const Verdict& verdict, bool is_silent_without_witness) {
-        found.nodes.push_back({std::string(tier), verdict.node});
+    void add(Tier tier, const Verdict& verdict, bool is_silent_without_witness) {
+        found.nodes.push_back({tier, verdict.node});
         tiers.insert(tier);
         if (!verdict.evidence.empty()) found.evidence.push_back(verdict.evidence.front());
         if (is_silent_without_witness) {
@@ -150,7 +149,7 @@ struct HostState {
 
 std::map<std::string, HostState> states_of_hosts(const ClusterView& view,
                                                  const std::optional<Ensemble>& ensemble,
-                                                 const std::map<std::string_view, Verdicts>& tiers,
+                                                 const std::map<Tier, Verdicts>& tiers,
                                                  Monotonic now) {
     const auto silent = silent_without_witness(view, ensemble, now);
     const auto not_in_service = nodes_not_in_service(view, ensemble, now);
@@ -254,7 +253,7 @@ void note_lost_hosts(ClusterView& view, Monotonic now) {
     view.lost_hosts = std::move(lost);
 }
 
-Verdicts host_down(const ClusterView& view, std::string_view tier, Monotonic now) {
+Verdicts host_down(const ClusterView& view, Tier tier, Monotonic now) {
     Verdicts all;
     for (const auto& [name, host] : view.lost_hosts) {
         for (const auto& [tier_of_node, node] : host.nodes) {

@@ -36,6 +36,6 @@ void note_lost_hosts(cluster::ClusterView& view, Monotonic now);
 
 /// The row HostDown of each tier, with a verdict for each node of the tier on a lost host. It
 /// judges what `note_lost_hosts` has found.
-Verdicts host_down(const cluster::ClusterView& view, std::string_view tier, Monotonic now);
+Verdicts host_down(const cluster::ClusterView& view, Tier tier, Monotonic now);
 
 }  // namespace druidwatch::invariants

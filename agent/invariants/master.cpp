@@ -107,18 +107,13 @@ bool differ(const std::vector<Told>& all, const Property& property) {
     return values.size() > 1;
 }
 
-/// isLeader of the master's first role.
-const cluster::Track<bool>& liveness_of(const Master& master) {
-    const auto* coordinator = master.role(cluster::Role::coordinator);
-    return (coordinator ? coordinator : master.role(cluster::Role::overlord))->leads;
-}
-
 /// The verdict of NoneServing if the agent knows no master.
 Verdict none_is_known(const ClusterView& view, Monotonic now) {
     EvidenceList evidence;
     for (const auto role : cluster::both_roles) {
         const auto proof = proof_of_no_master(view, role, now);
-        if (proof.empty()) return unknown(why_none_is_watched(view, "coordinator", "master", now));
+        if (proof.empty())
+            return unknown(why_none_is_watched(view, Tier::coordinator, "master", now));
         if (proof != evidence) append(evidence, proof);
     }
     auto text = fmt::format("No Coordinator and no Overlord runs. {}: {}.", evidence.front().who,
@@ -150,7 +145,8 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
     cluster::Epoch all_fail;
     for (const auto& master : masters) {
         if (reach(master, now) == cluster::Reach::answers) return holds();
-        all_fail = all_fail & cluster::Epoch(liveness_of(master).failing_since().value_or(now));
+        all_fail = all_fail &
+                   cluster::Epoch(liveness_checks(master).front()->failing_since().value_or(now));
     }
     EvidenceList of_routers;
     for (const auto role : cluster::both_roles) {
@@ -169,7 +165,8 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
         append(evidence, evidence_of(master));
         if (life_of(view, master, now) == Life::down) continue;
         are_all_down = false;
-        const auto witness = witness_of_failure(view, master, liveness_of(master), now);
+        const auto witness =
+            witness_of_failure(view, master, *liveness_checks(master).front(), now);
         if (witness) evidence.push_back(*witness);
         if (!witness || master.reached_by(now)) unclear.push_back(master.node);
     }
@@ -200,7 +197,7 @@ Verdict none_found(const ClusterView& view, Monotonic now) {
                    : unknown("The announcements of Druid's processes can't be read.");
     }
     const auto* current = announcements.current(now);
-    if (!current) return unknown(why_none_is_watched(view, "coordinator", "master", now));
+    if (!current) return unknown(why_none_is_watched(view, Tier::coordinator, "master", now));
     if (current->processes.empty()) return unknown("No process of Druid is announced.");
     return violated("Druid runs, but no Coordinator and no Overlord is announced.",
                     {{"announcements", fmt::format("{} processes", current->processes.size()),

@@ -296,8 +296,8 @@ Verdict without_known_master(const ClusterView& view, Role role, Monotonic now) 
     auto proof = proof_of_no_master(view, role, now);
     if (proof.empty()) {
         const auto why = view.druid->masters.empty()
-                             ? why_none_is_watched(view, "coordinator", "master", now)
-                             : why_none_is_watched(view, name_of(role), display_name(role), now);
+                             ? why_none_is_watched(view, Tier::coordinator, "master", now)
+                             : why_none_is_watched(view, tier_of(role), display_name(role), now);
         return by_routers(view, role, unknown(why), now);
     }
     auto text = fmt::format("No {} runs. {}: {}.", display_name(role), proof.front().who,

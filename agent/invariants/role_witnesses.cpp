@@ -18,7 +18,7 @@ namespace {
 
 using cluster::ClusterView;
 using cluster::EvidenceList;
-using cluster::leader_answers_compared;
+
 using cluster::LeaderRequest;
 using cluster::Master;
 using cluster::NamedLeader;
@@ -37,14 +37,15 @@ EvidenceList evidence_of_named_leaders(const ClusterView& view, Role role) {
     return list;
 }
 
-/// Since when a master names the same leader, by its last `leader_answers_compared` answers;
+/// Since when a master names the same leader, by all answers that are kept;
 /// nullopt if these differ. Its newest answer must name a leader.
 std::optional<Monotonic> names_one_leader_since(const cluster::Track<NamedLeader>& track) {
-    const auto rounds = track.observations() | std::views::take(leader_answers_compared);
+    const auto rounds = track.observations();
     const bool always = std::ranges::all_of(rounds, [&](const auto& observation) {
         return observation.answer && observation.answer->url == track.newest()->answer->url;
     });
-    if (!always || rounds.size() < leader_answers_compared) return {};
+    if (!always || rounds.size() < cluster::checks::named_leader<Role::coordinator>.answers_kept)
+        return {};
     return rounds.back().asked.mono;
 }
 

@@ -191,9 +191,9 @@ Verdicts no_broker_route(const ClusterView& view, Monotonic now) {
 Verdict none_serving(const ClusterView& view, Monotonic now) {
     using Status = EntryPoint::Status;
     const auto& routers = view.druid->routers;
-    auto evidence = names_without_address(view, "router", now);
+    auto evidence = names_without_address(view, Tier::router, now);
     if (routers.empty() && evidence.empty())
-        return unknown(why_none_is_watched(view, "router", "Router", now));
+        return unknown(why_none_is_watched(view, Tier::router, "Router", now));
     bool all_fail = true;
     bool all_refuse = true;
     bool is_any_untested = false;

@@ -61,8 +61,7 @@ cluster::Evidence evidence_of(const cluster::UnresolvedName& name, WallTime at) 
     return {name.node, name.error.empty() ? what : fmt::format("{}: {}", what, name.error), at};
 }
 
-cluster::EvidenceList names_without_address(const ClusterView& view, std::string_view tier,
-                                            Monotonic now) {
+cluster::EvidenceList names_without_address(const ClusterView& view, Tier tier, Monotonic now) {
     cluster::EvidenceList proof;
     for (const auto& name : view.druid->unresolved) {
         if (name.tier != tier) continue;
@@ -76,7 +75,7 @@ cluster::EvidenceList proof_of_no_master(const ClusterView& view, cluster::Role 
                                          Monotonic now) {
     const auto* listed = told_processes(view, now);
     const auto kind = cluster::announced_name(role);
-    if (auto names = names_without_address(view, name_of(role), now); !names.empty()) {
+    if (auto names = names_without_address(view, tier_of(role), now); !names.empty()) {
         // The file may have a wrong name for the Overlords, while the Coordinators have both roles.
         const auto is_watched = [&](const cluster::Master& master) {
             return std::ranges::any_of(names_of_kind(*listed, kind),
@@ -98,8 +97,8 @@ cluster::EvidenceList proof_of_no_master(const ClusterView& view, cluster::Role 
     return {};
 }
 
-std::string why_none_is_watched(const ClusterView& view, std::string_view tier,
-                                std::string_view kind, Monotonic now) {
+std::string why_none_is_watched(const ClusterView& view, Tier tier, std::string_view kind,
+                                Monotonic now) {
     const auto& names = view.druid->unresolved;
     if (const auto name = std::ranges::find(names, tier, &cluster::UnresolvedName::tier);
         name != names.end()) {

@@ -31,7 +31,7 @@ cluster::Evidence evidence_of(const cluster::UnresolvedName& name, WallTime at);
 
 /// For a tier without a known node: proves that none runs, because the name server has no address
 /// for any of its names in the file. Empty if that is not so.
-cluster::EvidenceList names_without_address(const cluster::ClusterView& view, std::string_view tier,
+cluster::EvidenceList names_without_address(const cluster::ClusterView& view, Tier tier,
                                             Monotonic now);
 
 /// For a role without a known master: proves that none runs, by the name server or by Druid's list
@@ -41,8 +41,8 @@ cluster::EvidenceList proof_of_no_master(const cluster::ClusterView& view, clust
 
 /// Says why the agent has found no node of this tier, and what to write into the file. `kind` is
 /// what a person calls such a node: "Broker".
-std::string why_none_is_watched(const cluster::ClusterView& view, std::string_view tier,
-                                std::string_view kind, Monotonic now);
+std::string why_none_is_watched(const cluster::ClusterView& view, Tier tier, std::string_view kind,
+                                Monotonic now);
 
 /// Whether a process that is down was removed from the cluster, as in a scale-down or a rolling
 /// update: it ended normally, and the configuration does not name it. Nobody misses it. If too few

@@ -13,7 +13,7 @@ namespace druidwatch::invariants {
 /// How long an alert tells of something that happened once, such as a failover.
 inline constexpr milliseconds event_lasts{15min};
 
-enum class State { holds, violated, unknown };
+BOOST_DEFINE_ENUM_CLASS(State, holds, violated, unknown)
 
 std::string_view name_of(State state);
 

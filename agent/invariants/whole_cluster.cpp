@@ -160,9 +160,9 @@ Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now)
     Gaps gaps;
     for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
         if (!track.failing_since()) return;
-        if (asked.tier == "router" && router::is_switched_off(track.failure(now))) return;
+        if (asked.check.tier == Tier::router && router::is_switched_off(track.failure(now))) return;
         // They matter only to ViewDiverges, which says then that they are not known.
-        if (asked.tier == "broker" && asked.question == "properties") return;
+        if (&asked.check == &cluster::checks::broker_properties) return;
         const auto reached = reach(track, now);
         // With a quorum, latches and announcements can be read through any member. After its start,
         // and after a lost session, the agent needs some seconds for that.
@@ -245,7 +245,7 @@ std::optional<Verdict> no_master_is_watched(const ClusterView& view, bool quorum
     const bool has_other_alert =
         quorum_lost || !druid->unresolved.empty() || told_processes(view, now);
     if (has_other_alert) return {};
-    return violated(why_none_is_watched(view, "coordinator", "master", now), {}).of("cluster");
+    return violated(why_none_is_watched(view, Tier::coordinator, "master", now), {}).of("cluster");
 }
 
 /// One verdict for all nodes, if only a peer reaches the cluster. `unreachable` says so. What else

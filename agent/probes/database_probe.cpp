@@ -15,15 +15,15 @@ constexpr milliseconds first_pause = 5s;
 }  // namespace
 
 DatabaseProbe::DatabaseProbe(ProbeContext context, const Endpoint& endpoint, Kind kind,
-                             config::Pace pace, Sink<DatabaseState> sink, std::string counted_login)
-    : Probe(context, "metadata", to_string(endpoint)),
+                             std::string counted_login)
+    : Probe(context, Tier::metadata, to_string(endpoint)),
       host_(endpoint.host),
       kind_(kind),
-      sink_(std::move(sink)),
+      check_(is_endpoint() ? checks::database_endpoint : checks::database_node),
       login_(std::move(counted_login)),
       logins_(context.logins && !login_.empty() ? std::move(context.logins)
                                                 : std::make_shared<LoginMemory>()),
-      poller_(ask_every(pace, "node", [this](Round& round) { return ask(round); })) {}
+      poller_(ask_every(check_, [this](Round& round) { return ask(round); })) {}
 
 void DatabaseProbe::ask_now(Trigger trigger) { poller_.ask_now(trigger); }
 
@@ -67,7 +67,10 @@ net::Task<void> DatabaseProbe::ask(Round& round) {
     const auto trace = trace_of_login();
     const bool goes_on = trace == LoginTrace::waiting || trace == LoginTrace::hanging;
     if (failure && !connected() && !goes_on) {
-        report_again("node", round, *failure, sink_);
+        // It is too early for the next login. Equal times say that the server was not asked.
+        seen.asked = seen.answered = loop().now();
+        seen.answer = std::unexpected(*failure);
+        report(check_, round, std::move(seen));
         co_return;
     }
     seen.answer = co_await read_state(seen.asked, until);
@@ -84,7 +87,7 @@ net::Task<void> DatabaseProbe::ask(Round& round) {
     } else if (!seen.answer) {
         note_failed_login(seen.answer.error(), seen.answered.mono, goes_on);
     }
-    report("node", round, std::move(seen), sink_);
+    report(check_, round, std::move(seen));
 }
 
 }  // namespace druidwatch::probes

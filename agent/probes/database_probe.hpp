@@ -31,8 +31,8 @@ class DatabaseProbe : public Probe {
   protected:
     /// `counted_login` names this login if the server counts unfinished handshakes. Such logins are
     /// remembered together with those of other probes, and after the run.
-    DatabaseProbe(ProbeContext context, const Endpoint& endpoint, Kind kind, config::Pace pace,
-                  Sink<cluster::DatabaseState> sink, std::string counted_login = {});
+    DatabaseProbe(ProbeContext context, const Endpoint& endpoint, Kind kind,
+                  std::string counted_login = {});
 
     /// Connects if there is no session, or goes on with a login that the server has not answered.
     /// Sets `asked` to the time when the question itself begins.
@@ -54,7 +54,7 @@ class DatabaseProbe : public Probe {
 
     std::string host_;
     Kind kind_;
-    Sink<cluster::DatabaseState> sink_;
+    const cluster::Check<cluster::DatabaseNode, cluster::DatabaseState>& check_;
     net::IdleCloseDetector close_detector_;
     std::string login_;
     std::shared_ptr<LoginMemory> logins_;

@@ -9,7 +9,7 @@ net::Task<void> keeping(std::shared_ptr<Probe>, net::Task<void> task) { co_await
 
 }  // namespace
 
-Probe::Probe(ProbeContext context, std::string_view tier, std::string target)
+Probe::Probe(ProbeContext context, Tier tier, std::string target)
     : context_(std::move(context)), tier_(tier), target_(std::move(target)) {}
 
 void Probe::start() {
@@ -36,9 +36,9 @@ std::uint64_t Probe::missed_rounds() const {
     return missed;
 }
 
-Poller& Probe::ask_every(config::Pace pace, std::string_view question, Poller::Ask ask) {
-    const auto phase = Cadence::phase_of(fmt::format("{} {}", target_, question));
-    return ask_every(pace, phase, std::move(ask));
+Poller& Probe::ask_every(const cluster::CheckInfo& check, Poller::Ask ask) {
+    const auto phase = Cadence::phase_of(fmt::format("{} {}", target_, check.id));
+    return ask_every(interval_of(check), phase, std::move(ask));
 }
 
 Poller& Probe::ask_every(config::Pace pace, milliseconds phase, Poller::Ask ask) {
@@ -55,15 +55,21 @@ void Probe::spawn(net::Task<void> task) {
     tasks_.push_back(context_.loop.start(keeping(shared_from_this(), std::move(task))));
 }
 
-const Failure& Probe::complete(Failure& failure, std::string_view question) const {
-    if (failure.attempted.empty()) failure.attempted = question;
-    if (failure.target.empty()) failure.target = target_;
-    return failure;
-}
-
-void Probe::measure(std::string_view question, std::chrono::nanoseconds duration,
-                    std::optional<Reason> failed) const {
-    if (context_.meter) context_.meter({tier_, question, target_, duration, failed});
+bool Probe::measure(std::string_view id, Round& round, Monotonic asked, Monotonic ended,
+                    Failure* failure) const {
+    if (stopped_) return false;
+    ProbeReport report{tier_, id, target_, ended - asked, {}};
+    if (failure) {
+        if (loop().may_have_missed(*failure, asked, ended)) {
+            round.missed = true;
+            return false;
+        }
+        if (failure->attempted.empty()) failure->attempted = id;
+        if (failure->target.empty()) failure->target = target_;
+        report.failure = failure->reason;
+    }
+    if (context_.meter) context_.meter(report);
+    return true;
 }
 
 }  // namespace druidwatch::probes

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/check.hpp"
 #include "cluster/observation.hpp"
 #include "net/loop.hpp"
 #include "probes/login_backoff.hpp"
@@ -16,9 +17,11 @@
 
 namespace druidwatch::probes {
 
+namespace checks = cluster::checks;
+
 /// One question that was asked, for the metrics.
 struct ProbeReport {
-    std::string_view tier;      ///< a string literal
+    Tier tier;
     std::string_view question;  ///< a string literal
     std::string_view target;
     std::chrono::nanoseconds duration;
@@ -27,9 +30,7 @@ struct ProbeReport {
 
 using ProbeMeter = std::function<void(const ProbeReport&)>;
 
-/// Gets the answers to one question. May be empty.
-template <class T>
-using Sink = std::function<void(cluster::Observation<T>)>;
+using Sink = std::function<void(cluster::Answer)>;
 
 /// What every probe needs.
 struct ProbeContext {
@@ -40,10 +41,12 @@ struct ProbeContext {
     Monotonic not_before{};  ///< no question is due before this time
     ProbeMeter meter;
     std::shared_ptr<LoginMemory> logins{};  ///< empty: each probe remembers its own
+    std::shared_ptr<const config::Poll> poll = std::make_shared<config::Poll>();
+    Sink sink{};  ///< gets every answer
 };
 
 /// Asks one target its questions. Make it with `make_probe`. Use it only on the loop's thread,
-/// where its sinks are called, too.
+/// where its sink is called, too.
 class Probe : public std::enable_shared_from_this<Probe> {
   public:
     virtual ~Probe() = default;
@@ -52,8 +55,8 @@ class Probe : public std::enable_shared_from_this<Probe> {
 
     void start();
 
-    /// Stops the probe. From now on no sink is called. Questions in progress end in the next turns
-    /// of the loop.
+    /// Stops the probe. From now on its sink is not called. Questions in progress end in the next
+    /// turns of the loop.
     void stop();
 
     /// Changes all questions to their suspicious interval, or back to the normal one.
@@ -63,52 +66,43 @@ class Probe : public std::enable_shared_from_this<Probe> {
     const std::string& target() const { return target_; }
 
   protected:
-    /// `tier` must be a string literal.
-    Probe(ProbeContext context, std::string_view tier, std::string target);
+    Probe(ProbeContext context, Tier tier, std::string target);
 
     virtual void on_start() {}
     virtual void on_stop() {}
 
     /// Adds a question that is asked again and again. The poller lives as long as the probe. If the
     /// probe runs already, the poller starts at once.
-    Poller& ask_every(config::Pace pace, std::string_view question, Poller::Ask ask);
+    Poller& ask_every(const cluster::CheckInfo& check, Poller::Ask ask);
     Poller& ask_every(config::Pace pace, milliseconds phase, Poller::Ask ask);
 
     /// Runs a task until it ends or the probe is stopped. The probe lives at least as long as the
     /// task.
     void spawn(net::Task<void> task);
 
-    /// Gives the duration to the meter and the answer to `sink`. If a failure does not say what was
-    /// asked and whom, adds that. If the question timed out while this process could not listen,
-    /// the round counts as missed, and the failure is neither measured nor given to `sink`.
-    template <class T>
-    void report(std::string_view question, Round& round, cluster::Observation<T> answered,
-                const Sink<T>& sink) {
-        if (stopped_) return;
-        answered.trigger = round.trigger;
-        const auto [asked, ended] = std::pair(answered.asked.mono, answered.answered.mono);
-        std::optional<Reason> failed;
-        if (!answered.answer) {
-            const auto& failure = complete(answered.answer.error(), question);
-            if (loop().may_have_missed(failure, asked, ended)) {
-                round.missed = true;
-                return;
-            }
-            failed = failure.reason;
-        }
-        measure(question, ended - asked, failed);
-        if (sink) sink(std::move(answered));
+    /// Gives the duration to the meter and the answer to the sink. `node` is the target by default.
+    template <class Node, class T>
+    void report(const cluster::Check<Node, T>& check, Round& round, cluster::Observation<T> seen,
+                const std::string& node = {}) {
+        if (measure(check.id, round, seen))
+            emit({check, node.empty() ? target_ : node, std::move(seen)});
     }
 
-    /// Reports a failure again, because it is too early to ask the question.
+    /// The first half of `report`. If a failure does not say what was asked and whom, adds that.
+    /// Returns false if the request timed out while this process could not listen: then the round
+    /// is missed.
     template <class T>
-    void report_again(std::string_view question, Round& round, const Failure& failure,
-                      const Sink<T>& sink) {
-        const auto now = loop().now();
-        report(question, round,
-               cluster::Observation<T>{
-                   .asked = now, .answered = now, .answer = std::unexpected(failure)},
-               sink);
+    bool measure(std::string_view id, Round& round, cluster::Observation<T>& seen) const {
+        seen.trigger = round.trigger;
+        return measure(id, round, seen.asked.mono, seen.answered.mono,
+                       seen.answer ? nullptr : &seen.answer.error());
+    }
+    void emit(cluster::Answer answer) const {
+        if (!stopped_ && context_.sink) context_.sink(std::move(answer));
+    }
+
+    config::Pace interval_of(const cluster::CheckInfo& check) const {
+        return *context_.poll.*check.interval;
     }
 
     net::Loop& loop() const { return context_.loop; }
@@ -117,12 +111,11 @@ class Probe : public std::enable_shared_from_this<Probe> {
     bool stopped() const { return stopped_; }
 
   private:
-    const Failure& complete(Failure& failure, std::string_view question) const;
-    void measure(std::string_view question, std::chrono::nanoseconds duration,
-                 std::optional<Reason> failed) const;
+    bool measure(std::string_view id, Round& round, Monotonic asked, Monotonic ended,
+                 Failure* failure) const;
 
     ProbeContext context_;
-    std::string_view tier_;
+    Tier tier_;
     std::string target_;
     std::list<Poller> pollers_;
     std::vector<net::TaskHandle> tasks_;

@@ -85,6 +85,7 @@ bool stands_as_host(std::string_view before, std::string_view after) {
                                "\"source_host\":\"",
                                "\"client_name\":\"",
                                "\"slot\":\"",
+                               "\"same_as\":\"",
                                "server_name: ",
                                "UnknownHostException: ",  // Java
                                "host name \\\"",          // PostgreSQL

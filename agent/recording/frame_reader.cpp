@@ -23,21 +23,41 @@ Instant after(const Instant& at, const json::value& by) {
     return at + microseconds(by.to_number<std::int64_t>());
 }
 
-/// Sets what `said` says about an answer. An empty `said` means: the same as before.
-void take(const json::object& said, json::value& answer,
-          std::shared_ptr<const Result<json::value>>& result) {
-    if (const auto* failure = said.if_contains("failure")) {
-        result = std::make_shared<const Result<json::value>>(
-            std::unexpected(read_json<Failure>(*failure)));
-        return;
+/// The reverse of `difference`. Returns false if `said` has none.
+bool apply_difference(const json::object& said, json::value& value) {
+    const auto* whole = said.if_contains("answer");
+    const auto* changed = said.if_contains("changed");
+    if (whole) value = *whole;
+    if (changed) {
+        for (const auto& [name, field] : changed->as_object()) value.as_object()[name] = field;
     }
-    if (const auto* whole = said.if_contains("answer")) answer = *whole;
-    if (const auto* changed = said.if_contains("changed")) {
-        for (const auto& [name, value] : changed->as_object()) answer.as_object()[name] = value;
-    }
-    if (said.contains("answer") || said.contains("changed")) {
-        result = std::make_shared<const Result<json::value>>(answer);
-    }
+    return whole || changed;
+}
+
+const cluster::CheckInfo* find_check(std::string_view tier, std::string_view title) {
+    const cluster::CheckInfo* found = nullptr;
+    cluster::for_each_check([&](const cluster::CheckInfo& check) {
+        if (check.title == title && name_of(check.tier) == tier) found = &check;
+    });
+    return found;
+}
+
+/// Reads the failure, or else the answer, as the type of its check.
+std::shared_ptr<const RecordedAnswer::Make> read_result(const cluster::CheckInfo* wanted,
+                                                        const std::string& node,
+                                                        const json::value* failure,
+                                                        const json::value& answer) {
+    std::shared_ptr<const RecordedAnswer::Make> make;
+    cluster::for_each_check([&]<class Node, class T>(const cluster::Check<Node, T>& check) {
+        if (&check != wanted) return;
+        const auto result = failure ? std::unexpected(read_json<Failure>(*failure))
+                                    : Result<T>(read_json<T>(answer));
+        make = std::make_shared<const RecordedAnswer::Make>(
+            [&check, node, result](Instant asked, Instant answered, cluster::Trigger trigger) {
+                return cluster::Answer(check, node, {asked, answered, trigger, result});
+            });
+    });
+    return make;
 }
 
 /// Sorts only keys, because a large cluster tells ten thousand things in a line.
@@ -46,12 +66,13 @@ void sort_by_time(std::vector<Told>& told) {
     std::vector<std::tuple<Monotonic, bool, std::size_t>> order;
     order.reserve(told.size());
     for (std::size_t i = 0; i < told.size(); ++i) {
-        order.emplace_back(told[i].at.mono, !std::holds_alternative<NodeList>(told[i].what), i);
+        order.emplace_back(told[i].at.mono, std::holds_alternative<RecordedAnswer>(told[i].what),
+                           i);
     }
     std::ranges::sort(order);
     std::vector<Told> sorted;
     sorted.reserve(told.size());
-    for (const auto& [at, is_no_list, place] : order) sorted.push_back(std::move(told[place]));
+    for (const auto& [at, is_answer, place] : order) sorted.push_back(std::move(told[place]));
     told = std::move(sorted);
 }
 
@@ -81,7 +102,7 @@ std::variant<Beginning, Frame> FrameReader::begin(const json::object& line) {
         throw std::runtime_error(
             fmt::format("its format is {}: use a newer release of druidwatch", format));
     }
-    questions_.clear();
+    clusters_.clear();
     config::Problems problems("the recorded configuration");
     auto config = config::parse_leniently(text_of(line.at("config")), problems);
     if (!config) throw std::runtime_error(to_string(problems.sorted().front()));
@@ -111,50 +132,76 @@ Frame FrameReader::frame_of(const json::object& line) {
     Frame frame{.at = at(line), .told = {}};
     const auto start = frame.at + (started_ - frame.at.mono);
     for (const auto& [name, value] : line.at("clusters").as_object()) {
-        const std::string cluster(name);
-        const auto& told = value.as_object();
-        auto& questions = questions_[cluster];
-        if (const auto* nodes = told.if_contains("nodes")) {
-            frame.told.push_back(
-                {after(frame.at, told.at("nodes_since")), cluster, read_json<NodeList>(*nodes)});
-        }
-        if (const auto* names = told.if_contains("questions")) {
-            for (const auto& one : names->as_array()) {
-                const auto& parts = one.as_array();
-                questions.push_back(
-                    {std::make_shared<const QuestionName>(read_json<std::string>(parts.at(0)),
-                                                          read_json<std::string>(parts.at(1)),
-                                                          read_json<std::string>(parts.at(2))),
-                     nullptr, nullptr});
-            }
-        }
-        read_answers(told.at("answers").as_array(), questions, frame.at, cluster, frame);
-        const auto* peers = told.if_contains("peers");
-        if (!peers) continue;
-        for (const auto& one : peers->as_array()) {
-            const auto& parts = one.as_array();
-            const auto heard = after(start, parts.at(3));
-            frame.told.push_back({heard, cluster,
-                                  RecordedPeerWord{read_json<std::string>(parts.at(0)),
-                                                   read_json<std::string>(parts.at(1)),
-                                                   after(start, parts.at(2)), heard.mono}});
-        }
+        read_inputs(value.as_object(), name, frame);
+        read_format_1(value.as_object(), name, frame);
+        read_answers(value.as_object(), name, frame);
     }
     if (const auto* pauses = line.if_contains("pauses")) {
         for (const auto& one : pauses->as_array()) {
-            const auto& parts = one.as_array();
-            frame.told.push_back({after(start, parts.at(0)), {}, Pause{after(start, parts.at(1))}});
+            const auto from = after(start, one.at(0));
+            frame.told.push_back(
+                {from, {}, watch::Pause{after(start, one.at(1)).mono - from.mono}});
         }
     }
     sort_by_time(frame.told);
     return frame;
 }
 
-void FrameReader::read_answers(const json::array& answers, Questions& questions, const Instant& at,
-                               const std::string& cluster, Frame& frame) {
-    for (const auto& one : answers) {
+void FrameReader::read_inputs(const json::object& keys, const std::string& name, Frame& frame) {
+    if (!keys.contains("inputs")) return;
+    for (const auto& one : keys.at("inputs").as_array()) {
+        const auto kind = text_of(one.at(0));
+        auto& value = clusters_[name].inputs[kind];
+        apply_difference(one.at(2).as_object(), value);
+        boost::mp11::mp_for_each<boost::mp11::mp_iota_c<input_names.size()>>([&](auto index) {
+            using T = std::variant_alternative_t<index, watch::Input>;
+            if constexpr (HasFields<T>) {
+                if (kind == input_names[index])
+                    frame.told.push_back(
+                        {after(frame.at, one.at(1)), name, read_json<T>(value, started_)});
+            }
+        });
+    }
+}
+
+void FrameReader::read_format_1(const json::object& keys, const std::string& name, Frame& frame) {
+    if (const auto* nodes = keys.if_contains("nodes"))
+        frame.told.push_back({after(frame.at, keys.at("nodes_since")), name,
+                              read_json<cluster::NodeList>(*nodes, started_)});
+    if (!keys.contains("peers")) return;
+    const auto start = frame.at + (started_ - frame.at.mono);
+    auto& reached = clusters_[name].reached;
+    // It has an entry for each node. Those with the same peer and time were one report.
+    std::map<std::pair<Monotonic, std::string>, cluster::PeerReach> reports;
+    const auto add = [&](const std::string& node, const cluster::PeerWord& word) {
+        reports[{word.heard, word.peer}][node] = word.heard - word.answered.mono;
+    };
+    for (const auto& one : keys.at("peers").as_array()) {
+        const auto node = read_json<std::string>(one.at(0));
+        reached[node] = {read_json<std::string>(one.at(1)), after(start, one.at(2)),
+                         after(start, one.at(3)).mono};
+        add(node, reached[node]);
+    }
+    for (const auto& [node, word] : reached) {
+        if (reports.contains({word.heard, word.peer}))
+            add(node, word);  // the line before may have a part
+    }
+    for (const auto& [key, reach] : reports)
+        frame.told.push_back({start + (key.first - started_), name,
+                              watch::PeerUpdate{.peer = key.second, .reach = reach}});
+}
+
+void FrameReader::read_answers(const json::object& keys, const std::string& name, Frame& frame) {
+    const auto at = frame.at;
+    auto& all = clusters_[name].series;
+    if (const auto* names = keys.if_contains("questions")) {
+        for (const auto& one : names->as_array())
+            all.push_back({find_check(text_of(one.at(0)), text_of(one.at(2))),
+                           read_json<std::string>(one.at(1))});
+    }
+    for (const auto& one : keys.at("answers").as_array()) {
         const auto& parts = one.as_array();
-        auto& question = questions.at(parts.at(0).to_number<std::size_t>());
+        auto& series = all.at(parts.at(0).to_number<std::size_t>());
         const auto first = after(at, parts.at(1));
         const microseconds took(parts.at(2).to_number<std::int64_t>());
         int times = 1;
@@ -165,10 +212,13 @@ void FrameReader::read_answers(const json::array& answers, Questions& questions,
         }
         auto trigger = cluster::Trigger::poll;
         if (const auto* said = parts.back().if_object()) {
-            take(*said, question.answer, question.said);
+            const auto* failure = said->if_contains("failure");
+            if (failure || apply_difference(*said, series.answer))
+                series.make = read_result(series.check, series.node, failure, series.answer);
             if (const auto* how = said->if_contains("means")) read_json(*how, trigger);
         }
-        if (!question.said || times < 1) continue;  // damaged: its first answer is missing
+        if (!series.make || times < 1)
+            continue;  // an unknown check, or its first answer is missing
         if (frame.told.size() + static_cast<std::size_t>(times) > most_answers) {
             throw std::length_error("it has too many answers");
         }
@@ -177,9 +227,8 @@ void FrameReader::read_answers(const json::array& answers, Questions& questions,
             const auto later = times > 1 ? (last.mono - first.mono) * i / (times - 1)
                                          : Monotonic::duration::zero();
             const auto answered = first + later;
-            frame.told.push_back({answered, cluster,
-                                  RecordedAnswer{question.name, answered + -took, answered, trigger,
-                                                 question.said}});
+            frame.told.push_back(
+                {answered, name, RecordedAnswer{series.make, answered + -took, trigger}});
             trigger = cluster::Trigger::poll;
         }
     }

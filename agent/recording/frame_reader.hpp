@@ -14,7 +14,7 @@
 #include "alerting/remembered.hpp"
 #include "cluster/observation.hpp"
 #include "config/config.hpp"
-#include "recording/node_list.hpp"
+#include "watch/input.hpp"
 
 namespace druidwatch::recording {
 
@@ -22,24 +22,32 @@ namespace druidwatch::recording {
 // says who recorded. `at` is when the line was written, counted from the agent's start, and `wall`
 // is the same moment by the wall clock:
 //
-//     {"format":1,"agent":"watch1:19105","version":"0.1.0","started":1766494146000000,
+//     {"format":2,"agent":"watch1:19105","version":"0.1.0","started":1766494146000000,
 //      "at":10000000,"wall":1766494156000000,"config":"clusters: ...","alerts":["..."]}
 //
-// Each further line has what the agent was told in some seconds. The times in `nodes_since` and
+// Each further line has the inputs of some seconds. The times in `inputs` and
 // `answers` are counted from `at`. The numbers in an answer are: the question, when it was first
 // answered, how long that took, how often it was answered the same, and when last.
 //
 //     {"at":20000000,"wall":1766494166000000,"clusters":{"production":{
-//       "nodes":{"processes":[{"tier":"master","node":"m1:8081",...}],...},"nodes_since":-20000000,
+//       "inputs":[["nodes",-9500000,{"answer":{"processes":[...],...}}],
+//                 ["pause",-3000000,{"changed":{"length":2000000000}}]],
 //       "questions":[["zookeeper","zk1:2181","ruok"],["coordinator","m1:8081","isLeader"]],
 //       "answers":[[0,-9000000,812,{"answer":true}],[1,-9100000,1500,10,-100000],
-//                  [0,-500000,99,{"failure":{"reason":"refused",...}}]],
-//       "peers":[["zk1:2181","watch2:19105",19000000,19500000]]}},
-//      "pauses":[[12000000,18000000]]}
+//                  [0,-500000,99,{"failure":{"reason":"refused",...}}]]}}}
 //
-// The times in `peers` and `pauses` are counted from the agent's start.
+// Format 1 has no `inputs`. A cluster has these keys instead, and the line has `pauses`. The times
+// in `peers` and `pauses` are counted from the agent's start.
+//
+//     "nodes":{"processes":[...],...},"nodes_since":-20000000,
+//     "peers":[["zk1:2181","watch2:19105",19000000,19500000]]
+//     "pauses":[[12000000,18000000]]
+inline constexpr int recording_format = 2;
 
-inline constexpr int recording_format = 1;
+/// The names of the kinds of `watch::Input`, in its order.
+inline constexpr auto input_names =
+    std::to_array<std::string_view>({"answer", "nodes", "hosts", "peer", "pause"});
+static_assert(input_names.size() == std::variant_size_v<watch::Input>);
 
 /// The first line of a file.
 struct Beginning {
@@ -52,41 +60,20 @@ struct Beginning {
     std::vector<alerting::RememberedAlert> alerts;  ///< those that were open then
 };
 
-struct QuestionName {
-    std::string tier;
-    std::string node;
-    std::string question;
-
-    auto operator<=>(const QuestionName&) const = default;
-};
-
-/// One answer to a question, or its failure.
+/// One answer, or its failure. Equal answers share their content, because a line may have very
+/// many.
 struct RecordedAnswer {
-    std::shared_ptr<const QuestionName> question;
+    using Make = std::function<cluster::Answer(Instant asked, Instant answered, cluster::Trigger)>;
+
+    std::shared_ptr<const Make> make;
     Instant asked;
-    Instant answered;
     cluster::Trigger trigger = cluster::Trigger::poll;
-    std::shared_ptr<const Result<boost::json::value>> answer;
 };
 
-/// Another agent says that it reaches a node.
-struct RecordedPeerWord {
-    std::string node;
-    std::string peer;
-    Instant answered;
-    Monotonic heard;
-};
-
-/// The agent did not work until then: its process or its host was stopped.
-struct Pause {
-    Instant until;
-};
-
-/// One thing that the agent was told about a cluster, or a pause.
 struct Told {
     Instant at;
-    std::string cluster;  ///< empty for a pause
-    std::variant<RecordedAnswer, NodeList, RecordedPeerWord, Pause> what;
+    std::string cluster;  ///< empty for a pause of format 1, which concerns all clusters
+    std::variant<watch::Input, RecordedAnswer> what;
 };
 
 /// What the agent was told in some seconds, oldest first.
@@ -106,22 +93,30 @@ class FrameReader {
     std::expected<std::variant<Beginning, Frame>, std::string> read(std::string_view line);
 
   private:
-    struct Question {
-        std::shared_ptr<const QuestionName> name;
-        boost::json::value answer;  ///< the last one
-        std::shared_ptr<const Result<boost::json::value>> said;
+    /// One check of one node.
+    struct Series {
+        const cluster::CheckInfo* check = nullptr;  ///< nullptr if this release does not know it
+        std::string node{};
+        boost::json::value answer{};  ///< the last one
+        std::shared_ptr<const RecordedAnswer::Make> make{};
     };
-    using Questions = std::vector<Question>;
+    /// What earlier lines have said about one cluster.
+    struct Cluster {
+        std::vector<Series> series;
+        boost::json::object inputs;                        ///< by name: the last of each kind
+        std::map<std::string, cluster::PeerWord> reached;  ///< format 1: by node
+    };
 
     std::variant<Beginning, Frame> begin(const boost::json::object& line);
     Frame frame_of(const boost::json::object& line);
-    static void read_answers(const boost::json::array& answers, Questions& questions,
-                             const Instant& at, const std::string& cluster, Frame& frame);
+    void read_inputs(const boost::json::object& keys, const std::string& name, Frame& frame);
+    void read_format_1(const boost::json::object& keys, const std::string& name, Frame& frame);
+    void read_answers(const boost::json::object& keys, const std::string& name, Frame& frame);
 
     Instant at(const boost::json::object& line) const;
 
     Monotonic started_;
-    std::map<std::string, Questions> questions_;  ///< by cluster
+    std::map<std::string, Cluster> clusters_;
 };
 
 }  // namespace druidwatch::recording

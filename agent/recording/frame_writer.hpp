@@ -8,42 +8,36 @@
 #include <boost/json/array.hpp>
 
 #include "recording/answer_log.hpp"
-#include "recording/node_list.hpp"
+#include "watch/input.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::recording {
 
-/// Writes what the agent was told as lines of JSON; frame_reader.hpp shows them. It finds what is
-/// new by comparing the agent's snapshots, so it costs the agent's loop nothing. It does no I/O.
+/// Writes the agent's inputs as lines of JSON; frame_reader.hpp shows them. It does no I/O.
 class FrameWriter {
   public:
     /// Returns the first line of a file. After it, the last answer to each question is written once
     /// more, so that each file can be read alone.
     std::string begin_file(const watch::Snapshot& snapshot);
 
-    /// Takes what is new in this snapshot. Call it each second: the agent remembers only the last
-    /// six answers to a question.
-    void add(const watch::Snapshot& snapshot);
+    void add(watch::InputEvents events);
 
     /// Returns a line with all that is new since the line before.
-    std::string take_frame();
+    std::string take_frame(Instant now);
 
   private:
     struct Cluster {
         AnswerLog answers;
-        std::optional<NodeList> nodes;
-        std::optional<Monotonic> other_nodes_since;  ///< set if the next line must have the nodes
-        boost::json::array peer_words;
-        std::map<std::string, Monotonic> heard;  ///< by node: the newest word of a peer
+        watch::InputEvents others;  ///< the other inputs for the next line
+        /// By name: the last node list and host names. They stay true, so each file begins with
+        /// them.
+        std::map<std::string_view, watch::InputEvent> lasting;
+        json::object written;  ///< by name: the last input of each kind in this file
     };
 
-    void add_nodes(const cluster::DruidView& druid, Cluster& cluster) const;
-    void add_peer_words(const cluster::ClusterView& view, Cluster& cluster) const;
+    json::array take_others(Cluster& cluster, Monotonic now) const;
 
-    boost::json::array pauses_;
     Monotonic started_;
-    Monotonic looked_before_;
-    Instant looked_;
     std::map<std::string, Cluster> clusters_;
 };
 

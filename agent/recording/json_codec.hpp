@@ -7,10 +7,11 @@
 #include <boost/json/value.hpp>
 #include <boost/mp11/algorithm.hpp>
 
-#include "recording/answer_fields.hpp"
+#include "cluster/every_track.hpp"
+#include "recording/microseconds.hpp"
 
-// Writes any answer as JSON, and reads it again. It goes over the fields that answer_fields.hpp
-// lists, so no type needs code of its own.
+// Writes any answer as JSON, and reads it again. It goes over the fields that BOOST_DESCRIBE
+// lists, so no type needs code of its own. Times count from `start`, the agent's start.
 
 namespace druidwatch::recording {
 
@@ -19,7 +20,8 @@ namespace json = boost::json;
 template <class T>
 concept HasFields = boost::describe::has_describe_members<T>::value;
 template <class T>
-using FieldsOf = boost::describe::describe_members<T, boost::describe::mod_public>;
+using FieldsOf = boost::describe::describe_members<T, boost::describe::mod_public |
+                                                          boost::describe::mod_inherited>;
 
 template <class T>
 concept HasNames = boost::describe::has_describe_enumerators<T>::value;
@@ -27,6 +29,8 @@ template <class T>
 concept IsText = std::convertible_to<T, std::string_view>;
 template <class T>
 concept IsList = !IsText<T> && requires(T& value) { value.emplace_back(); };
+template <class T>
+concept IsMap = requires { typename T::mapped_type; };
 template <class T>
 concept IsOptional = requires(T& value) { value.has_value(); };
 template <class T>
@@ -40,19 +44,26 @@ inline std::string_view text_of(const json::value& value) {
 }
 
 template <class T>
-json::value json_of(const T& value) {
+json::value json_of(const T& value, Monotonic start = {}) {
     if constexpr (HasFields<T>) {
         json::object object;
         boost::mp11::mp_for_each<FieldsOf<T>>(
-            [&](auto field) { object[field.name] = json_of(value.*field.pointer); });
+            [&](auto field) { object[field.name] = json_of(value.*field.pointer, start); });
         return object;
     } else if constexpr (IsOptional<T>) {
-        return value ? json_of(*value) : json::value(nullptr);
+        return value ? json_of(*value, start) : json::value(nullptr);
     } else if constexpr (IsList<T>) {
         json::array array;
         array.reserve(value.size());
-        for (const auto& item : value) array.push_back(json_of(item));
+        for (const auto& item : value) array.push_back(json_of(item, start));
         return array;
+    } else if constexpr (IsMap<T>) {
+        json::array pairs;
+        for (const auto& [key, item] : value)
+            pairs.push_back(json::array{json_of(key), json_of(item, start)});
+        return pairs;
+    } else if constexpr (std::same_as<T, Monotonic>) {
+        return microseconds_of(value - start);
     } else if constexpr (HasNames<T>) {
         return boost::describe::enum_to_string(value, "");
     } else if constexpr (IsDuration<T>) {
@@ -67,20 +78,28 @@ json::value json_of(const T& value) {
 /// Reads what `json_of` wrote. What is missing, or has another type, stays as it is in `into`: the
 /// text may be of another release.
 template <class T>
-void read_json(const json::value& value, T& into) {
+void read_json(const json::value& value, T& into, Monotonic start = {}) {
     if constexpr (HasFields<T>) {
         if (!value.is_object()) return;
         boost::mp11::mp_for_each<FieldsOf<T>>([&](auto field) {
             const auto* written = value.get_object().if_contains(field.name);
-            if (written) read_json(*written, into.*field.pointer);
+            if (written) read_json(*written, into.*field.pointer, start);
         });
     } else if constexpr (IsOptional<T>) {
         into.reset();
-        if (!value.is_null()) read_json(value, into.emplace());
+        if (!value.is_null()) read_json(value, into.emplace(), start);
     } else if constexpr (IsList<T>) {
         if (!value.is_array()) return;
         into.clear();
-        for (const auto& item : value.get_array()) read_json(item, into.emplace_back());
+        for (const auto& item : value.get_array()) read_json(item, into.emplace_back(), start);
+    } else if constexpr (IsMap<T>) {
+        for (const auto& pair : value.as_array()) {
+            typename T::key_type key{};
+            read_json(pair.at(0), key);
+            read_json(pair.at(1), into[key], start);
+        }
+    } else if constexpr (std::same_as<T, Monotonic>) {
+        into = start + std::chrono::microseconds(value.to_number<std::int64_t>());
     } else if constexpr (HasNames<T>) {
         boost::describe::enum_from_string(std::string(text_of(value)).c_str(), into);
     } else if constexpr (IsGtid<T>) {
@@ -106,9 +125,9 @@ void read_json(const json::value& value, T& into) {
 }
 
 template <class T>
-T read_json(const json::value& value) {
+T read_json(const json::value& value, Monotonic start = {}) {
     T into{};
-    read_json(value, into);
+    read_json(value, into, start);
     return into;
 }
 

@@ -4,24 +4,24 @@
 
 namespace druidwatch::recording {
 
-bool RecordingQueue::look(const watch::SnapshotPtr& snapshot, bool is_last) {
+bool RecordingQueue::look(const watch::SnapshotPtr& snapshot, watch::InputEvents events,
+                          bool is_last) {
     const auto& [mono, wall] = snapshot->taken;
+    frames_.add(std::move(events));
     if (was_interrupted()) {
         config_.reset();
         retry_at_ = mono + retry_after;
     }
     if (mono < retry_at_ && !is_last) return true;
-    frames_.add(*snapshot);
     const bool is_due = mono - written_at_ >= write_every || is_last;
     const bool needs_new_file = config_ != snapshot->config || is_ended(file_);
     if (!is_due && !needs_new_file) return true;
     written_at_ = mono;
-    if (config_ && !push({frames_.take_frame(), wall, file_})) return false;
+    if (config_ && !push({frames_.take_frame(snapshot->taken), wall, file_})) return false;
     if (!needs_new_file) return true;
     config_ = snapshot->config;
     if (!push({frames_.begin_file(*snapshot), wall, ++file_, true})) return false;
-    frames_.add(*snapshot);
-    return !is_last || push({frames_.take_frame(), wall, file_});
+    return !is_last || push({frames_.take_frame(snapshot->taken), wall, file_});
 }
 
 bool RecordingQueue::was_interrupted() {

@@ -11,8 +11,8 @@
 
 namespace druidwatch::recording {
 
-/// Turns snapshots into the texts of files, and keeps them until the disk takes them. One thread
-/// looks at the snapshots and never waits. Another one writes, so a slow disk loses no answers.
+/// Turns inputs into the texts of files, and keeps them until the disk takes them. One thread
+/// encodes them and never waits. Another one writes, so a slow disk loses no answers.
 class RecordingQueue {
   public:
     struct Text {
@@ -25,9 +25,10 @@ class RecordingQueue {
     /// `limit`: how many bytes may wait for the disk.
     explicit RecordingQueue(std::size_t limit = default_limit) : limit_(limit) {}
 
-    /// Takes what is new in this snapshot. Call it each second. Returns false if the queue has just
-    /// become full. Then the recording has a gap, and goes on in a new file after `retry_after`.
-    bool look(const watch::SnapshotPtr& snapshot, bool is_last = false);
+    /// Takes the inputs up to this snapshot. Call it each second. Returns false if the queue has
+    /// just become full. Then the recording has a gap, and goes on in a new file after
+    /// `retry_after`.
+    bool look(const watch::SnapshotPtr& snapshot, watch::InputEvents events, bool is_last = false);
 
     /// Ends the queue: `next` still returns what is in it.
     void close();

@@ -11,7 +11,6 @@
 namespace druidwatch::recording {
 namespace {
 
-/// A track keeps the last six answers and gets at most four in a second. So no answer is missed.
 constexpr milliseconds look_every{1s};
 
 /// With this name, `top -H` and the benchmark show how much CPU time the recording takes.
@@ -64,28 +63,32 @@ struct RecordingThread::Shared {
     std::atomic<bool> works = true;
 };
 
-RecordingThread::RecordingThread(Settings settings, const watch::SnapshotBoard& board, net::Log log)
+RecordingThread::RecordingThread(Settings settings, net::Log log)
     : shared_(std::make_shared<Shared>(std::move(settings), std::move(log))),
       disk_([shared = shared_] { shared->write(); }),
-      looks_([this, &board](const std::stop_token& stop) { look(board, stop); }) {}
+      looks_([this](const std::stop_token& stop) { look(stop); }) {}
 
 bool RecordingThread::is_written() const { return shared_->works; }
 
-/// Looks at the newest snapshot each second, and once more at the end.
-void RecordingThread::look(const watch::SnapshotBoard& board, const std::stop_token& stop) const {
+void RecordingThread::add(watch::SnapshotPtr snapshot, watch::InputEvents events) {
+    const std::lock_guard lock(mutex_);
+    snapshot_.swap(snapshot);
+    std::ranges::move(events, std::back_inserter(events_));
+}
+
+/// Encodes the new inputs each second, and once more at the end.
+void RecordingThread::look(const std::stop_token& stop) {
     name_this_thread();
-    std::mutex mutex;
     std::condition_variable_any woken;
-    std::unique_lock lock(mutex);
-    // This pointer is weak, so that the memory of an old snapshot is freed at once.
-    std::weak_ptr<const watch::Snapshot> looked;
     for (bool is_last = false; !is_last;) {
+        std::unique_lock lock(mutex_);
         is_last = woken.wait_for(lock, stop, look_every, [&] { return stop.stop_requested(); });
-        const auto snapshot = board.latest();
-        if (!snapshot || (snapshot == looked.lock() && !is_last)) continue;
-        looked = snapshot;
+        const auto snapshot = snapshot_;
+        auto events = std::exchange(events_, {});
+        lock.unlock();
+        if (!snapshot) continue;
         try {
-            if (shared_->queue.look(snapshot, is_last)) continue;
+            if (shared_->queue.look(snapshot, std::move(events), is_last)) continue;
             shared_->log.warn("the disk is too slow: a part of the recording is missing");
         } catch (const std::exception& error) {
             shared_->queue.interrupt();

@@ -2,20 +2,22 @@
 
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <stop_token>
 #include <string>
 #include <thread>
 
 #include "net/disk_thread.hpp"
 #include "net/log.hpp"
+#include "watch/input.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::recording {
 
 /// Keeps on disk what the agent was told, so that a person can later see what was known at any
-/// moment, and why an alert fired or did not fire. It has threads of its own and reads only
-/// snapshots, so it can't delay a question. If the disk is full or broken, only the recording
-/// stops. It tries again, and the log says so once.
+/// moment, and why an alert fired or did not fire. It has threads of its own, so it can't delay a
+/// question. If the disk is full or broken, only the recording stops. It tries again, and the log
+/// says so once.
 class RecordingThread {
   public:
     struct Settings {
@@ -23,8 +25,7 @@ class RecordingThread {
         std::uint64_t limit = 0;  ///< how many bytes all files may have
     };
 
-    /// The board must outlive it.
-    RecordingThread(Settings settings, const watch::SnapshotBoard& board, net::Log log);
+    RecordingThread(Settings settings, net::Log log);
     /// Writes what is not written yet. Waits at most `patience` for the disk.
     ~RecordingThread();
     RecordingThread(const RecordingThread&) = delete;
@@ -32,13 +33,20 @@ class RecordingThread {
 
     static constexpr milliseconds patience = 3s;
 
+    /// Takes a snapshot, and the inputs since the one before. Does not wait for the disk.
+    void add(watch::SnapshotPtr snapshot, watch::InputEvents events);
+
     /// Whether the last write succeeded. May be called from any thread.
     bool is_written() const;
 
   private:
     struct Shared;
 
-    void look(const watch::SnapshotBoard& board, const std::stop_token& stop) const;
+    void look(const std::stop_token& stop);
+
+    std::mutex mutex_;  // for the next two
+    watch::SnapshotPtr snapshot_;
+    watch::InputEvents events_;
 
     std::shared_ptr<Shared> shared_;
     net::DiskThread disk_;

@@ -13,96 +13,6 @@
 namespace druidwatch::recording {
 namespace {
 
-using cluster::ClusterView;
-using cluster::Role;
-
-/// Takes the answers to one question, as the agent did.
-using AnswerSink = std::function<void(const RecordedAnswer&)>;
-using AnswerSinks = std::map<QuestionName, AnswerSink>;
-
-template <class T>
-AnswerSink sink_of(probes::Sink<T> sink) {
-    return [sink = std::move(sink)](const RecordedAnswer& told) {
-        const auto& answer = *told.answer;
-        cluster::Observation<T> seen{
-            .asked = told.asked, .answered = told.answered, .trigger = told.trigger};
-        seen.answer = answer ? Result<T>(read_json<T>(*answer)) : std::unexpected(answer.error());
-        sink(std::move(seen));
-    };
-}
-
-/// Adds the sink of each question to a node. They must have the order of `Node::questions`.
-template <class Node, class... T>
-void add(AnswerSinks& all, const Node&, const std::string& name, std::string_view tier,
-         probes::Sink<T>... sinks) {
-    std::apply(
-        [&](const auto&... question) {
-            (all.emplace(QuestionName{std::string(question.tier.empty() ? tier : question.tier),
-                                      name, std::string(question.name)},
-                         sink_of(std::move(sinks))),
-             ...);
-        },
-        Node::questions);
-}
-
-void add_zookeeper(const watch::ViewWriter& writer, cluster::ZooKeeperView& view,
-                   AnswerSinks& all) {
-    for (std::size_t i = 0; i < view.members.size(); ++i) {
-        auto& member = view.members[i];
-        add(all, member, member.node, {}, writer.sink_into("zookeeper", member.new_session),
-            writer.sink_into("zookeeper", member.ruok), writer.sink_of_state(i),
-            writer.sink_into("zookeeper", member.membership));
-        all[{"zookeeper", member.node, std::string(ping_question)}] =
-            [record = writer.sink_of_zxid(i)](const RecordedAnswer& told) {
-                if (!*told.answer) return;
-                record(read_json<std::uint64_t>(**told.answer), told.asked, told.answered);
-            };
-        all[{"zookeeper", member.node, std::string(base_node_question)}] =
-            sink_of(writer.sink_into("zookeeper", member.base_node));
-    }
-    add(all, view, cluster::whole_ensemble, {}, writer.sink_of_latch(Role::coordinator),
-        writer.sink_of_latch(Role::overlord), writer.sink_of_announcements(),
-        writer.sink_into("zookeeper", view.config_node));
-}
-
-void add_metadata(const watch::ViewWriter& writer, cluster::MetadataView& view, AnswerSinks& all) {
-    for (std::size_t i = 0; i < view.nodes.size(); ++i) {
-        add(all, view.nodes[i], view.nodes[i].node, {}, writer.sink_of_database(i));
-    }
-    if (!view.endpoint) return;
-    for (auto& host : view.endpoint->hosts) {
-        all[{"metadata", host.node, std::string(cluster::endpoint_question)}] =
-            sink_of(writer.sink_into("metadata", host.state));
-    }
-}
-
-void add_druid(const watch::ViewWriter& writer, cluster::DruidView& view, AnswerSinks& all) {
-    for (auto& master : view.masters) {
-        const auto sinks = writer.sinks_of(master);
-        add(all, master, master.node, {}, sinks.properties, sinks.duties, sinks.servers,
-            sinks.cluster);
-        for (const auto role : cluster::both_roles) {
-            const auto slot = static_cast<std::size_t>(role);
-            if (!master.role(role)) continue;
-            add(all, *master.role(role), master.node, name_of(role), sinks.leads[slot],
-                sinks.leader[slot], sinks.request[slot]);
-        }
-    }
-    for (auto& broker : view.brokers) {
-        const auto sinks = writer.sinks_of(broker);
-        add(all, broker, broker.node, {}, sinks.ready, sinks.query, sinks.servers, sinks.settings);
-    }
-    for (auto& balancer : view.balancers) {
-        const auto sinks = writer.sinks_of(balancer);
-        add(all, balancer, balancer.node, {}, sinks.ready, sinks.answered_by, sinks.query);
-    }
-    for (auto& router : view.routers) {
-        const auto sinks = writer.sinks_of(router);
-        add(all, router, router.node, {}, sinks.healthy, sinks.routed_leader[0],
-            sinks.routed_leader[1], sinks.query, sinks.brokers, sinks.cluster);
-    }
-}
-
 /// The recorded cluster with the limits of `other`.
 config::Cluster with_limits(config::Cluster recorded, const config::Config& other) {
     const auto its = std::ranges::find(other.clusters, recorded.name, &config::Cluster::name);
@@ -158,108 +68,48 @@ std::vector<alerting::RememberedAlert> alerts_of(
 }  // namespace
 
 struct Replay::Cluster {
-    Cluster(const config::Cluster& description, const config::Config& config, Monotonic run,
-            Instant now)
+    Cluster(const config::Cluster& description, const config::Config& config, Instant now)
         : described(description),
-          global(config.global),
-          started(run),
-          known(description, global, config.alerting, now),
-          writer{.known = known,
-                 .changed =
-                     [this](std::string_view tier, bool is_harmless) {
-                         if (!is_harmless) known.note_change(tier, told_at.mono);
-                         due = true;
-                     },
-                 .properties_told = [this] { follow_druid(); },
-                 .ask_masters = [] {}},
-          judge_again_at(now.mono) {
-        find_sinks();
-    }
-    Cluster(const Cluster&) = delete;
-    Cluster& operator=(const Cluster&) = delete;
+          known(description, config.global, config.alerting, now),
+          judge_again_at(now.mono) {}
 
-    void find_sinks() {
-        sinks.clear();
-        places.clear();
-        auto& view = known.view();
-        if (view.zookeeper) add_zookeeper(writer, *view.zookeeper, sinks);
-        if (view.metadata) add_metadata(writer, *view.metadata, sinks);
-        if (view.druid) add_druid(writer, *view.druid, sinks);
-    }
-
-    /// Asks the database that Druid's masters name, as the agent did.
-    void follow_druid() {
-        has_other_nodes |= cluster::follow_connect_uri(known.view(), global, [] {});
-    }
-
-    /// Goes on after a reload: what is known stays.
-    void take_over(Cluster& old, const config::Config& config) {
-        known.take_over(old.known, old.described, described, config);
-        answered_last = old.answered_last;
-        follow_druid();
-        find_sinks();
-    }
-
-    /// Where an answer belongs.
-    struct Place {
-        const AnswerSink* sink;  ///< nullptr: the node is not known
-        Monotonic* answered_last;
-    };
-
-    Place place_of(const std::shared_ptr<const QuestionName>& question) {
-        // By the pointer, because comparing the names would take most of the time.
-        const auto [place, is_new] = places.try_emplace(question);
-        if (is_new) {
-            const auto its = sinks.find(*question);
-            place->second = {its == sinks.end() ? nullptr : &its->second,
-                             &answered_last[*question]};
+    void take(const Told& told, Instant now) {
+        if (const auto* recorded = std::get_if<RecordedAnswer>(&told.what)) {
+            auto answer = (*recorded->make)(recorded->asked, told.at, recorded->trigger);
+            if (is_new(answer)) due |= known.apply(std::move(answer), now).changed;
+        } else {
+            due |= known.apply(std::get<watch::Input>(told.what), now).changed;
         }
-        return place->second;
     }
 
-    void take(const Told& told, const RecordedAnswer& answer) {
-        const auto [sink, last] = place_of(answer.question);
-        // Each file begins with the last answers, which may be known.
-        // Its time is rounded to microseconds.
-        if (!sink || told.at.mono <= *last + std::chrono::microseconds(1)) return;
-        *last = told.at.mono;
-        (*sink)(answer);
-        if (std::exchange(has_other_nodes, false)) find_sinks();
+    /// Each file begins with the last answers, which may be known. Times are rounded to
+    /// microseconds.
+    bool is_new(const cluster::Answer& answer) const {
+        bool is_known = false;
+        visit_answer(known.view(), answer,
+                     [&](const auto& node, const auto& check, const auto& seen) {
+                         const auto* newest = check.of(node)->newest();
+                         is_known = newest && seen.answered.mono <= newest->answered.mono + 1us;
+                     });
+        return !is_known;
     }
 
-    void take(const Told&, const NodeList& nodes) {
-        if (!known.view().druid) return;
-        apply(nodes, *known.view().druid, cluster::NodeMaker(global), started, told_at.mono);
-        find_sinks();
-        due = true;
-    }
-
-    void take(const Told&, const Pause&) {}
-
-    void take(const Told&, const RecordedPeerWord& word) {
-        cluster::for_each_node(known.view(), [&](auto& node) {
-            if (node.node != word.node) return;
-            node.peer_word = cluster::PeerWord{
-                .peer = word.peer, .answered = word.answered, .heard = word.heard};
-        });
-        due = true;
+    /// Nothing is judged from `now` to `until`, and no hold runs.
+    void pause(Instant now, Monotonic until) {
+        const auto from = std::max(now.mono, paused_until);
+        if (until <= from) return;
+        known.apply(watch::Pause{until - from}, now);
+        paused_until = judge_again_at = until;
     }
 
     const config::Cluster described;
-    const config::Global global;
-    const Monotonic started;  ///< when the agent started
     watch::KnownCluster known;
-    watch::ViewWriter writer;
-    AnswerSinks sinks;
-    std::map<QuestionName, Monotonic> answered_last;
-    std::unordered_map<std::shared_ptr<const QuestionName>, Place> places;
-    Instant told_at;
+    Monotonic paused_until;
     Instant judged_at;
     Monotonic judge_again_at;
     /// A copy of what was known when it was judged last. Large, so it is made only if asked for.
     std::shared_ptr<const watch::ClusterSnapshot> judged;
     bool due = false;
-    bool has_other_nodes = false;  ///< `sinks` must be found again
 };
 
 Replay::Replay(Watcher watcher, std::optional<config::Config> other)
@@ -292,7 +142,7 @@ void Replay::begin(const Beginning& beginning) {
     config_ = std::make_shared<const config::Config>(std::move(config));
     take_clusters([&](Cluster& cluster, Cluster* old) {
         if (old && goes_on) {
-            cluster.take_over(*old, *config_);
+            cluster.known.take_over(old->known, old->described, cluster.described, *config_);
         } else if (old && is_restart) {
             // The agent remembers its alerts, too. The first line of a file does not have their
             // holds.
@@ -308,7 +158,7 @@ void Replay::begin(const Beginning& beginning) {
 void Replay::take_clusters(const std::function<void(Cluster&, Cluster*)>& begin) {
     std::list<Cluster> clusters;
     for (const auto& described : config_->clusters) {
-        auto& cluster = clusters.emplace_back(described, *config_, started_.mono, now_);
+        auto& cluster = clusters.emplace_back(described, *config_, now_);
         const auto old = std::ranges::find_if(
             clusters_, [&](const Cluster& one) { return one.described.name == described.name; });
         begin(cluster, old == clusters_.end() ? nullptr : &*old);
@@ -320,15 +170,16 @@ void Replay::play(const Frame& frame, WallTime until) {
     for (const auto& told : frame.told) {
         if (told.at.wall > until) break;
         advance(told.at);
-        if (const auto* pause = std::get_if<Pause>(&told.what)) {
-            skip(pause->until);
-            continue;
-        }
+        const auto* pause = std::get_if<watch::Pause>(std::get_if<watch::Input>(&told.what));
+        if (pause && told.cluster.empty()) skip(told.at + pause->length);
         const auto its = std::ranges::find_if(
             clusters_, [&](const Cluster& one) { return one.described.name == told.cluster; });
         if (its == clusters_.end()) continue;
-        its->told_at = now_;
-        std::visit([&](const auto& what) { its->take(told, what); }, told.what);
+        if (pause) {
+            its->pause(now_, told.at.mono + pause->length);
+        } else {
+            its->take(told, now_);
+        }
     }
     advance(frame.at.wall > until ? frame.at + (until - frame.at.wall) : frame.at);
 }
@@ -336,10 +187,8 @@ void Replay::play(const Frame& frame, WallTime until) {
 /// Goes on at `to`. Nothing was judged meanwhile. As in the agent, everything is judged before the
 /// next answer. So it is known that the old answers were no evidence any more.
 void Replay::skip(Instant to) {
-    for (auto& cluster : clusters_) {
-        cluster.known.leave_out(to.mono - now_.mono);
-        judge(cluster, to);
-    }
+    for (auto& cluster : clusters_) cluster.pause(now_, to.mono);
+    for (auto& cluster : clusters_) judge(cluster, to);
     now_ = to;
 }
 
@@ -348,7 +197,7 @@ void Replay::advance(Instant to) {
     if (to.mono <= now_.mono) return;
     if (to.mono > now_.mono + longest_gap) return skip(to);
     for (auto& cluster : clusters_) {
-        if (cluster.due) judge(cluster, now_);
+        if (cluster.due && now_.mono >= cluster.paused_until) judge(cluster, now_);
     }
     for (;;) {
         const auto next = std::ranges::min_element(clusters_, {}, &Cluster::judge_again_at);

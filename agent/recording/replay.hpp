@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "recording/frame_reader.hpp"
+#include "watch/known_cluster.hpp"
 #include "watch/snapshot.hpp"
-#include "watch/view_writer.hpp"
 
 namespace druidwatch::recording {
 
@@ -17,8 +17,8 @@ inline constexpr seconds longest_gap{30};
 /// Judges a recording again, by the same code and at the same times as the agent did. So it shows
 /// what was known at any moment, and what other limits and holds would have raised.
 ///
-/// It differs from the agent in two points. A recording has no verdicts of other agents, so an
-/// alert may end earlier than it did. And what happened before the first line is not known.
+/// What happened before the first line is not known. Format 1 lacks the verdicts of other agents,
+/// and which names are of one host.
 class Replay {
   public:
     /// Called after each judgement.

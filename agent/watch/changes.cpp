@@ -11,7 +11,7 @@ namespace {
 using alerting::Alert;
 using alerting::AlertState;
 
-std::string name_of(std::string_view tier, std::string_view name, std::string_view node) {
+std::string name_of(Tier tier, std::string_view name, std::string_view node) {
     return fmt::format("{} {}{}{}", tier, name, node.empty() ? "" : " ", node);
 }
 

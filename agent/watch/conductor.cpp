@@ -7,10 +7,6 @@
 namespace druidwatch::watch {
 namespace {
 
-// How long a stopped cluster must be kept: posted work and cancelled coroutines may still refer to
-// it.
-constexpr milliseconds retired_stays = 10s;
-
 // After a change, the next snapshot may be this much later. A snapshot has all clusters and all
 // alerts, and after a start or in a large outage thousands of answers are new within a second.
 constexpr milliseconds published_within{50};
@@ -63,7 +59,8 @@ void Conductor::add(const config::Cluster& cluster, Instant starts, WatchedClust
         cluster,
         WatchedCluster::Shared{loop_, http_, slow_http_, settings_, first_rounds_within(*settings_),
                                [this](const auto& report) { count(report); },
-                               [this](WatchedCluster& due) { judge_soon(due); }},
+                               [this](WatchedCluster& due) { judge_soon(due); },
+                               listeners_.record ? &unrecorded_ : nullptr},
         starts, before);
 }
 
@@ -77,7 +74,6 @@ void Conductor::start() {
 
 /// Marks the cluster as due. Answers that arrive in the same turn of the loop are judged together.
 void Conductor::judge_soon(WatchedCluster& cluster) {
-    if (cluster.stopped_at()) return;
     const bool is_new = due_.insert(&cluster).second;
     if (!is_new || due_.size() > 1) return;
     loop_.post([this] {
@@ -108,7 +104,6 @@ void Conductor::publish_soon() {
 News Conductor::judge_what_is_due() {
     auto news = News::nothing;
     for (auto* cluster : std::exchange(due_, {})) {
-        if (cluster->stopped_at()) continue;
         const auto its_news = cluster->judge();
         ++counters_.evaluations;
         if (its_news == News::alerts) {
@@ -185,6 +180,7 @@ void Conductor::publish(bool changed) {
     if (listeners_.is_recording_written) {
         snapshot->is_recording_written = listeners_.is_recording_written();
     }
+    if (listeners_.record) listeners_.record(snapshot, std::exchange(unrecorded_, {}));
     board_.publish(std::move(snapshot), changed);
 }
 
@@ -200,7 +196,7 @@ void Conductor::distribute_alerts() {
     const bool an_alert_waits = std::ranges::any_of(alerts_, [](const alerting::Alert& alert) {
         const bool waits =
             alert.state == alerting::AlertState::pending || fires_without_proof(alert);
-        return waits && alert.key.tier != "agent";
+        return waits && alert.key.tier != Tier::agent;
     });
     peers_.set_hurried(an_alert_waits || (alertmanagers && alertmanagers->waits_for_peers()));
     remember();
@@ -216,14 +212,13 @@ void Conductor::take_peer_report(const std::string& peer, const PeerReport& repo
     if (note_sent_by_peers() || other_windows) distribute_alerts();
     if (other_windows) publish(true);
     for (auto& cluster : clusters_) {
-        const auto its = report.clusters.find(cluster.name());
-        const auto& reach = its == report.clusters.end() ? cluster::PeerReach{} : its->second;
-        const auto proved = report.proved.find(cluster.name());
-        const bool reached = record_peer_report(cluster.known().view(), peer, reach, asked);
-        const bool judged = cluster.known().hear(
-            peer, proved == report.proved.end() ? alerting::PeerVerdicts::Proved{} : proved->second,
-            asked.mono);
-        if (reached || judged) judge_soon(cluster);
+        const auto now = loop_.now();
+        PeerUpdate update{peer, now.mono - asked.mono};
+        if (report.clusters.contains(cluster.name()))
+            update.reach = report.clusters.at(cluster.name());
+        if (report.proved.contains(cluster.name()))
+            update.proved = report.proved.at(cluster.name());
+        if (cluster.known().apply(std::move(update), now).changed) judge_soon(cluster);
     }
 }
 
@@ -299,9 +294,6 @@ net::Task<void> Conductor::work_every_second() {
     for (;;) {
         co_await loop_.wheel().sleep_until(loop_.in(WatchedCluster::renewal));
         const auto now = loop_.now();
-        std::erase_if(retired_, [now](const WatchedCluster& cluster) {
-            return now.mono - *cluster.stopped_at() > retired_stays;
-        });
         const auto forgotten =
             std::erase_if(alerts_of_removed_clusters_, [now](const alerting::Alert& alert) {
                 return now.wall - alert.resolved_at > alerting::Lifecycle::resolved_stays;

@@ -35,6 +35,8 @@ struct Listeners {
     /// block.
     std::function<void(std::vector<alerting::RememberedAlert>)> remember = nullptr;
     history::Archive* archive = nullptr;
+    /// Gets each snapshot with the inputs that have led to it. Must not block.
+    std::function<void(SnapshotPtr, InputEvents)> record = nullptr;
     /// Whether the recording can be written. Empty: nothing is recorded.
     std::function<bool()> is_recording_written = nullptr;
 };
@@ -108,8 +110,7 @@ class Conductor {
     Counters counters_;
     ConfigStatus config_status_;
     std::list<WatchedCluster> clusters_;
-    /// Not watched any more, but posted work may still refer to them.
-    std::list<WatchedCluster> retired_;
+    InputEvents unrecorded_;               ///< since the last snapshot
     std::set<WatchedCluster*> due_;        ///< to be judged in this turn of the loop
     std::vector<alerting::Alert> alerts_;  ///< of all clusters and of the agent itself, worst first
     /// An alert has fired or resolved since `alerts_` was collected.

@@ -75,7 +75,8 @@ void Conductor::replace_clusters(const ReloadPlan& plan) {
 }
 
 void Conductor::retire(std::list<WatchedCluster> clusters) {
-    for (const auto& cluster : clusters) {
+    for (auto& cluster : clusters) {
+        due_.erase(&cluster);
         const bool goes_on = std::ranges::any_of(
             clusters_, [&](const auto& one) { return one.name() == cluster.name(); });
         // The counter of all clusters never goes down.
@@ -83,7 +84,6 @@ void Conductor::retire(std::list<WatchedCluster> clusters) {
         // If another cluster took its alerts over, there are none left.
         resolve_removed_alerts(cluster.known().alerts());
     }
-    retired_.splice(retired_.end(), clusters);
 }
 
 /// Resolves the alerts of a cluster that was removed, so that the page and the history tell their

@@ -6,6 +6,7 @@
 #include "base/endpoint.hpp"
 #include "base/text.hpp"
 #include "cluster/discovery.hpp"
+#include "cluster/every_track.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -202,13 +203,13 @@ Told by_list_of_leader(const ClusterView& view, net::Resolver& resolver, Monoton
         known.processes.push_back(*process);
         known.processes.back().role = kind;
     };
-    for (const auto& master : view.druid->masters) {
-        for (const auto role : cluster::both_roles) {
-            if (master.role(role)) keep(master, announced_name(role));
+    for_each_process_kind(*view.druid, [&](const auto& nodes) {
+        for (const auto& node : nodes) {
+            const auto roles = as_listed(node).roles;
+            if (roles.empty()) keep(node, node.kind.announced_as.front());
+            for (const auto role : roles) keep(node, announced_name(role));
         }
-    }
-    for (const auto& broker : view.druid->brokers) keep(broker, "BROKER");
-    for (const auto& router : view.druid->routers) keep(router, "ROUTER");
+    });
     if (known.processes.empty()) return {};
     listed->answer = std::move(known);
     return listed;
@@ -295,8 +296,8 @@ struct ResolvedNames {
             const auto error = resolver.last_error(endpoint->host);
             const bool has_none = error && !error->is_temporary;
             if (has_none || !addresses) {
-                unresolved.push_back(
-                    {lower_case(role), to_string(*endpoint), error ? error->text : "", has_none});
+                unresolved.push_back({parse_tier(lower_case(role)).value(), to_string(*endpoint),
+                                      error ? error->text : "", has_none});
                 processes.whole = processes.whole && has_none;
                 continue;
             }
@@ -312,8 +313,12 @@ ResolvedNames resolve_names(const config::Druid& druid, net::Resolver& resolver)
     ResolvedNames names;
     names.add(druid.coordinators, "COORDINATOR", resolver);
     names.add(druid.overlords.empty() ? druid.coordinators : druid.overlords, "OVERLORD", resolver);
-    names.add(druid.brokers, "BROKER", resolver);
-    names.add(druid.routers, "ROUTER", resolver);
+    for_each_process_kind(*cluster::view_of_all_tables().druid,
+                          [&]<class Node>(const std::list<Node>&) {
+                              if (Node::kind.urls)
+                                  names.add(druid.*Node::kind.urls,
+                                            std::string(Node::kind.announced_as.front()), resolver);
+                          });
     return names;
 }
 

@@ -33,8 +33,7 @@ bool are_leaders_told_apart(const ClusterView& view) {
     return view.druid && view.druid->names_compared;
 }
 
-bool multiple_leaders_fires(const Snapshot& snapshot, const std::string& cluster,
-                            std::string_view tier) {
+bool multiple_leaders_fires(const Snapshot& snapshot, const std::string& cluster, Tier tier) {
     return std::ranges::any_of(snapshot.alerts, [&](const Alert& alert) {
         return alert.key.cluster == cluster && alert.key.tier == tier &&
                alert.key.name == "MultipleLeaders" && alert.state == AlertState::firing;
@@ -53,7 +52,7 @@ bool both_still_lead(const Overlap& overlap, const ClusterView& view, Role role,
 Event event_of(const Alert& alert, bool resolved, WallTime at) {
     return {.at = at,
             .cluster = alert.key.cluster,
-            .tier = alert.key.tier,
+            .tier = std::string(name_of(alert.key.tier)),
             .what = history::AlertChange{.resolved = resolved,
                                          .name = alert.key.name,
                                          .node = alert.key.node,
@@ -94,11 +93,11 @@ std::vector<Event> EventDetector::new_events(const Snapshot& snapshot) {
 }
 
 void EventDetector::note_failovers(const ClusterView& view, ClusterSeen& seen, Events& events) {
-    const auto add = [&](std::string_view tier, const auto& failover) {
+    const auto add = [&](Tier tier, const auto& failover) {
         events.push_back(
             {.at = failover.first_proof_of_new.wall,
              .cluster = view.name,
-             .tier = std::string(tier),
+             .tier = std::string(name_of(tier)),
              .what = history::LeaderChange{.from = failover.from,
                                            .to = failover.to,
                                            .last_proof_of_old = failover.last_proof_of_old.wall,
@@ -110,7 +109,7 @@ void EventDetector::note_failovers(const ClusterView& view, ClusterSeen& seen, E
             auto& until = seen.roles[static_cast<std::size_t>(role)].failovers_until;
             for (const auto& one : later_than(until, view.druid->history_of(role).failovers)) {
                 until = one.first_proof_of_new.mono;
-                add(cluster::name_of(role), one);
+                add(tier_of(role), one);
             }
         }
     }
@@ -118,7 +117,7 @@ void EventDetector::note_failovers(const ClusterView& view, ClusterSeen& seen, E
     auto& until = seen.database_failovers_until;
     for (const auto& one : later_than(until, view.metadata->failovers)) {
         until = one.first_proof_of_new.mono;
-        add("metadata", one);
+        add(Tier::metadata, one);
         auto& change = std::get<history::LeaderChange>(events.back().what);
         change.lost_bytes = one.lost_bytes;
         change.lost_transactions = one.lost_transactions;
@@ -142,7 +141,7 @@ void EventDetector::note_ensemble(const ClusterView& view, Monotonic now, Cluste
         events.push_back(
             {.at = leader.proved.wall,
              .cluster = view.name,
-             .tier = "zookeeper",
+             .tier = std::string(name_of(Tier::zookeeper)),
              .what = history::LeaderChange{
                  .from = seen.leader->node,
                  .to = leader.node,
@@ -186,7 +185,7 @@ void EventDetector::note_overlaps(const Snapshot& snapshot, const ClusterView& v
     }
     if (!claims.empty()) seen.claims_until = claims.back().answered.mono;
     if (!seen.overlap) return;
-    const auto tier = cluster::name_of(role);
+    const auto tier = tier_of(role);
     seen.overlap->alerted =
         seen.overlap->alerted || multiple_leaders_fires(snapshot, view.name, tier);
     if (!both_still_lead(*seen.overlap, view, role, snapshot.taken.mono)) {

@@ -37,12 +37,12 @@ std::string_view phrase_of(const Alert& alert) {
     return row ? row->phrase : std::string_view("has a problem");
 }
 
-std::string_view node_kind(std::string_view tier) {
-    if (tier == "zookeeper") return "ZooKeeper member";
-    if (tier == "metadata") return "metadata store node";
-    if (tier == "coordinator") return "Coordinator";
-    if (tier == "overlord") return "Overlord";
-    if (tier == "broker") return "Broker";
+std::string_view node_kind(Tier tier) {
+    if (tier == Tier::zookeeper) return "ZooKeeper member";
+    if (tier == Tier::metadata) return "metadata store node";
+    if (tier == Tier::coordinator) return "Coordinator";
+    if (tier == Tier::overlord) return "Overlord";
+    if (tier == Tier::broker) return "Broker";
     return "balancer";
 }
 
@@ -52,7 +52,7 @@ std::string_view node_kind(std::string_view tier) {
 std::string spare_nodes(const std::vector<Headroom>& headroom) {
     std::string text;
     for (const auto& [tier, nodes] : headroom) {
-        if (tier == "balancer" || !nodes) continue;
+        if (tier == Tier::balancer || !nodes) continue;
         text += text.empty() ? " Spare: " : ", ";
         text.append(*nodes > 0 ? std::to_string(*nodes) : "no").append(" ").append(node_kind(tier));
         if (*nodes > 1) text += 's';
@@ -69,12 +69,12 @@ bool is_critical_now(const Alert& alert) {
 struct PartRule {
     std::string_view name;
     std::string_view title;                       ///< in "Not watched: ..."
-    std::vector<std::string_view> tiers;          ///< whose alerts and headroom count
+    std::vector<Tier> tiers;                      ///< whose alerts and headroom count
     std::vector<invariants::InvariantId> proofs;  ///< each must have a verdict, and hold
     bool is_of_druid;
     bool (*is_watched)(const cluster::ClusterView&);
 
-    bool has(std::string_view tier) const { return std::ranges::count(tiers, tier) > 0; }
+    bool has(Tier tier) const { return std::ranges::count(tiers, tier) > 0; }
 };
 
 bool watches_zookeeper(const cluster::ClusterView& view) {
@@ -94,32 +94,32 @@ bool watches_queries(const cluster::ClusterView& view) {
 const std::array<PartRule, 5> part_rules{{
     {"zookeeper",
      "ZooKeeper",
-     {"zookeeper"},
-     {{"zookeeper", "QuorumLost"}},
+     {Tier::zookeeper},
+     {{Tier::zookeeper, "QuorumLost"}},
      false,
      watches_zookeeper},
     {"metadata",
      "the metadata store",
-     {"metadata"},
-     {{"metadata", "NoPrimary"}},
+     {Tier::metadata},
+     {{Tier::metadata, "NoPrimary"}},
      false,
      watches_metadata},
     {"coordinator",
      "the Coordinators",
-     {"coordinator", "master"},
-     {{"coordinator", "NoLeader"}, {"coordinator", "MultipleLeaders"}},
+     {Tier::coordinator, Tier::master},
+     {{Tier::coordinator, "NoLeader"}, {Tier::coordinator, "MultipleLeaders"}},
      true,
      watches_role<cluster::Role::coordinator>},
     {"overlord",
      "the Overlords",
-     {"overlord", "master"},
-     {{"overlord", "NoLeader"}, {"overlord", "MultipleLeaders"}},
+     {Tier::overlord, Tier::master},
+     {{Tier::overlord, "NoLeader"}, {Tier::overlord, "MultipleLeaders"}},
      true,
      watches_role<cluster::Role::overlord>},
     {"queries",
      "the Brokers",
-     {"broker", "balancer", "router"},
-     {{"broker", "NoneServing"}},
+     {Tier::broker, Tier::balancer, Tier::router},
+     {{Tier::broker, "NoneServing"}},
      true,
      watches_queries},
 }};
@@ -166,9 +166,9 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
     }
     // Brokers that serve are of no use while no Router passes the queries of users to them.
     const auto* routers =
-        part.has("router") ? input.verdict_of({"router", "NoneServing"}) : nullptr;
+        part.has(Tier::router) ? input.verdict_of({Tier::router, "NoneServing"}) : nullptr;
     if (routers && routers->state != State::holds) is_proved = false;
-    if (part.has("metadata") && is_druid_user_unknown(input)) is_proved = false;
+    if (part.has(Tier::metadata) && is_druid_user_unknown(input)) is_proved = false;
     return is_proved ? PartState::proved : PartState::unknown;
 }
 

@@ -21,7 +21,8 @@ enum class PartState {
 std::string_view name_of(PartState state);
 
 struct Part {
-    std::string_view name;  ///< "zookeeper", "metadata", "coordinator", "overlord" or "queries"
+    std::string_view
+        name;  ///< Tier::zookeeper, Tier::metadata, Tier::coordinator, Tier::overlord or "queries"
     PartState state = PartState::unknown;
 };
 

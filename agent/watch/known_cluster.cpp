@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "alerting/maintenance.hpp"
-#include "cluster/carry_over.hpp"
+#include "cluster/cluster_view.hpp"
 #include "cluster/every_track.hpp"
 #include "cluster/memberships.hpp"
 #include "cluster/peer_reach.hpp"
@@ -25,15 +25,45 @@ const std::vector<double> failover_bounds{0.1, 0.5, 1, 2, 5, 10, 20, 40, 60, 120
 
 KnownCluster::KnownCluster(const config::Cluster& cluster, const config::Global& global,
                            const config::Alerting& alerting, Instant now)
-    : view_(cluster::empty_view(cluster, global, now)),
+    : global_(global),
+      view_(cluster::empty_view(cluster, global, now)),
       overrides_(alerting.overrides),
       maintenance_(alerting.maintenance),
       lifecycle_(alerting.flap_damping) {}
 
-bool KnownCluster::hear(const std::string& peer, alerting::PeerVerdicts::Proved proved,
-                        Monotonic asked) {
-    const bool changed = peers_.hear(peer, std::move(proved), asked);
-    return changed || std::ranges::any_of(lifecycle_.alerts(), alerting::fires_without_proof);
+cluster::Effects KnownCluster::apply(Input input, Instant at) {
+    const auto effects = std::visit([&](const auto& one) { return take(one, at); }, input);
+    if (effects.suspect) suspicion_.note_change(*effects.suspect, at.mono);
+    if (recorded_) recorded_->push_back({view_.name, at, std::move(input)});
+    return effects;
+}
+
+cluster::Effects KnownCluster::take(const cluster::Answer& answer, Instant) {
+    return record_answer(view_, answer, global_);
+}
+
+cluster::Effects KnownCluster::take(const cluster::NodeList& nodes, Instant) {
+    if (view_.druid) set_nodes(*view_.druid, nodes, global_);
+    return {.changed = true};
+}
+
+cluster::Effects KnownCluster::take(const HostNames& names, Instant) {
+    view_.same_hosts.clear();
+    for (const auto& [host, same_as] : names.aliases) view_.same_hosts.emplace(host, same_as);
+    return {.changed = true};
+}
+
+cluster::Effects KnownCluster::take(const PeerUpdate& update, Instant at) {
+    const auto asked = at + -update.asked_ago;
+    const bool reaches_others = record_peer_report(view_, update.peer, update.reach, asked);
+    const bool proves_others = peers_.hear(update.peer, update.proved, asked.mono);
+    const bool may_prove_an_end = std::ranges::any_of(alerts(), alerting::fires_without_proof);
+    return {.changed = reaches_others || proves_others || may_prove_an_end};
+}
+
+cluster::Effects KnownCluster::take(const Pause& pause, Instant) {
+    lifecycle_.leave_out(pause.length);
+    return {};
 }
 
 bool KnownCluster::evaluate(Instant now) {
@@ -78,17 +108,12 @@ void KnownCluster::use_settings(const config::Alerting& alerting) {
 
 void KnownCluster::take_over(KnownCluster& before, const config::Cluster& was,
                              const config::Cluster& is, const config::Config& config) {
-    cluster::carry_over({before.view_, was}, {view_, is}, config.global);
-    cluster::follow_database_user(view_);
-    view_.same_hosts = std::move(before.view_.same_hosts);
-    view_.lost_hosts = std::move(before.view_.lost_hosts);
-    auto alerts = std::exchange(before.lifecycle_, alerting::Lifecycle{});
-    alerts.set_flap_damping(config.alerting.flap_damping);
-    lifecycle_ = std::move(alerts);
-    counters_ = std::move(before.counters_);
-    peers_ = std::move(before.peers_);
-    counted_until_ = before.counted_until_;
-    databases_counted_until_ = before.databases_counted_until_;
+    *this = before;
+    before.lifecycle_ = alerting::Lifecycle();
+    global_ = config.global;
+    suspicion_ = {};
+    reconfigure(view_, was, is, global_);
+    use_settings(config.alerting);
 }
 
 std::optional<Monotonic> KnownCluster::next_deadline(Monotonic now) const {
@@ -113,7 +138,7 @@ bool KnownCluster::complete() const {
         return name.error.empty();
     });
     cluster::for_each_track(view_, [&](const cluster::Asked& asked, const auto& track) {
-        all = all && (track.newest() || asked.irregularly);
+        all = all && (track.newest() || !asked.check.is_needed_for_first_view());
     });
     return all;
 }
@@ -153,16 +178,15 @@ void KnownCluster::count_answer(const probes::ProbeReport& report) {
 void KnownCluster::count_failovers() {
     // The histograms exist from the start, with 0. Prometheus sees no increase in a series that
     // first appears with a failover.
-    const auto count = [&](std::string_view tier, Monotonic& until, const auto& failovers) {
-        const std::string key(tier);
+    const auto count = [&](Tier tier, Monotonic& until, const auto& failovers) {
         auto& durations =
-            counters_.failover_duration.try_emplace(key, Histogram{.bounds = failover_bounds})
+            counters_.failover_duration.try_emplace(tier, Histogram{.bounds = failover_bounds})
                 .first->second;
         const auto before = until;  // the newest failover comes first and changes `until`
         for (const auto& failover : failovers) {
             if (failover.first_proof_of_new.mono <= before) break;
             until = std::max(until, failover.first_proof_of_new.mono);
-            ++counters_.leader_changes[key];
+            ++counters_.leader_changes[tier];
             durations.observe(Seconds(failover.gap()).count());
         }
     };
@@ -173,12 +197,11 @@ void KnownCluster::count_failovers() {
             // Before the names are compared, two names of one process may look like a failover.
             const auto& failovers =
                 view_.druid->names_compared ? view_.druid->history_of(role).failovers : none_yet;
-            count(cluster::name_of(role), counted_until_[static_cast<std::size_t>(role)],
-                  failovers);
+            count(tier_of(role), counted_until_[static_cast<std::size_t>(role)], failovers);
         }
     }
     if (view_.metadata) {
-        count("metadata", databases_counted_until_, view_.metadata->failovers);
+        count(Tier::metadata, databases_counted_until_, view_.metadata->failovers);
     }
 }
 

@@ -4,15 +4,17 @@
 #include <string_view>
 
 #include "alerting/judge.hpp"
+#include "cluster/record_answer.hpp"
 #include "config/config.hpp"
 #include "probes/probe.hpp"
+#include "watch/input.hpp"
 #include "watch/snapshot.hpp"
 #include "watch/suspicion.hpp"
 
 namespace druidwatch::watch {
 
-/// What is known of one cluster, and what follows from it: view, verdicts and alerts. Probes write
-/// their answers into the view and call `note_change`. It does no I/O.
+/// What is known of one cluster, and what follows from it: view, verdicts and alerts. The agent,
+/// a replay and the simulation all give it their inputs by `apply`. It does no I/O.
 ///
 /// Each cluster has a lifecycle of its own, so that the cost of a change does not grow with the
 /// number of clusters.
@@ -21,23 +23,16 @@ class KnownCluster {
     KnownCluster(const config::Cluster& cluster, const config::Global& global,
                  const config::Alerting& alerting, Instant now);
 
-    cluster::ClusterView& view() { return view_; }
     const cluster::ClusterView& view() const { return view_; }
 
-    /// Tells that an answer of `tier` means something else than the one before.
-    void note_change(std::string_view tier, Monotonic now) { suspicion_.note_change(tier, now); }
+    /// Takes one input. If it has changed something, call `evaluate` soon.
+    cluster::Effects apply(Input input, Instant at);
 
-    /// Takes the verdicts that a peer has proved for this cluster. `asked` is when the peer was
-    /// asked. Returns true if the cluster must be judged again. There are two cases: the peer's
-    /// verdicts have changed, or an alert fires although this agent has no proof for it now. Then
-    /// the peer may prove its end.
-    bool hear(const std::string& peer, alerting::PeerVerdicts::Proved proved, Monotonic asked);
+    /// Appends each further input to `events`, for the recording; nullptr: to nothing.
+    void record_into(InputEvents* events) { recorded_ = events; }
 
     /// Judges all invariants again. True when an alert fired or resolved.
     bool evaluate(Instant now);
-
-    /// Says that the agent could not listen for `time` since the last evaluation.
-    void leave_out(Monotonic::duration time) { lifecycle_.leave_out(time); }
 
     /// When to judge again, if nothing else happens before: a hold ends, an answer or a report of a
     /// peer becomes too old, or a suspicion is over.
@@ -60,14 +55,12 @@ class KnownCluster {
     void use_settings(const config::Alerting& alerting);
 
     /// Takes over from `before`, which watched this cluster until the configuration was reloaded.
-    /// `was` and `is` are the old and the new description of the cluster. It copies what is known
-    /// of the nodes that stay, and moves the alerts. Call it before the first probe is made.
+    /// `was` and `is` are the old and the new description of the cluster. The alerts stay, and all
+    /// that is known of the nodes that stay. Call it before the first probe is made.
     void take_over(KnownCluster& before, const config::Cluster& was, const config::Cluster& is,
                    const config::Config& config);
 
-    bool suspicious(std::string_view tier, Monotonic now) const {
-        return suspicion_.is_suspicious(tier, now);
-    }
+    bool suspicious(Tier tier, Monotonic now) const { return suspicion_.is_suspicious(tier, now); }
 
     /// Some requests make Druid wait for ZooKeeper. Returns whether such a question may be asked
     /// now. It is always true without ZooKeeper. While the ensemble has no quorum, such a question
@@ -75,8 +68,7 @@ class KnownCluster {
     /// second, these questions made Druid 33.0.0 with 12 threads stop answering after 5 to 30 s.
     bool may_ask_blocking_questions(Monotonic now) const;
 
-    /// Whether every question was asked at least once. Questions with `asked_irregularly` do not
-    /// count, because the agent may ask them for the first time only after minutes.
+    /// Whether every check has run at least once, except those that are optional or may block.
     bool complete() const;
 
     ClusterSnapshot snapshot(Instant now) const;
@@ -84,10 +76,17 @@ class KnownCluster {
     void count_answer(const probes::ProbeReport& report);
 
   private:
+    cluster::Effects take(const cluster::Answer& answer, Instant at);
+    cluster::Effects take(const cluster::NodeList& nodes, Instant at);
+    cluster::Effects take(const HostNames& names, Instant at);
+    cluster::Effects take(const PeerUpdate& update, Instant at);
+    cluster::Effects take(const Pause& pause, Instant at);
     void look_for_lost_hosts(Monotonic now);
     void count_failovers();
 
+    config::Global global_;
     cluster::ClusterView view_;
+    InputEvents* recorded_ = nullptr;
     std::vector<config::Override> overrides_;
     std::vector<config::Maintenance> maintenance_;
     alerting::JudgedCatalog judged_;

@@ -65,11 +65,12 @@ alerting::PeerVerdicts::Proved proved_by(const json::object& cluster) {
     for (const auto& value : verdicts->as_array()) {
         const auto& verdict = value.as_object();
         const auto state = proved_state(text(verdict.at("state")));
-        const auto* by_peer = verdict.if_contains("by_peer");  // older agents do not tell it
-        if (!state || (by_peer && *by_peer == true)) continue;
+        const auto* by_peer = verdict.if_contains("by_peer");    // older agents do not tell it
+        const auto tier = parse_tier(text(verdict.at("tier")));  // newer agents may have more
+        if (!state || !tier || (by_peer && *by_peer == true)) continue;
         const auto* kept = verdict.if_contains("kept");
-        proved.emplace(alerting::AlertKey{text(cluster.at("name")), text(verdict.at("tier")),
-                                          text(verdict.at("name")), text(verdict.at("node"))},
+        proved.emplace(alerting::AlertKey{text(cluster.at("name")), *tier, text(verdict.at("name")),
+                                          text(verdict.at("node"))},
                        kept && *kept == true ? invariants::State::violated : *state);
     }
     return proved;

@@ -5,42 +5,38 @@
 #include <vector>
 
 #include "net/http.hpp"
+#include "probes/druid/http_probe.hpp"
 #include "probes/probe.hpp"
+#include "watch/known_cluster.hpp"
 #include "watch/secrets.hpp"
-#include "watch/view_writer.hpp"
 
 namespace druidwatch::watch {
 
-/// Everything that is needed to make the probes of one cluster and to put their answers into its
-/// view.
+/// Everything that is needed to make the probes of one cluster.
 struct ProbeSetup {
     probes::ProbeContext context;
     net::HttpClient& http;
-    /// For questions that may take minutes, so that they don't hold up the others.
-    net::HttpClient& slow_http;
+
     const config::Cluster& cluster;
-    const config::Global& global;
+
     const Secrets& secrets;
-    ViewWriter writer;
-    std::shared_ptr<probes::druid::SqlEngine> sql_engine =
-        std::make_shared<probes::druid::SqlEngine>();
+    const cluster::ClusterView& view;
+    std::shared_ptr<probes::druid::Dependencies> druid;
 };
 
-/// Something that one probe has found, and that others react to.
-enum class Occasion {
-    nothing,
-    leader_in_doubt,  ///< a latch has changed, or two masters say that they lead
-    properties_told,  ///< a master has told Druid's properties
-    primary_found,    ///< the metadata store has a new primary, or has one again
-};
+/// A probe may run for a moment after its cluster was removed. So the result shares `known`.
+std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
+    const config::Cluster& cluster, const std::shared_ptr<const KnownCluster>& known,
+    net::Loop& loop, net::HttpClient& slow_http);
 
 /// A probe with its tier. While the tier is suspicious, the probe asks in its short interval.
 struct TierProbe {
-    std::string_view tier;
+    Tier tier;
     std::shared_ptr<probes::Probe> probe;
-    std::string node{};  ///< for Druid: the label of the node that it asks
-    Occasion waits_for = Occasion::nothing;
-    std::function<void()> react{};  ///< called at that occasion
+    std::string node{};                  ///< for Druid: the label of the node that it asks
+    std::vector<cluster::Role> roles{};  ///< of a master
+    bool cluster::Effects::* waits_for = nullptr;
+    std::function<void()> react{};  ///< called when an answer of any node has that effect
 };
 
 using TierProbes = std::vector<TierProbe>;

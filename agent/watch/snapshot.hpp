@@ -33,7 +33,7 @@ struct Histogram {
 
 /// How long the answers to one question took.
 struct AnswerTimes {
-    std::string_view tier;      ///< a string literal
+    Tier tier;
     std::string_view question;  ///< a string literal
     Histogram duration;
 };
@@ -41,8 +41,8 @@ struct AnswerTimes {
 /// What the agent has counted about one cluster since it began to watch it.
 struct ClusterCounters {
     std::vector<AnswerTimes> answer_times;
-    std::map<std::string, std::uint64_t> leader_changes;  ///< by tier
-    std::map<std::string, Histogram> failover_duration;   ///< by tier
+    std::map<Tier, std::uint64_t> leader_changes;
+    std::map<Tier, Histogram> failover_duration;
     std::uint64_t missed_rounds = 0;
 };
 
@@ -52,7 +52,7 @@ struct ClusterSnapshot {
     alerting::JudgedCatalog judged;
     std::vector<invariants::Headroom> headroom;
     Health health;
-    /// Every question was asked at least once, except those with `asked_irregularly`.
+    /// Every check has run at least once, except those that are optional or may block.
     bool complete = false;
     ClusterCounters counters{};
 };

@@ -9,10 +9,10 @@ namespace {
 
 /// Whether the answers of this tier can refute the alert of another tier. They must come before its
 /// hold is over.
-bool is_witness(std::string_view tier, const alerting::AlertKey& alert) {
-    if (alert.name == "NoLeader") return tier == "router";
+bool is_witness(Tier tier, const alerting::AlertKey& alert) {
+    if (alert.name == "NoLeader") return tier == Tier::router;
     if (alert.name != "NoneServing") return false;
-    return tier == "router" || (tier == "balancer" && alert.tier == "broker");
+    return tier == Tier::router || (tier == Tier::balancer && alert.tier == Tier::broker);
 }
 
 }  // namespace
@@ -22,13 +22,17 @@ void Suspicion::note_pending(const std::vector<alerting::AlertKey>& alerts, Mono
     for (const auto& alert : alerts) {
         // Alerts of the tier "agent" say that the agent may not see something. Asking more often
         // does not help, because a person must correct it.
-        if (alert.tier == "agent") continue;
+        if (alert.tier == Tier::agent) continue;
         const auto known = before.find(alert);
         pending_since_.emplace(alert, known != before.end() ? known->second : now);
     }
 }
 
-bool Suspicion::is_suspicious(std::string_view tier, Monotonic now) const {
+bool Suspicion::is_suspicious(Tier tier, Monotonic now) const {
+    // One probe asks a master about both roles.
+    if (tier == Tier::master &&
+        (is_suspicious(Tier::coordinator, now) || is_suspicious(Tier::overlord, now)))
+        return true;
     const auto change = last_change_.find(tier);
     if (change != last_change_.end() && now - change->second < after_change) return true;
     return std::ranges::any_of(pending_since_, [&](const auto& alert) {

@@ -20,19 +20,17 @@ class Suspicion {
     /// SinglePoint, for example, is an hour.
     static constexpr milliseconds while_pending = 1min;
 
-    void note_change(std::string_view tier, Monotonic now) {
-        last_change_[std::string(tier)] = now;
-    }
+    void note_change(Tier tier, Monotonic now) { last_change_[tier] = now; }
     /// `alerts`: all alerts whose hold runs now.
     void note_pending(const std::vector<alerting::AlertKey>& alerts, Monotonic now);
 
-    bool is_suspicious(std::string_view tier, Monotonic now) const;
+    bool is_suspicious(Tier tier, Monotonic now) const;
 
     /// When the next suspicion ends, if nothing else happens.
     std::optional<Monotonic> next_end(Monotonic now) const;
 
   private:
-    std::map<std::string, Monotonic, std::less<>> last_change_;
+    std::map<Tier, Monotonic> last_change_;
     std::map<alerting::AlertKey, Monotonic> pending_since_;
 };
 

@@ -17,15 +17,20 @@ WatchedCluster::WatchedCluster(const config::Cluster& cluster, Shared shared, In
                                WatchedCluster* before)
     : config_(cluster),
       shared_(std::move(shared)),
-      known_(cluster, shared_.settings->config.global, shared_.settings->config.alerting, starts),
+      known_(std::make_shared<KnownCluster>(cluster, shared_.settings->config.global,
+                                            shared_.settings->config.alerting, starts)),
       setup_(setup()),
       judged_at_(starts.mono) {
     if (before) {
         missed_before_ = before->missed_rounds();  // a counter never goes down
-        known_.take_over(before->known_, before->config_, config_, shared_.settings->config);
+        known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
     }
-    if (config_.druid)
-        known_.view().druid->unresolved = unresolved_names(*config_.druid, shared_.loop.resolver());
+    known_->record_into(shared_.recorded);
+    if (config_.druid) {
+        auto nodes = node_list(*known_->view().druid);
+        nodes.unresolved = unresolved_names(*config_.druid, shared_.loop.resolver());
+        known_->apply(std::move(nodes), shared_.loop.now());
+    }
     add_zookeeper_probes(setup_, probes_);
     add_metadata_probes(setup_, probes_);
     add_druid_probes(setup_, probes_);
@@ -37,69 +42,58 @@ ProbeSetup WatchedCluster::setup() {
     return {.context = {.loop = shared_.loop,
                         .timeout = shared_.settings->config.global.poll_timeout,
                         .first_rounds_within = shared_.first_rounds_within,
-                        .not_before = known_.view().started.mono,
+                        .not_before = known_->view().started.mono,
                         .meter =
                             [this](const probes::ProbeReport& report) {
-                                known_.count_answer(report);
+                                known_->count_answer(report);
                                 shared_.count(report);
                                 log_failure(report);
                             },
-                        .logins = shared_.settings->logins},
+                        .logins = shared_.settings->logins,
+                        .poll = {shared_.settings, &shared_.settings->config.global.poll},
+                        .sink = [this](cluster::Answer answer) { take_answer(std::move(answer)); }},
             .http = shared_.http,
-            .slow_http = shared_.slow_http,
             .cluster = config_,
-            .global = shared_.settings->config.global,
             .secrets = shared_.settings->secrets,
-            .writer = {
-                .known = known_,
-                .changed =
-                    [this](std::string_view tier, bool is_harmless) {
-                        if (!is_harmless) known_.note_change(tier, shared_.loop.now().mono);
-                        has_new_answers_ = true;
-                        shared_.due(*this);
-                    },
-                .properties_told = [this] { follow_druid(); },
-                .ask_masters = [this] { tell_probes(Occasion::leader_in_doubt); },
-                .found_primary = [this] { tell_probes(Occasion::primary_found); },
-            }};
+            .view = known_->view(),
+            .druid = druid_dependencies(config_, known_, shared_.loop, shared_.slow_http)};
 }
 
 void WatchedCluster::start() {
     for (auto& one : probes_) one.probe->start();
-    follow_druid();
+    // After a reload, the view has the properties from before.
+    react_to({.properties_told = true, .endpoint_changed = true});
     wait_for_deadline();
 }
 
 void WatchedCluster::stop() {
     missed_before_ = missed_rounds();
-    stopped_at_ = shared_.loop.now().mono;
     alarm_.reset();
     of_told_endpoint_.clear();
     probes_.clear();
 }
 
-void WatchedCluster::tell_probes(Occasion occasion) {
-    for (const auto* probes : {&probes_, &of_told_endpoint_}) {
-        for (const auto& one : *probes) {
-            if (one.waits_for == occasion) one.react();
-        }
+void WatchedCluster::take_answer(cluster::Answer answer) {
+    const auto effects = known_->apply(std::move(answer), shared_.loop.now());
+    if (effects.changed) {
+        has_new_answers_ = true;
+        shared_.due(*this);
     }
+    if (effects.leader_in_doubt || effects.properties_told || effects.primary_found)
+        react_to(effects);
 }
 
-/// Uses what Druid's masters tell of themselves: where their latch is, and which database they
-/// connect to.
-void WatchedCluster::follow_druid() {
-    tell_probes(Occasion::properties_told);
-    // The probes write into the old endpoint, so they must be gone before it changes.
-    const auto remove_probes = [this] {
-        for (const auto& one : of_told_endpoint_) missed_before_ += one.probe->missed_rounds();
-        of_told_endpoint_.clear();
-    };
-    auto& view = known_.view();
-    const auto& global = shared_.settings->config.global;
-    if (!cluster::follow_connect_uri(view, global, remove_probes) || !view.metadata->endpoint) {
-        return;
+void WatchedCluster::react_to(const cluster::Effects& effects) {
+    for (const auto* probes : {&probes_, &of_told_endpoint_}) {
+        for (const auto& one : *probes) {
+            if (one.waits_for && effects.*one.waits_for) one.react();
+        }
     }
+    if (!effects.endpoint_changed) return;
+    for (const auto& one : of_told_endpoint_) missed_before_ += one.probe->missed_rounds();
+    of_told_endpoint_.clear();
+    const auto& store = known_->view().metadata;
+    if (!store || !store->endpoint || !store->endpoint->told_by_druid) return;
     of_told_endpoint_ = probes_of_told_endpoint(setup_);
     for (auto& one : of_told_endpoint_) one.probe->start();
 }
@@ -113,15 +107,15 @@ News WatchedCluster::judge() {
     bool has_new_alerts = false;
     const auto now = shared_.loop.now();
     const auto late = shared_.loop.wheel().delays().late_time(judged_at_, now.mono);
-    if (late > renewal) known_.leave_out(late);
+    if (late > renewal) known_->apply(Pause{late}, now + -late);
     if (shared_.loop.log().writes(net::LogLevel::debug)) {
-        const auto judged = known_.judged();
-        const auto alerts = known_.alerts();
-        has_new_alerts = known_.evaluate(now);
-        log(changes_of_verdicts(judged, known_.judged()));
-        log(changes_of_alerts(alerts, known_.alerts()));
+        const auto judged = known_->judged();
+        const auto alerts = known_->alerts();
+        has_new_alerts = known_->evaluate(now);
+        log(changes_of_verdicts(judged, known_->judged()));
+        log(changes_of_alerts(alerts, known_->alerts()));
     } else {
-        has_new_alerts = known_.evaluate(now);
+        has_new_alerts = known_->evaluate(now);
     }
     judged_at_ = now.mono;
     hurry();
@@ -147,7 +141,7 @@ void WatchedCluster::log_failure(const probes::ProbeReport& report) const {
 }
 
 void WatchedCluster::renew_snapshot() {
-    auto renewed = known_.snapshot(shared_.loop.now());
+    auto renewed = known_->snapshot(shared_.loop.now());
     renewed.counters.missed_rounds = missed_rounds();
     snapshot_ = std::make_shared<const ClusterSnapshot>(std::move(renewed));
 }
@@ -155,12 +149,12 @@ void WatchedCluster::renew_snapshot() {
 void WatchedCluster::wait_for_deadline() {
     const auto pause = are_names_compared() ? renewal : names_compared_every;
     auto next = std::max(shared_.loop.now().mono, setup_.context.not_before) + pause;
-    if (const auto judge_at = known_.next_deadline(judged_at_)) next = std::min(next, *judge_at);
+    if (const auto judge_at = known_->next_deadline(judged_at_)) next = std::min(next, *judge_at);
     alarm_.emplace(shared_.loop.wheel(), next, [this] { on_deadline(); });
 }
 
 void WatchedCluster::on_deadline() {
-    if (!are_names_compared() || known_.judge_again_at(judged_at_) <= shared_.loop.now().mono) {
+    if (!are_names_compared() || known_->judge_again_at(judged_at_) <= shared_.loop.now().mono) {
         shared_.due(*this);
         return;
     }
@@ -175,9 +169,13 @@ void WatchedCluster::compare_hosts() {
     const auto now = shared_.loop.now().mono;
     if (now - hosts_compared_at_ < hosts_compared_every) return;
     hosts_compared_at_ = now;
-    known_.view().same_hosts = same_hosts(known_.view(), [this](const std::string& host) {
+    const auto found = same_hosts(known_->view(), [this](const std::string& host) {
         return shared_.loop.resolver().last_known(host);
     });
+    if (found == known_->view().same_hosts) return;
+    HostNames names;
+    for (const auto& [host, same_as] : found) names.aliases.push_back({host, same_as});
+    known_->apply(std::move(names), shared_.loop.now());
 }
 
 /// Adds and removes nodes as discovery tells. Stops the probes of nodes that are gone and starts
@@ -185,21 +183,21 @@ void WatchedCluster::compare_hosts() {
 void WatchedCluster::look_for_nodes() {
     const auto& druid = config_.druid;
     if (!druid) return;
-    look_up_balancers();
-    auto& view = known_.view();
-    auto& nodes = *view.druid;
+    learn_addresses();
+    const auto& view = known_->view();
+    const auto& nodes = *view.druid;
     auto& resolver = shared_.loop.resolver();
     const auto now = shared_.loop.now();
     const cluster::SameHost same_host = [&](const auto& one, const auto& other) {
         return is_same_host(resolver, one, other);
     };
-    cluster::learn_own_names(nodes, now.mono);
+
     if (!doubles_found_) {
         const auto doubles = cluster::find_doubles(nodes, same_host);
         doubles_found_ = doubles.names_compared;
-        change_nodes(doubles);
+        if (!doubles.empty()) set_nodes(doubles.applied_to(node_list(nodes)));
     }
-    nodes.unresolved = unresolved_names(*druid, resolver);
+
     auto told = discovered_processes(view, *druid, resolver, now);
     // The list can be lost, for example with the session that reads it. Its names are compared to
     // the end, because an address that leads to several processes must not count as one.
@@ -212,63 +210,69 @@ void WatchedCluster::look_for_nodes() {
         nodes.has_several_claimants(now.mono);
     if (told && (told->answered.mono != nodes_as_of_ || half_compared_ || is_any_unsure)) {
         nodes_as_of_ = told->answered.mono;
-        cluster::learn_names(nodes, *told->answer, same_host, now.mono);
+        auto draft = nodes;
+        cluster::learn_names(draft, *told->answer, same_host, now.mono);
+        set_nodes(node_list(draft));
         const auto changes = cluster::find_changes(nodes, *told->answer, same_host,
                                                    druid->tls.has_value(), now.mono);
         half_compared_ = changes.names_compared ? std::nullopt : std::move(told);
-        change_nodes(changes);
+        if (!changes.empty()) set_nodes(changes.applied_to(node_list(nodes)));
     }
-    nodes.knows_all_masters = knows_all_masters(view, *druid);
+    cluster::DiscoveryState state = nodes;
+    state.knows_all_masters = knows_all_masters(view, *druid);
     const auto poll_timeout = shared_.settings->config.global.poll_timeout;
-    nodes.names_compared = doubles_found_ && !half_compared_ &&
+    state.names_compared = doubles_found_ && !half_compared_ &&
                            !is_first_list_awaited(view, *druid, now.mono, poll_timeout);
+    if (state != nodes) set_nodes({state, node_list(nodes).processes});
 }
 
 /// Whether it is known which names belong to one process. False while `look_for_nodes` waits for a
 /// name server or a first answer.
 bool WatchedCluster::are_names_compared() const {
-    return !config_.druid || known_.view().druid->names_compared;
+    return !config_.druid || known_->view().druid->names_compared;
 }
 
-void WatchedCluster::change_nodes(const cluster::NodeChanges& changes) {
-    if (changes.empty()) return;
-    // Stopped before the change, because their answers go into the view.
-    std::erase_if(probes_, [&](const auto& one) {
-        if (!changes.concern(one.node)) return false;
+/// If the list differs from the view: applies it, and starts and stops probes accordingly.
+void WatchedCluster::set_nodes(cluster::NodeList nodes) {
+    if (nodes == node_list(*known_->view().druid)) return;
+    std::erase_if(probes_, [&](const TierProbe& one) {
+        const auto* node = nodes.find(one.tier, one.node);
+        if (one.node.empty() || (node && node->roles == one.roles)) return false;
         missed_before_ += one.probe->missed_rounds();
         return true;
     });
-    cluster::apply(changes, *known_.view().druid,
-                   cluster::NodeMaker(shared_.settings->config.global));
+    known_->apply(std::move(nodes), shared_.loop.now());
     const auto before = probes_.size();
     add_druid_probes(setup_, probes_);
     for (auto i = before; i < probes_.size(); ++i) probes_[i].probe->start();
 }
 
-void WatchedCluster::look_up_balancers() {
-    for (auto& balancer : known_.view().druid->balancers) {
+/// Updates the masters' own names, and what the name server says about the names in the file.
+void WatchedCluster::learn_addresses() {
+    auto draft = *known_->view().druid;
+    cluster::learn_own_names(draft, shared_.loop.now().mono);
+    draft.unresolved = unresolved_names(*config_.druid, shared_.loop.resolver());
+    for (auto& balancer : draft.balancers) {
         const auto endpoint = endpoint_of_url(balancer.url);
         const auto addresses =
             endpoint ? shared_.loop.resolver().known(endpoint->host) : std::nullopt;
         if (addresses) balancer.addresses = addresses->size();
     }
+    set_nodes(node_list(draft));
 }
 
-/// Asks suspicious tiers in their short interval, and all others in their usual one. A failover
-/// concerns the masters and both roles, which are asked by the same probe.
+/// Asks suspicious tiers in their short interval, and all others in their usual one.
 void WatchedCluster::hurry() {
     const auto now = shared_.loop.now().mono;
     // After a start, thousands of nodes are suspicious. If the agent then asked even more, it would
     // miss most answers, and that is suspicious again.
     const bool keeps_up = !shared_.loop.wheel().delays().is_overloaded(now);
-    const auto is_suspicious = [&](std::string_view tier) {
-        return keeps_up && known_.suspicious(tier, now);
-    };
-    const bool masters =
-        is_suspicious("master") || is_suspicious("coordinator") || is_suspicious("overlord");
+    std::map<Tier, bool> is_fast;
     for (const auto* probes : {&probes_, &of_told_endpoint_}) {
         for (const auto& one : *probes) {
-            one.probe->set_suspicious(one.tier == "master" ? masters : is_suspicious(one.tier));
+            const auto [tier, is_new] = is_fast.try_emplace(one.tier);
+            if (is_new) tier->second = keeps_up && known_->suspicious(one.tier, now);
+            one.probe->set_suspicious(tier->second);
         }
     }
 }

@@ -37,6 +37,7 @@ class WatchedCluster {
         /// Called when an answer means something new or a deadline has come. `judge` must then be
         /// called in this turn of the loop.
         std::function<void(WatchedCluster&)> due;
+        InputEvents* recorded;  ///< gets every input; nullptr if nothing is recorded
     };
 
     /// `cluster` must belong to the settings. `before` is the same cluster under the old settings,
@@ -48,16 +49,13 @@ class WatchedCluster {
     WatchedCluster& operator=(const WatchedCluster&) = delete;
 
     const std::string& name() const { return config_.name; }
-    KnownCluster& known() { return known_; }
-    const KnownCluster& known() const { return known_; }
+    KnownCluster& known() { return *known_; }
+    const KnownCluster& known() const { return *known_; }
 
     void start();
 
     /// Stops all probes. Answers that are still on their way are dropped.
     void stop();
-
-    /// When it was stopped; nullopt while it runs.
-    std::optional<Monotonic> stopped_at() const { return stopped_at_; }
 
     /// Judges what is known now.
     News judge();
@@ -75,16 +73,16 @@ class WatchedCluster {
     void wait_for_deadline();
     void on_deadline();
     std::uint64_t missed_rounds() const;
-    void tell_probes(Occasion occasion);
-    void follow_druid();
-    void look_up_balancers();
-    void change_nodes(const cluster::NodeChanges& changes);
+    void take_answer(cluster::Answer answer);
+    void react_to(const cluster::Effects& effects);
+    void learn_addresses();
+    void set_nodes(cluster::NodeList nodes);
     void log(const std::vector<Change>& changes) const;
     void log_failure(const probes::ProbeReport& report) const;
 
     const config::Cluster& config_;
     Shared shared_;
-    KnownCluster known_;
+    std::shared_ptr<KnownCluster> known_;
     ProbeSetup setup_;
     TierProbes probes_;
     TierProbes of_told_endpoint_;
@@ -99,7 +97,6 @@ class WatchedCluster {
     bool has_new_answers_ = false;  ///< since then, an answer has come that means something new
     std::shared_ptr<const ClusterSnapshot> snapshot_;
     std::optional<net::Alarm> alarm_;
-    std::optional<Monotonic> stopped_at_;
     std::uint64_t missed_before_ = 0;  ///< missed rounds of probes that were removed
 };
 

@@ -17,7 +17,7 @@ void verdicts(const ClusterScrape& cluster, Samples& samples) {
     for (const auto& [invariant, verdicts] : cluster.snapshot.judged) {
         for (const auto& verdict : verdicts) {
             samples.add_states({cluster.name(), invariant->id.name, verdict.node}, states,
-                               name_of(verdict.state), {invariant->id.tier});
+                               name_of(verdict.state), {name_of(invariant->id.tier)});
         }
     }
 }
@@ -38,7 +38,7 @@ void part_states(const ClusterScrape& cluster, Samples& samples) {
 
 void headroom(const ClusterScrape& cluster, Samples& samples) {
     for (const auto& [tier, nodes] : cluster.snapshot.headroom) {
-        samples.add({cluster.name(), tier}, nodes);
+        samples.add({cluster.name(), name_of(tier)}, nodes);
     }
     samples.add({cluster.name(), "cluster"}, invariants::lowest(cluster.snapshot.headroom));
 }
@@ -64,7 +64,7 @@ void active_alerts(const Scrape& scrape, Samples& samples) {
 void maintenance(const Scrape& scrape, Samples& samples) {
     for (const auto& alert : scrape.snapshot.alerts) {
         if (alert.key.cluster.empty() || alert.state == AlertState::resolved) continue;
-        samples.add({alert.key.cluster, alert.key.name, alert.key.node, alert.key.tier},
+        samples.add({alert.key.cluster, alert.key.name, alert.key.node, name_of(alert.key.tier)},
                     alert.in_maintenance ? 1 : 0);
     }
 }
@@ -74,7 +74,7 @@ void maintenance(const Scrape& scrape, Samples& samples) {
 void kept(const Scrape& scrape, Samples& samples) {
     for (const auto& alert : scrape.snapshot.alerts) {
         if (alert.key.cluster.empty() || alert.ends_elsewhere) continue;
-        samples.add({alert.key.cluster, alert.key.name, alert.key.node, alert.key.tier},
+        samples.add({alert.key.cluster, alert.key.name, alert.key.node, name_of(alert.key.tier)},
                     alert.state == AlertState::firing && alert.kept ? 1 : 0);
     }
 }

@@ -44,10 +44,11 @@ auto each_row(Rule rule) {
 /// of the tier.
 template <class Rule>
 auto per_node(Rule rule) {
-    return each_row([rule](const ClusterScrape& cluster, std::string_view tier, const NodeRow& row,
-                           Samples& samples) {
-        if (row.of_tier) samples.add({cluster.name(), row.node, tier}, rule(tier, row));
-    });
+    return each_row(
+        [rule](const ClusterScrape& cluster, Tier tier, const NodeRow& row, Samples& samples) {
+            if (row.of_tier)
+                samples.add({cluster.name(), row.node, name_of(tier)}, rule(tier, row));
+        });
 }
 
 /// Calls `rule(cluster, role, master, answers, samples)` for every role of every master.

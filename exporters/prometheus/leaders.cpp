@@ -9,13 +9,14 @@ using cluster::Master;
 using cluster::Role;
 using cluster::RoleAnswers;
 
-bool has_leader(std::string_view tier) {
-    return tier == "zookeeper" || tier == "metadata" || tier == "coordinator" || tier == "overlord";
+bool has_leader(Tier tier) {
+    return tier == Tier::zookeeper || tier == Tier::metadata || tier == Tier::coordinator ||
+           tier == Tier::overlord;
 }
 
 void count_leaders(const ClusterScrape& cluster, Samples& samples) {
     for (const auto& tier : cluster.tiers) {
-        if (has_leader(tier.tier)) samples.add({cluster.name(), tier.tier}, leaders(tier));
+        if (has_leader(tier.tier)) samples.add({cluster.name(), name_of(tier.tier)}, leaders(tier));
     }
 }
 
@@ -32,23 +33,23 @@ void since(const ClusterScrape& cluster, Role role, const Master& master,
 void leader_changes(const ClusterScrape& cluster, Samples& samples) {
     const auto& counted = cluster.snapshot.counters.leader_changes;
     for (const auto& [tier, rows] : cluster.tiers) {
-        if (!has_leader(tier) || tier == "zookeeper") continue;
-        const auto seen = counted.find(std::string(tier));
-        samples.add({cluster.name(), tier},
+        if (!has_leader(tier) || tier == Tier::zookeeper) continue;
+        const auto seen = counted.find(tier);
+        samples.add({cluster.name(), name_of(tier)},
                     seen == counted.end() ? 0 : static_cast<double>(seen->second));
     }
 }
 
 void failovers(const ClusterScrape& cluster, Samples& samples) {
     for (const auto& [tier, histogram] : cluster.snapshot.counters.failover_duration) {
-        samples.add({cluster.name(), tier}, histogram);
+        samples.add({cluster.name(), name_of(tier)}, histogram);
     }
 }
 
 void count_standbys(const ClusterScrape& cluster, Samples& samples) {
     const auto& view = cluster.view();
     if (view.metadata) {
-        samples.add({cluster.name(), "metadata"},
+        samples.add({cluster.name(), name_of(Tier::metadata)},
                     invariants::standbys(*view.metadata, cluster.now));
     }
     for (const auto role : cluster::both_roles) {
@@ -71,7 +72,7 @@ Subject leader_metrics() {
                  .help = "Whether a node says that it leads its tier (zookeeper, coordinator, "
                          "overlord) or is writable (metadata).",
                  .absent = "while it does not report it",
-                 .sample = per_node([](std::string_view tier, const NodeRow& row) {
+                 .sample = per_node([](Tier tier, const NodeRow& row) {
                      return has_leader(tier) ? row.claims : std::nullopt;
                  })},
                 {.name = "druid_ha_leaders",

@@ -6,7 +6,7 @@ namespace {
 
 /// 1 if the node answers, 0 if it is down. nullopt if it rejects, is silent or may not be asked:
 /// then neither is known.
-std::optional<double> up(std::string_view, const NodeRow& row) {
+std::optional<double> up(Tier, const NodeRow& row) {
     switch (row.state) {
         case NodeState::up:
         case NodeState::leading:
@@ -23,20 +23,18 @@ std::optional<double> up(std::string_view, const NodeRow& row) {
     std::unreachable();
 }
 
-void states(const ClusterScrape& cluster, std::string_view tier, const NodeRow& row,
-            Samples& samples) {
+void states(const ClusterScrape& cluster, Tier tier, const NodeRow& row, Samples& samples) {
     static const std::array all{name_of(NodeState::up),          name_of(NodeState::leading),
                                 name_of(NodeState::degraded),    name_of(NodeState::down),
                                 name_of(NodeState::rejected),    name_of(NodeState::silent),
                                 name_of(NodeState::not_allowed), name_of(NodeState::unknown)};
     if (row.of_tier)
-        samples.add_states({cluster.name(), row.node}, all, name_of(row.state), {tier});
+        samples.add_states({cluster.name(), row.node}, all, name_of(row.state), {name_of(tier)});
 }
 
-void last_answers(const ClusterScrape& cluster, std::string_view tier, const NodeRow& row,
-                  Samples& samples) {
+void last_answers(const ClusterScrape& cluster, Tier tier, const NodeRow& row, Samples& samples) {
     if (row.last_answer) {
-        samples.add({cluster.name(), row.node, tier}, to_seconds(*row.last_answer));
+        samples.add({cluster.name(), row.node, name_of(tier)}, to_seconds(*row.last_answer));
     }
 }
 
@@ -55,17 +53,17 @@ void announced_nodes(const ClusterScrape& cluster, Samples& samples) {
     const auto& zookeeper = cluster.view().zookeeper;
     const auto& druid = cluster.view().druid;
     if (!zookeeper || !druid) return;
-    const auto say = [&](std::string_view tier, const cluster::Process& process) {
-        samples.add({cluster.name(), process.node, tier},
-                    is_announced(*zookeeper, process, cluster.now));
-    };
-    for (const auto& master : druid->masters) {
-        for (const auto role : cluster::both_roles) {
-            if (master.role(role)) say(cluster::name_of(role), master);
+    for_each_process_kind(*druid, [&](const auto& nodes) {
+        for (const auto& node : nodes) {
+            for_each_check(cluster::checks_of<std::decay_t<decltype(node)>>,
+                           [&](const auto& check) {
+                               if (!check.is_liveness || !check.of(node))
+                                   return;  // a master has one for each role
+                               samples.add({cluster.name(), node.node, name_of(check.tier)},
+                                           is_announced(*zookeeper, node, cluster.now));
+                           });
         }
-    }
-    for (const auto& broker : druid->brokers) say("broker", broker);
-    for (const auto& router : druid->routers) say("router", router);
+    });
 }
 
 }  // namespace

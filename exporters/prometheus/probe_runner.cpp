@@ -17,7 +17,8 @@ bool everything_was_asked(const watch::Snapshot& snapshot) {
     bool all = true;
     for (const auto& cluster : snapshot.clusters) {
         cluster::for_each_track(cluster.view, [&](const cluster::Asked& asked, const auto& track) {
-            const bool must_be_asked = asked.node != cluster::whole_ensemble && !asked.irregularly;
+            const bool must_be_asked =
+                asked.node != cluster::whole_ensemble && asked.check.is_needed_for_first_view();
             all = all && (track.newest() || !must_be_asked);
         });
     }

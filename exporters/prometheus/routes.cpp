@@ -30,7 +30,7 @@ std::string probe_words(const watch::Snapshot& snapshot) {
     for (const auto& cluster : snapshot.clusters) {
         cluster::for_each_track(cluster.view, [&](const cluster::Asked& asked, const auto& track) {
             if (asked.node == cluster::whole_ensemble) return;
-            text += fmt::format("{} {}, {}: {}\n", asked.tier, asked.node, asked.question,
+            text += fmt::format("{} {}, {}: {}\n", asked.check.tier, asked.node, asked.check.title,
                                 outcome(track));
         });
         for (const auto& [tier, rows] : node_rows(cluster.view, snapshot.taken.mono)) {

@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "cluster/announced_names.hpp"
+#include "cluster/node_list.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -43,24 +44,16 @@ class Collector {
         : view_(view), groups_(groups), announced_(announcements(view)) {}
 
     void collect() {
-        for (const auto& master : view_.druid->masters) add_master(master);
-        for (const auto& broker : view_.druid->brokers) add(broker, "broker");
-        for (const auto& router : view_.druid->routers) add(router, "router");
+        const auto nodes = node_list(*view_.druid);
+        for (const auto& node : nodes.processes) {
+            if (node.tier == Tier::balancer) continue;
+            add(node, name_of(node.roles.size() == 1 ? tier_of(node.roles.front()) : node.tier));
+        }
         if (!announced_) return;
         for (const auto& process : announced_->processes) add_announced(process);
     }
 
   private:
-    void add_master(const cluster::Master& master) {
-        std::string_view tier = "master";
-        for (const auto role : cluster::both_roles) {
-            const auto other = role == cluster::Role::coordinator ? cluster::Role::overlord
-                                                                  : cluster::Role::coordinator;
-            if (!master.role(other)) tier = cluster::name_of(role);
-        }
-        add(master, tier);
-    }
-
     void add(const cluster::Process& process, std::string_view tier) {
         seen_.push_back(&process);
         const auto endpoint = endpoint_of_url(process.url);

@@ -14,7 +14,7 @@ using invariants::Ensemble;
 /// `mntr` alone would not be a proof.
 std::optional<bool> quorum(const ClusterScrape& cluster) {
     for (const auto& [invariant, verdicts] : cluster.snapshot.judged) {
-        if (invariant->id != invariants::InvariantId{"zookeeper", "QuorumLost"}) continue;
+        if (invariant->id != invariants::InvariantId{Tier::zookeeper, "QuorumLost"}) continue;
         for (const auto& verdict : verdicts) {
             if (verdict.state == invariants::State::unknown) continue;
             return verdict.state == invariants::State::holds;

@@ -119,8 +119,7 @@ std::vector<NodeRow> router_rows(const cluster::ClusterView& view, Monotonic now
     return rows;
 }
 
-void add_unresolved_names(const cluster::DruidView& view, std::string_view tier,
-                          std::vector<NodeRow>& rows) {
+void add_unresolved_names(const cluster::DruidView& view, Tier tier, std::vector<NodeRow>& rows) {
     for (const auto& name : view.unresolved) {
         if (name.tier != tier || name.error.empty()) continue;
         auto& row = rows.emplace_back(NodeRow{

@@ -48,7 +48,7 @@ NodeRow row_of(const DatabaseNode& node, const cluster::MetadataView& view, Mono
         row.state = NodeState::leading;
         row.note = "primary";
         row.said = invariants::words(state);
-        row.leads = {"metadata"};
+        row.leads = {name_of(Tier::metadata)};
     } else if (state.standby) {
         describe_standby(row, node, view);
     } else {

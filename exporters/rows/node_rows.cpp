@@ -31,20 +31,20 @@ std::string_view name_of(NodeState state) {
 
 std::vector<TierRows> node_rows(const cluster::ClusterView& view, Monotonic now) {
     std::vector<TierRows> tiers;
-    const auto add = [&](std::string_view tier, std::vector<NodeRow> rows) {
+    const auto add = [&](Tier tier, std::vector<NodeRow> rows) {
         if (view.druid) add_unresolved_names(*view.druid, tier, rows);
         rows.shrink_to_fit();  // a scrape keeps the rows of all clusters
         if (!rows.empty()) tiers.push_back({tier, std::move(rows)});
     };
-    if (view.zookeeper) add("zookeeper", zookeeper_rows(*view.zookeeper, now));
-    if (view.metadata) add("metadata", metadata_rows(*view.metadata, now));
+    if (view.zookeeper) add(Tier::zookeeper, zookeeper_rows(*view.zookeeper, now));
+    if (view.metadata) add(Tier::metadata, metadata_rows(*view.metadata, now));
     if (view.druid) {
         for (const auto role : cluster::both_roles) {
-            add(cluster::name_of(role), master_rows(view, role, now));
+            add(tier_of(role), master_rows(view, role, now));
         }
-        add("broker", broker_rows(*view.druid, now));
-        add("balancer", balancer_rows(*view.druid, now));
-        add("router", router_rows(view, now));
+        add(Tier::broker, broker_rows(*view.druid, now));
+        add(Tier::balancer, balancer_rows(*view.druid, now));
+        add(Tier::router, router_rows(view, now));
     }
     return tiers;
 }

@@ -40,7 +40,7 @@ struct NodeRow {
 };
 
 struct TierRows {
-    std::string_view tier;
+    Tier tier;
     std::vector<NodeRow> nodes;
 };
 

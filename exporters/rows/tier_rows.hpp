@@ -52,7 +52,6 @@ std::vector<NodeRow> balancer_rows(const cluster::DruidView& view, Monotonic now
 std::vector<NodeRow> router_rows(const cluster::ClusterView& view, Monotonic now);
 
 /// Adds a row for each name of the tier that has no address.
-void add_unresolved_names(const cluster::DruidView& view, std::string_view tier,
-                          std::vector<NodeRow>& rows);
+void add_unresolved_names(const cluster::DruidView& view, Tier tier, std::vector<NodeRow>& rows);
 
 }  // namespace druidwatch::exporters

@@ -47,7 +47,7 @@ NodeRow row_of(const ZooKeeperMember& member, bool alone, Monotonic now) {
     }
     if (row.claims.value_or(false)) {
         row.state = NodeState::leading;
-        row.leads = {"zookeeper"};
+        row.leads = {name_of(Tier::zookeeper)};
     }
     if (const auto why = trouble(member, alone, now); !why.empty()) {
         row.state = NodeState::degraded;

@@ -19,7 +19,7 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
     json::object object{{"alert", invariants::alert_name(alert.key.name)},
                         {"severity", invariants::name_of(alert.severity)},
                         {"druid_cluster", alert.key.cluster},
-                        {"tier", alert.key.tier},
+                        {"tier", name_of(alert.key.tier)},
                         {"node", alert.key.node},
                         {"state", alerting::name_of(alert.state)},
                         {"since", rfc3339(alert.violated_since)}};

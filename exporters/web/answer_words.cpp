@@ -9,14 +9,14 @@
 
 namespace druidwatch::exporters {
 
-std::string words_of(bool answer) { return answer ? "yes" : "no"; }
+std::string describe(bool answer) { return answer ? "yes" : "no"; }
 
-std::string words_of(const cluster::NewSession& session) {
+std::string describe(const cluster::NewSession& session) {
     if (session.wants_authentication) return "granted, but the member requires authentication";
     return session.read_only ? "granted, read-only" : "granted";
 }
 
-std::string words_of(const cluster::ServerState& state) {
+std::string describe(const cluster::ServerState& state) {
     std::string words(cluster::name_of(state.mode));
     if (!state.version.empty()) words += fmt::format(", {}", state.version);
     if (state.synced_followers)
@@ -27,7 +27,7 @@ std::string words_of(const cluster::ServerState& state) {
     return words + fmt::format(" (told by {})", state.told_by);
 }
 
-std::string words_of(const cluster::Membership& membership) {
+std::string describe(const cluster::Membership& membership) {
     if (membership.servers.empty()) return "it lists no servers";
     std::vector<std::string> servers;
     for (const auto& server : membership.servers) {
@@ -37,58 +37,32 @@ std::string words_of(const cluster::Membership& membership) {
     return fmt::format("{}", fmt::join(servers, ", "));
 }
 
-std::string words_of(const cluster::Latch& latch) {
+std::string describe(const cluster::Latch& latch) {
     std::vector<std::string> urls;
     for (const auto& contender : latch.contenders) urls.push_back(contender.url);
     return urls.empty() ? "nobody" : fmt::format("{}", fmt::join(urls, ", "));
 }
 
-std::string words_of(const cluster::Announcements& announcements) {
+std::string describe(const cluster::Announcements& announcements) {
     return fmt::format("announced processes: {}", announcements.processes.size());
 }
 
-std::string words_of(const cluster::DatabaseState& state) { return invariants::words(state); }
-
-std::string words_of(const cluster::NamedLeader& leader) {
-    return leader.url.empty() ? "nobody" : leader.url;
+std::string describe(
+    const cluster::DatabaseState& state) {  // A replica of MySQL accepts writes by default. One
+                                            // answer does not show whether it is the primary.
+    if (!state.writable || (!state.standby && state.stopped_channels.empty()))
+        return invariants::words(state);
+    auto replica = state;
+    replica.writable = false;
+    replica.standby = true;
+    if (!state.standby) replica.channels = state.stopped_channels;
+    return invariants::words(replica) + ", accepts writes";
 }
 
-std::string words_of(const cluster::LeaderRequest& request) {
-    using enum cluster::LeaderRequest::Fate;
-    switch (request.fate) {
-        case answered:
-            return "answered";
-        case redirected:
-            return fmt::format("redirected to {}", request.location);
-        case nowhere:
-            return "it knows no leader, or it leads and does not work yet";
-    }
-    std::unreachable();
+std::string describe(std::uint64_t zxid) { return fmt::format("zxid {:#x}", zxid); }
+
+std::string describe(const cluster::NodeCreation& creation) {
+    return fmt::format("czxid {:#x}", creation.czxid);
 }
-
-std::string words_of(const cluster::DruidProperties& properties) {
-    return fmt::format("ZooKeeper {}{}, metadata store {}", properties.zookeeper,
-                       properties.base_path, properties.connect_uri);
-}
-
-std::string words_of(const cluster::Duties& duties) {
-    if (!duties.are_listed) return "this version of Druid does not list its duties";
-    return fmt::format("groups of duties: {}", duties.groups.size());
-}
-
-std::string words_of(const cluster::ServersSeen& servers) {
-    if (servers.historicals.empty()) return "no Historical";
-    return fmt::format("{}", fmt::join(servers.historicals, ", "));
-}
-
-std::string words_of(const cluster::BrokerSettings& settings) {
-    return settings.service + (settings.watches_all ? "" : ", ignores some tiers or data sources");
-}
-
-std::string words_of(const cluster::AnsweredBy& answerer) { return answerer.broker; }
-
-std::string words_of(cluster::QueryResult result) { return std::string(describe(result)); }
-
-std::string words_of(const cluster::RouterBrokers& known) { return describe(known); }
 
 }  // namespace druidwatch::exporters

@@ -16,14 +16,15 @@ json::value number_or_null(std::optional<int> number) {
     return number ? json::value(*number) : json::value(nullptr);
 }
 
-std::optional<int> headroom_of(const watch::ClusterSnapshot& cluster, std::string_view tier) {
+std::optional<int> headroom_of(const watch::ClusterSnapshot& cluster, Tier tier) {
     const auto found = std::ranges::find(cluster.headroom, tier, &invariants::Headroom::tier);
     return found == cluster.headroom.end() ? std::nullopt : found->nodes;
 }
 
 json::object headroom_json(const watch::ClusterSnapshot& cluster) {
     json::object object;
-    for (const auto& [tier, nodes] : cluster.headroom) object[tier] = number_or_null(nodes);
+    for (const auto& [tier, nodes] : cluster.headroom)
+        object[name_of(tier)] = number_or_null(nodes);
     object["cluster"] = number_or_null(invariants::lowest(cluster.headroom));
     return object;
 }
@@ -44,10 +45,10 @@ json::object node_json(const NodeRow& row) {
 }
 
 /// Whether a maintenance window covers everything about a node, not only one alert or one severity.
-bool in_maintenance(const watch::Snapshot& snapshot, const std::string& cluster,
-                    std::string_view tier, const std::string& node) {
+bool in_maintenance(const watch::Snapshot& snapshot, const std::string& cluster, Tier tier,
+                    const std::string& node) {
     const std::map<std::string, std::string> labels{
-        {"druid_cluster", cluster}, {"tier", std::string(tier)}, {"node", node}};
+        {"druid_cluster", cluster}, {"tier", std::string(name_of(tier))}, {"node", node}};
     return std::ranges::any_of(snapshot.maintenance, [&](const auto& window) {
         return alerting::has_labels(labels, window.match);
     });
@@ -62,7 +63,7 @@ json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnap
             node["in_maintenance"] = in_maintenance(snapshot, cluster.view.name, tier, row.node);
             nodes.push_back(std::move(node));
         }
-        tiers.push_back(json::object{{"tier", tier},
+        tiers.push_back(json::object{{"tier", name_of(tier)},
                                      {"headroom", number_or_null(headroom_of(cluster, tier))},
                                      {"nodes", std::move(nodes)}});
     }
@@ -79,9 +80,9 @@ json::array refused_questions_json(const watch::ClusterSnapshot& cluster, Monoto
         // If no member grants a session, the members themselves tell why.
         const bool is_told_by_members = failure->reason == Reason::unreachable;
         if (asked.node == cluster::whole_ensemble && is_told_by_members) return;
-        array.push_back(json::object{{"tier", asked.tier},
+        array.push_back(json::object{{"tier", name_of(asked.check.tier)},
                                      {"node", asked.node},
-                                     {"question", asked.question},
+                                     {"question", asked.check.title},
                                      {"reason", name_of(failure->reason)},
                                      {"said", failure->answer},
                                      {"remedy", what_to_do}});
@@ -107,13 +108,13 @@ json::array invariants_json(const watch::Snapshot& snapshot,
     for (const auto& [invariant, verdicts] : cluster.judged) {
         for (const auto& verdict : verdicts) {
             array.push_back(json::object{
-                {"tier", invariant->id.tier},
+                {"tier", name_of(invariant->id.tier)},
                 {"name", invariant->id.name},
                 {"node", verdict.node},
                 {"state", invariants::name_of(verdict.state)},
                 {"text", verdict.text},
                 {"by_peer", verdict.by_peer},
-                {"kept", kept.contains({cluster.view.name, std::string(invariant->id.tier),
+                {"kept", kept.contains({cluster.view.name, invariant->id.tier,
                                         std::string(invariant->id.name), verdict.node})},
                 {"evidence", evidence_json(verdict.evidence)}});
         }

@@ -8,7 +8,7 @@ namespace {
 
 namespace json = boost::json;
 
-void describe(const history::LeaderChange& change, json::object& object) {
+void add_fields(const history::LeaderChange& change, json::object& object) {
     object["from"] = change.from;
     object["to"] = change.to;
     object["last_proof_of_old"] = rfc3339(change.last_proof_of_old);
@@ -18,14 +18,14 @@ void describe(const history::LeaderChange& change, json::object& object) {
     if (change.lost_transactions) object["lost_transactions"] = *change.lost_transactions;
 }
 
-void describe(const history::Overlap& overlap, json::object& object) {
+void add_fields(const history::Overlap& overlap, json::object& object) {
     object["nodes"] = json::array{overlap.one, overlap.other};
     object["from"] = rfc3339(overlap.from);
     object["until"] = rfc3339(overlap.until);
     object["alerted"] = overlap.alerted;
 }
 
-void describe(const history::AlertChange& alert, json::object& object) {
+void add_fields(const history::AlertChange& alert, json::object& object) {
     object["alert"] = invariants::alert_name(alert.name);
     object["node"] = alert.node;
     object["severity"] = alert.severity;
@@ -35,7 +35,7 @@ void describe(const history::AlertChange& alert, json::object& object) {
     object["evidence"] = evidence_json(alert.evidence);
 }
 
-void describe(const history::AgentChange& change, json::object& object) {
+void add_fields(const history::AgentChange& change, json::object& object) {
     object["agent"] = change.agent;
     object["version"] = change.version;
     if (change.stopped) object["cut_off"] = change.cut_off;
@@ -47,7 +47,7 @@ json::object event_json(const history::Event& event) {
                         {"druid_cluster", event.cluster},
                         {"tier", event.tier},
                         {"text", sentence(event)}};
-    std::visit([&](const auto& what) { describe(what, object); }, event.what);
+    std::visit([&](const auto& what) { add_fields(what, object); }, event.what);
     return object;
 }
 

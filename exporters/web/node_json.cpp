@@ -28,19 +28,21 @@ json::array failures_json(const cluster::FailureLog& log, Monotonic now) {
 template <class T>
 json::object question_json(const cluster::Asked& asked, const cluster::Track<T>& track,
                            Monotonic now) {
-    json::object object{
-        {"tier", asked.tier}, {"question", asked.question}, {"ok", nullptr}, {"said", ""}};
+    json::object object{{"tier", name_of(asked.check.tier)},
+                        {"question", asked.check.title},
+                        {"ok", nullptr},
+                        {"said", ""}};
     if (const auto* newest = track.newest()) {
         const auto took = newest->answered.mono - newest->asked.mono;
         object["ok"] = newest->answer.has_value();
         object["said"] =
-            newest->answer ? words_of(*newest->answer) : to_string(newest->answer.error());
+            newest->answer ? describe(*newest->answer) : to_string(newest->answer.error());
         object["asked_at"] = rfc3339(newest->asked.wall);
         object["took_seconds"] = std::chrono::duration<double>(took).count();
     }
     if (const auto* last = track.last_answer()) {
         object["last_answer_at"] = rfc3339(last->answered.wall);
-        object["last_answer"] = words_of(*last->answer);
+        object["last_answer"] = describe(*last->answer);
     }
     object["failures"] = failures_json(track.timeline().failures(), now);
     return object;

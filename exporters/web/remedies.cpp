@@ -10,31 +10,31 @@ std::string_view permission(const cluster::Asked& asked) {
         return "Set digest in the zookeeper section of this cluster to a user that may read "
                "Druid's znodes.";
     }
-    if (asked.tier == "zookeeper") {
+    if (asked.check.tier == Tier::zookeeper) {
         return "Add the command to 4lw.commands.whitelist of this member, or configure its "
                "AdminServer under admin.";
     }
-    if (asked.tier == "router") {
+    if (asked.check.tier == Tier::router) {
         return "Set druid.router.managementProxy.enabled=true on the Router. If it is set, give "
                "the monitoring user the permissions that docs/druid.md lists.";
     }
-    if (asked.tier == "metadata") {
+    if (asked.check.tier == Tier::metadata) {
         return "Check that dbname is correct. Give the monitoring role the grants that "
                "docs/databases.md lists.";
     }
     return "Give the monitoring user the permissions that docs/druid.md lists.";
 }
 
-std::string_view credentials(std::string_view tier) {
-    if (tier == "zookeeper") return "Check digest in the zookeeper section of this cluster.";
-    if (tier == "metadata") {
+std::string_view credentials(Tier tier) {
+    if (tier == Tier::zookeeper) return "Check digest in the zookeeper section of this cluster.";
+    if (tier == Tier::metadata) {
         return "Check user and password_file of metadata_store, and pg_hba.conf on PostgreSQL.";
     }
     return "Check basic_auth of druid: its user name and password_file.";
 }
 
-std::string_view tls_files(std::string_view tier) {
-    if (tier == "metadata") {
+std::string_view tls_files(Tier tier) {
+    if (tier == Tier::metadata) {
         return "Check sslmode, sslrootcert, sslcert and sslkey in nodes and endpoint of "
                "metadata_store.";
     }
@@ -50,9 +50,9 @@ std::string_view remedy(const cluster::Asked& asked, Reason reason) {
         case Reason::not_allowed:
             return permission(asked);
         case Reason::authentication:
-            return credentials(asked.tier);
+            return credentials(asked.check.tier);
         case Reason::tls:
-            return tls_files(asked.tier);
+            return tls_files(asked.check.tier);
         case Reason::unreachable:
             return "Check that this agent can resolve the name and has a route to the address.";
         case Reason::refused:

@@ -35,9 +35,9 @@ void record(test::Story& story, seconds until, std::chrono::days age, const std:
         snapshot.config = config;
         snapshot.taken.wall -= age;
         if (at == 0s) files.begin_file(writer.begin_file(snapshot), snapshot.taken.wall).value();
-        writer.add(snapshot);
+        writer.add(test::answers_since(snapshot, snapshot.taken.mono - 1s));
+        if (at == until) files.append(writer.take_frame(snapshot.taken)).value();
     }
-    files.append(writer.take_frame()).value();
 }
 
 /// The story's time goes on with the real one.

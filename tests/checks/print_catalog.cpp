@@ -20,7 +20,7 @@ boost::json::object told(const Invariant& row) {
     for (const auto duration : {row.keep_firing, row.looks_back}) {
         if (duration > 0ms) lasts.emplace_back(seconds_of(duration));
     }
-    return {{"tier", row.id.tier},
+    return {{"tier", name_of(row.id.tier)},
             {"name", row.id.name},
             {"of_a_node", row.of_a_node},
             {"runbook", invariants::runbook_of(row.id)},

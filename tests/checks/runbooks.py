@@ -24,12 +24,8 @@ ENDS = {
     "agent/NotificationsFailing": {"longest_retry"},
     "agent/TargetUnknown": {"longest_after_refusal"},
     "balancer/RoutesToDead": {"newest_failure_within"},
-    "balancer/Skewed": {"answerer_interval"},
     "cluster/HostDown": {"nodes_start_within"},
     "role/FailedOver": {"flapping_within"},
-    "zookeeper/EnsembleSizeUnsafe": {"membership_interval"},
-    "zookeeper/MemberForeign": {"membership_interval"},
-    "zookeeper/MemberRemoved": {"membership_interval"},
 }
 
 # The keys of `poll` whose questions pass this gate: one that gets no answer holds up the next ones for its `patience`.

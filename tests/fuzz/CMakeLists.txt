@@ -4,9 +4,9 @@ foreach(source
         base/endpoint base/result base/time base/url
         config/values cluster/connect_uri cluster/database_state cluster/gtid_set cluster/zookeeper_answers
         net/rows net/zookeeper_frames
-        probes/answer_text probes/iso_duration probes/json_fields
-        probes/balancer/answered_by
-        probes/druid/answers probes/druid/permission probes/druid/properties
+        base/answer_text base/iso_duration base/json_fields
+        cluster/epoch cluster/failure_log cluster/druid/answers cluster/druid/balancer
+        cluster/druid/master_answers cluster/druid/permission cluster/druid/properties cluster/druid/router
         probes/mysql/dialect probes/mysql/figures probes/mysql/group_state
         probes/mysql/mariadb_positions probes/mysql/node_state probes/mysql/replica_channels
         probes/postgresql/node_state

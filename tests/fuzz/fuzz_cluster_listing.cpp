@@ -1,12 +1,12 @@
+#include "cluster/druid/answers.hpp"
 #include "fuzz/target.hpp"
-#include "probes/druid/answers.hpp"
 
 namespace druidwatch::fuzz {
 
 void examine(std::string_view bytes) {
     for (const int status : http_statuses) {
-        const auto listing = parsed(
-            [&] { return probes::druid::parse_cluster_listing(status, bytes); }, http_failures);
+        const auto listing =
+            parsed([&] { return cluster::parse_cluster_listing(status, bytes); }, http_failures);
         if (!listing) continue;
         for (const auto& process : listing->processes) {
             require(!process.host.empty());

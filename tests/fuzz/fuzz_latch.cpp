@@ -1,7 +1,7 @@
 #include <algorithm>
 
+#include "base/answer_text.hpp"
 #include "fuzz/target.hpp"
-#include "probes/answer_text.hpp"
 #include "probes/zookeeper/znodes.hpp"
 
 namespace druidwatch::fuzz {
@@ -10,7 +10,7 @@ namespace druidwatch::fuzz {
 void examine(std::string_view bytes) {
     std::vector<probes::zookeeper::LatchChild> children;
     while (!bytes.empty()) {
-        const auto line = probes::take_line(bytes);
+        const auto line = take_line(bytes);
         const auto child =
             probes::split_at_first(line, ' ').value_or(probes::Split{.before = line, .after = {}});
         children.push_back({std::string(child.before), std::string(child.after), 1});

@@ -1,11 +1,11 @@
 #include "cluster/connect_uri.hpp"
+#include "cluster/druid/properties.hpp"
 #include "fuzz/target.hpp"
-#include "probes/druid/properties.hpp"
 
 namespace druidwatch::fuzz {
 
 void examine(std::string_view bytes) {
-    using namespace probes::druid;
+    using namespace cluster;
     for (const int status : http_statuses) {
         const auto told = parsed([&] { return parse_properties(status, bytes); }, http_failures);
         if (!told) continue;

@@ -1,10 +1,10 @@
+#include "cluster/druid/answers.hpp"
 #include "fuzz/target.hpp"
-#include "probes/druid/answers.hpp"
 
 namespace druidwatch::fuzz {
 
 void examine(std::string_view bytes) {
-    using namespace probes::druid;
+    using namespace cluster;
     for (const int status : http_statuses) {
         parsed([&] { return parse_readiness(status, bytes); }, http_failures);
         const auto healthy = parsed([&] { return parse_health(status, bytes); }, http_failures);

@@ -1,12 +1,12 @@
 #include <algorithm>
 
+#include "cluster/druid/router.hpp"
 #include "fuzz/target.hpp"
-#include "probes/druid/answers.hpp"
 
 namespace druidwatch::fuzz {
 
 void examine(std::string_view bytes) {
-    using namespace probes::druid;
+    using namespace cluster;
     for (const auto parse : {parse_sys_servers, parse_coordinator_servers}) {
         for (const int status : http_statuses) {
             const auto seen = parsed([&] { return parse(status, bytes); }, http_failures);

@@ -14,6 +14,7 @@ using cluster::Trigger;
 using probes::Cadence;
 using probes::zookeeper::HandshakeProbe;
 using test::Scene;
+namespace checks = cluster::checks;
 using watch::WatchedCluster;
 
 constexpr milliseconds tree_session_timeout = 6s;
@@ -34,7 +35,7 @@ config::Cluster config_of(const World& world) {
 }
 
 /// The host of a frozen process accepts its connections, and the timeout says so.
-probes::Sink<bool> noting_accept(const Server& server, probes::Sink<bool> record) {
+Sink<bool> noting_accept(const Server& server, Sink<bool> record) {
     return [&server, record = std::move(record)](Observation<bool> seen) {
         if (!seen.answer && seen.answer.error().reason == Reason::timed_out) {
             seen.answer.error().was_accepted =
@@ -84,11 +85,6 @@ void Agent::make_questions() {
     nodes_.clear();
     asks_who_leads_.clear();
     of_tree_.clear();
-    writer_ = std::make_unique<watch::ViewWriter>(watch::ViewWriter{
-        .known = *known_,
-        .changed = [this](std::string_view tier, bool is_harmless) { changed(tier, is_harmless); },
-        .properties_told = [] {},
-        .ask_masters = [this] { ask_masters(); }});
     add_members();
     add_tree();
     add_databases();
@@ -97,32 +93,36 @@ void Agent::make_questions() {
     for (auto& master : druid.masters) add_master(index++, master);
     index = 0;
     for (auto& broker : druid.brokers) add_broker(index++, broker);
-    druid.balancers.front().addresses = 2;
+    auto nodes = node_list(druid);
+    nodes.find(Tier::balancer, druid.balancers.front().node)->addresses = 2;
+    known_->apply(std::move(nodes), now_);
     add_balancer(druid.balancers.front());
     add_router(druid.routers.front());
 }
 
-void Agent::changed(std::string_view tier, bool is_harmless) {
-    if (!is_harmless) known_->note_change(tier, now_.mono);
-    due_ = true;
-}
-
-void Agent::ask_masters() {
-    for (auto* question : asks_who_leads_) question->ask_now(Trigger::word_of_another);
+template <class Asked, class T>
+Sink<T> Agent::sink(const cluster::Check<Asked, T>& check, const Asked& node) {
+    return [this, &check, &node](Observation<T> seen) {
+        const auto effects =
+            known_->apply(cluster::Answer(check, node.node, std::move(seen)), now_);
+        due_ |= effects.changed;
+        if (!effects.leader_in_doubt) return;
+        for (auto* question : asks_who_leads_) question->ask_now(Trigger::word_of_another);
+    };
 }
 
 Cadence Agent::cadence(std::string_view what, config::Pace pace) const {
     return Cadence(pace, phase_ + Cadence::phase_of(what), now_.mono);
 }
 
-Question& Agent::add(std::string_view tier, std::string_view what, config::Pace pace,
-                     Exchange exchange, milliseconds patience) {
+Question& Agent::add(Tier tier, std::string_view what, config::Pace pace, Exchange exchange,
+                     milliseconds patience) {
     return *questions_.emplace_back(
         std::make_unique<Question>(tier, cadence(what, pace), std::move(exchange), patience));
 }
 
-SlowRound& Agent::add_slow(std::string_view tier, std::string_view what, config::Pace pace,
-                           SlowGate& gate, std::vector<SlowRound::Part> parts) {
+SlowRound& Agent::add_slow(Tier tier, std::string_view what, config::Pace pace, SlowGate& gate,
+                           std::vector<SlowRound::Part> parts) {
     return slow_.emplace_back(
         tier, cadence(what, pace), gate,
         [this](Instant now) {
@@ -145,18 +145,17 @@ void Agent::add_members() {
     for (std::size_t i = 0; i < view.members.size(); ++i) {
         const auto& name = world_.ensemble.members()[i].server.name;
         auto& member = view.members[i];
-        auto& session = add("zookeeper", name + " session",
+        auto& session = add(Tier::zookeeper, name + " session",
                             {.interval = count * poll.zookeeper_session.interval,
                              .suspicious = poll.zookeeper_session.suspicious},
-                            make_exchange(writer_->sink_into("zookeeper", member.new_session),
+                            make_exchange(sink(checks::new_session, member),
                                           [this, i] { return answers_.new_session(i); }),
                             HandshakeProbe::patience);
-        auto& words = add("zookeeper", name + " words", poll.zookeeper_member, words_of(i));
-        add("zookeeper", name + " conf",
-            {cluster::membership_interval, cluster::membership_interval},
-            make_exchange(writer_->sink_into("zookeeper", member.membership),
+        auto& words = add(Tier::zookeeper, name + " words", poll.zookeeper_member, words_of(i));
+        add(Tier::zookeeper, name + " conf", global_.poll.membership,
+            make_exchange(sink(checks::conf, member),
                           [this, i] { return answers_.membership(i); }));
-        add("zookeeper", name + " ping", {1s, 1s},
+        add(Tier::zookeeper, name + " ping", {1s, 1s},
             {.ask = [this, i](const Attempt& attempt) { return record_pong(i, attempt); }});
         held_.push_back({.session = &session, .words = &words});
     }
@@ -164,11 +163,11 @@ void Agent::add_members() {
 
 /// `ruok` and `mntr` have one rhythm.
 Exchange Agent::words_of(std::size_t member) {
-    auto& ruok_of_member = known_->view().zookeeper->members[member].ruok;
-    const auto mntr = make_exchange(writer_->sink_of_state(member),
-                                    [this, member] { return answers_.state(member); });
-    auto words = make_exchange(writer_->sink_into("zookeeper", ruok_of_member),
-                               [this, member] { return answers_.ruok(member); });
+    const auto& node = known_->view().zookeeper->members[member];
+    const auto mntr =
+        make_exchange(sink(checks::mntr, node), [this, member] { return answers_.state(member); });
+    auto words =
+        make_exchange(sink(checks::ruok, node), [this, member] { return answers_.ruok(member); });
     words.ask = [ruok = words.ask, mntr](const Attempt& attempt) {
         return mntr.ask(attempt) && ruok(attempt);
     };
@@ -183,86 +182,93 @@ Exchange Agent::words_of(std::size_t member) {
 bool Agent::record_pong(std::size_t member, const Attempt& attempt) {
     const auto& asked = world_.ensemble.members()[member];
     if (!held_[member].held || contact_with(asked.server) != Contact::answers) return true;
-    writer_->sink_of_zxid(member)(world_.ensemble.zxid_of(asked), attempt.asked, attempt.answered);
+    sink(checks::ping, known_->view().zookeeper->members[member])(
+        {attempt.asked, attempt.answered, Trigger::poll, world_.ensemble.zxid_of(asked)});
     return true;
 }
 
 void Agent::add_tree() {
-    const config::Pace pace{cluster::latch_interval, cluster::latch_interval};
+    const config::Pace pace{global_.poll.znodes};
     for (const auto role : cluster::both_roles) {
-        of_tree_.push_back(&add("coordinator", name_of(role), pace,
-                                make_exchange(writer_->sink_of_latch(role), [this, role] {
-                                    return answers_.latch(tree_.member(), role);
-                                })));
+        of_tree_.push_back(
+            &add(Tier::coordinator, name_of(role), pace,
+                 make_exchange(sink(checks::latch_of(role), *known_->view().zookeeper),
+                               [this, role] { return answers_.latch(tree_.member(), role); })));
     }
-    of_tree_.push_back(&add("coordinator", "announcements", pace,
-                            make_exchange(writer_->sink_of_announcements(), [this] {
-                                return answers_.announcements(tree_.member());
-                            })));
-    auto& config_node = known_->view().zookeeper->config_node;
-    of_tree_.push_back(&add("coordinator", "config", pace,
-                            make_exchange(writer_->sink_into("zookeeper", config_node), [this] {
-                                return answers_.config_node(tree_.member());
-                            })));
+    of_tree_.push_back(
+        &add(Tier::coordinator, "announcements", pace,
+             make_exchange(sink(checks::announcements, *known_->view().zookeeper),
+                           [this] { return answers_.announcements(tree_.member()); })));
+    of_tree_.push_back(
+        &add(Tier::coordinator, "config", pace,
+             make_exchange(sink(checks::config_node, *known_->view().zookeeper),
+                           [this] { return answers_.config_node(tree_.member()); })));
 }
 
 void Agent::add_databases() {
     auto& view = *known_->view().metadata;
     for (std::size_t i = 0; i < view.nodes.size(); ++i) {
         const auto& server = world_.databases.servers()[i];
-        auto& asked = add("metadata", server.name, global_.poll.database,
-                          make_exchange(writer_->sink_of_database(i),
+        auto& asked = add(Tier::metadata, server.name, global_.poll.database,
+                          make_exchange(sink(checks::database_node, view.nodes[i]),
                                         [this, i] { return answers_.database(i); }));
         nodes_.push_back({&server, contact_with(server), {&asked}});
     }
-    add("metadata", "endpoint", global_.poll.database_endpoint,
-        make_exchange(writer_->sink_into("metadata", view.endpoint->hosts.front().state),
+    add(Tier::metadata, "endpoint", global_.poll.database_endpoint,
+        make_exchange(sink(checks::database_endpoint, view.endpoint->hosts.front()),
                       [this] { return answers_.endpoint(); }));
 }
 
-void Agent::add_master(std::size_t index, cluster::Master& view) {
+void Agent::add_master(std::size_t index, const cluster::Master& view) {
     const auto& poll = global_.poll;
     const auto& server = world_.druid.masters()[index].server;
-    const auto sinks = writer_->sinks_of(view);
     auto& gate = add_gate(poll.master_slow.interval);
     const auto state = std::make_shared<MasterState>();
-    auto& properties = add(
-        "master", server.name + " properties", poll.properties,
-        make_exchange(
-            probes::Sink<cluster::DruidProperties>([state, record = sinks.properties](auto seen) {
-                state->recheck.asked(seen.answer.has_value(), seen.answered.mono);
-                record(std::move(seen));
-            }),
-            [this, index] { return answers_.properties(index); }));
+    auto& properties =
+        add(Tier::master, server.name + " properties", poll.properties,
+            make_exchange(Sink<cluster::DruidProperties>(
+                              [state, record = sink(checks::master_properties, view)](auto seen) {
+                                  state->recheck.asked(seen.answer.has_value(), seen.answered.mono);
+                                  record(std::move(seen));
+                              }),
+                          [this, index] { return answers_.properties(index); }));
 
     const auto always = [] { return true; };
     const auto leads_coordinators = [state] { return state->leads.front() == true; };
     std::vector<SlowRound::Part> parts;
     for (const auto role : cluster::both_roles) {
-        const auto slot = static_cast<std::size_t>(role);
-        parts.push_back({always, make_exchange(sinks.leader[slot], [this, index, role] {
-                             return answers_.named_leader(index, role);
-                         })});
-        parts.push_back({always, make_exchange(sinks.request[slot], [this, index, role] {
-                             return answers_.leaders_work(index, role);
-                         })});
+        parts.push_back(
+            {always,
+             make_exchange(sink(role == Role::coordinator ? checks::named_leader<Role::coordinator>
+                                                          : checks::named_leader<Role::overlord>,
+                                view),
+                           [this, index, role] { return answers_.named_leader(index, role); })});
+        parts.push_back(
+            {always,
+             make_exchange(sink(role == Role::coordinator ? checks::leaders_work<Role::coordinator>
+                                                          : checks::leaders_work<Role::overlord>,
+                                view),
+                           [this, index, role] { return answers_.leaders_work(index, role); })});
     }
     auto& slow =
-        add_slow("master", server.name + " leader", poll.master_slow, gate, std::move(parts));
-    auto& duties =
-        add_slow("master", server.name + " duties", poll.duties, gate,
-                 {{leads_coordinators,
-                   make_exchange(sinks.duties, [this, index] { return answers_.duties(index); })}});
-    add_slow("master", server.name + " servers", poll.broker_view, gate,
-             {{leads_coordinators,
-               make_exchange(sinks.servers, [&server] { return Answers::servers(server); })}});
+        add_slow(Tier::master, server.name + " leader", poll.master_slow, gate, std::move(parts));
+    auto& duties = add_slow(
+        Tier::master, server.name + " duties", poll.duties, gate,
+        {{leads_coordinators, make_exchange(sink(checks::duties, view),
+                                            [this, index] { return answers_.duties(index); })}});
+    add_slow(Tier::master, server.name + " servers", poll.broker_view, gate,
+             {{leads_coordinators, make_exchange(sink(checks::coordinator_servers, view),
+                                                 [&server] { return Answers::servers(server); })}});
 
     nodes_.push_back({&server, contact_with(server), {}});
     for (const auto role : cluster::both_roles) {
         const auto slot = static_cast<std::size_t>(role);
-        const probes::Sink<bool> record =
+        const Sink<bool> record =
             [=, &gate, &slow, &duties, &properties,
-             keep = noting_accept(server, sinks.leads[slot])](Observation<bool> seen) {
+             keep = noting_accept(
+                 server, sink(role == Role::coordinator ? checks::is_leader<Role::coordinator>
+                                                        : checks::is_leader<Role::overlord>,
+                              view))](Observation<bool> seen) {
                 const auto says = seen.answer ? std::optional(*seen.answer) : std::nullopt;
                 const auto before = std::exchange(state->leads[slot], says);
                 if (says) {
@@ -278,7 +284,7 @@ void Agent::add_master(std::size_t index, cluster::Master& view) {
                 keep(std::move(seen));
             };
         auto& leads = add(
-            "master", fmt::format("{} {}", server.name, name_of(role)), poll.master,
+            Tier::master, fmt::format("{} {}", server.name, name_of(role)), poll.master,
             make_exchange(record, [this, index, role] { return answers_.is_leader(index, role); }));
         nodes_.back().fast.push_back(&leads);
         asks_who_leads_.push_back(&leads);
@@ -286,28 +292,31 @@ void Agent::add_master(std::size_t index, cluster::Master& view) {
 }
 
 /// Records the answer to a quick question, which allows slow questions.
-probes::Sink<bool> Agent::opening(SlowGate& gate, probes::Sink<bool> record) {
+Sink<bool> Agent::opening(SlowGate& gate, Sink<bool> record) {
     return [&gate, record = std::move(record)](Observation<bool> seen) {
         if (seen.answer) gate.limit.note_answer();
         record(std::move(seen));
     };
 }
 
-void Agent::add_broker(std::size_t index, cluster::Broker& view) {
+void Agent::add_broker(std::size_t index, const cluster::Broker& view) {
     const auto& poll = global_.poll;
     const auto& server = world_.druid.brokers()[index].server;
-    const auto sinks = writer_->sinks_of(view);
     auto& gate = add_gate(poll.broker_view.interval);
-    auto& ready = add("broker", server.name + " readiness", poll.broker,
-                      make_exchange(opening(gate, noting_accept(server, sinks.ready)),
-                                    [this, index] { return answers_.readiness(index); }));
-    add("broker", server.name + " query", poll.broker_query,
-        make_exchange(sinks.query, [this, index] { return answers_.query(index); }));
-    add("broker", server.name + " properties", poll.properties,
-        make_exchange(sinks.settings, [&server] { return Answers::broker_settings(server); }));
-    add_slow("broker", server.name + " servers", poll.broker_view, gate,
-             {{[] { return true; },
-               make_exchange(sinks.servers, [&server] { return Answers::servers(server); })}});
+    auto& ready = add(
+        Tier::broker, server.name + " readiness", poll.broker,
+        make_exchange(opening(gate, noting_accept(server, sink(checks::broker_readiness, view))),
+                      [this, index] { return answers_.readiness(index); }));
+    add(Tier::broker, server.name + " query", poll.broker_query,
+        make_exchange(sink(checks::broker_query, view),
+                      [this, index] { return answers_.query(index); }));
+    add(Tier::broker, server.name + " properties", poll.properties,
+        make_exchange(sink(checks::broker_properties, view),
+                      [&server] { return Answers::broker_settings(server); }));
+    add_slow(Tier::broker, server.name + " servers", poll.broker_view, gate,
+             {{[] { return true; }, make_exchange(sink(checks::broker_servers, view), [&server] {
+                   return Answers::servers(server);
+               })}});
     nodes_.push_back({&server, contact_with(server), {&ready}});
 }
 
@@ -325,8 +334,7 @@ const Broker* Agent::next_broker() {
 
 /// A request through the load balancer stays with the Broker that it was sent to.
 template <class T>
-Exchange Agent::through_balancer(probes::Sink<T> sink,
-                                 std::function<Reply<T>(const Broker&)> answer) {
+Exchange Agent::through_balancer(Sink<T> sink, std::function<Reply<T>(const Broker&)> answer) {
     const auto sent = std::make_shared<std::optional<const Broker*>>();
     auto request = make_exchange(std::move(sink), [this, sent, answer]() -> Reply<T> {
         if (world_.druid.balancer().has_no_address)
@@ -348,45 +356,47 @@ Exchange Agent::through_balancer(probes::Sink<T> sink,
     return request;
 }
 
-void Agent::add_balancer(cluster::Balancer& view) {
-    const auto sinks = writer_->sinks_of(view);
-    add("balancer", "readiness through it", global_.poll.balancer,
+void Agent::add_balancer(const cluster::Balancer& view) {
+    add(Tier::balancer, "readiness through it", global_.poll.balancer,
         through_balancer<bool>(
-            noting_accept(world_.druid.balancer(), sinks.ready),
+            noting_accept(world_.druid.balancer(), sink(checks::balancer_readiness, view)),
             [this](const Broker& broker) { return Result<bool>(world_.druid.is_ready(broker)); }));
-    add("balancer", "query through it", global_.poll.broker_query,
-        through_balancer<cluster::QueryResult>(sinks.query, [this](const Broker& broker) {
-            return answers_.forwarded_query(broker);
-        }));
-    add("balancer", "who answers", {cluster::answerer_interval, cluster::answerer_interval},
-        through_balancer<cluster::AnsweredBy>(sinks.answered_by, [](const Broker& broker) {
-            return cluster::AnsweredBy{broker.server.node};
-        }));
+    add(Tier::balancer, "query through it", global_.poll.broker_query,
+        through_balancer<cluster::QueryResult>(
+            sink(checks::balancer_query, view),
+            [this](const Broker& broker) { return answers_.forwarded_query(broker); }));
+    add(Tier::balancer, "who answers", global_.poll.answered_by,
+        through_balancer<cluster::AnsweredBy>(
+            sink(checks::answered_by, view),
+            [](const Broker& broker) { return cluster::AnsweredBy{broker.server.node}; }));
 }
 
-void Agent::add_router(cluster::Router& view) {
+void Agent::add_router(const cluster::Router& view) {
     const auto& poll = global_.poll;
     const auto& server = world_.druid.router().server;
-    const auto sinks = writer_->sinks_of(view);
     auto& gate = add_gate(poll.router_slow.interval);
-    auto& healthy = add("router", "health", poll.router,
-                        make_exchange(opening(gate, sinks.healthy),
+    auto& healthy = add(Tier::router, "health", poll.router,
+                        make_exchange(opening(gate, sink(checks::router_health, view)),
                                       [this] { return answers_.health_of_router(); }));
     nodes_.push_back({&server, contact_with(server), {&healthy}});
     const auto turn = std::make_shared<std::size_t>();
-    const probes::Sink<cluster::QueryResult> next_turn = [turn, record = sinks.query](auto seen) {
-        ++*turn;
-        record(std::move(seen));
-    };
-    add("router", "query", poll.broker_query,
+    const Sink<cluster::QueryResult> next_turn =
+        [turn, record = sink(checks::router_query, view)](auto seen) {
+            ++*turn;
+            record(std::move(seen));
+        };
+    add(Tier::router, "query", poll.broker_query,
         make_exchange(next_turn, [this, turn] { return answers_.routed_query(*turn); }));
     std::vector<SlowRound::Part> parts;
     for (const auto role : cluster::both_roles) {
-        parts.push_back({[] { return true; },
-                         make_exchange(sinks.routed_leader[static_cast<std::size_t>(role)],
-                                       [this, role] { return answers_.routed_leader(role); })});
+        parts.push_back(
+            {[] { return true; },
+             make_exchange(sink(role == Role::coordinator ? checks::routed_leader<Role::coordinator>
+                                                          : checks::routed_leader<Role::overlord>,
+                                view),
+                           [this, role] { return answers_.routed_leader(role); })});
     }
-    add_slow("router", "leaders", poll.router_slow, gate, std::move(parts));
+    add_slow(Tier::router, "leaders", poll.router_slow, gate, std::move(parts));
 }
 
 void Agent::step(Instant now, Time time) {
@@ -396,7 +406,7 @@ void Agent::step(Instant now, Time time) {
     time_ = time;
     // Timers that are overdue run before answers are read.
     if (late > 0ms) {
-        known_->leave_out(late);
+        known_->apply(watch::Pause{late}, now + -late);
         judge();
     }
     if (world_.clock.is_world_moving()) {
@@ -495,22 +505,10 @@ void Agent::judge() {
     alarm_ = std::min(known_->next_deadline(judged_at_).value_or(Monotonic::max()),
                       now.mono + WatchedCluster::renewal);
     is_any_suspicious_ = false;
-    const auto suspicious = [&](std::string_view tier) {
-        const bool is_so = known_->suspicious(tier, now.mono);
-        is_any_suspicious_ |= is_so;
-        return is_so;
-    };
-    const bool masters =
-        suspicious("master") || suspicious("coordinator") || suspicious("overlord");
-    // The questions of a tier follow each other, so one look at `suspicious` serves them all.
-    // The names of the tiers are compared by their address, which is faster.
-    std::string_view tier = "master";
-    bool is_hurried = masters;
     const auto hurry = [&](auto& asked) {
-        if (std::exchange(tier, asked.tier()).data() != asked.tier().data()) {
-            is_hurried = tier == "master" ? masters : suspicious(tier);
-        }
-        asked.set_suspicious(is_hurried, now_);
+        const bool is_fast = known_->suspicious(asked.tier(), now.mono);
+        is_any_suspicious_ |= is_fast;
+        asked.set_suspicious(is_fast, now_);
     };
     for (auto& question : questions_) hurry(*question);
     std::ranges::for_each(slow_, hurry);

@@ -5,14 +5,15 @@
 #include <memory>
 #include <utility>
 
+#include "probes/druid/master_probe.hpp"
 #include "simulation/answers.hpp"
-#include "watch/view_writer.hpp"
+#include "watch/known_cluster.hpp"
 
 namespace druidwatch::simulation {
 
 /// An agent that watches the simulated cluster.
 ///
-/// Everything from an answer to an alert is the code of the product: the sinks of the probes, the
+/// Everything from an answer to an alert is the code of the product: the tables of checks, the
 /// view, the invariants and the lifecycle of alerts. Only the asking is simulated. It has the
 /// product's intervals and deadlines, and asks again at once in the same cases.
 class Agent {
@@ -33,6 +34,12 @@ class Agent {
 
     /// Begins anew, as after a restart of its process. Only the alerts are remembered.
     void restart(Instant now);
+
+    /// Appends all inputs from now on to `events`.
+    void record_into(watch::InputEvents& events) {
+        known_->record_into(&events);
+        known_->apply(node_list(*known_->view().druid), now_);
+    }
 
     const watch::KnownCluster& known() const { return *known_; }
     /// Whether an alert has fired or resolved since the last call.
@@ -61,33 +68,33 @@ class Agent {
     };
 
     void make_questions();
-    Question& add(std::string_view tier, std::string_view what, config::Pace pace,
-                  Exchange exchange, milliseconds patience = Question::usual_patience);
-    SlowRound& add_slow(std::string_view tier, std::string_view what, config::Pace pace,
-                        SlowGate& gate, std::vector<SlowRound::Part> parts);
+    Question& add(Tier tier, std::string_view what, config::Pace pace, Exchange exchange,
+                  milliseconds patience = Question::usual_patience);
+    SlowRound& add_slow(Tier tier, std::string_view what, config::Pace pace, SlowGate& gate,
+                        std::vector<SlowRound::Part> parts);
     SlowGate& add_gate(milliseconds interval);
     probes::Cadence cadence(std::string_view what, config::Pace pace) const;
 
     void add_members();
     void add_tree();
     void add_databases();
-    void add_master(std::size_t index, cluster::Master& master);
-    void add_broker(std::size_t index, cluster::Broker& broker);
-    void add_balancer(cluster::Balancer& balancer);
-    void add_router(cluster::Router& router);
+    void add_master(std::size_t index, const cluster::Master& master);
+    void add_broker(std::size_t index, const cluster::Broker& broker);
+    void add_balancer(const cluster::Balancer& balancer);
+    void add_router(const cluster::Router& router);
 
     void watch_connections();
     void hold_sessions();
     void watch_tree();
     void judge();
-    void changed(std::string_view tier, bool is_harmless);
-    void ask_masters();
+    template <class Node, class T>
+    Sink<T> sink(const cluster::Check<Node, T>& check, const Node& node);
 
     Exchange words_of(std::size_t member);
     bool record_pong(std::size_t member, const Attempt& attempt);
-    static probes::Sink<bool> opening(SlowGate& gate, probes::Sink<bool> record);
+    static Sink<bool> opening(SlowGate& gate, Sink<bool> record);
     template <class T>
-    Exchange through_balancer(probes::Sink<T> sink, std::function<Reply<T>(const Broker&)> answer);
+    Exchange through_balancer(Sink<T> sink, std::function<Reply<T>(const Broker&)> answer);
     const Broker* next_broker();
 
     World& world_;
@@ -98,7 +105,6 @@ class Agent {
     Instant now_;
     Time time_{0};
     std::unique_ptr<watch::KnownCluster> known_;
-    std::unique_ptr<watch::ViewWriter> writer_;
     std::vector<std::unique_ptr<Question>> questions_;
     std::deque<SlowGate> gates_;
     std::deque<SlowRound> slow_;

@@ -4,7 +4,7 @@
 #include <list>
 #include <vector>
 
-#include "cluster/druid_answers.hpp"
+#include "cluster/druid/process.hpp"
 #include "simulation/client.hpp"
 #include "simulation/databases.hpp"
 

@@ -20,13 +20,14 @@ constexpr milliseconds next_sent_after = 1min;  // group_interval
 std::string group_of(const Alert& alert) {
     const auto& [cluster, tier, name, node] = alert.key;
     if (name == "HostDown") return name;
-    return tier == "coordinator" || tier == "overlord" ? "master" : tier;
+    return std::string(
+        name_of(tier == Tier::coordinator || tier == Tier::overlord ? Tier::master : tier));
 }
 
 bool has_source(const Inhibition& inhibition, const Alert& source) {
     const bool is_severe = inhibition.is_source_critical ? source.severity == Severity::critical
                                                          : source.severity <= Severity::warning;
-    return is_severe && source.key.tier == inhibition.source_tier &&
+    return is_severe && name_of(source.key.tier) == inhibition.source_tier &&
            source.key.name == inhibition.source;
 }
 
@@ -47,7 +48,7 @@ bool is_inhibited(const Alert& alert, const std::vector<Alert>& alerts, WallTime
     static const auto inhibitions = alerting::inhibitions({});
     return std::ranges::any_of(inhibitions, [&](const Inhibition& inhibition) {
         const bool is_target =
-            alert.key.tier == inhibition.target_tier &&
+            name_of(alert.key.tier) == inhibition.target_tier &&
             std::ranges::find(inhibition.targets, alert.key.name) != inhibition.targets.end();
         const bool on_one_node =
             std::ranges::find(inhibition.equal, "node") != inhibition.equal.end();

@@ -17,6 +17,9 @@ namespace druidwatch::simulation {
 template <class T>
 using Reply = std::optional<Result<T>>;
 
+template <class T>
+using Sink = std::function<void(cluster::Observation<T>)>;
+
 /// One try to ask a question.
 struct Attempt {
     Instant asked;
@@ -34,8 +37,7 @@ struct Exchange {
 };
 
 template <class T>
-Exchange make_exchange(probes::Sink<T> sink,
-                       std::type_identity_t<std::function<Reply<T>()>> reply) {
+Exchange make_exchange(Sink<T> sink, std::type_identity_t<std::function<Reply<T>()>> reply) {
     return {
         .is_answered = [reply] { return reply().has_value(); },
         .ask =
@@ -57,7 +59,7 @@ class Question {
   public:
     static constexpr milliseconds usual_patience = 2s;
 
-    Question(std::string_view tier, probes::Cadence cadence, Exchange exchange,
+    Question(Tier tier, probes::Cadence cadence, Exchange exchange,
              milliseconds patience = usual_patience)
         : tier_(tier), cadence_(cadence), exchange_(std::move(exchange)), patience_(patience) {}
 
@@ -72,13 +74,13 @@ class Question {
     void set_suspicious(bool so, Instant now) {
         if (cadence_.suspicious(so, now.mono)) plan();
     }
-    std::string_view tier() const { return tier_; }
+    Tier tier() const { return tier_; }
 
   private:
     void ask(Instant now);
     void plan();
 
-    std::string_view tier_;
+    Tier tier_;
     probes::Cadence cadence_;
     Monotonic next_ = cadence_.due();  ///< when it has something to do
     Exchange exchange_;
@@ -110,7 +112,7 @@ class SlowRound {
     };
 
     /// `quorum`: whether ZooKeeper has one, as far as the agent knows.
-    SlowRound(std::string_view tier, probes::Cadence cadence, SlowGate& gate,
+    SlowRound(Tier tier, probes::Cadence cadence, SlowGate& gate,
               std::function<bool(Instant)> quorum, std::vector<Part> parts)
         : tier_(tier),
           cadence_(cadence),
@@ -123,7 +125,7 @@ class SlowRound {
     }
     void ask_now() { is_due_now_ = true; }
     void set_suspicious(bool so, Instant now) { cadence_.suspicious(so, now.mono); }
-    std::string_view tier() const { return tier_; }
+    Tier tier() const { return tier_; }
 
   private:
     bool may_ask(Instant now) const {
@@ -134,7 +136,7 @@ class SlowRound {
     /// Asks the part, or goes on to wait for its answer. True when it is over.
     bool ask(const Part& part, Instant now);
 
-    std::string_view tier_;
+    Tier tier_;
     probes::Cadence cadence_;
     SlowGate& gate_;
     std::function<bool(Instant)> quorum_;

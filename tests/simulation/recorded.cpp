@@ -66,14 +66,13 @@ Recorded::Recorded(const config::Cluster& cluster, const config::Global& global,
 
 void Recorded::look(const watch::KnownCluster& known, Instant now) {
     snapshot_.taken = now;
-    snapshot_.clusters = {known.snapshot(now)};
-    writer_.add(snapshot_);
-    if (++looks_ % 10s == 0s) text_ += writer_.take_frame();
+    writer_.add(std::exchange(inputs, {}));
+    if (++looks_ % 10s == 0s) text_ += writer_.take_frame(snapshot_.taken);
     add_alerts(known.alerts(), now.wall, alerts_);
 }
 
 std::vector<std::string> Recorded::differences() {
-    text_ += writer_.take_frame();
+    text_ += writer_.take_frame(snapshot_.taken);
     Alerts again;
     recording::Replay replay([&](const watch::Snapshot& snapshot) {
         add_alerts(snapshot.alerts, snapshot.taken.wall, again);

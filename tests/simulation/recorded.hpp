@@ -33,6 +33,8 @@ class Recorded {
 
     Recorded(const config::Cluster& cluster, const config::Global& global, Instant begin);
 
+    watch::InputEvents inputs;  ///< the agent appends to them
+
     /// Call it at least each second.
     void look(const watch::KnownCluster& known, Instant now);
 

@@ -56,6 +56,7 @@ class Story {
         if (chance_.one_in(3)) reload_at_ = chance_.between(0s, faults_.back().ends);
         if (is_recorded(seed)) {
             recorded_.emplace(test::small_cluster(), config::Global{}, start);
+            agent_.record_into(recorded_->inputs);
         } else if (reload_at_) {
             removes_broker_ = chance_.one_in(4);
         } else if (chance_.one_in(4)) {

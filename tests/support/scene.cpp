@@ -134,7 +134,7 @@ Scene& Scene::again() {
         renew(view_.zookeeper->announcements);
     }
     for (std::size_t i = 0; i < view_.metadata->nodes.size(); ++i) {
-        if (const auto* newest = view_.metadata->nodes[i].state.newest()) {
+        if (const auto* newest = view_.metadata->nodes[i].answers.newest()) {
             view_.metadata->record(i, {now_ + -1ms, now_, Trigger::poll, newest->answer});
         }
     }

@@ -175,4 +175,9 @@ cluster::DatabaseState standby_state(const std::string& name, cluster::LogPositi
 /// an endpoint, two masters with both roles, two Brokers, a Router and a balancer.
 config::Cluster small_cluster();
 
+inline cluster::DruidView configured_druid(const config::Druid& druid,
+                                           const config::Global& global) {
+    return *cluster::empty_view({.druid = druid}, global, {}).druid;
+}
+
 }  // namespace druidwatch::test

@@ -83,14 +83,16 @@ Scene& Scene::says_config(Membership membership) {
 }
 
 Scene& Scene::says_zxid(const std::string& name, std::uint64_t zxid) {
-    view_.zookeeper->record_zxid(index_of(name), zxid, now_ + -1ms, now_);
+    view_.zookeeper->record_zxid(index_of(name),
+                                 {.asked = now_ + -1ms, .answered = now_, .answer = zxid});
     return *this;
 }
 
 void Scene::pings_again() {
     for (std::size_t i = 0; i < view_.zookeeper->members.size(); ++i) {
         if (const auto& log = view_.zookeeper->members[i].log) {
-            view_.zookeeper->record_zxid(i, log->zxid, now_ + -1ms, now_);
+            view_.zookeeper->record_zxid(
+                i, {.asked = now_ + -1ms, .answered = now_, .answer = log->zxid});
         }
     }
 }

@@ -123,14 +123,14 @@ watch::ClusterSnapshot judged(const cluster::ClusterView& view,
 
 watch::ClusterCounters counted() {
     watch::AnswerTimes sessions{
-        .tier = "zookeeper", .question = "new_session", .duration = {.bounds = answer_bounds}};
+        .tier = Tier::zookeeper, .question = "new_session", .duration = {.bounds = answer_bounds}};
     sessions.duration.observe(0.02);
     sessions.duration.observe(0.3);
     watch::Histogram failover{.bounds = failover_bounds};
     failover.observe(6.7);
     return {.answer_times = {sessions},
-            .leader_changes = {{"overlord", 2}},
-            .failover_duration = {{"overlord", failover}}};
+            .leader_changes = {{Tier::overlord, 2}},
+            .failover_duration = {{Tier::overlord, failover}}};
 }
 
 }  // namespace
@@ -203,6 +203,24 @@ void change_first_cluster(watch::Snapshot& snapshot,
         changed.push_back(std::move(cluster));
     }
     snapshot.clusters = std::move(changed);
+}
+
+watch::InputEvents answers_since(const watch::Snapshot& snapshot, Monotonic since) {
+    watch::InputEvents events;
+    const auto& view = snapshot.clusters.front().view;
+    const auto add = [&](const auto& node, const auto& check) {
+        if (!check.of(node)) return;
+        for (const auto& seen : check.of(node)->observations() | std::views::reverse) {
+            if (seen.answered.mono > since)
+                events.push_back(
+                    {view.name, seen.answered, cluster::Answer(check, node.node, seen)});
+        }
+    };
+    for_each_table(view, [&](const auto& nodes, const auto& table) {
+        for (const auto& node : nodes)
+            for_each_check(table, [&](const auto& check) { add(node, check); });
+    });
+    return events;
 }
 
 }  // namespace druidwatch::test

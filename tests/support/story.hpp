@@ -8,6 +8,7 @@
 
 #include "alerting/lifecycle.hpp"
 #include "support/scene.hpp"
+#include "watch/input.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::test {
@@ -54,5 +55,8 @@ inline constexpr seconds story_breaks{60};
 /// the cluster.
 void change_first_cluster(watch::Snapshot& snapshot,
                           const std::function<void(watch::ClusterSnapshot&)>& change);
+
+/// The answers in the snapshot that have come after `since`, as the agent would have recorded them.
+watch::InputEvents answers_since(const watch::Snapshot& snapshot, Monotonic since);
 
 }  // namespace druidwatch::test

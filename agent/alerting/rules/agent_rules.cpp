@@ -27,10 +27,10 @@ AlertingRule rule(std::string_view name, std::string expr, std::string descripti
             .expr = std::move(expr),
             .hold = alert.hold,
             .severity = invariants::name_of(alert.severity),
-            .tier = "agent",
+            .tier = Tier::agent,
             .summary = alert.summary,
             .description = std::move(description),
-            .runbook = invariants::runbook_of({"agent", name})};
+            .runbook = invariants::runbook_of({Tier::agent, name})};
 }
 
 AlertingRule watchdog() {

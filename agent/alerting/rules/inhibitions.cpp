@@ -11,7 +11,7 @@ using invariants::Invariant;
 using invariants::InvariantId;
 
 bool continues(const Inhibition& last, InvariantId cause, const Inhibition& next) {
-    return last.source_tier == cause.tier && last.source == cause.name &&
+    return last.source_tier == name_of(cause.tier) && last.source == cause.name &&
            last.target_tier == next.target_tier && last.equal == next.equal;
 }
 
@@ -25,10 +25,10 @@ void add_targets_of(const Invariant& cause, const config::Config& config,
                     std::vector<Inhibition>& all) {
     for (const auto& row : invariants::catalog()) {
         if (std::ranges::find(row.because_of, cause.id) == row.because_of.end()) continue;
-        Inhibition next{.source_tier = std::string(cause.id.tier),
+        Inhibition next{.source_tier = std::string(name_of(cause.id.tier)),
                         .source = std::string(cause.id.name),
                         .is_source_critical = is_critical(cause, config),
-                        .target_tier = std::string(row.id.tier),
+                        .target_tier = std::string(name_of(row.id.tier)),
                         .targets = {std::string(row.id.name)},
                         .equal = {"druid_cluster"}};
         if (invariants::on_the_same_node(row, cause)) next.equal.emplace_back("node");

@@ -123,11 +123,11 @@ std::string rules_of(const Invariant& row, const config::Config& config,
 
 std::string prometheus_rules(const config::Config& config, std::string_view runbooks) {
     std::string text(rules_head);
-    std::string_view tier;
+    std::optional<Tier> tier;
     for (const auto& row : invariants::catalog()) {
         if (row.id.tier != tier) {
             tier = row.id.tier;
-            text += group_head(fmt::format("druid-ha-{}", tier));
+            text += group_head(fmt::format("druid-ha-{}", *tier));
         }
         text += rules_of(row, config, runbooks);
     }

@@ -17,7 +17,7 @@ std::optional<Labels> matched_by(const Override& over, const Invariant& row) {
     if (over.alert != name) return {};
     const Labels same_for_all{{"alertname", name},
                               {"severity", std::string(invariants::name_of(row.severity))},
-                              {"tier", std::string(row.id.tier)}};
+                              {"tier", std::string(name_of(row.id.tier))}};
     Labels open;
     for (const auto& [label, value] : over.match) {
         const auto known = same_for_all.find(label);

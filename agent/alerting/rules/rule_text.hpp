@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/tier.hpp"
 #include "base/time.hpp"
 
 // Writes the parts of a rule file for Prometheus. People read it, too, so it is text with comments.
@@ -20,7 +21,7 @@ struct AlertingRule {
     std::string expr;   ///< one or more lines
     milliseconds hold{0};
     std::string_view severity;
-    std::string_view tier;
+    Tier tier;
     std::string_view summary;
     std::string description;  ///< a template of Prometheus
     std::string runbook;      ///< "zookeeper/QuorumLost"

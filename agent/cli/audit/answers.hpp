@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/druid_answers.hpp"
+#include "cluster/druid/balancer.hpp"
 #include "cluster/observation.hpp"
 
 namespace druidwatch::cli::auditing {

@@ -70,7 +70,7 @@ Reached through(const BalancerAnswers& balancer, const std::list<cluster::Broker
 
 Outcome several_brokers(const AuditInput& input) {
     if (!has_brokers(input)) return no_broker_known();
-    return by_catalog(input, {{"broker", "NoneServing"}, {"broker", "NoRedundancy"}},
+    return by_catalog(input, {{Tier::broker, "NoneServing"}, {Tier::broker, "NoRedundancy"}},
                       kept(fmt::format("There are {} of them.", input.druid()->brokers.size()),
                            words_of_brokers(input)));
 }
@@ -80,9 +80,10 @@ Outcome every_broker_answers(const AuditInput& input) {
     const auto* text = std::ranges::any_of(input.druid()->brokers, invariants::broker::is_sql_off)
                            ? "Each is ready. Where SQL is switched off, no query was tried."
                            : "Each is ready and answers SELECT 1.";
-    return by_catalog(input,
-                      {{"broker", "NodeDown"}, {"broker", "NotReady"}, {"broker", "QueryFails"}},
-                      kept(text, words_of_brokers(input)));
+    return by_catalog(
+        input,
+        {{Tier::broker, "NodeDown"}, {Tier::broker, "NotReady"}, {Tier::broker, "QueryFails"}},
+        kept(text, words_of_brokers(input)));
 }
 
 Outcome balancer_in_front(const AuditInput& input) {
@@ -95,7 +96,7 @@ Outcome balancer_in_front(const AuditInput& input) {
             return std::string(ready ? "reaches a Broker that is ready" : "reaches no Broker");
         });
     }
-    return by_catalog(input, {{"balancer", "Down"}, {"balancer", "RoutesToDead"}},
+    return by_catalog(input, {{Tier::balancer, "Down"}, {Tier::balancer, "RoutesToDead"}},
                       kept("The load balancer forwards requests.", std::move(evidence)));
 }
 

@@ -3,10 +3,10 @@
 #include <set>
 
 #include "cli/audit/processes.hpp"
+#include "cluster/druid/answers.hpp"
+#include "cluster/druid/balancer.hpp"
+#include "cluster/druid/properties.hpp"
 #include "net/loop.hpp"
-#include "probes/balancer/answered_by.hpp"
-#include "probes/druid/answers.hpp"
-#include "probes/druid/properties.hpp"
 #include "probes/http_exchange.hpp"
 #include "watch/credentials.hpp"
 
@@ -67,20 +67,18 @@ class Inquiry {
     /// not announced elsewhere.
     net::Task<cluster::Announcements> ask_listing() {
         for (const auto* master : view_.druid->claimants(cluster::Role::coordinator, taken_.mono)) {
-            auto seen =
-                co_await ask(master->url, probes::druid::cluster_path, probes::druid::cluster_limit,
-                             probes::druid::parse_cluster_listing);
+            auto seen = co_await ask(master->url, cluster::cluster_path, cluster::cluster_limit,
+                                     cluster::parse_cluster_listing);
             if (seen.answer) co_return std::move(*seen.answer);
         }
         co_return cluster::Announcements{};
     }
 
     net::Task<void> ask_process(ProcessAnswers& answers) {
-        answers.version = co_await ask(answers.process.url, probes::druid::status_path,
-                                       probes::druid::status_limit, probes::druid::parse_version);
-        answers.properties =
-            co_await ask(answers.process.url, probes::druid::properties_path,
-                         probes::druid::properties_limit, probes::druid::parse_properties);
+        answers.version = co_await ask(answers.process.url, cluster::status_path,
+                                       cluster::status_limit, cluster::parse_version);
+        answers.properties = co_await ask(answers.process.url, cluster::properties_path,
+                                          cluster::properties_limit, cluster::parse_properties);
         one_is_done();
     }
 
@@ -89,9 +87,8 @@ class Inquiry {
         const auto most = std::min(requests_per_broker * brokers, most_requests);
         std::set<std::string> seen;
         while (balancer.answers.size() < most && seen.size() < brokers) {
-            auto answer =
-                co_await ask(url, probes::druid::properties_path, probes::druid::properties_limit,
-                             probes::balancer::parse_answered_by, true);
+            auto answer = co_await ask(url, cluster::properties_path, cluster::properties_limit,
+                                       cluster::parse_answered_by, true);
             const bool answered = answer.answer.has_value();
             if (answered) seen.insert(answer.answer->broker);
             balancer.answers.push_back(std::move(answer));

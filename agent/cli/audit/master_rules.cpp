@@ -52,7 +52,7 @@ Outcome several_masters(const AuditInput& input, Role role) {
     if (masters.empty()) return nobody_known(role);
     auto evidence = invariants::role::evidence_of_all(input.view(), role);
     invariants::role::add_latch(evidence, input.view(), role);
-    const auto tier = name_of(role);
+    const auto tier = tier_of(role);
     return by_catalog(
         input, {{tier, "NoStandby"}, {tier, "StandbyNotCandidate"}},
         kept(fmt::format("There are {} of them.", masters.size()), std::move(evidence)));
@@ -96,7 +96,7 @@ Outcome one_active(const AuditInput& input, Role role) {
             ? kept(fmt::format("{} is active.", active.front()->node), std::move(evidence))
             : unknown(fmt::format("{} of them say that they are active.", active.size()),
                       std::move(evidence));
-    const auto tier = name_of(role);
+    const auto tier = tier_of(role);
     return by_catalog(input,
                       {{tier, "NoLeader"},
                        {tier, "MultipleLeaders"},
@@ -132,7 +132,7 @@ Outcome others_redirect(const AuditInput& input, Role role) {
             : unknown(fmt::format("It is not known whether {} redirects requests.",
                                   invariants::enumerate(untold)),
                       std::move(evidence));
-    return by_catalog(input, {{name_of(role), "RedirectBroken"}}, std::move(outcome));
+    return by_catalog(input, {{tier_of(role), "RedirectBroken"}}, std::move(outcome));
 }
 
 }  // namespace druidwatch::cli::auditing

@@ -45,10 +45,11 @@ Outcome store_is_replicated(const AuditInput& input) {
         : all_tell
             ? broken("No node is a standby that replicates.", std::move(evidence))
             : unknown("Some nodes do not report whether they are a standby.", std::move(evidence));
-    return by_catalog(
-        input,
-        {{"metadata", "NoPrimary"}, {"metadata", "ReplicationBroken"}, {"metadata", "ForeignNode"}},
-        std::move(outcome));
+    return by_catalog(input,
+                      {{Tier::metadata, "NoPrimary"},
+                       {Tier::metadata, "ReplicationBroken"},
+                       {Tier::metadata, "ForeignNode"}},
+                      std::move(outcome));
 }
 
 Outcome store_can_fail_over(const AuditInput& input) {
@@ -56,9 +57,9 @@ Outcome store_can_fail_over(const AuditInput& input) {
     if (!view) return without_nodes(input);
     return by_catalog(
         input,
-        {{"metadata", "NoPrimary"},
-         {"metadata", "SplitBrain"},
-         {"metadata", "NoFailoverCandidate"}},
+        {{Tier::metadata, "NoPrimary"},
+         {Tier::metadata, "SplitBrain"},
+         {Tier::metadata, "NoFailoverCandidate"}},
         kept("A standby has all changes of the primary, or nearly all.", evidence_from_all(*view)));
 }
 
@@ -74,7 +75,8 @@ Outcome address_leads_to_primary(const AuditInput& input) {
     for (const auto& host : view->endpoint->hosts) {
         for (auto& line : invariants::evidence_from(host)) evidence.push_back(std::move(line));
     }
-    return by_catalog(input, {{"metadata", "EndpointNotPrimary"}, {"metadata", "DruidOnStandby"}},
+    return by_catalog(input,
+                      {{Tier::metadata, "EndpointNotPrimary"}, {Tier::metadata, "DruidOnStandby"}},
                       kept("The address leads to the primary.", std::move(evidence)));
 }
 

@@ -43,7 +43,7 @@ Outcome routers_forward(const AuditInput& input) {
                        : unknown(fmt::format("It is not known whether {} forwards requests.",
                                              invariants::enumerate(untold)),
                                  std::move(evidence));
-    return by_catalog(input, {{"router", "NodeDown"}, {"router", "NoLeaderRoute"}},
+    return by_catalog(input, {{Tier::router, "NodeDown"}, {Tier::router, "NoLeaderRoute"}},
                       std::move(outcome));
 }
 

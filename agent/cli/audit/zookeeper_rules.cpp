@@ -44,7 +44,7 @@ Outcome ensemble_of_three_or_five(const AuditInput& input) {
     }
     const auto ensemble = invariants::assess(*view, input.now);
     return by_catalog(
-        input, {{"zookeeper", "EnsembleSizeUnsafe"}},
+        input, {{Tier::zookeeper, "EnsembleSizeUnsafe"}},
         kept(fmt::format("The ensemble has {} voters.", ensemble.quorum.voters().size()),
              std::move(evidence)));
 }
@@ -58,13 +58,13 @@ Outcome every_member_serves(const AuditInput& input) {
         zookeeper::add_state(evidence, member);
     }
     return by_catalog(input,
-                      {{"zookeeper", "QuorumLost"},
-                       {"zookeeper", "QuorumAtRisk"},
-                       {"zookeeper", "MemberDown"},
-                       {"zookeeper", "MemberNotServing"},
-                       {"zookeeper", "MemberForeign"},
-                       {"zookeeper", "MemberRemoved"},
-                       {"zookeeper", "SessionUnusable"}},
+                      {{Tier::zookeeper, "QuorumLost"},
+                       {Tier::zookeeper, "QuorumAtRisk"},
+                       {Tier::zookeeper, "MemberDown"},
+                       {Tier::zookeeper, "MemberNotServing"},
+                       {Tier::zookeeper, "MemberForeign"},
+                       {Tier::zookeeper, "MemberRemoved"},
+                       {Tier::zookeeper, "SessionUnusable"}},
                       kept("All members serve.", std::move(evidence)));
 }
 

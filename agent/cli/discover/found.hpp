@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/endpoint.hpp"
-#include "cluster/druid_answers.hpp"
+#include "cluster/druid/process.hpp"
 #include "cluster/zookeeper_answers.hpp"
 
 namespace druidwatch::cli::discovering {

@@ -7,8 +7,8 @@
 #include "cli/discover/members.hpp"
 #include "cli/discover/tree.hpp"
 #include "cluster/discovery.hpp"
-#include "probes/druid/answers.hpp"
-#include "probes/druid/properties.hpp"
+#include "cluster/druid/answers.hpp"
+#include "cluster/druid/properties.hpp"
 #include "probes/http_exchange.hpp"
 #include "probes/zookeeper/member.hpp"
 #include "probes/zookeeper/member_answers.hpp"
@@ -48,9 +48,8 @@ class Search {
 
   private:
     net::Task<void> from_process(std::string url) {
-        auto told = co_await ask<cluster::DruidProperties>(url, probes::druid::properties_path,
-                                                           probes::druid::properties_limit,
-                                                           probes::druid::parse_properties);
+        auto told = co_await ask<cluster::DruidProperties>(
+            url, cluster::properties_path, cluster::properties_limit, cluster::parse_properties);
         if (!told) {
             gap(to_string(told.error()),
                 "start with a ZooKeeper member, or allow READ on the resource CONFIG");
@@ -167,8 +166,8 @@ class Search {
         std::vector<Gap> why;
         for (const auto& process : masters) {
             auto told = co_await ask<cluster::DruidProperties>(
-                process.url, probes::druid::properties_path, probes::druid::properties_limit,
-                probes::druid::parse_properties);
+                process.url, cluster::properties_path, cluster::properties_limit,
+                cluster::parse_properties);
             if (told) {
                 found_.properties_from =
                     ProcessProperties{address_of_url(process.url), *std::move(told)};
@@ -182,9 +181,8 @@ class Search {
     }
 
     net::Task<void> ask_listing(std::string url) {
-        auto listed = co_await ask<cluster::Announcements>(url, probes::druid::cluster_path,
-                                                           probes::druid::cluster_limit,
-                                                           probes::druid::parse_cluster_listing);
+        auto listed = co_await ask<cluster::Announcements>(
+            url, cluster::cluster_path, cluster::cluster_limit, cluster::parse_cluster_listing);
         if (listed) {
             found_.processes = std::move(listed->processes);
             std::erase_if(found_.processes, [](const auto& one) { return one.role == "PEON"; });

@@ -81,7 +81,8 @@ bool fires_in(const Stretch& stretch, const Happened& happened, const Event& eve
 bool is_pending(const Event& event, const Happened& happened) {
     const auto& what = std::get<AlertChange>(event.what);
     return std::ranges::any_of(happened.pending, [&](const alerting::Alert& alert) {
-        const alerting::AlertKey key{event.cluster, event.tier, what.name, what.node};
+        const alerting::AlertKey key{event.cluster, parse_tier(event.tier).value(), what.name,
+                                     what.node};
         return alert.key == key && is_same_moment(alert.violated_since, what.since);
     });
 }

@@ -4,8 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "probes/druid/answers.hpp"
-
 namespace druidwatch::probes::druid {
 
 net::HttpRequest SqlEngine::request(const HttpTarget& http, std::string_view sql,
@@ -17,12 +15,12 @@ net::HttpRequest SqlEngine::request(const HttpTarget& http, std::string_view sql
 
 net::Task<std::optional<HttpExchange>> SqlEngine::ask_system_table(SlowGate& gate,
                                                                    const HttpTarget& http,
-                                                                   std::string_view sql,
+                                                                   cluster::CheckRequest query,
                                                                    milliseconds timeout) {
     const auto ask = [&] {
-        auto query = request(http, sql, timeout);
-        query.max_body = servers_limit;
-        return gate.ask(std::move(query));
+        auto post = request(http, query.sql, timeout);
+        post.max_body = query.max_body;
+        return gate.ask(std::move(post));
     };
     auto went = co_await ask();
     const bool is_refused = went && went->response && went->response->status == 400 &&

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/check.hpp"
 #include "net/loop.hpp"
 #include "probes/http_exchange.hpp"
 #include "probes/slow_gate.hpp"
@@ -28,7 +29,7 @@ class SqlEngine {
     ///
     ///     400 {"errorMessage":"Cannot query table(s) [sys.servers] with SQL engine [msq-dart]"}
     net::Task<std::optional<HttpExchange>> ask_system_table(SlowGate& gate, const HttpTarget& http,
-                                                            std::string_view sql,
+                                                            cluster::CheckRequest query,
                                                             milliseconds timeout);
 
   private:

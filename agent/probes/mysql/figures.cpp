@@ -1,7 +1,7 @@
 #include "probes/mysql/figures.hpp"
 
+#include "base/answer_text.hpp"
 #include "base/text.hpp"
-#include "probes/answer_text.hpp"
 
 namespace druidwatch::probes::mysql {
 Figures::Figures(const net::Rows& rows) {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "probes/answer_text.hpp"
+#include "base/answer_text.hpp"
 
 namespace druidwatch::probes::mysql {
 namespace {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "probes/answer_text.hpp"
+#include "base/answer_text.hpp"
 
 namespace druidwatch::probes::mysql {
 
@@ -63,10 +63,9 @@ std::string name_of_login(const net::MariadbTarget& target) {
 
 }  // namespace
 
-NodeProbe::NodeProbe(ProbeContext context, Settings settings, config::Pace pace,
-                     Sink<cluster::DatabaseState> sink)
-    : DatabaseProbe(std::move(context), settings.target.endpoint, settings.kind, pace,
-                    std::move(sink), name_of_login(settings.target)),
+NodeProbe::NodeProbe(ProbeContext context, Settings settings)
+    : DatabaseProbe(std::move(context), settings.target.endpoint, settings.kind,
+                    name_of_login(settings.target)),
       settings_(std::move(settings)),
       session_(loop()) {
     settings_.target.application_name = application_name;

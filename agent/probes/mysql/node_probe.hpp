@@ -17,8 +17,7 @@ class NodeProbe final : public DatabaseProbe {
         Kind kind = Kind::node;
     };
 
-    NodeProbe(ProbeContext context, Settings settings, config::Pace pace,
-              Sink<cluster::DatabaseState> sink);
+    NodeProbe(ProbeContext context, Settings settings);
 
     void set_druid_user(std::string user) override { settings_.druid_user = std::move(user); }
 

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "base/answer_text.hpp"
 #include "base/endpoint.hpp"
-#include "probes/answer_text.hpp"
 #include "probes/mysql/figures.hpp"
 #include "probes/mysql/group_state.hpp"
 #include "probes/mysql/mariadb_positions.hpp"

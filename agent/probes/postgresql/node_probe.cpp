@@ -33,10 +33,8 @@ bool hides_replication(Extent asked, const cluster::DatabaseState& state) {
 
 }  // namespace
 
-NodeProbe::NodeProbe(ProbeContext context, Settings settings, config::Pace pace,
-                     Sink<cluster::DatabaseState> sink)
-    : DatabaseProbe(std::move(context), settings.target.endpoint, settings.kind, pace,
-                    std::move(sink)),
+NodeProbe::NodeProbe(ProbeContext context, Settings settings)
+    : DatabaseProbe(std::move(context), settings.target.endpoint, settings.kind),
       settings_(std::move(settings)),
       session_(loop()) {
     settings_.target.application_name = application_name;

@@ -6,9 +6,9 @@
 #include <boost/json.hpp>
 #include <fmt/compile.h>
 
+#include "base/answer_text.hpp"
 #include "base/endpoint.hpp"
-#include "probes/answer_text.hpp"
-#include "probes/json_fields.hpp"
+#include "base/json_fields.hpp"
 
 namespace druidwatch::probes::postgresql {
 

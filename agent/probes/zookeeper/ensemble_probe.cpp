@@ -16,18 +16,12 @@ using cluster::Trigger;
 namespace {
 
 constexpr milliseconds client_session_timeout{6s};
-constexpr config::Pace rereading{EnsembleProbe::reread, EnsembleProbe::reread};
-constexpr config::Pace rereading_config{EnsembleProbe::reread_config, EnsembleProbe::reread_config};
 constexpr std::string_view config_path = "/zookeeper/config";
 
 // The nodes below internal-discovery with long-running processes. /sd/v1/targets lists all of them.
 // Peons, which run one task each, are left out.
 constexpr std::string_view announced_roles[] = {"COORDINATOR", "OVERLORD",       "BROKER", "ROUTER",
                                                 "HISTORICAL",  "MIDDLE_MANAGER", "INDEXER"};
-
-constexpr std::string_view question_of(Role role) {
-    return role == Role::coordinator ? "coordinator_latch" : "overlord_latch";
-}
 
 std::string below(const std::string& base_path, std::string_view path) {
     return fmt::format("{}{}", base_path == "/" ? "" : base_path, path);
@@ -36,22 +30,19 @@ std::string below(const std::string& base_path, std::string_view path) {
 }  // namespace
 
 EnsembleProbe::EnsembleProbe(ProbeContext context, std::string ensemble,
-                             std::vector<Member> members, std::string base_path, Sinks sinks)
-    : Probe(std::move(context), "zookeeper", std::move(ensemble)),
+                             std::vector<Member> members, std::string base_path)
+    : Probe(std::move(context), Tier::zookeeper, std::move(ensemble)),
       members_(std::move(members)),
       latch_paths_{below(base_path, "/coordinator/_COORDINATOR"),
                    below(base_path, "/overlord/_OVERLORD")},
-      discovery_path_(below(base_path, "/internal-discovery")),
-      sinks_(std::move(sinks)) {
+      discovery_path_(below(base_path, "/internal-discovery")) {
     for (const auto role : cluster::both_roles) {
-        latches_[static_cast<std::size_t>(role)] =
-            &ask_every(rereading, question_of(role),
-                       [this, role](Round& round) { return ask_latch(role, round); });
+        latches_[static_cast<std::size_t>(role)] = &ask_every(
+            checks::latch_of(role), [this, role](Round& round) { return ask_latch(role, round); });
     }
-    announced_ = &ask_every(rereading, "announcements",
+    announced_ = &ask_every(checks::announcements,
                             [this](Round& round) { return ask_announcements(round); });
-    config_ =
-        &ask_every(rereading_config, "config", [this](Round& round) { return ask_config(round); });
+    config_ = &ask_every(checks::config_node, [this](Round& round) { return ask_config(round); });
 }
 
 void EnsembleProbe::on_start() {
@@ -108,7 +99,7 @@ net::Task<void> EnsembleProbe::ask_latch(Role role, Round& round) {
     seen.answer = co_await read_latch(latch_paths_[index]);
     seen.answered = loop().now();
     if (!seen.answer) retry_after(seen.answer.error(), *latches_[index]);
-    report(question_of(role), round, std::move(seen), sinks_.latch[index]);
+    report(checks::latch_of(role), round, std::move(seen), cluster::ZooKeeperView::node);
 }
 
 net::Task<void> EnsembleProbe::ask_announcements(Round& round) {
@@ -122,7 +113,7 @@ net::Task<void> EnsembleProbe::ask_announcements(Round& round) {
     if (!seen.answer) retry_after(seen.answer.error(), *announced_);
     // The session works again, and the next round of the configuration may be minutes away.
     if (seen.answer && had_no_session_for_config_) config_->ask_now();
-    report("announcements", round, std::move(seen), sinks_.announcements);
+    report(checks::announcements, round, std::move(seen), cluster::ZooKeeperView::node);
 }
 
 net::Task<void> EnsembleProbe::ask_config(Round& round) {
@@ -132,7 +123,7 @@ net::Task<void> EnsembleProbe::ask_config(Round& round) {
     seen.answered = loop().now();
     if (!seen.answer) retry_after(seen.answer.error(), *config_);
     had_no_session_for_config_ = !seen.answer && !session_->connected_member();
-    report("config", round, std::move(seen), sinks_.config_node);
+    report(checks::config_node, round, std::move(seen), cluster::ZooKeeperView::node);
 }
 
 /// After a start or a reload, a question may be due before the session is open. That is no failure

@@ -4,6 +4,7 @@
 
 #include "cluster/druid_view.hpp"
 #include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper_view.hpp"
 #include "net/zookeeper_session.hpp"
 #include "probes/probe.hpp"
 #include "probes/zookeeper/member.hpp"
@@ -15,20 +16,9 @@ namespace druidwatch::probes::zookeeper {
 /// to time. The probe never writes.
 class EnsembleProbe final : public Probe {
   public:
-    struct Sinks {
-        std::array<Sink<cluster::Latch>, 2> latch;  ///< by Role
-        Sink<cluster::Announcements> announcements;
-        Sink<cluster::Membership> config_node;
-    };
-
-    /// How often it reads again if no watch has fired.
-    static constexpr milliseconds reread{30s};
-    /// The configuration changes only when a person changes it.
-    static constexpr milliseconds reread_config{5min};
-
     /// `base_path` is Druid's, such as "/druid".
     EnsembleProbe(ProbeContext context, std::string ensemble, std::vector<Member> members,
-                  std::string base_path, Sinks sinks);
+                  std::string base_path);
 
     /// Call it if Druid has the Coordinator's latch elsewhere (druid.zk.paths.coordinatorPath).
     void read_coordinator_latch_below(const std::string& path);
@@ -56,7 +46,6 @@ class EnsembleProbe final : public Probe {
     std::vector<Member> members_;
     std::array<std::string, 2> latch_paths_;  ///< by Role
     std::string discovery_path_;
-    Sinks sinks_;
     std::unique_ptr<net::ZooKeeperSession> session_;
     Monotonic first_session_due_{};  ///< in the past once a session was open
     std::vector<Endpoint> avoided_;

@@ -10,16 +10,15 @@ constexpr milliseconds close_timeout{250};
 }  // namespace
 
 HandshakeProbe::HandshakeProbe(ProbeContext context, std::string ensemble,
-                               std::vector<Member> members, config::Pace pace, Seen seen)
-    : Probe(std::move(context), "zookeeper", std::move(ensemble)) {
+                               std::vector<Member> members)
+    : Probe(std::move(context), Tier::zookeeper, std::move(ensemble)) {
     const auto count = static_cast<int>(members.size());
+    const auto pace = interval_of(checks::new_session);
     const config::Pace each{.interval = count * pace.interval, .suspicious = pace.suspicious};
     for (int i = 0; i < count; ++i) {
         const auto index = static_cast<std::size_t>(i);
-        auto& asked = asked_.emplace_back(
-            Asked{.member = std::move(members[index]),
-                  .sink = [seen, index](auto observation) { seen(index, std::move(observation)); },
-                  .poller = nullptr});
+        auto& asked =
+            asked_.emplace_back(Asked{.member = std::move(members[index]), .poller = nullptr});
         asked.poller = &ask_every(each, i * pace.interval,
                                   [this, &asked](Round& round) { return ask(asked, round); });
     }
@@ -60,7 +59,7 @@ net::Task<void> HandshakeProbe::ask(Asked& asked, Round& round) {
     } else {
         seen.answer = std::unexpected(std::move(committed.error()));
     }
-    report("new_session", round, std::move(seen), asked.sink);
+    report(checks::new_session, round, std::move(seen), to_string(asked.member.endpoint));
 }
 
 net::Task<Result<void>> HandshakeProbe::commit_where_demanded(Session& session, const Asked& asked,

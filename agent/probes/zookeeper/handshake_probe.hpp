@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper_view.hpp"
 #include "probes/probe.hpp"
 #include "probes/zookeeper/session.hpp"
 
@@ -28,12 +29,9 @@ class HandshakeProbe final : public Probe {
     /// pongs are always late.
     static constexpr milliseconds rounds_apart{2s};
 
-    using Seen = std::function<void(std::size_t member, cluster::Observation<cluster::NewSession>)>;
-
-    /// The interval of `pace` is for the whole ensemble. With three members, each one is asked in
+    /// The interval is for the whole ensemble. With three members, each one is asked in
     /// every third interval.
-    HandshakeProbe(ProbeContext context, std::string ensemble, std::vector<Member> members,
-                   config::Pace pace, Seen seen);
+    HandshakeProbe(ProbeContext context, std::string ensemble, std::vector<Member> members);
 
     /// Asks this member at once.
     void ask_now(std::size_t member, cluster::Trigger trigger = cluster::Trigger::poll);
@@ -49,7 +47,6 @@ class HandshakeProbe final : public Probe {
   private:
     struct Asked {
         Member member;
-        Sink<cluster::NewSession> sink;
         Poller* poller;
         bool enforces_authentication = false;
         /// Until then we open sessions but send no requests on them: the member would refuse them.

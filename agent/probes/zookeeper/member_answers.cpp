@@ -5,10 +5,10 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/answer_text.hpp"
 #include "base/endpoint.hpp"
+#include "base/json_fields.hpp"
 #include "base/text.hpp"
-#include "probes/answer_text.hpp"
-#include "probes/json_fields.hpp"
 
 namespace druidwatch::probes::zookeeper {
 

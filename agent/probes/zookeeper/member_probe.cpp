@@ -28,31 +28,29 @@ bool was_reached(const Result<bool>& answer) {
 }  // namespace
 
 MemberProbe::MemberProbe(ProbeContext context, Member member, AdminLocation::Places admin,
-                         std::string base_path, Paces paces, Sinks sinks)
-    : Probe(std::move(context), "zookeeper", to_string(member.endpoint)),
+                         std::string base_path, Listener listener)
+    : Probe(std::move(context), Tier::zookeeper, to_string(member.endpoint)),
       member_(std::move(member)),
       admin_(loop(), std::move(admin), member_.endpoint, timeout()),
-      sinks_(std::move(sinks)),
+      listener_(std::move(listener)),
       session_(loop(), member_, std::move(base_path), timeout(),
                {.on_lost = [this](const Failure& failure) { session_lost(failure); },
                 .on_overdue =
                     [this] {
-                        if (!stopped() && sinks_.on_overdue) sinks_.on_overdue();
+                        if (!stopped() && listener_.on_overdue) listener_.on_overdue();
                     },
-                .on_zxid =
-                    [this](std::uint64_t zxid, Instant asked, Instant told) {
-                        if (!stopped() && sinks_.on_zxid) sinks_.on_zxid(zxid, asked, told);
-                    },
+                .on_zxid = [this](std::uint64_t zxid, Instant asked,
+                                  Instant told) { emit_zxid(zxid, asked, told); },
                 .on_base_node =
                     [this](Observation<cluster::NodeCreation> seen) {
-                        if (!stopped() && sinks_.base_node) sinks_.base_node(std::move(seen));
+                        emit({checks::base_node, target(), std::move(seen)});
                     }}),
       state_(loop(), member_, timeout()),
-      words_(ask_every(paces.words, "words", [this](Round& round) { return ask_words(round); })),
-      admin_retries_(std::min<milliseconds>(1s, paces.words.interval), 10 * paces.words.interval),
-      conf_(ask_every(paces.membership, "conf", [this](Round& round) { return ask_conf(round); })),
-      admin_search_(ask_every(only_when_wanted, "admin", [this](Round&) { return find_admin(); })) {
-}
+      words_(ask_every(checks::mntr, [this](Round& round) { return ask_words(round); })),
+      admin_retries_(std::min<milliseconds>(1s, interval_of(checks::mntr).interval),
+                     10 * interval_of(checks::mntr).interval),
+      conf_(ask_every(checks::conf, [this](Round& round) { return ask_conf(round); })),
+      admin_search_(ask_every(only_when_wanted, 0ms, [this](Round&) { return find_admin(); })) {}
 
 void MemberProbe::on_start() { spawn(session_.keep()); }
 
@@ -67,31 +65,30 @@ void MemberProbe::session_lost(const Failure& failure) {
     admin_.forget();
     wants_admin_ = false;
     words_.ask_now(Trigger::connection_closed);
-    if (sinks_.on_lost) sinks_.on_lost(failure);
+    if (listener_.on_lost) listener_.on_lost(failure);
 }
 
 net::Task<void> MemberProbe::ask_words(Round& round) {
     auto said = co_await ask_word(loop(), member_, "ruok", deadline(), short_answer);
     auto ruok = observe(std::move(said), parse_ruok);
     if (!was_reached(ruok.answer)) {
-        report("mntr", round,
+        report(checks::mntr, round,
                Observation<ServerState>{.asked = ruok.asked,
                                         .answered = ruok.answered,
-                                        .answer = std::unexpected(ruok.answer.error())},
-               sinks_.state);
-        report("ruok", round, std::move(ruok), sinks_.ruok);
+                                        .answer = std::unexpected(ruok.answer.error())});
+        report(checks::ruok, round, std::move(ruok));
         co_return;
     }
     const bool closed = !ruok.answer && ruok.answer.error().reason == Reason::not_allowed;
-    if (!closed) report("ruok", round, ruok, sinks_.ruok);
+    if (!closed) report(checks::ruok, round, ruok);
     auto state = co_await state_.ask(admin_.known());
     // Any other answer proves as much as `imok`. `srvr` needs no place in the whitelist, and a
     // member answers it even if it does not serve (StatCommand.java).
     if (closed && state.answer) ruok.answer = true;
-    if (closed) report("ruok", round, std::move(ruok), sinks_.ruok);
+    if (closed) report(checks::ruok, round, std::move(ruok));
     take_note(state);
-    const auto question = state.answer ? state.answer->told_by : "mntr";
-    report(question, round, std::move(state), sinks_.state);
+    const auto id = state.answer ? state.answer->told_by : checks::mntr.id;
+    if (measure(id, round, state)) emit({checks::mntr, target(), std::move(state)});
 }
 
 void MemberProbe::take_note(const Observation<ServerState>& seen) {
@@ -108,10 +105,12 @@ void MemberProbe::take_note(const Observation<ServerState>& seen) {
     const auto before = std::exchange(mode_, seen.answer->mode);
     const bool changed = before && before != mode_;
     if (changed || !membership_known_) conf_.ask_now();
-    if (seen.answer->zxid && sinks_.on_zxid) {
-        sinks_.on_zxid(*seen.answer->zxid, seen.asked, seen.answered);
-    }
+    if (seen.answer->zxid) emit_zxid(*seen.answer->zxid, seen.asked, seen.answered);
     session_.try_now();
+}
+
+void MemberProbe::emit_zxid(std::uint64_t zxid, Instant asked, Instant answered) const {
+    emit({checks::ping, target(), {.asked = asked, .answered = answered, .answer = zxid}});
 }
 
 void MemberProbe::want_admin() {
@@ -136,7 +135,7 @@ net::Task<void> MemberProbe::ask_conf(Round& round) {
     if (seen.answer) admin_retries_.begin_anew();
     // If the AdminServer is known but did not tell it either, it may have been slow, so ask again.
     if (is_closed && admin_.known()) conf_.ask_again_within(admin_retries_.next_pause());
-    report("conf", round, std::move(seen), sinks_.membership);
+    report(checks::conf, round, std::move(seen));
 }
 
 }  // namespace druidwatch::probes::zookeeper

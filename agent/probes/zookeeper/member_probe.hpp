@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper_view.hpp"
 #include "probes/probe.hpp"
 #include "probes/zookeeper/admin_location.hpp"
 #include "probes/zookeeper/held_session.hpp"
@@ -12,28 +13,17 @@ namespace druidwatch::probes::zookeeper {
 /// dies.
 class MemberProbe final : public Probe {
   public:
-    struct Sinks {
-        Sink<bool> ruok;
-        Sink<cluster::ServerState> state;
-        Sink<cluster::Membership> membership;
+    struct Listener {
         /// The held session has ended. The four-letter words are being asked again already.
         std::function<void(const Failure&)> on_lost;
         /// A pong of the member is late. The member may be frozen, or the whole ensemble.
         std::function<void()> on_overdue;
-        /// How far the member's log is. That was true at some time between `asked` and `told`.
-        std::function<void(std::uint64_t zxid, Instant asked, Instant told)> on_zxid;
-        Sink<cluster::NodeCreation> base_node;
-    };
-
-    struct Paces {
-        config::Pace words;  ///< `ruok` and `mntr`
-        config::Pace membership;
     };
 
     /// `admin` says where the member's AdminServer may be. `base_path` is the znode that
     /// `base_node` is about; empty: none.
     MemberProbe(ProbeContext context, Member member, AdminLocation::Places admin,
-                std::string base_path, Paces paces, Sinks sinks);
+                std::string base_path, Listener listener);
 
     /// Asks for the membership at once. Call it when another member or the leader has changed.
     void ask_membership();
@@ -46,12 +36,13 @@ class MemberProbe final : public Probe {
     void want_admin();
     net::Task<void> find_admin();
     void take_note(const cluster::Observation<cluster::ServerState>& seen);
+    void emit_zxid(std::uint64_t zxid, Instant asked, Instant answered) const;
     void session_lost(const Failure& failure);
     void on_start() override;
 
     Member member_;
     AdminLocation admin_;
-    Sinks sinks_;
+    Listener listener_;
     HeldSession session_;
     StateQuestion state_;
     Poller& words_;

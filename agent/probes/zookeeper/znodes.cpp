@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 #include <zlib.h>
 
-#include "probes/answer_text.hpp"
-#include "probes/json_fields.hpp"
+#include "base/answer_text.hpp"
+#include "base/json_fields.hpp"
 
 namespace druidwatch::probes::zookeeper {
 

@@ -111,7 +111,9 @@ Response runbook(const Request& request, const Context& context, std::string_vie
     }
     const auto slash = path.find('/');
     if (slash != path.npos && path.find('/', slash + 1) == path.npos) {
-        const auto place = invariants::runbook_of({path.substr(0, slash), path.substr(slash + 1)});
+        const auto tier = parse_tier(path.substr(0, slash));  // `role` is none
+        const auto place =
+            tier ? invariants::runbook_of({*tier, path.substr(slash + 1)}) : std::string(path);
         if (const auto* found = find_runbook(place)) {
             return answer(*found, named_text || wants_text(request.accept), "../../");
         }

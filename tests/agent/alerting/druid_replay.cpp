@@ -119,7 +119,7 @@ void DruidReplay::judge(milliseconds now) {
     const auto judgements = alerting::make_judgements(scene_.view().name, judged, {});
     for (const auto& judgement : judgements) {
         const bool violated = judgement.state == invariants::State::violated;
-        if (violated && is_of_druid(judgement.key.tier)) {
+        if (violated && is_of_druid(druidwatch::name_of(judgement.key.tier))) {
             ever_violated_.insert(name_of(judgement.key));
         }
     }
@@ -127,7 +127,7 @@ void DruidReplay::judge(milliseconds now) {
     pending_.clear();
     for (const auto& alert : lifecycle_.alerts()) {
         if (alert.state == AlertState::pending) {
-            pending_.insert(tier_asked_with(alert.key.tier));
+            pending_.insert(tier_asked_with(druidwatch::name_of(alert.key.tier)));
         }
         note(alert, now);
     }
@@ -140,7 +140,7 @@ void DruidReplay::note(const alerting::Alert& alert, milliseconds now) {
     if (open == firings_.end()) {
         if (alert.state == AlertState::firing) {
             firings_.push_back({.name = name,
-                                .of_druid = is_of_druid(alert.key.tier),
+                                .of_druid = is_of_druid(druidwatch::name_of(alert.key.tier)),
                                 .fired = now,
                                 .severity = alert.severity,
                                 .cause = alert.probable_cause,

@@ -57,7 +57,7 @@ TEST_CASE(
                                   .failed_at = WallTime{} + 1h};
     const auto failing = notifications_failing("watch1:19105", {well, errs});
     CHECK(failing.state == State::violated);
-    CHECK(failing.key == AlertKey{"", "agent", "NotificationsFailing", "watch1:19105"});
+    CHECK(failing.key == AlertKey{"", Tier::agent, "NotificationsFailing", "watch1:19105"});
     CHECK(failing.text == "watch1:19105 can't send alerts to http://am2:9093: HTTP 404: not found");
     CHECK(failing.evidence ==
           cluster::EvidenceList{{"http://am2:9093", "HTTP 404: not found", WallTime{} + 1h}});

@@ -51,7 +51,7 @@ std::string nobody(net::Loop& loop) {
 
 Alert alert(AlertState state) {
     Alert made;
-    made.key = {"production", "overlord", "MultipleLeaders", ""};
+    made.key = {"production", Tier::overlord, "MultipleLeaders", ""};
     made.severity = invariants::Severity::critical;
     made.state = state;
     made.violated_since = WallTime{} + 24h * 20'000;

@@ -16,7 +16,7 @@ const AgentLinks links{"watch1:19105", "https://watch1:19105", "https://runbooks
 
 Alert leaders() {
     Alert alert;
-    alert.key = {"production", "overlord", "MultipleLeaders", ""};
+    alert.key = {"production", Tier::overlord, "MultipleLeaders", ""};
     alert.severity = invariants::Severity::critical;
     alert.state = AlertState::firing;
     alert.violated_since = quarter_past_eight - 30s;

@@ -13,7 +13,7 @@ constexpr config::FlapDamping third_time{.fires = 3, .within = 10min, .calm = 2m
 
 struct Flapper {
     Lifecycle life{third_time};
-    Judgement judgement{.key = {"production", "broker", "NodeDown", "b1:8082"}};
+    Judgement judgement{.key = {"production", Tier::broker, "NodeDown", "b1:8082"}};
 
     bool is(State state, milliseconds at) {
         judgement.state = state;

@@ -13,14 +13,14 @@ using invariants::State;
 
 namespace {
 
-Judgement find(const std::vector<Judgement>& all, const std::string& tier, const std::string& name,
+Judgement find(const std::vector<Judgement>& all, Tier tier, const std::string& name,
                const std::string& node = {}) {
     for (const auto& one : all) {
         if (one.key.tier == tier && one.key.name == name &&
             one.key.node == (node.empty() ? "" : Scene::node(node)))
             return one;
     }
-    FAIL("no judgement of " << tier << " " << name << " " << node);
+    FAIL("no judgement of " << name_of(tier) << " " << name << " " << node);
     return {};
 }
 
@@ -40,9 +40,9 @@ std::vector<Judgement> judged(const Scene& scene,
 
 TEST_CASE("a consequence names the first of its causes that is violated") {
     const auto all = judged(both_masters_killed());
-    CHECK(find(all, "coordinator", "NoLeader").cause == "master NoneServing");
-    CHECK(find(all, "master", "NodeDown", "m1").cause == "master NoneServing");
-    CHECK(find(all, "master", "NoneServing").cause.empty());
+    CHECK(find(all, Tier::coordinator, "NoLeader").cause == "master NoneServing");
+    CHECK(find(all, Tier::master, "NodeDown", "m1").cause == "master NoneServing");
+    CHECK(find(all, Tier::master, "NoneServing").cause.empty());
 }
 
 TEST_CASE(
@@ -52,15 +52,15 @@ TEST_CASE(
     for (const auto* broker : {"b1", "b2"}) scene.fails_query(broker, Reason::unavailable);
     scene.shows_latch(cluster::Role::coordinator, {"m1"});
     const auto all = judged(scene);
-    CHECK(find(all, "broker", "NoneServing").state == State::violated);
-    CHECK(find(all, "broker", "QueryFails", "b1").cause == "broker NoneServing");
-    CHECK(find(all, "coordinator", "NoStandby").state == State::violated);
-    CHECK(find(all, "coordinator", "NoStandby").cause == "coordinator StandbyNotCandidate");
+    CHECK(find(all, Tier::broker, "NoneServing").state == State::violated);
+    CHECK(find(all, Tier::broker, "QueryFails", "b1").cause == "broker NoneServing");
+    CHECK(find(all, Tier::coordinator, "NoStandby").state == State::violated);
+    CHECK(find(all, Tier::coordinator, "NoStandby").cause == "coordinator StandbyNotCandidate");
 }
 
 TEST_CASE("a fault of one node is not the cause of another node's fault") {
-    const auto& lag = *invariants::find({"metadata", "ReplicationLag"});
-    const auto& broken = *invariants::find({"metadata", "ReplicationBroken"});
+    const auto& lag = *invariants::find({Tier::metadata, "ReplicationLag"});
+    const auto& broken = *invariants::find({Tier::metadata, "ReplicationBroken"});
     const auto on = [](const std::string& node) { return invariants::violated("", {}).of(node); };
     const std::vector<JudgedInvariant> all{{&broken, {on("pg2:5432")}},
                                            {&lag, {on("pg2:5432"), on("pg3:5432")}}};
@@ -71,10 +71,10 @@ TEST_CASE("a fault of one node is not the cause of another node's fault") {
 }
 
 TEST_CASE("a lost host is the cause of what is missing with it, and of nothing else") {
-    const auto& host = *invariants::find({"zookeeper", "HostDown"});
-    const auto& at_risk = *invariants::find({"zookeeper", "QuorumAtRisk"});
-    const auto& member = *invariants::find({"zookeeper", "MemberDown"});
-    const auto& broker = *invariants::find({"broker", "NodeDown"});
+    const auto& host = *invariants::find({Tier::zookeeper, "HostDown"});
+    const auto& at_risk = *invariants::find({Tier::zookeeper, "QuorumAtRisk"});
+    const auto& member = *invariants::find({Tier::zookeeper, "MemberDown"});
+    const auto& broker = *invariants::find({Tier::broker, "NodeDown"});
     const auto down = [](const std::string& node) { return invariants::violated("", {}).of(node); };
     const std::vector<JudgedInvariant> judged{{&host, {down("druid2:2181")}},
                                               {&at_risk, {down("")}},
@@ -89,8 +89,8 @@ TEST_CASE("a lost host is the cause of what is missing with it, and of nothing e
 }
 
 TEST_CASE("`holds` is left out where there is no alert that it could end") {
-    const auto& member = *invariants::find({"zookeeper", "MemberDown"});
-    const auto& master = *invariants::find({"master", "NodeDown"});
+    const auto& member = *invariants::find({Tier::zookeeper, "MemberDown"});
+    const auto& master = *invariants::find({Tier::master, "NodeDown"});
     const std::vector<JudgedInvariant> judged{
         {&member, {invariants::holds().of("zk1:2181")}},
         {&master, {invariants::violated("", {}).of("m1:8081"), invariants::holds().of("m2:8081")}}};
@@ -176,7 +176,7 @@ TEST_CASE("QuorumLost needs an answer of any node after the quorum was lost") {
     scene.at(0s).all_is_well().at(1s);
     for (const auto* zk : {"zk1", "zk2", "zk3"})
         scene.fails_session(zk, Reason::timed_out).fails_session(zk, Reason::timed_out);
-    const auto lost = [&] { return find(judged(scene), "zookeeper", "QuorumLost").state; };
+    const auto lost = [&] { return find(judged(scene), Tier::zookeeper, "QuorumLost").state; };
     CHECK(lost() == State::unknown);
     scene.at(2s).denies_both("m2");
     CHECK(lost() == State::violated);
@@ -186,12 +186,13 @@ TEST_CASE("an override changes only the alerts that it matches") {
     const config::Override shorter{
         .alert = "DruidHaNodeDown", .match = {{"tier", "master"}}, .severity = "info", .hold = 0ms};
     const auto all = judged(both_masters_killed(), {shorter});
-    CHECK(find(all, "master", "NodeDown", "m1").hold == 0ms);
-    CHECK(find(all, "master", "NodeDown", "m1").severity == invariants::Severity::info);
-    CHECK(find(all, "broker", "NodeDown", "b1").hold == 10s);
+    CHECK(find(all, Tier::master, "NodeDown", "m1").hold == 0ms);
+    CHECK(find(all, Tier::master, "NodeDown", "m1").severity == invariants::Severity::info);
+    CHECK(find(all, Tier::broker, "NodeDown", "b1").hold == 10s);
     const config::Override elsewhere{
         .alert = "DruidHaNodeDown", .match = {{"druid_cluster", "staging"}}, .hold = 0ms};
-    CHECK(find(judged(both_masters_killed(), {elsewhere}), "master", "NodeDown", "m1").hold == 10s);
+    CHECK(find(judged(both_masters_killed(), {elsewhere}), Tier::master, "NodeDown", "m1").hold ==
+          10s);
 }
 
 TEST_CASE("rows share their verdicts only if these are the same") {
@@ -203,9 +204,9 @@ TEST_CASE("rows share their verdicts only if these are the same") {
         REQUIRE(row != rows.end());
         return row->verdicts.begin();
     };
-    CHECK(verdicts_of({"master", "NoneServing"}) == verdicts_of({"broker", "NoneServing"}));
-    CHECK(verdicts_of({"master", "NodeDown"})->node == Scene::node("m1"));
-    CHECK(verdicts_of({"broker", "NodeDown"})->node == Scene::node("b1"));
+    CHECK(verdicts_of({Tier::master, "NoneServing"}) == verdicts_of({Tier::broker, "NoneServing"}));
+    CHECK(verdicts_of({Tier::master, "NodeDown"})->node == Scene::node("m1"));
+    CHECK(verdicts_of({Tier::broker, "NodeDown"})->node == Scene::node("b1"));
 }
 
 }  // namespace test_judge

@@ -38,7 +38,7 @@ class Agent {
 };
 
 Judgement node_down() {
-    return {.key = {"production", "master", "NodeDown", "m1:8081"}, .hold = 10s};
+    return {.key = {"production", Tier::master, "NodeDown", "m1:8081"}, .hold = 10s};
 }
 
 constexpr auto settled = Lifecycle::settling;
@@ -104,7 +104,7 @@ TEST_CASE("after a restart, an alert stays until its target is discovered again"
 }
 
 TEST_CASE("after a restart, an alert about the ensemble does not wait for a discovery") {
-    Agent agent({.key = {"production", "zookeeper", "MemberDown", "ensemble"}});
+    Agent agent({.key = {"production", Tier::zookeeper, "MemberDown", "ensemble"}});
     agent.sees(State::violated, 0s);
     agent.restarts(20s);
     CHECK(!agent.sees_no_target(21s));
@@ -127,9 +127,9 @@ TEST_CASE("after a restart, an alert about an event stays for as long as its row
 }
 
 TEST_CASE("DutiesStale stays after a restart until the agent can see stale duties again") {
-    const auto* row = invariants::find({"coordinator", "DutiesStale"});
+    const auto* row = invariants::find({Tier::coordinator, "DutiesStale"});
     REQUIRE(row);
-    Agent agent({.key = {"production", "coordinator", "DutiesStale", "m1:8081"},
+    Agent agent({.key = {"production", Tier::coordinator, "DutiesStale", "m1:8081"},
                  .hold = row->hold,
                  .looks_back = row->looks_back});
     CHECK(agent.sees(State::violated, 0s));

@@ -11,7 +11,7 @@ using invariants::State;
 
 namespace {
 
-const Alert broker_down{.key = {"production", "broker", "NodeDown", "b1:8082"}};
+const Alert broker_down{.key = {"production", Tier::broker, "NodeDown", "b1:8082"}};
 const std::vector<config::Maintenance> of_brokers{
     {{{"druid_cluster", "production"}, {"tier", "broker"}}, WallTime{} + 1h, WallTime{} + 2h}};
 
@@ -31,14 +31,14 @@ TEST_CASE("a window is open from its beginning until before its end") {
 TEST_CASE("a window covers the alerts that have all of its labels") {
     const auto& match = of_brokers.front().match;
     CHECK(is_covered(match, broker_down));
-    CHECK(!is_covered(match, {.key = {"production", "master", "NodeDown", "m1:8081"}}));
-    CHECK(!is_covered(match, {.key = {"staging", "broker", "NodeDown", "b1:8082"}}));
-    CHECK(!is_covered({{"node", ""}}, {.key = {"production", "broker", "Gone", ""}}));
+    CHECK(!is_covered(match, {.key = {"production", Tier::master, "NodeDown", "m1:8081"}}));
+    CHECK(!is_covered(match, {.key = {"staging", Tier::broker, "NodeDown", "b1:8082"}}));
+    CHECK(!is_covered({{"node", ""}}, {.key = {"production", Tier::broker, "Gone", ""}}));
 }
 
 TEST_CASE("a window without labels covers every alert except the Watchdog") {
     CHECK(is_covered({}, broker_down));
-    CHECK(!is_covered({}, {.key = {"", "agent", "Watchdog", "watch1:19105"},
+    CHECK(!is_covered({}, {.key = {"", Tier::agent, "Watchdog", "watch1:19105"},
                            .severity = invariants::Severity::none}));
 }
 

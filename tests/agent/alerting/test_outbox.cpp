@@ -44,7 +44,7 @@ class Scene {
 
 Alert alert(const std::string& name, AlertState state, WallTime since = WallTime{} + 24h * 20'000) {
     Alert made;
-    made.key = {"production", "coordinator", name, ""};
+    made.key = {"production", Tier::coordinator, name, ""};
     made.severity = invariants::Severity::critical;
     made.state = state;
     made.firing_since = since;

@@ -9,7 +9,7 @@ using invariants::State;
 
 namespace {
 
-const AlertKey down{"production", "master", "NodeDown", "m1:8081"};
+const AlertKey down{"production", Tier::master, "NodeDown", "m1:8081"};
 constexpr Monotonic start = Monotonic{} + 1h;
 
 }  // namespace

@@ -10,7 +10,8 @@ namespace {
 
 RememberedAlert sample(AlertState state) {
     const WallTime at{std::chrono::microseconds(1'800'000'000'123'456)};
-    RememberedAlert remembered{.alert = {.key = {"production", "master", "NodeDown", "m1:8081"}}};
+    RememberedAlert remembered{
+        .alert = {.key = {"production", Tier::master, "NodeDown", "m1:8081"}}};
     auto& alert = remembered.alert;
     alert.severity = invariants::Severity::critical;
     alert.state = state;

@@ -9,10 +9,10 @@ using invariants::State;
 namespace {
 
 /// A snapshot of one cluster in which the named row of the catalog is in the given state.
-watch::Snapshot with(std::string_view tier, std::string_view name, State state) {
+watch::Snapshot with(Tier tier, std::string_view name, State state) {
     watch::Snapshot snapshot;
     watch::ClusterSnapshot cluster{
-        .headroom = {{"zookeeper", 1}, {"broker", std::nullopt}},
+        .headroom = {{Tier::zookeeper, 1}, {Tier::broker, std::nullopt}},
         .health = {.is_healthy = true, .sentence = "production is healthy."}};
     cluster.view.name = "production";
     invariants::Verdict verdict{.state = state, .text = "What is so."};
@@ -25,7 +25,7 @@ watch::Snapshot with(std::string_view tier, std::string_view name, State state) 
 }  // namespace
 
 TEST_CASE("without faults the status is OK, with the headroom as performance data") {
-    const auto result = cli::nagios_result(with("zookeeper", "QuorumLost", State::holds));
+    const auto result = cli::nagios_result(with(Tier::zookeeper, "QuorumLost", State::holds));
     CHECK(result.status == 0);
     CHECK(result.text ==
           "DRUID OK - production is healthy. | 'production_zookeeper_headroom'=1;1:;0: "
@@ -34,16 +34,16 @@ TEST_CASE("without faults the status is OK, with the headroom as performance dat
 
 TEST_CASE("a fault sets the status by its severity, and is printed with its evidence") {
     // A | in an answer would begin performance data.
-    const auto critical = cli::nagios_result(with("zookeeper", "QuorumLost", State::violated));
+    const auto critical = cli::nagios_result(with(Tier::zookeeper, "QuorumLost", State::violated));
     CHECK(critical.status == 2);
     CHECK(critical.text.ends_with("critical: What is so.\n  zk1:2181: a / b=1\n"));
-    CHECK(cli::nagios_result(with("broker", "NodeDown", State::violated)).status == 1);
-    CHECK(cli::nagios_result(with("overlord", "FailedOver", State::violated)).status == 0);
+    CHECK(cli::nagios_result(with(Tier::broker, "NodeDown", State::violated)).status == 1);
+    CHECK(cli::nagios_result(with(Tier::overlord, "FailedOver", State::violated)).status == 0);
 }
 
 TEST_CASE("an answer that proves several faults is printed once") {
-    auto snapshot = with("zookeeper", "QuorumLost", State::violated);
-    const auto other = with("broker", "NodeDown", State::violated);
+    auto snapshot = with(Tier::zookeeper, "QuorumLost", State::violated);
+    const auto other = with(Tier::broker, "NodeDown", State::violated);
     snapshot.clusters.push_back(other.clusters[0]);
     CHECK(cli::nagios_result(snapshot).text.ends_with(
         "critical: What is so.\n  zk1:2181: a / b=1\nwarning: What is so.\n"));
@@ -51,7 +51,7 @@ TEST_CASE("an answer that proves several faults is printed once") {
 
 TEST_CASE("an override changes the severity, and `none` turns the check off") {
     const auto status_by = [](const std::string& severity, State state = State::violated) {
-        auto snapshot = with("broker", "NodeDown", state);
+        auto snapshot = with(Tier::broker, "NodeDown", state);
         config::Config config;
         config.alerting.overrides = {{.alert = "DruidHaNodeDown", .severity = severity}};
         snapshot.config = std::make_shared<const config::Config>(std::move(config));
@@ -65,7 +65,7 @@ TEST_CASE("an override changes the severity, and `none` turns the check off") {
 }
 
 TEST_CASE("a fault in maintenance is printed, but does not change the status") {
-    auto snapshot = with("broker", "NodeDown", State::violated);
+    auto snapshot = with(Tier::broker, "NodeDown", State::violated);
     snapshot.taken.wall = WallTime{} + 90min;
     config::Config config;
     config.alerting.maintenance = {{{{"tier", "broker"}}, WallTime{} + 1h, WallTime{} + 2h}};
@@ -84,7 +84,7 @@ TEST_CASE("the first line says why the check was not possible") {
 }
 
 TEST_CASE("if no node of a cluster answers, the status is UNKNOWN") {
-    const auto result = cli::nagios_result(with("cluster", "Unreachable", State::violated));
+    const auto result = cli::nagios_result(with(Tier::cluster, "Unreachable", State::violated));
     CHECK(result.status == 3);
     CHECK(result.text.starts_with(
         "DRUID UNKNOWN - Not everything could be checked: What is so. production is healthy. |"));
@@ -92,7 +92,7 @@ TEST_CASE("if no node of a cluster answers, the status is UNKNOWN") {
 }
 
 TEST_CASE("if something could not be checked, the status is UNKNOWN") {
-    const auto result = cli::nagios_result(with("zookeeper", "QuorumLost", State::unknown));
+    const auto result = cli::nagios_result(with(Tier::zookeeper, "QuorumLost", State::unknown));
     CHECK(result.status == 3);
     CHECK(result.text.starts_with(
         "DRUID UNKNOWN - Not everything could be checked: What is so. production is healthy. |"));

@@ -1,6 +1,8 @@
 #include "base/endpoint.hpp"
+#include "cluster/cluster_view.hpp"
 #include "cluster/discovery.hpp"
 #include "support/catch.hpp"
+#include "support/scene.hpp"
 
 namespace test_discovery {
 
@@ -10,7 +12,10 @@ using namespace druidwatch::cluster;
 namespace {
 
 const config::Global defaults;
-const NodeMaker make(defaults);
+
+void change(DruidView& view, const NodeChanges& changes) {
+    set_nodes(view, changes.applied_to(node_list(view)), defaults);
+}
 constexpr Monotonic start{std::chrono::hours{1}};
 
 Announcement announced(std::string role, std::string host, int plaintext, int tls = -1) {
@@ -36,7 +41,7 @@ struct Watched {
     NodeChanges take(const Announcements& heard, Monotonic now) {
         learn_names(view, heard, same_host, now);
         auto changes = find_changes(view, heard, same_host, tls, now);
-        apply(changes, view, make);
+        change(view, changes);
         return changes;
     }
 };
@@ -113,7 +118,7 @@ TEST_CASE("a configured node that is announced is the same, by port, by TLS port
     Watched watched;
     const config::Druid druid{.coordinators = {"http://m1:8081"},
                               .brokers = {"https://b1:8282", "http://b2:8082"}};
-    watched.view = configured_druid(druid, defaults);
+    watched.view = test::configured_druid(druid, defaults);
     watched.same_host = [](const auto& a, const auto& b) {
         return a == b || (a == "b2" && b == "10.0.0.2");
     };
@@ -126,7 +131,7 @@ TEST_CASE("a configured node that is announced is the same, by port, by TLS port
 
 TEST_CASE("a configured node that is not announced stays in view") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://b1:8082"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://b1:8082"}}, defaults);
     refuse(watched.view.brokers.front(), start);
     watched.hear({announced("BROKER", "b2", 8082)});
     watched.hear({announced("BROKER", "b2", 8082)}, start + 1h);
@@ -135,12 +140,12 @@ TEST_CASE("a configured node that is not announced stays in view") {
 
 TEST_CASE("a master has the roles that it announces, and keeps what is known of those that stay") {
     Watched watched;
-    watched.view = configured_druid({.coordinators = {"http://c1:8081"}}, defaults);
+    watched.view = test::configured_druid({.coordinators = {"http://c1:8081"}}, defaults);
     auto& master = watched.view.masters.front();
     watched.view.record_claim(master, Role::coordinator, yes(start));
     const auto changes =
         watched.hear({announced("COORDINATOR", "c1", 8081), announced("OVERLORD", "o1", 8090)});
-    CHECK(changes.concern("c1:8081"));
+    CHECK(changes.found.front().node == "c1:8081");
     CHECK(!master.role(Role::overlord));
     REQUIRE(master.role(Role::coordinator));
     CHECK(master.role(Role::coordinator)->leads.newest());
@@ -150,7 +155,7 @@ TEST_CASE("a master has the roles that it announces, and keeps what is known of 
 
 TEST_CASE("a Coordinator that hands on what Overlords are asked never led them") {
     Watched watched;
-    watched.view = configured_druid({.coordinators = {"http://c1:8081"}}, defaults);
+    watched.view = test::configured_druid({.coordinators = {"http://c1:8081"}}, defaults);
     watched.view.record_claim(watched.view.masters.front(), Role::overlord, yes(start));
     watched.hear({announced("COORDINATOR", "c1", 8081), announced("OVERLORD", "o1", 8090)});
     watched.view.record_claim(watched.view.masters.back(), Role::overlord, yes(start + 1s));
@@ -212,7 +217,7 @@ TEST_CASE("who is told of a part only takes no role and no node for gone") {
 
 TEST_CASE("a list of masters says nothing about Brokers") {
     Watched watched;
-    watched.view = configured_druid(
+    watched.view = test::configured_druid(
         {.coordinators = {"http://m1:8081"}, .brokers = {"http://b1:8082"}}, defaults);
     watched.hear_a_part({announced("COORDINATOR", "m1", 8081)});
     CHECK(!watched.view.brokers.front().may_be_another);
@@ -235,7 +240,7 @@ TEST_CASE("an announced node that went is forgotten after a while, if two others
     watched.hear({b2, b3}, at - 1ms);
     CHECK(watched.view.brokers.size() == 3);
     const auto changes = watched.hear({b2, b3}, at);
-    CHECK(changes.concern("b1:8082"));
+    CHECK(changes.forgotten == Names{"b1:8082"});
     CHECK(names(watched.view.brokers) == Names{"b2:8082", "b3:8082"});
 }
 
@@ -266,7 +271,7 @@ TEST_CASE("a node that comes back before it is forgotten never was away") {
 
 TEST_CASE("what turns out to be a configured node under another name is not watched twice") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://b1:8082"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://b1:8082"}}, defaults);
     refuse(watched.view.brokers.front(), start);
     watched.hear({announced("BROKER", "10.0.0.1", 8082)});
     CHECK(watched.view.brokers.size() == 2);
@@ -277,7 +282,7 @@ TEST_CASE("what turns out to be a configured node under another name is not watc
 
 TEST_CASE("a node is the same in capitals, with a dot at the end, and as a long IPv6 address") {
     Watched watched;
-    watched.view = configured_druid(
+    watched.view = test::configured_druid(
         {.brokers = {"http://Broker1:8082", "http://b2.example:8082", "http://[fd00::3]:8082"}},
         defaults);
     const auto changes = watched.hear({announced("BROKER", "broker1", 8082),
@@ -289,7 +294,7 @@ TEST_CASE("a node is the same in capitals, with a dot at the end, and as a long 
 
 TEST_CASE("nobody is added while a name is still looked up") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://b1:8082"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://b1:8082"}}, defaults);
     std::optional<bool> same;
     watched.same_host = [&](const auto& a, const auto& b) {
         return a == b ? std::optional(true) : same;
@@ -303,7 +308,7 @@ TEST_CASE("nobody is added while a name is still looked up") {
 
 TEST_CASE("a Service that leads to announced Brokers is no Broker of its own") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
     broker_of(watched, "service:80").ready.record(yes(start));
     const std::vector all{announced("BROKER", "b1", 8082), announced("BROKER", "b2", 8082)};
     CHECK(!watched.hear(all).names_compared);
@@ -314,16 +319,16 @@ TEST_CASE("a Service that leads to announced Brokers is no Broker of its own") {
     broker_of(watched, "b2:8082").ready.record(yes(start));
     const auto changes = watched.hear(all);
     CHECK(changes.names_compared);
-    CHECK(changes.concern("service:80"));
+    CHECK(changes.forgotten == Names{"service:80"});
     CHECK(names(watched.view.brokers) == Names{"b1:8082", "b2:8082"});
     REQUIRE(watched.view.aliases.size() == 1);
-    CHECK(watched.view.aliases.front().process.node == "service:80");
+    CHECK(watched.view.aliases.front().node == "service:80");
     CHECK(watched.hear(all).empty());
 }
 
 TEST_CASE("a Service may still lead to announced Brokers if the agent had no time to ask it") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
     broker_of(watched, "service:80").ready.record(yes(start));
     const std::vector all{announced("BROKER", "b1", 8082), announced("BROKER", "b2", 8082)};
     CHECK(!watched.hear(all, start + 6s).names_compared);  // its answer is too old by now
@@ -335,7 +340,7 @@ TEST_CASE("a Service may still lead to announced Brokers if the agent had no tim
 
 TEST_CASE("a Service that is slow at first may still lead to announced Brokers") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
     const std::vector all{announced("BROKER", "b1", 8082), announced("BROKER", "b2", 8082)};
     fail(broker_of(watched, "service:80"), Reason::timed_out, start);
     CHECK(!watched.hear(all).names_compared);
@@ -362,7 +367,7 @@ TEST_CASE("a Service that is slow at first may still lead to announced Brokers")
 
 TEST_CASE("a node that was announced is itself, also once its announcement is gone") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://b1:8082"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://b1:8082"}}, defaults);
     watched.hear({announced("BROKER", "b1", 8082)});
     watched.view.brokers.front().ready.record(yes(start));
     watched.hear({announced("BROKER", "b2", 8082)});
@@ -372,7 +377,7 @@ TEST_CASE("a node that was announced is itself, also once its announcement is go
 
 TEST_CASE("an address that a master had before may be another's now") {
     Watched watched;
-    watched.view = configured_druid({.coordinators = {"http://m-0:8081"}}, defaults);
+    watched.view = test::configured_druid({.coordinators = {"http://m-0:8081"}}, defaults);
     std::string address = "10.0.0.1";
     watched.same_host = [&](const auto& a, const auto& b) {
         return a == b || (a == "m-0" && b == address);
@@ -388,7 +393,7 @@ TEST_CASE("an address that a master had before may be another's now") {
 
 TEST_CASE("a Broker that hangs while it is tried out is down, if others answer by their names") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
     watched.view.brokers.front().ready.record(yes(start));
     const std::vector all{announced("BROKER", "b1", 8082), announced("BROKER", "b2", 8082)};
     watched.hear(all);
@@ -401,7 +406,8 @@ TEST_CASE("a Broker that hangs while it is tried out is down, if others answer b
 
 TEST_CASE("a Broker that nobody announces stays a node beside one that is announced") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://b1:8082", "http://b2:8082"}}, defaults);
+    watched.view =
+        test::configured_druid({.brokers = {"http://b1:8082", "http://b2:8082"}}, defaults);
     for (auto& broker : watched.view.brokers) broker.ready.record(yes(start));
     CHECK(watched.hear({announced("BROKER", "b1", 8082)}).empty());
     CHECK(watched.view.aliases.empty());
@@ -409,7 +415,7 @@ TEST_CASE("a Broker that nobody announces stays a node beside one that is announ
 
 TEST_CASE("a name with the addresses of several processes is none of them") {
     Watched watched;
-    watched.view = configured_druid({.coordinators = {"http://masters:8081"}}, defaults);
+    watched.view = test::configured_druid({.coordinators = {"http://masters:8081"}}, defaults);
     watched.same_host = [](const auto& a, const auto& b) { return a == b || a == "masters"; };
     watched.hear(
         {announced("COORDINATOR", "10.0.0.1", 8081), announced("COORDINATOR", "10.0.0.2", 8081)});
@@ -420,7 +426,7 @@ TEST_CASE("a name with the addresses of several processes is none of them") {
 
 TEST_CASE("a name that gets a second address leaves both processes in view") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://brokers:8082"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://brokers:8082"}}, defaults);
     bool has_both = false;
     watched.same_host = [&](const auto& a, const auto& b) {
         return a == b || (a == "brokers" && (has_both || b == "10.0.0.1"));
@@ -436,7 +442,7 @@ TEST_CASE("a name that gets a second address leaves both processes in view") {
 TEST_CASE("where announced Brokers can't be reached, the configured addresses are the Brokers") {
     Watched watched;
     watched.view =
-        configured_druid({.brokers = {"http://host:9001", "http://host:9002"}}, defaults);
+        test::configured_druid({.brokers = {"http://host:9001", "http://host:9002"}}, defaults);
     for (auto& broker : watched.view.brokers) broker.ready.record(yes(start));
     const std::vector all{announced("BROKER", "172.18.0.3", 8082),
                           announced("BROKER", "172.18.0.4", 8082)};
@@ -451,7 +457,7 @@ TEST_CASE("where announced Brokers can't be reached, the configured addresses ar
 
 TEST_CASE("announced Brokers that are slow at first are not out of reach") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
     watched.view.brokers.front().ready.record(yes(start));
     const std::vector all{announced("BROKER", "b1", 8082), announced("BROKER", "b2", 8082)};
     watched.hear(all);
@@ -473,7 +479,7 @@ TEST_CASE("announced Brokers that are slow at first are not out of reach") {
 
 TEST_CASE("announced Brokers are not out of reach while their names are looked up") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
     watched.view.brokers.front().ready.record(yes(start));
     bool is_looked_up = false;
     watched.same_host = [&](const auto& a, const auto& b) -> std::optional<bool> {
@@ -501,7 +507,7 @@ TEST_CASE("announced Brokers are not out of reach while their names are looked u
 
 TEST_CASE("a process that was too busy for its first answer is not out of reach for ever") {
     Watched watched;
-    watched.view = configured_druid({.brokers = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.brokers = {"http://service:80"}}, defaults);
     watched.view.brokers.front().ready.record(yes(start));
     const std::vector all{announced("BROKER", "b1", 8082), announced("BROKER", "b2", 8082)};
     watched.hear(all);
@@ -520,8 +526,8 @@ TEST_CASE("a process that was too busy for its first answer is not out of reach 
 }
 
 TEST_CASE("two configured addresses of one process are one node") {
-    const auto view =
-        configured_druid({.coordinators = {"http://m1:8081", "http://m1.example:8081"}}, defaults);
+    const auto view = test::configured_druid(
+        {.coordinators = {"http://m1:8081", "http://m1.example:8081"}}, defaults);
     const auto changes =
         find_doubles(view, [](const auto& a, const auto& b) { return a == "m1" || a == b; });
     CHECK(changes.forgotten == Names{"m1.example:8081"});
@@ -530,17 +536,17 @@ TEST_CASE("two configured addresses of one process are one node") {
 
 TEST_CASE("one master by two names, one for each role, is one node with both roles") {
     Watched watched;
-    watched.view = configured_druid(
+    watched.view = test::configured_druid(
         {.coordinators = {"http://m1:8081"}, .overlords = {"http://10.0.0.1:8081"}}, defaults);
     const auto changes = find_doubles(watched.view, [](const auto&, const auto&) { return true; });
-    apply(changes, watched.view, NodeMaker(defaults));
+    change(watched.view, changes);
     CHECK(names(watched.view.masters) == Names{"m1:8081"});
     CHECK(watched.view.masters.front().role(Role::overlord));
 }
 
 TEST_CASE("hosts that a proxy tells apart by their names are different processes") {
     const auto doubles = [](const char* one, const char* other) {
-        const auto view = configured_druid({.brokers = {one, other}}, defaults);
+        const auto view = test::configured_druid({.brokers = {one, other}}, defaults);
         return find_doubles(view, [](const auto&, const auto&) { return true; }).forgotten.size();
     };
     CHECK(doubles("https://b1.example", "https://b2.example") == 0);
@@ -551,7 +557,7 @@ TEST_CASE("hosts that a proxy tells apart by their names are different processes
 
 TEST_CASE("that a leader is known by another name from now on is no failover") {
     Watched watched;
-    watched.view = configured_druid({.coordinators = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.coordinators = {"http://service:80"}}, defaults);
     auto& service = watched.view.masters.front();
     watched.view.record_claim(service, Role::coordinator, yes(start));
     watched.view.record_claim(service, Role::overlord, yes(start));
@@ -570,7 +576,7 @@ TEST_CASE("that a leader is known by another name from now on is no failover") {
 TEST_CASE("an address that leads to two masters in turn is neither, and makes no failover") {
     Watched watched;
     auto& view = watched.view;
-    view = configured_druid({.coordinators = {"http://service:80"}}, defaults);
+    view = test::configured_druid({.coordinators = {"http://service:80"}}, defaults);
     const auto lead = [&](Master& master, Monotonic now) {
         for (const auto role : both_roles) view.record_claim(master, role, yes(now));
     };
@@ -591,7 +597,7 @@ TEST_CASE("an address that leads to two masters in turn is neither, and makes no
     watched.hear(all, start + 2s);
     CHECK(names(view.masters) == Names{"m1:8081", "m2:8081"});
     REQUIRE(view.aliases.size() == 1);
-    CHECK(view.aliases.front().process.node == "service:80");
+    CHECK(view.aliases.front().node == "service:80");
     CHECK(view.history_of(Role::coordinator).leader == "m1:8081");
     CHECK(view.history_of(Role::coordinator).failovers.empty());
 }
@@ -603,7 +609,7 @@ TEST_CASE("an announcement without a port is nobody's") {
 
 TEST_CASE("an address of several masters stays unclear while only their leader is announced") {
     Watched watched;
-    watched.view = configured_druid({.coordinators = {"http://service:80"}}, defaults);
+    watched.view = test::configured_druid({.coordinators = {"http://service:80"}}, defaults);
     auto& service = watched.view.masters.front();
     service.own_name = "m2:8081";  // its question about the name went to the standby
     watched.hear_a_part({announced("COORDINATOR", "m1", 8081)});
@@ -616,7 +622,7 @@ TEST_CASE("an address of several masters stays unclear while only their leader i
 
 TEST_CASE("an address of several masters stays until another master has each of its roles") {
     Watched watched;
-    watched.view = configured_druid({.coordinators = {"http://service:8081"}}, defaults);
+    watched.view = test::configured_druid({.coordinators = {"http://service:8081"}}, defaults);
     auto& masters = watched.view.masters;
     answer(masters.front(), watched.view, start);
     masters.front().own_name = "m1:8081";

@@ -1,5 +1,5 @@
-#include "cluster/druid_nodes.hpp"
 #include "cluster/druid_view.hpp"
+#include "cluster/node_list.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 
@@ -88,9 +88,9 @@ TEST_CASE("the Coordinator's latch may be elsewhere than below the base path") {
 TEST_CASE("processes behind one gateway are told apart by their paths") {
     const config::Global defaults;
     const auto view =
-        configured_druid({.coordinators = {"https://gw/master1", "https://gw/master2"},
-                          .brokers = {"http://b1:8082/path"}},
-                         defaults);
+        test::configured_druid({.coordinators = {"https://gw/master1", "https://gw/master2"},
+                                .brokers = {"http://b1:8082/path"}},
+                               defaults);
     CHECK(view.masters.size() == 2);
     CHECK(view.masters.front().node == "gw:443/master1");
     CHECK(view.brokers.front().node == "b1:8082");

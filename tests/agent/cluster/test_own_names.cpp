@@ -1,4 +1,4 @@
-#include "cluster/druid_nodes.hpp"
+#include "cluster/node_list.hpp"
 #include "cluster/own_names.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
@@ -41,7 +41,7 @@ TEST_CASE("localhost is a name for others only where they are on this host, too"
 }
 
 TEST_CASE("a master that is asked by its own name is itself, also beside an address of others") {
-    auto view = configured_druid(
+    auto view = test::configured_druid(
         {.coordinators = {"http://vip:8081", "http://m1:8081", "http://m2:8081"}}, {});
     Scene scene;
     for (auto& master : view.masters) {

@@ -22,7 +22,7 @@ Scene told(const std::string& by_m1, const std::string& by_m2) {
 
 /// The hosts of the endpoint after the view has followed what Druid tells.
 std::vector<std::string> followed(Scene& scene) {
-    follow_connect_uri(scene.view(), {}, [] {});
+    follow_connect_uri(scene.view(), {});
     std::vector<std::string> names;
     if (const auto& endpoint = scene.view().metadata->endpoint) {
         for (const auto& host : endpoint->hosts) names.push_back(host.node);
@@ -37,12 +37,11 @@ using Names = std::vector<std::string>;
 TEST_CASE("where none is configured, Druid's own address is the endpoint") {
     const auto uri = "jdbc:postgresql://vip:6432/druid";
     auto scene = told(uri, uri);
-    int changes = 0;
-    const auto follow = [&] { return follow_connect_uri(scene.view(), {}, [&] { ++changes; }); };
+
+    const auto follow = [&] { return follow_connect_uri(scene.view(), {}); };
     CHECK(follow());
     CHECK(followed(scene) == Names{"vip:6432"});
     CHECK(!follow());
-    CHECK(changes == 1);
 }
 
 TEST_CASE("an address that Druid does not use any more is no endpoint any more") {

@@ -76,19 +76,11 @@ TEST_CASE("observations are kept newest first, as many as the proofs need") {
     CHECK(kept.back().asked.mono == second(3));
 }
 
-TEST_CASE("a shallow track forgets old repetitions, but no change and nothing recent") {
-    const std::size_t needed = GENERATE(1U, 3U);
-    auto track = Track<bool>(5s).shallow(needed);
-    for (int n = 1; n <= 8; ++n) track.record(answered_at(seconds(5 * n), true));
-    CHECK(track.observations().size() == needed);
-    SECTION("a change") {
-        for (int n = 9; n <= 12; ++n) track.record(answered_at(seconds(5 * n), false));
-        CHECK(track.observations().back().answer == true);
-    }
-    SECTION("recent repetitions") {
-        for (int n = 1; n <= 6; ++n) track.record(answered_at(41s, true));
-        CHECK(track.observations().size() == Track<bool>::depth);
-    }
+TEST_CASE("a check says how many observations are kept") {
+    Track<bool> track;
+    track.configure(5s, 2s, 3);
+    for (int n = 1; n <= 8; ++n) track.record(answered_at(seconds(n), true));
+    CHECK(track.observations().back().asked.mono == second(6));
 }
 
 TEST_CASE("a copy of a track does not see later observations") {

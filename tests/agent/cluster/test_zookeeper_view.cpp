@@ -21,7 +21,8 @@ bool state(Scene& scene, std::size_t member, double outstanding) {
 }
 
 bool zxid(Scene& scene, std::size_t member, std::uint64_t zxid) {
-    return scene.view().zookeeper->record_zxid(member, zxid, scene.instant(), scene.instant());
+    return scene.view().zookeeper->record_zxid(
+        member, {.asked = scene.instant(), .answered = scene.instant(), .answer = zxid});
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ inline Scene healthy() {
 }
 
 /// What the catalog's row says of a scene now; for an invariant of a node, of that node.
-inline invariants::Verdict judged(const Scene& scene, std::string_view tier, std::string_view name,
+inline invariants::Verdict judged(const Scene& scene, Tier tier, std::string_view name,
                                   const std::string& node = {}) {
     const auto* row = invariants::find({tier, name});
     REQUIRE(row);
@@ -22,16 +22,16 @@ inline invariants::Verdict judged(const Scene& scene, std::string_view tier, std
         if (verdict.hold && *verdict.hold != row->hold) {
             // The rule of Prometheus learns of other holds only from the row.
             const bool is_known = row->shortest_hold || row->longest_hold ||
-                                  row->waits_for_failover || tier == "zookeeper";
+                                  row->waits_for_failover || tier == Tier::zookeeper;
             CHECK(is_known);
         }
         if (node.empty() || verdict.node == Scene::node(node)) return verdict;
     }
-    FAIL("no verdict of " << tier << " " << name << " on " << node);
+    FAIL("no verdict of " << name_of(tier) << " " << name << " on " << node);
     return {};
 }
 
-inline invariants::State state(const Scene& scene, std::string_view tier, std::string_view name,
+inline invariants::State state(const Scene& scene, Tier tier, std::string_view name,
                                const std::string& node = {}) {
     return judged(scene, tier, name, node).state;
 }

@@ -137,7 +137,7 @@ class Replay {
 
     void judge(milliseconds now) {
         for (const auto& row : invariants::catalog()) {
-            if (row.id.tier != "zookeeper") continue;
+            if (row.id.tier != Tier::zookeeper) continue;
             for (const auto& verdict : row.evaluate(scene_.view(), scene_.now())) {
                 auto name = std::string(row.id.name);
                 if (!verdict.node.empty()) name += " " + verdict.node.substr(0, 3);

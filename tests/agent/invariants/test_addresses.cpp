@@ -9,11 +9,11 @@ using invariants::State;
 
 TEST_CASE("masters on several hosts must not tell each other to come to localhost") {
     auto scene = healthy();
-    CHECK(state(scene, "master", "HostIsLocalhost") == State::holds);
+    CHECK(state(scene, Tier::master, "HostIsLocalhost") == State::holds);
     auto told = Scene::properties();
     told.host = GENERATE("localhost", "localhost.localdomain");
     scene.tells("m1", told).tells("m2", told);
-    const auto verdict = judged(scene, "master", "HostIsLocalhost");
+    const auto verdict = judged(scene, Tier::master, "HostIsLocalhost");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("m1:8081 and m2:8081"));
     CHECK(verdict.text.contains("druid.host"));
@@ -52,7 +52,7 @@ TEST_CASE("on a single host localhost is right") {
     scene.tells("m1", told).tells("m2", told);
     for (auto& master : scene.view().druid->masters) master.url = "http://server:8081";
     for (auto& broker : scene.view().druid->brokers) broker.url = "http://server:8082";
-    CHECK(state(scene, "master", "HostIsLocalhost") == State::holds);
+    CHECK(state(scene, Tier::master, "HostIsLocalhost") == State::holds);
 }
 
 TEST_CASE("localhost in the announcements of another host's ZooKeeper is told, too") {
@@ -62,45 +62,45 @@ TEST_CASE("localhost in the announcements of another host's ZooKeeper is told, t
     scene.view().zookeeper->record_announcements(scene.answer(cluster::Announcements{
         {{.role = "COORDINATOR", .host = "localhost", .plaintext_port = 8081}},
         Scene::node("zk1")}));
-    CHECK(judged(scene, "master", "HostIsLocalhost")
+    CHECK(judged(scene, Tier::master, "HostIsLocalhost")
               .text.contains("reach localhost:8081: druid.host"));
 }
 
 TEST_CASE("an address that leads to several nodes is told as that") {
     auto scene = healthy();
     auto& aliases = scene.view().druid->aliases;
-    aliases.push_back({{.node = "service:80", .url = "http://service:80"}, "master", {}, {}});
-    const auto verdict = judged(scene, "agent", "AddressOfOthers");
+    aliases.push_back({{.node = "service:80", .url = "http://service:80"}, Tier::master, {}, {}});
+    const auto verdict = judged(scene, Tier::agent, "AddressOfOthers");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.node == "service:80");
     CHECK(verdict.text.contains("is not a process of its own"));
 
-    aliases.push_back({{.node = "service:81", .url = "http://service:81"}, "master", {}, {}});
-    CHECK(state(scene, "agent", "AddressOfOthers") == State::holds);  // one for each master
+    aliases.push_back({{.node = "service:81", .url = "http://service:81"}, Tier::master, {}, {}});
+    CHECK(state(scene, Tier::agent, "AddressOfOthers") == State::holds);  // one for each master
     aliases.front().leads_to = {"m1:8081", "m2:8081"};
-    CHECK(state(scene, "agent", "AddressOfOthers") == State::violated);
+    CHECK(state(scene, Tier::agent, "AddressOfOthers") == State::violated);
 
     scene.view().zookeeper.reset();
-    CHECK(state(scene, "agent", "AddressOfOthers") == State::violated);
+    CHECK(state(scene, Tier::agent, "AddressOfOthers") == State::violated);
     scene.master("m1").configured = false;  // the agent found it through the Service
-    CHECK(state(scene, "agent", "AddressOfOthers") == State::holds);
+    CHECK(state(scene, Tier::agent, "AddressOfOthers") == State::holds);
 }
 
 TEST_CASE("whether an address leads to other nodes is unknown only while names are compared") {
     auto scene = healthy();
     scene.view().druid->brokers.front().may_be_another = true;
-    const auto* row = invariants::find({"agent", "AddressOfOthers"});
+    const auto* row = invariants::find({Tier::agent, "AddressOfOthers"});
     CHECK(row->evaluate(scene.view(), scene.now()).empty());
     scene.view().druid->names_compared = false;
-    CHECK(state(scene, "agent", "AddressOfOthers") == State::unknown);
+    CHECK(state(scene, Tier::agent, "AddressOfOthers") == State::unknown);
 }
 
 TEST_CASE("an address that leads, but redirects to the leader, leads to several processes") {
     auto scene = healthy();
     scene.view().zookeeper.reset();
     scene.view().druid->masters.pop_back();
-    const auto verdict = [&](const char* name, const char* tier = "coordinator") {
-        return state(scene, tier, name, tier == std::string_view("agent") ? "m1" : "");
+    const auto verdict = [&](const char* name, Tier tier = Tier::coordinator) {
+        return state(scene, tier, name, tier == Tier::agent ? "m1" : "");
     };
     CHECK(verdict("NoStandby") == State::violated);
     scene.at(1s).redirects("m1", "m2");
@@ -108,9 +108,9 @@ TEST_CASE("an address that leads, but redirects to the leader, leads to several 
     scene.at(11s).leads_both("m1").redirects("m1", "m2");
     CHECK(verdict("NoStandby") == State::violated);  // it may not lead any more
     scene.at(12s).leads_both("m1");
-    CHECK(judged(scene, "coordinator", "LeaderNotInitialized", "m1").state == State::unknown);
+    CHECK(judged(scene, Tier::coordinator, "LeaderNotInitialized", "m1").state == State::unknown);
     CHECK(verdict("NoStandby") == State::unknown);
-    CHECK(verdict("AddressOfOthers", "agent") == State::violated);
+    CHECK(verdict("AddressOfOthers", Tier::agent) == State::violated);
 }
 
 }  // namespace test_addresses

@@ -13,9 +13,9 @@ using invariants::State;
 TEST_CASE("a Broker that answers 503 to readiness is not ready") {
     auto scene = healthy();
     scene.at(1s).broker_not_ready("b1");
-    CHECK(state(scene, "broker", "NotReady", "b1") == State::violated);
+    CHECK(state(scene, Tier::broker, "NotReady", "b1") == State::violated);
     scene.fails_broker("b1", Reason::refused);
-    CHECK(state(scene, "broker", "NotReady", "b1") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NotReady", "b1") == State::unknown);
 }
 
 TEST_CASE("a Broker that sees other servers than the leading Coordinator diverges") {
@@ -25,36 +25,36 @@ TEST_CASE("a Broker that sees other servers than the leading Coordinator diverge
             scene.answer(ServersSeen{{"h1:8083", "h3:8083"}}));
     };
     see_others(1s);
-    CHECK(state(scene, "broker", "ViewDiverges", "b2") == State::unknown);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::unknown);
     see_others(2s);
-    const auto verdict = judged(scene, "broker", "ViewDiverges", "b2");
+    const auto verdict = judged(scene, Tier::broker, "ViewDiverges", "b2");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text ==
           "Broker b2:8082 does not see h2:8083 and sees h3:8083 too, unlike the Coordinator.");
-    CHECK(state(scene, "broker", "ViewDiverges", "b1") == State::holds);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b1") == State::holds);
 }
 
 TEST_CASE("a Broker that knows no segments of a Historical that has some diverges") {
     auto scene = healthy();
     const std::vector<std::string> both{"h1:8083", "h2:8083"};
     scene.at(1s).broker("b2").servers.record(scene.answer(ServersSeen{both, {"h2:8083"}}));
-    const auto verdict = judged(scene, "broker", "ViewDiverges", "b2");
+    const auto verdict = judged(scene, Tier::broker, "ViewDiverges", "b2");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.hold == 5min);
     auto& settings = scene.broker("b2").settings;
     settings.record(scene.answer(cluster::BrokerSettings{.watches_all = false}));
-    CHECK(state(scene, "broker", "ViewDiverges", "b2") == State::holds);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::holds);
     settings.record(scene.failure<cluster::BrokerSettings>("b2", Reason::not_allowed));
-    CHECK(state(scene, "broker", "ViewDiverges", "b2") == State::unknown);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::unknown);
     settings.record(scene.answer(cluster::BrokerSettings{}));
-    CHECK(state(scene, "broker", "ViewDiverges", "b2") == State::violated);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::violated);
     scene.master("m1").servers.record(scene.answer(ServersSeen{both, {"h2:8083"}}));
-    CHECK(state(scene, "broker", "ViewDiverges", "b2") == State::holds);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::holds);
 }
 
 TEST_CASE("Brokers that are ready and silent to queries may only be busy for some seconds") {
     auto scene = healthy();
-    const auto none_serves = [&] { return judged(scene, "broker", "NoneServing"); };
+    const auto none_serves = [&] { return judged(scene, Tier::broker, "NoneServing"); };
     scene.at(5s);
     for (const auto* name : {"b1", "b2"}) {
         scene.broker(name).query.record(
@@ -75,13 +75,14 @@ TEST_CASE("Brokers that are ready and silent to queries may only be busy for som
 TEST_CASE("each service of Brokers is judged by itself") {
     auto scene = healthy();
     scene.broker("b1").service = "druid/broker-hot";
-    CHECK(state(scene, "broker", "NoRedundancy") == State::unknown);  // b2 may be of another one
-    CHECK(state(scene, "broker", "NoneServing") == State::holds);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") ==
+          State::unknown);  // b2 may be of another one
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::holds);
     scene.broker("b2").service = "druid/broker-cold";
-    CHECK(judged(scene, "broker", "NoRedundancy").text ==
+    CHECK(judged(scene, Tier::broker, "NoRedundancy").text ==
           "Only one Broker of druid/broker-hot serves. If it fails, Druid answers no queries.");
     scene.at(1s).fails_broker("b2", Reason::refused);
-    const auto verdict = judged(scene, "broker", "NoneServing");
+    const auto verdict = judged(scene, Tier::broker, "NoneServing");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("druid/broker-cold"));
 }
@@ -93,27 +94,27 @@ TEST_CASE("a dead Broker that never told its service may be the last one of it")
     third.ready.record(scene.at(1s).failure<bool>("b1", Reason::refused));
     scene.broker("b1").service = "druid/hot";
     scene.view().druid->routers.clear();
-    const auto none_serves = [&] { return judged(scene, "broker", "NoneServing"); };
+    const auto none_serves = [&] { return judged(scene, Tier::broker, "NoneServing"); };
 
     scene.broker("b2").service = "druid/hot";
     CHECK(none_serves().state == State::unknown);
     CHECK(none_serves().text == "b3:8082 does not tell its druid.service.");
-    CHECK(state(scene, "broker", "NoRedundancy") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::unknown);
     scene.broker("b2").service = "druid/cold";
     CHECK(none_serves().state == State::unknown);
-    CHECK(state(scene, "broker", "NoRedundancy") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::violated);
 
     // With Druid's own configuration files, all Brokers have one service.
     for (const auto* name : {"b1", "b2"}) scene.broker(name).service = "druid/broker";
     CHECK(none_serves().state == State::holds);
-    CHECK(state(scene, "broker", "NoRedundancy") == State::holds);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::holds);
 }
 
 TEST_CASE("a Router proves that a dead Broker was the last one of its service") {
     auto scene = healthy();
     scene.broker("b1").service = "druid/hot";
     scene.at(1s).fails_broker("b2", Reason::refused);
-    const auto none_serves = [&] { return judged(scene, "broker", "NoneServing"); };
+    const auto none_serves = [&] { return judged(scene, Tier::broker, "NoneServing"); };
     CHECK(none_serves().state == State::holds);  // the Router has other Brokers
     scene.router_knows("r1", {{"druid/hot", {"b1:8082"}}, {"druid/cold", {}}});
     CHECK(none_serves().state == State::violated);
@@ -128,9 +129,9 @@ TEST_CASE("a Router proves that a dead Broker was the last one of its service") 
 TEST_CASE("a Router tells of a service whose Brokers all died before the agent started") {
     auto scene = healthy();
     for (const auto* name : {"b1", "b2"}) scene.broker(name).service = "druid/hot";
-    CHECK(state(scene, "broker", "NoneServing") == State::holds);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::holds);
     scene.router_knows("r1", {{"druid/hot", {"b1:8082"}}, {"druid/cold", {}}});
-    const auto verdict = judged(scene, "broker", "NoneServing");
+    const auto verdict = judged(scene, Tier::broker, "NoneServing");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.hold == invariants::hang_hold);
     CHECK(verdict.text ==
@@ -146,14 +147,14 @@ TEST_CASE("without ZooKeeper, a process that replaces another is known up to 30 
     const auto look_at = [&](milliseconds at) {
         scene.at(at).leads_both("m1").broker_serves("b1");
         scene.fails_master("m2", Reason::refused).fails_broker("b2", Reason::refused);
-        const auto redundancy = state(scene, "broker", "NoRedundancy");
-        CHECK(state(scene, "coordinator", "NoStandby") == redundancy);
+        const auto redundancy = state(scene, Tier::broker, "NoRedundancy");
+        CHECK(state(scene, Tier::coordinator, "NoStandby") == redundancy);
         return redundancy;
     };
     CHECK(look_at(1s) == State::unknown);
     CHECK(look_at(30s) == State::unknown);
     CHECK(look_at(31s) == State::violated);
-    CHECK(state(scene, "broker", "NodeDown", "b2") == State::violated);
+    CHECK(state(scene, Tier::broker, "NodeDown", "b2") == State::violated);
 }
 
 TEST_CASE("all Brokers may have died before the agent started") {
@@ -161,7 +162,7 @@ TEST_CASE("all Brokers may have died before the agent started") {
     scene.view().druid->brokers.clear();
     scene.view().druid->balancers.clear();
     scene.view().druid->routers.clear();
-    const auto& row = *invariants::find({"broker", "NoneServing"});
+    const auto& row = *invariants::find({Tier::broker, "NoneServing"});
     const auto hear = [&](const std::vector<std::string>& kinds) {
         cluster::Announcements all{.read_through = Scene::node("zk1")};
         for (const auto& kind : kinds) {
@@ -189,9 +190,9 @@ TEST_CASE("a Broker of unknown service may serve for each of the others") {
     auto scene = healthy();
     scene.broker("b1").service = "druid/hot";
     scene.at(1s).fails_broker("b1", Reason::refused).broker_serves("b2");
-    CHECK(state(scene, "broker", "NoneServing") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
     scene.fails_broker("b2", Reason::refused);
-    CHECK(state(scene, "broker", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
 }
 
 TEST_CASE("an address that leads to several Brokers does not count as the only Broker") {
@@ -202,11 +203,11 @@ TEST_CASE("an address that leads to several Brokers does not count as the only B
     };
     scene.at(1s).broker_serves("b1");
     see_brokers({"b1:8082"});
-    CHECK(state(scene, "broker", "NoRedundancy") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::violated);
     see_brokers({"10.0.0.1:8082", "10.0.0.2:8082"});
-    CHECK(state(scene, "broker", "NoRedundancy") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::unknown);
     CHECK(!invariants::broker::fewest_serving(scene.view(), scene.now()));
-    CHECK(judged(scene, "agent", "TargetUnknown", "b1").text ==
+    CHECK(judged(scene, Tier::agent, "TargetUnknown", "b1").text ==
           "b1:8082 can be watched only in part: Druid has the Brokers 10.0.0.1:8082 and "
           "10.0.0.2:8082. Write the address of each in `brokers`, or set `discovery`.");
 }
@@ -217,7 +218,7 @@ TEST_CASE("a balancer leaves no Broker out that is of another service") {
     scene.broker("b2").service = "druid/broker-cold";
     for (int i = 1; i <= 20; ++i) scene.at(i * 15s).answers_through_balancer("b1");
     scene.broker_serves("b1").broker_serves("b2");
-    CHECK(state(scene, "balancer", "Skewed", "b2") == State::holds);
+    CHECK(state(scene, Tier::balancer, "Skewed", "b2") == State::holds);
 }
 
 TEST_CASE("a balancer that is frozen is down, and sends nothing to the dead") {
@@ -225,15 +226,15 @@ TEST_CASE("a balancer that is frozen is down, and sends nothing to the dead") {
     for (int i = 1; i <= 3; ++i) scene.at(i * 1s).passes_balancer();
     for (int i = 4; i <= 8; ++i) scene.at(i * 1s).fails_balancer(Reason::timed_out);
     scene.broker_serves("b1");
-    CHECK(state(scene, "balancer", "Down", "lb") == State::violated);
-    CHECK(state(scene, "balancer", "RoutesToDead", "lb") == State::holds);
+    CHECK(state(scene, Tier::balancer, "Down", "lb") == State::violated);
+    CHECK(state(scene, Tier::balancer, "RoutesToDead", "lb") == State::holds);
 }
 
 TEST_CASE("without one leading Coordinator there is nothing to compare a Broker's view with") {
     auto scene = healthy();
     scene.at(1s).broker("b2").servers.record(scene.answer(ServersSeen{}));
     scene.denies("m1");
-    CHECK(state(scene, "broker", "ViewDiverges", "b2") == State::unknown);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::unknown);
 }
 
 TEST_CASE("one request that failed before a balancer froze does not blame it for a dead Broker") {
@@ -241,7 +242,7 @@ TEST_CASE("one request that failed before a balancer froze does not blame it for
     scene.at(1s).fails_balancer(Reason::unavailable);
     scene.at(2s).passes_balancer();
     for (int i = 3; i <= 6; ++i) scene.at(i * 1s).fails_balancer(Reason::timed_out);
-    CHECK(state(scene, "balancer", "RoutesToDead", "lb") == State::holds);
+    CHECK(state(scene, Tier::balancer, "RoutesToDead", "lb") == State::holds);
 }
 
 TEST_CASE("a balancer that loses every second request routes to a dead Broker") {
@@ -250,11 +251,11 @@ TEST_CASE("a balancer that loses every second request routes to a dead Broker") 
         scene.at(i * 2s).fails_balancer(Reason::unavailable);
         scene.at(i * 2s + 1s).passes_balancer();
     }
-    const auto verdict = judged(scene, "balancer", "RoutesToDead", "lb");
+    const auto verdict = judged(scene, Tier::balancer, "RoutesToDead", "lb");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("2 of the last 5 requests through it failed"));
     scene.at(9s).passes_balancer();
-    CHECK(state(scene, "balancer", "RoutesToDead", "lb") == State::holds);
+    CHECK(state(scene, Tier::balancer, "RoutesToDead", "lb") == State::holds);
 }
 
 TEST_CASE("a balancer that passed one request long ago does not route to the dead") {
@@ -262,13 +263,13 @@ TEST_CASE("a balancer that passed one request long ago does not route to the dea
     for (int i = 1; i <= 2; ++i) scene.at(i * 1s).fails_balancer(Reason::unavailable);
     scene.at(3s).passes_balancer();
     for (int i = 4; i <= 10; ++i) scene.at(i * 1s).fails_balancer(Reason::timed_out);
-    CHECK(state(scene, "balancer", "RoutesToDead", "lb") == State::holds);
+    CHECK(state(scene, Tier::balancer, "RoutesToDead", "lb") == State::holds);
 }
 
 TEST_CASE("a balancer that passes nothing is down, and does not merely route to the dead") {
     auto scene = healthy();
     for (int i = 1; i <= 20; ++i) scene.at(i * 1s).fails_balancer(Reason::refused);
-    const auto verdict = judged(scene, "balancer", "RoutesToDead", "lb");
+    const auto verdict = judged(scene, Tier::balancer, "RoutesToDead", "lb");
     CHECK(verdict.state == State::unknown);
     CHECK(verdict.ends_alert);
 }
@@ -276,23 +277,23 @@ TEST_CASE("a balancer that passes nothing is down, and does not merely route to 
 TEST_CASE("a ready Broker that gave none of twenty answers is left out") {
     auto scene = healthy();
     for (int i = 1; i <= 20; ++i) {
-        CHECK(state(scene, "balancer", "Skewed", "b2") == State::holds);
+        CHECK(state(scene, Tier::balancer, "Skewed", "b2") == State::holds);
         scene.at(i * 15s).answers_through_balancer("b1");
     }
     scene.broker_serves("b1").broker_serves("b2");
-    const auto verdict = judged(scene, "balancer", "Skewed", "b2");
+    const auto verdict = judged(scene, Tier::balancer, "Skewed", "b2");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.node == Scene::node("b2"));
-    CHECK(state(scene, "balancer", "Skewed", "b1") == State::holds);
+    CHECK(state(scene, Tier::balancer, "Skewed", "b1") == State::holds);
     scene.fails_broker("b2", Reason::refused);
-    CHECK(state(scene, "balancer", "Skewed", "b2") == State::holds);
+    CHECK(state(scene, Tier::balancer, "Skewed", "b2") == State::holds);
 }
 
 TEST_CASE("Brokers that answer by names that nobody knows tell nothing about the shares") {
     auto scene = healthy();
     auto& balancer = scene.view().druid->balancers.front();
     const auto is_judged = [&] {
-        const auto* row = invariants::find({"balancer", "Skewed"});
+        const auto* row = invariants::find({Tier::balancer, "Skewed"});
         return !row->evaluate(scene.view(), scene.now()).empty();
     };
     CHECK(is_judged());
@@ -310,39 +311,39 @@ TEST_CASE("one balancer at one address is a single point, unless another is list
     auto scene = healthy();
     auto& balancers = scene.view().druid->balancers;
     balancers.front().addresses = 1;
-    CHECK(state(scene, "balancer", "SinglePoint") == State::violated);
+    CHECK(state(scene, Tier::balancer, "SinglePoint") == State::violated);
     balancers.front().addresses.reset();
-    CHECK(state(scene, "balancer", "SinglePoint") == State::unknown);
+    CHECK(state(scene, Tier::balancer, "SinglePoint") == State::unknown);
     balancers.push_back(balancers.front());
-    CHECK(state(scene, "balancer", "SinglePoint") == State::holds);
+    CHECK(state(scene, Tier::balancer, "SinglePoint") == State::holds);
 }
 
 TEST_CASE("a Router is down if its host refuses, or if Druid has lost it, too") {
     auto scene = healthy();
     scene.at(1s).fails_router("r1", Reason::refused);
-    CHECK(state(scene, "router", "NodeDown", "r1") == State::violated);
+    CHECK(state(scene, Tier::router, "NodeDown", "r1") == State::violated);
     scene.at(2s).fails_router("r1", Reason::timed_out);
-    CHECK(state(scene, "router", "NodeDown", "r1") == State::unknown);
+    CHECK(state(scene, Tier::router, "NodeDown", "r1") == State::unknown);
     scene.announces({"m1", "m2", "b1", "b2"});
-    CHECK(state(scene, "router", "NodeDown", "r1") == State::violated);
+    CHECK(state(scene, Tier::router, "NodeDown", "r1") == State::violated);
     scene.at(3s).fails_router("r1", Reason::reset);
-    CHECK(state(scene, "router", "NodeDown", "r1") == State::unknown);
+    CHECK(state(scene, Tier::router, "NodeDown", "r1") == State::unknown);
 }
 
 TEST_CASE("a Router that knows no leader, or one that denies or does not answer, leads nowhere") {
     auto scene = healthy();
     scene.at(1s).routes_to_leader("r1", Role::overlord, false);
-    const auto verdict = judged(scene, "router", "NoLeaderRoute", "r1");
+    const auto verdict = judged(scene, Tier::router, "NoLeaderRoute", "r1");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text == "Router r1:8888 does not reach the leading Overlord.");
     CHECK(verdict.hold == 35s);  // a failover takes up to 30 s by default
     scene.view().failover_budget = 11s;
-    CHECK(judged(scene, "router", "NoLeaderRoute", "r1").hold == 30s);
+    CHECK(judged(scene, Tier::router, "NoLeaderRoute", "r1").hold == 30s);
     scene.routes_to_leader("r1", Role::overlord, true)
         .fails_route("r1", Role::coordinator, Reason::unavailable);
-    CHECK(state(scene, "router", "NoLeaderRoute", "r1") == State::violated);
+    CHECK(state(scene, Tier::router, "NoLeaderRoute", "r1") == State::violated);
     scene.fails_route("r1", Role::coordinator, Reason::timed_out);
-    CHECK(state(scene, "router", "NoLeaderRoute", "r1") == State::unknown);
+    CHECK(state(scene, Tier::router, "NoLeaderRoute", "r1") == State::unknown);
 }
 
 TEST_CASE("of a Router that forwards nothing no route is judged, nor is it missed") {
@@ -350,9 +351,10 @@ TEST_CASE("of a Router that forwards nothing no route is judged, nor is it misse
     for (const auto role : cluster::both_roles) {
         scene.fails_route("r1", role, Reason::not_allowed);
     }
-    CHECK(
-        invariants::find({"router", "NoLeaderRoute"})->evaluate(scene.view(), scene.now()).empty());
-    CHECK(state(scene, "agent", "TargetUnknown", "r1") == State::holds);
+    CHECK(invariants::find({Tier::router, "NoLeaderRoute"})
+              ->evaluate(scene.view(), scene.now())
+              .empty());
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "r1") == State::holds);
 }
 
 TEST_CASE("a balancer is not down because the Brokers behind it are") {
@@ -362,7 +364,7 @@ TEST_CASE("a balancer is not down because the Brokers behind it are") {
     scene.view().druid->balancers.front().answerers.clear();
     scene.answers_through_balancer("b2");
     scene.at(1s).fails_broker("b2", Reason::refused).fails_balancer(Reason::unavailable);
-    CHECK(state(scene, "balancer", "Down", "lb") == State::unknown);
+    CHECK(state(scene, Tier::balancer, "Down", "lb") == State::unknown);
 }
 
 TEST_CASE("a balancer that keeps the agent on a Broker that hangs is not down for a minute") {
@@ -371,7 +373,7 @@ TEST_CASE("a balancer that keeps the agent on a Broker that hangs is not down fo
     const auto lose_b1_at = [&](seconds when) {
         scene.at(when).fails_broker("b1", Reason::timed_out).broker_serves("b2");
         scene.fails_balancer(Reason::timed_out);
-        return state(scene, "balancer", "Down", "lb");
+        return state(scene, Tier::balancer, "Down", "lb");
     };
     balancer.answerers.clear();
     scene.answers_through_balancer("b1").answers_through_balancer("b1");
@@ -381,7 +383,7 @@ TEST_CASE("a balancer that keeps the agent on a Broker that hangs is not down fo
     scene.answers_through_balancer("b1");
     CHECK(lose_b1_at(70s) == State::unknown);
     scene.broker_serves("b1");  // so the Broker is not the reason
-    CHECK(state(scene, "balancer", "Down", "lb") == State::violated);
+    CHECK(state(scene, Tier::balancer, "Down", "lb") == State::violated);
     scene.answers_through_balancer("b2");  // it does not keep the agent on one Broker
     CHECK(lose_b1_at(71s) == State::violated);
 }
@@ -395,7 +397,7 @@ TEST_CASE("of ten Brokers, one may be missed for longer") {
     }
     for (int i = 1; i <= 20; ++i) scene.at(i * 16s).answers_through_balancer("b2");
     scene.broker_serves("b1").broker_serves("b2");
-    CHECK(judged(scene, "balancer", "Skewed", "b1").hold == 2240s);
+    CHECK(judged(scene, Tier::balancer, "Skewed", "b1").hold == 2240s);
 }
 
 TEST_CASE("Historicals that restart one after the other let no view diverge") {
@@ -403,10 +405,10 @@ TEST_CASE("Historicals that restart one after the other let no view diverge") {
     scene.sees_servers({"h1:8083", "h2:8083", "h3:8083"});
     scene.at(15s).leads("m1").master("m1").servers.record(
         scene.answer(ServersSeen{{"h2:8083", "h3:8083"}}));
-    CHECK(state(scene, "broker", "ViewDiverges", "b1") == State::unknown);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b1") == State::unknown);
     scene.at(30s).leads("m1").broker("b1").servers.record(
         scene.answer(ServersSeen{{"h1:8083", "h3:8083"}}));
-    CHECK(state(scene, "broker", "ViewDiverges", "b1") == State::unknown);
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b1") == State::unknown);
 }
 
 }  // namespace test_brokers_and_routers

@@ -71,8 +71,9 @@ TEST_CASE("no row holds or vanishes without an answer that the agent can use") {
     Scene well;
     well.all_is_well();
     // A refusal proves that a node can be reached, and that a database runs.
-    const std::set<invariants::InvariantId> of_reach{
-        {"cluster", "Unreachable"}, {"agent", "TargetUnknown"}, {"metadata", "NodeDown"}};
+    const std::set<invariants::InvariantId> of_reach{{Tier::cluster, "Unreachable"},
+                                                     {Tier::agent, "TargetUnknown"},
+                                                     {Tier::metadata, "NodeDown"}};
     for (const auto& row : invariants::catalog()) {
         CAPTURE(row.id.tier, row.id.name, reason ? name_of(*reason) : "not asked");
         const auto verdicts = row.evaluate(scene.view(), scene.now());
@@ -102,9 +103,9 @@ TEST_CASE("of what a cluster does not have, nothing is said") {
     scene.view().zookeeper.reset();
     for (const auto& row : invariants::catalog()) {
         CAPTURE(row.id.tier, row.id.name);
-        const bool absent = row.id.tier == "broker" || row.id.tier == "master" ||
-                            row.id.tier == "coordinator" || row.id.tier == "overlord" ||
-                            row.id.tier == "zookeeper" || row.id.name == "EndpointNotPrimary";
+        const bool absent = row.id.tier == Tier::broker || row.id.tier == Tier::master ||
+                            row.id.tier == Tier::coordinator || row.id.tier == Tier::overlord ||
+                            row.id.tier == Tier::zookeeper || row.id.name == "EndpointNotPrimary";
         if (absent) CHECK(row.evaluate(scene.view(), scene.now()).empty());
     }
 }

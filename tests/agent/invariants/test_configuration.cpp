@@ -27,14 +27,14 @@ void leave_latch(Scene& scene) {
     }
 }
 
-State diverges(const Scene& scene) { return state(scene, "master", "ConfigurationDiverges"); }
+State diverges(const Scene& scene) { return state(scene, Tier::master, "ConfigurationDiverges"); }
 
 }  // namespace
 
 TEST_CASE("masters on different metadata stores are named with the property") {
     const auto scene =
         with_m2([](auto& told) { told.connect_uri = "jdbc:postgresql://pg-other:5432/druid"; });
-    const auto verdict = judged(scene, "master", "ConfigurationDiverges");
+    const auto verdict = judged(scene, Tier::master, "ConfigurationDiverges");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text ==
           "Masters have different values of druid.metadata.storage.connector.connectURI, so they "
@@ -48,10 +48,10 @@ TEST_CASE("different configurations are reported within seconds if both masters 
     auto scene = with_m2([](auto& told) { told.base_path = "/apart"; });
     leave_latch(scene);
     CHECK(diverges(scene) == State::violated);
-    CHECK(!judged(scene, "master", "ConfigurationDiverges").hold);
+    CHECK(!judged(scene, Tier::master, "ConfigurationDiverges").hold);
     scene.at(2s).leads_both("m2");
     scene.at(3s).names_leader("m1", "m1").names_leader("m2", "m2");
-    CHECK(judged(scene, "master", "ConfigurationDiverges").hold == 5s);
+    CHECK(judged(scene, Tier::master, "ConfigurationDiverges").hold == 5s);
 }
 
 TEST_CASE("two leaders that name the same master use one ZooKeeper, whatever they call it") {

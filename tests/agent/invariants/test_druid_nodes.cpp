@@ -9,29 +9,29 @@ using invariants::State;
 TEST_CASE("a refused master is down, and all of them are none serving") {
     auto scene = healthy();
     scene.at(1s).fails_master("m1", Reason::refused);
-    CHECK(state(scene, "master", "NodeDown", "m1") == State::violated);
-    CHECK(state(scene, "master", "NoneServing") == State::holds);
+    CHECK(state(scene, Tier::master, "NodeDown", "m1") == State::violated);
+    CHECK(state(scene, Tier::master, "NoneServing") == State::holds);
     scene.fails_master("m2", Reason::refused);
-    CHECK(state(scene, "master", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
 }
 
 TEST_CASE("while the announcements can't be read, it is not known whether there is a master") {
     auto scene = healthy();
     scene.view().druid->masters.clear();
-    CHECK(state(scene, "master", "NoneFound") == State::violated);
+    CHECK(state(scene, Tier::master, "NoneFound") == State::violated);
     auto& announcements = scene.at(10min).view().zookeeper->announcements;
     announcements.record(scene.failure<cluster::Announcements>("zk1", Reason::timed_out));
-    CHECK(state(scene, "master", "NoneFound") == State::unknown);
+    CHECK(state(scene, Tier::master, "NoneFound") == State::unknown);
 }
 
 TEST_CASE("a silent node is down once its announcement is gone") {
     auto scene = healthy();
     scene.at(1s).fails_broker("b1", Reason::timed_out).fails_master("m2", Reason::timed_out);
-    CHECK(state(scene, "broker", "NodeDown", "b1") == State::unknown);
-    CHECK(state(scene, "master", "NodeDown", "m2") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::unknown);
+    CHECK(state(scene, Tier::master, "NodeDown", "m2") == State::unknown);
     scene.announces({"m1", "b2"});
-    CHECK(state(scene, "broker", "NodeDown", "b1") == State::violated);
-    CHECK(state(scene, "master", "NodeDown", "m2") == State::violated);
+    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::violated);
+    CHECK(state(scene, Tier::master, "NodeDown", "m2") == State::violated);
 }
 
 TEST_CASE("without ZooKeeper, silent nodes are down once the Coordinator does not list them") {
@@ -41,15 +41,15 @@ TEST_CASE("without ZooKeeper, silent nodes are down once the Coordinator does no
     for (const auto* name : {"b1", "b2"}) {
         scene.fails_broker(name, Reason::timed_out).broker(name).was_announced = true;
     }
-    CHECK(state(scene, "broker", "NodeDown", "b1") == State::unknown);
-    CHECK(state(scene, "broker", "NoneServing") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
     for (const auto* name : {"b1", "b2"}) scene.broker(name).unannounced_since = scene.now();
     scene.master("m2").unannounced_since = scene.now();
-    CHECK(state(scene, "broker", "NodeDown", "b1") == State::violated);
-    CHECK(state(scene, "broker", "NoneServing") == State::violated);
-    CHECK(state(scene, "master", "NodeDown", "m2") == State::unknown);  // no list ever named it
+    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::master, "NodeDown", "m2") == State::unknown);  // no list ever named it
     scene.master("m2").configured = false;
-    CHECK(state(scene, "master", "NodeDown", "m2") == State::violated);
+    CHECK(state(scene, Tier::master, "NodeDown", "m2") == State::violated);
 }
 
 TEST_CASE("a process that ended normally is not down, one that crashed is") {
@@ -60,87 +60,87 @@ TEST_CASE("a process that ended normally is not down, one that crashed is") {
     const auto unannounced_at = [&](milliseconds when) {
         scene.broker("b2").unannounced_since = scene.at(when).now();
         scene.fails_broker("b2", Reason::refused).broker_serves("b1");
-        return state(scene, "broker", "NodeDown", "b2");
+        return state(scene, Tier::broker, "NodeDown", "b2");
     };
     CHECK(unannounced_at(59s) == State::holds);     // it removed its announcement first
     CHECK(unannounced_at(65s) == State::holds);     // the Coordinator's list came 5 s later
     CHECK(unannounced_at(80s) == State::violated);  // its session with ZooKeeper timed out
     CHECK(unannounced_at(59s) == State::holds);
-    CHECK(state(scene, "broker", "NoRedundancy") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::violated);
 
     SECTION("a Broker that is in the configuration is missed") {
         scene.broker("b2").configured = true;
-        CHECK(state(scene, "broker", "NodeDown", "b2") == State::violated);
+        CHECK(state(scene, Tier::broker, "NodeDown", "b2") == State::violated);
     }
     SECTION("DNS also drops the address of a pod that crashed") {
         scene.broker("b2").service.clear();
-        CHECK(state(scene, "broker", "NodeDown", "b2") == State::violated);
+        CHECK(state(scene, Tier::broker, "NodeDown", "b2") == State::violated);
     }
     SECTION("a process that lost its session long before did not end normally") {
         scene.broker("b2").unannounced_since = scene.now() - 10min;
-        CHECK(state(scene, "broker", "NodeDown", "b2") == State::violated);
+        CHECK(state(scene, Tier::broker, "NodeDown", "b2") == State::violated);
     }
 }
 
 TEST_CASE("a node that never was announced by the configured name is not gone") {
     Scene scene;
     scene.at(1s).announces({"m1"}).fails_broker("b1", Reason::timed_out);
-    CHECK(state(scene, "broker", "NodeDown", "b1") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::unknown);
 }
 
 TEST_CASE("a rejected connection is not down") {
     auto scene = healthy();
     scene.at(1s).fails_master("m1", Reason::reset).announces({});
-    CHECK(state(scene, "master", "NodeDown", "m1") == State::unknown);
+    CHECK(state(scene, Tier::master, "NodeDown", "m1") == State::unknown);
 }
 
 TEST_CASE("one serving Broker is no redundancy, none is none serving") {
     auto scene = healthy();
     scene.at(1s).fails_broker("b1", Reason::refused);
-    CHECK(state(scene, "broker", "NoRedundancy") == State::violated);
-    CHECK(state(scene, "broker", "NoneServing") == State::holds);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::holds);
     scene.broker_not_ready("b2");
-    CHECK(state(scene, "broker", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
 }
 
 TEST_CASE("one Broker may be several until the agent was told which Brokers there are") {
     auto scene = healthy();
     scene.at(1s).fails_broker("b1", Reason::refused);
     scene.view().druid->knows_all_masters = false;
-    CHECK(state(scene, "broker", "NoRedundancy") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::unknown);
     scene.broker_not_ready("b2");
-    CHECK(state(scene, "broker", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
 }
 
 TEST_CASE("a silent Broker may serve") {
     auto scene = healthy();
     scene.at(1s).fails_broker("b1", Reason::refused).fails_broker("b2", Reason::timed_out);
-    CHECK(state(scene, "broker", "NoneServing") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
 }
 
 TEST_CASE("a ready Broker that fails a query is told apart from one that is down") {
     auto scene = healthy();
     scene.at(1s).fails_query("b1", Reason::unavailable);
-    CHECK(state(scene, "broker", "QueryFails", "b1") == State::violated);
-    CHECK(state(scene, "broker", "NoRedundancy") == State::violated);
+    CHECK(state(scene, Tier::broker, "QueryFails", "b1") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::violated);
     scene.at(2s).fails_broker("b1", Reason::refused);
-    CHECK(state(scene, "broker", "QueryFails", "b1") == State::unknown);
+    CHECK(state(scene, Tier::broker, "QueryFails", "b1") == State::unknown);
 }
 
 TEST_CASE("a Broker that may have fallen silent for the agent only may serve") {
     auto scene = healthy();
     scene.at(1s).fails_query("b1", Reason::timed_out);
-    CHECK(state(scene, "broker", "NoRedundancy") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::unknown);
     scene.at(2s).broker("b1").ready.record(scene.answer(true));
-    CHECK(state(scene, "broker", "NoRedundancy") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::violated);
 }
 
 TEST_CASE("Brokers that are too busy for one more query serve") {
     auto scene = healthy();
     scene.at(1s).fails_query("b1", Reason::exhausted).fails_query("b2", Reason::exhausted);
-    CHECK(state(scene, "broker", "QueryFails", "b1") == State::violated);
-    CHECK(state(scene, "broker", "NoneServing") == State::holds);
-    CHECK(state(scene, "broker", "NoRedundancy") == State::holds);
+    CHECK(state(scene, Tier::broker, "QueryFails", "b1") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::holds);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::holds);
 }
 
 TEST_CASE("a query that needs a password leaves the Broker unknown") {
@@ -148,17 +148,17 @@ TEST_CASE("a query that needs a password leaves the Broker unknown") {
     scene.at(1s)
         .fails_query("b1", Reason::authentication)
         .fails_query("b2", Reason::authentication);
-    CHECK(state(scene, "broker", "NoneServing") == State::unknown);
-    CHECK(state(scene, "broker", "QueryFails", "b1") == State::unknown);
-    CHECK(state(scene, "agent", "TargetUnknown", "b1") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
+    CHECK(state(scene, Tier::broker, "QueryFails", "b1") == State::unknown);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "b1") == State::violated);
 }
 
 TEST_CASE("the balancer is judged only while Brokers serve") {
     auto scene = healthy();
     scene.at(1s).fails_balancer(Reason::refused);
-    CHECK(state(scene, "balancer", "Down", "lb") == State::violated);
+    CHECK(state(scene, Tier::balancer, "Down", "lb") == State::violated);
     scene.fails_broker("b1", Reason::refused).fails_broker("b2", Reason::refused);
-    CHECK(state(scene, "balancer", "Down", "lb") == State::unknown);
+    CHECK(state(scene, Tier::balancer, "Down", "lb") == State::unknown);
 }
 
 TEST_CASE("a cluster of which nothing answers is unreachable, one refusal is an answer") {
@@ -168,9 +168,9 @@ TEST_CASE("a cluster of which nothing answers is unreachable, one refusal is an 
         scene.fails_session(zk, Reason::timed_out).fails_ruok(zk, Reason::timed_out);
     scene.fails_database("pg1", Reason::timed_out).fails_database("pg2", Reason::unreachable);
     scene.fails_master("m1", Reason::timed_out).fails_broker("b1", Reason::timed_out);
-    CHECK(state(scene, "cluster", "Unreachable") == State::violated);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::violated);
     scene.fails_master("m2", Reason::refused);
-    CHECK(state(scene, "cluster", "Unreachable") == State::holds);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::holds);
 }
 
 TEST_CASE("a node that answers one question while another hangs is no silent one") {
@@ -181,7 +181,7 @@ TEST_CASE("a node that answers one question while another hangs is no silent one
     hung.answer = std::unexpected(Failure{Reason::timed_out, "new session", "zk1:2181", ""});
     scene.view().zookeeper->members[0].new_session.record(hung);
     scene.at(3s);
-    CHECK(state(scene, "cluster", "Unreachable") == State::holds);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::holds);
 }
 
 TEST_CASE("what was answered before the way was gone reaches nobody now") {
@@ -193,7 +193,7 @@ TEST_CASE("what was answered before the way was gone reaches nobody now") {
     for (const auto* master : {"m1", "m2"}) scene.fails_master(master, Reason::timed_out);
     for (const auto* broker : {"b1", "b2"}) scene.fails_broker(broker, Reason::timed_out);
     scene.fails_router("r1", Reason::timed_out);
-    CHECK(state(scene, "cluster", "Unreachable") == State::violated);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::violated);
 }
 
 }  // namespace test_druid_nodes

@@ -8,11 +8,11 @@ using namespace druidwatch::test;
 
 namespace {
 
-std::optional<int> of(const Scene& scene, std::string_view tier) {
+std::optional<int> of(const Scene& scene, Tier tier) {
     for (const auto& entry : invariants::headroom(scene.view(), scene.now())) {
         if (entry.tier == tier) return entry.nodes;
     }
-    FAIL("no tier " << tier);
+    FAIL("no tier " << name_of(tier));
     return {};
 }
 
@@ -21,11 +21,12 @@ std::optional<int> of(const Scene& scene, std::string_view tier) {
 TEST_CASE("a healthy cluster can lose one more of each doubled tier") {
     Scene scene;
     scene.at(1s).all_is_well();
-    for (const auto* tier : {"zookeeper", "metadata", "coordinator", "overlord", "broker"}) {
+    for (const auto tier :
+         {Tier::zookeeper, Tier::metadata, Tier::coordinator, Tier::overlord, Tier::broker}) {
         CAPTURE(tier);
         CHECK(of(scene, tier) == 1);
     }
-    CHECK(of(scene, "balancer") == 0);
+    CHECK(of(scene, Tier::balancer) == 0);
     CHECK(invariants::lowest(invariants::headroom(scene.view(), scene.now())) == 0);
 }
 
@@ -33,8 +34,8 @@ TEST_CASE("headroom is unknown until the agent was told which processes there ar
     Scene scene;
     scene.at(1s).all_is_well();
     scene.view().druid->knows_all_masters = false;
-    CHECK(!of(scene, "broker"));
-    CHECK(!of(scene, "coordinator"));
+    CHECK(!of(scene, Tier::broker));
+    CHECK(!of(scene, Tier::coordinator));
 }
 
 TEST_CASE("the Brokers of the smallest service decide how many may fail") {
@@ -44,9 +45,9 @@ TEST_CASE("the Brokers of the smallest service decide how many may fail") {
     scene.broker("b1").service = "druid/broker";
     scene.broker("b2").service = "druid/cold";
     for (const auto* name : {"b1", "b1", "b2"}) brokers.push_back(scene.broker(name));
-    CHECK(of(scene, "broker") == 1);
+    CHECK(of(scene, Tier::broker) == 1);
     brokers.pop_back();
-    CHECK(of(scene, "broker") == 0);
+    CHECK(of(scene, Tier::broker) == 0);
 }
 
 TEST_CASE("headroom is unknown where a node does not say, negative where the tier has stopped") {
@@ -56,10 +57,10 @@ TEST_CASE("headroom is unknown where a node does not say, negative where the tie
         .fails_broker("b1", Reason::timed_out)
         .fails_master("m1", Reason::refused)
         .fails_master("m2", Reason::refused);
-    CHECK(!of(scene, "broker"));
-    CHECK(of(scene, "coordinator") == -1);
+    CHECK(!of(scene, Tier::broker));
+    CHECK(of(scene, Tier::coordinator) == -1);
     scene.fails_database("pg1", Reason::refused).is_standby("pg2", 1, "");
-    CHECK(of(scene, "metadata") == -1);
+    CHECK(of(scene, Tier::metadata) == -1);
 }
 
 TEST_CASE("a role has not stopped if a master leads that is not watched") {
@@ -67,9 +68,9 @@ TEST_CASE("a role has not stopped if a master leads that is not watched") {
     scene.at(1s).all_is_well();
     scene.view().zookeeper.reset();
     scene.view().druid->masters.pop_front();  // a Service of Kubernetes leads to m2
-    CHECK(!of(scene, "coordinator"));
+    CHECK(!of(scene, Tier::coordinator));
     scene.names_leader_at("m2", "");
-    CHECK(of(scene, "coordinator") == -1);
+    CHECK(of(scene, Tier::coordinator) == -1);
 }
 
 TEST_CASE("without any Broker, their tier has stopped") {
@@ -78,7 +79,7 @@ TEST_CASE("without any Broker, their tier has stopped") {
     scene.at(2s).fails_balancer(Reason::refused).fails_router("r1", Reason::refused);
     scene.view().zookeeper->record_announcements(scene.answer(cluster::Announcements{
         {{.role = "HISTORICAL", .host = "h1", .plaintext_port = 8083}}, Scene::node("zk1")}));
-    CHECK(of(scene, "broker") == -1);
+    CHECK(of(scene, Tier::broker) == -1);
 }
 
 TEST_CASE("a group of databases can lose members only as long as most of them are left") {
@@ -94,7 +95,7 @@ TEST_CASE("a group of databases can lose members only as long as most of them ar
                                                                     .quorum = true,
                                                                     .multi_primary = true}};
         scene.says_database("pg1", member).says_database("pg2", member);
-        return of(scene, "metadata");
+        return of(scene, Tier::metadata);
     };
     CHECK(with_members(3, 3) == 1);
     CHECK(with_members(2, 2) == 0);
@@ -109,12 +110,12 @@ TEST_CASE("an ensemble that is silent to us may serve others, one that refuses h
         scene.fails_session(zk, Reason::timed_out).fails_ruok(zk, Reason::timed_out);
         scene.fails_state(zk, Reason::timed_out);
     }
-    CHECK(!of(scene, "zookeeper"));
+    CHECK(!of(scene, Tier::zookeeper));
     scene.at(3s);
     for (const auto* zk : {"zk1", "zk2", "zk3"}) {
         scene.fails_session(zk, Reason::refused).fails_ruok(zk, Reason::refused);
     }
-    CHECK(of(scene, "zookeeper") == -2);
+    CHECK(of(scene, Tier::zookeeper) == -2);
 }
 
 }  // namespace test_headroom

@@ -52,7 +52,8 @@ States states(Scene& scene) {
     }
     note_lost_hosts(view, now);
     States all;
-    for (const auto* tier : {"zookeeper", "metadata", "master", "broker", "router"}) {
+    for (const auto tier :
+         {Tier::zookeeper, Tier::metadata, Tier::master, Tier::broker, Tier::router}) {
         for (const auto& verdict : host_down(view, tier, now)) all[verdict.node] = verdict.state;
     }
     return all;
@@ -124,7 +125,7 @@ TEST_CASE("a lost host is told for each node there, and for no other") {
                                   {"node2:5432", State::violated},
                                   {"node2:8081", State::violated},
                                   {"node2:8082", State::violated}});
-    const auto verdicts = host_down(scene.view(), "zookeeper", scene.instant().mono);
+    const auto verdicts = host_down(scene.view(), Tier::zookeeper, scene.instant().mono);
     REQUIRE(verdicts.size() == 1);
     CHECK(verdicts[0].text ==
           "node2:2181 is down, like every watched node on the host node2. Check the host first.");

@@ -21,7 +21,7 @@ using Complaints = std::set<std::string>;
 Complaints complaints(const Scene& scene) {
     Complaints names;
     for (const auto& row : invariants::catalog()) {
-        const bool is_of_store = row.id.tier == "metadata";
+        const bool is_of_store = row.id.tier == Tier::metadata;
         if (!is_of_store && row.id.name != "TargetUnknown") continue;
         for (const auto& verdict : row.evaluate(scene.view(), scene.now())) {
             const bool complains =

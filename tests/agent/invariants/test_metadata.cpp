@@ -9,7 +9,7 @@ using invariants::State;
 namespace {
 
 State pg(const Scene& scene, std::string_view name, const std::string& node = {}) {
-    return state(scene, "metadata", name, node);
+    return state(scene, Tier::metadata, name, node);
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ TEST_CASE("a silent primary is unknown until its standby has lost it, too") {
     scene.at(2s).is_standby("pg2", 0x3000000, "");
     CHECK(pg(scene, "NoPrimary") == State::violated);
     CHECK(pg(scene, "NodeDown", "pg1") == State::violated);
-    CHECK(judged(scene, "metadata", "NodeDown", "pg1")
+    CHECK(judged(scene, Tier::metadata, "NodeDown", "pg1")
               .evidence.back()
               .said.contains("not receiving"));
 }
@@ -99,7 +99,7 @@ TEST_CASE("a standby that starts up for ever can't be promoted, and is not calle
     };
     says(1s, "the database system is starting up", false);
     CHECK(pg(scene, "NodeDown", "pg2") == State::holds);
-    const auto verdict = judged(scene, "metadata", "NoFailoverCandidate");
+    const auto verdict = judged(scene, Tier::metadata, "NoFailoverCandidate");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("pg2:5432 is starting up"));
     says(179s, "the database system is not yet accepting connections", true);
@@ -115,7 +115,7 @@ TEST_CASE("a standby that starts up for ever can't be promoted, and is not calle
 TEST_CASE("after a failover of two nodes, the lost one is named") {
     auto scene = healthy();
     scene.at(1s).fails_database("pg1", Reason::refused).is_primary("pg2", 0x4000000, 2);
-    const auto verdict = judged(scene, "metadata", "NoFailoverCandidate");
+    const auto verdict = judged(scene, Tier::metadata, "NoFailoverCandidate");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text == "pg1:5432 does not answer, and no other node is a standby.");
 }
@@ -143,9 +143,9 @@ TEST_CASE("a silent standby may be the primary if the old primary streams a newe
 TEST_CASE("the advice for a provider's failover is only given for a single node") {
     auto scene = healthy();
     scene.at(1s).is_primary("pg1").is_primary("pg2");
-    CHECK(!judged(scene, "metadata", "NoFailoverCandidate").text.contains("provider"));
+    CHECK(!judged(scene, Tier::metadata, "NoFailoverCandidate").text.contains("provider"));
     scene.view().metadata->nodes.pop_back();
-    CHECK(judged(scene, "metadata", "NoFailoverCandidate").text.contains("provider"));
+    CHECK(judged(scene, Tier::metadata, "NoFailoverCandidate").text.contains("provider"));
 }
 
 TEST_CASE("two writable nodes of one database are a split brain once the first is heard again") {
@@ -154,7 +154,8 @@ TEST_CASE("two writable nodes of one database are a split brain once the first i
     CHECK(pg(scene, "SplitBrain") == State::unknown);
     scene.at(2s).is_primary("pg1");
     CHECK(pg(scene, "SplitBrain") == State::violated);
-    CHECK(judged(scene, "metadata", "SplitBrain").evidence.back().said.contains("of database 7"));
+    CHECK(
+        judged(scene, Tier::metadata, "SplitBrain").evidence.back().said.contains("of database 7"));
 }
 
 TEST_CASE("a writable replica that may not show its replication is no second primary") {
@@ -171,7 +172,7 @@ TEST_CASE("a writable replica that may not show its replication is no second pri
         says("pg1", "");
         says("pg2", "the grant REPLICA MONITOR is missing");
     }
-    const auto verdict = judged(scene, "metadata", "SplitBrain");
+    const auto verdict = judged(scene, Tier::metadata, "SplitBrain");
     CHECK(verdict.state == State::unknown);
     CHECK(verdict.text.contains("REPLICA MONITOR"));
     says("pg2", "");
@@ -229,7 +230,7 @@ TEST_CASE("a standby that does not stream is broken, and no failover candidate")
     scene.at(1s).is_primary("pg1").is_standby("pg2", 0x3000000, "");
     CHECK(pg(scene, "ReplicationBroken", "pg2") == State::violated);
     CHECK(pg(scene, "NoFailoverCandidate") == State::violated);
-    CHECK(judged(scene, "metadata", "NoFailoverCandidate").text.find("does not stream") !=
+    CHECK(judged(scene, Tier::metadata, "NoFailoverCandidate").text.find("does not stream") !=
           std::string::npos);
 }
 
@@ -246,11 +247,11 @@ TEST_CASE("without a grant replication is unknown and says which") {
                                        .timeline = 1,
                                        .replayed = 1,
                                        .hidden = "grant pg_read_all_stats to the monitoring role"});
-    const auto verdict = judged(scene, "metadata", "ReplicationBroken", "pg2");
+    const auto verdict = judged(scene, Tier::metadata, "ReplicationBroken", "pg2");
     CHECK(verdict.state == State::unknown);
     CHECK(verdict.text.find("pg_read_all_stats") != std::string::npos);
     CHECK(pg(scene, "NoFailoverCandidate") == State::unknown);
-    CHECK(state(scene, "agent", "TargetUnknown", "pg2") == State::violated);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "pg2") == State::violated);
 }
 
 TEST_CASE("lag is judged by time and by bytes, severe at ten times the limit") {
@@ -412,7 +413,7 @@ TEST_CASE("of several hosts a driver may take the wrong one, or may only read th
     CHECK(judged_by(random, "pg1", "pg1") == State::holds);
     CHECK(judged_by(writes_only_on_first, "pg1", "pg2") == State::holds);
     CHECK(judged_by(writes_only_on_first, "dead", "pg1") == State::violated);
-    CHECK(judged(scene, "metadata", "EndpointNotPrimary").text.contains("failOverReadOnly"));
+    CHECK(judged(scene, Tier::metadata, "EndpointNotPrimary").text.contains("failOverReadOnly"));
     endpoint.hosts.front().state.record(
         {.asked = scene.instant(),
          .answered = scene.instant(),

@@ -18,7 +18,7 @@ const std::string uuid_b = "bbbbbbbb-bbbb-bbbb-bbbb-bbbbbbbbbbbb";
 const std::string uuid_c = "cccccccc-cccc-cccc-cccc-cccccccccccc";
 
 invariants::Verdict store(const Scene& scene, std::string_view name, const std::string& node = {}) {
-    return judged(scene, "metadata", name, node);
+    return judged(scene, Tier::metadata, name, node);
 }
 
 std::string evidence_of(const invariants::Verdict& verdict) {

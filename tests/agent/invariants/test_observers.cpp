@@ -53,21 +53,21 @@ State at_risk_without(Scene scene, const std::string& member) {
         .fails_session(member, Reason::refused)
         .fails_ruok(member, Reason::refused)
         .fails_state(member, Reason::refused);
-    return state(scene, "zookeeper", "QuorumAtRisk");
+    return state(scene, Tier::zookeeper, "QuorumAtRisk");
 }
 
 }  // namespace
 
 TEST_CASE("the death of an observer puts no quorum at risk, and that of a voter does") {
     const auto scene = observer_first_with_a_list();
-    CHECK(state(scene, "zookeeper", "QuorumAtRisk") == State::holds);
+    CHECK(state(scene, Tier::zookeeper, "QuorumAtRisk") == State::holds);
     CHECK(at_risk_without(scene, observer) == State::holds);
     CHECK(at_risk_without(scene, "zk3") == State::violated);
 }
 
 TEST_CASE("where no list can be read, an observer is not counted as a voter") {
     const auto scene = observer_first();
-    CHECK(state(scene, "zookeeper", "EnsembleSizeUnsafe") == State::holds);
+    CHECK(state(scene, Tier::zookeeper, "EnsembleSizeUnsafe") == State::holds);
     CHECK(at_risk_without(scene, observer) == State::holds);
     CHECK(at_risk_without(scene, "zk3") == State::violated);
 }

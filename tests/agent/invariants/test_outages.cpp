@@ -43,11 +43,11 @@ void fail_leader_question(Scene& scene, const std::string& master, Reason reason
 TEST_CASE("silent Brokers are an outage if their hosts have accepted connections") {
     auto scene = without_entry_points();
     fail_brokers(scene.at(1s), Reason::timed_out);
-    CHECK(state(scene.hangs("b1"), "broker", "NoneServing") == State::unknown);
-    CHECK(state(scene.hangs("b2"), "broker", "NoneServing") == State::violated);
-    CHECK(judged(scene, "broker", "NoneServing").hold == invariants::hang_hold);
+    CHECK(state(scene.hangs("b1"), Tier::broker, "NoneServing") == State::unknown);
+    CHECK(state(scene.hangs("b2"), Tier::broker, "NoneServing") == State::violated);
+    CHECK(judged(scene, Tier::broker, "NoneServing").hold == invariants::hang_hold);
     fail_brokers(scene.at(2s), Reason::timed_out);  // their backlogs are full
-    CHECK(state(scene, "broker", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
     SECTION("unless a peer reaches one") {
         scene.broker("b1").peer_word =
             cluster::PeerWord{"watch2:19105", scene.instant(), scene.now()};
@@ -55,7 +55,7 @@ TEST_CASE("silent Brokers are an outage if their hosts have accepted connections
     SECTION("but not in a later silence") {
         fail_brokers(scene.broker_serves("b1"), Reason::timed_out);
     }
-    CHECK(state(scene, "broker", "NoneServing") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
 }
 
 TEST_CASE("an entry point that fails is a witness of silent Brokers, and is not blamed") {
@@ -66,9 +66,9 @@ TEST_CASE("an entry point that fails is a witness of silent Brokers, and is not 
     } else {
         scene.checks_router("r1").fails_query_through("r1", Reason::timed_out);
     }
-    CHECK(state(scene, "broker", "NoneServing") == State::violated);
-    CHECK(state(scene, "balancer", "Down") != State::violated);
-    CHECK(state(scene, "router", "NoBrokerRoute") != State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::balancer, "Down") != State::violated);
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") != State::violated);
 }
 
 TEST_CASE("a query through an entry point refutes the outage, if it is newer than the failures") {
@@ -79,19 +79,19 @@ TEST_CASE("a query through an entry point refutes the outage, if it is newer tha
     } else {
         scene.hangs("b1").hangs("b2");
     }
-    CHECK(state(scene, "broker", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
     scene.at(2s).passes_query(GENERATE("lb", "r1"));
-    CHECK(state(scene, "broker", "NoneServing") == State::holds);
-    CHECK(judged(scene, "broker", "NoRedundancy").text.contains("are answered, but"));
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::holds);
+    CHECK(judged(scene, Tier::broker, "NoRedundancy").text.contains("are answered, but"));
 }
 
 TEST_CASE("a balancer that refuses is down, also if nothing is known of the Brokers") {
     auto scene = healthy();
     scene.view().druid->routers.clear();
     fail_brokers(scene.at(1s), Reason::timed_out);
-    CHECK(state(scene.fails_balancer(Reason::timed_out), "balancer", "Down") == State::unknown);
-    CHECK(state(scene.fails_balancer(Reason::refused), "balancer", "Down") == State::violated);
-    CHECK(state(scene, "broker", "NoneServing") == State::unknown);
+    CHECK(state(scene.fails_balancer(Reason::timed_out), Tier::balancer, "Down") == State::unknown);
+    CHECK(state(scene.fails_balancer(Reason::refused), Tier::balancer, "Down") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
 }
 
 TEST_CASE("a failed query is the fault of its entry point only if no Broker explains it") {
@@ -100,15 +100,16 @@ TEST_CASE("a failed query is the fault of its entry point only if no Broker expl
         .again()
         .fails_query_through("lb", Reason::timed_out)
         .fails_query_through("r1", Reason::timed_out);
-    CHECK(state(scene, "balancer", "Down") == State::violated);
-    CHECK(state(scene, "router", "NoBrokerRoute") == State::violated);
+    CHECK(state(scene, Tier::balancer, "Down") == State::violated);
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::violated);
     scene.hangs("b2");
-    CHECK(state(scene, "balancer", "Down") == State::unknown);
-    CHECK(state(scene, "router", "NoBrokerRoute") == State::unknown);
+    CHECK(state(scene, Tier::balancer, "Down") == State::unknown);
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::unknown);
     // The Broker stays announced, so the Router goes on using it.
     scene.at(1min).again().view().druid->balancers.clear();
-    CHECK(judged(scene, "router", "NoBrokerRoute").text.contains("Broker b2:8082, which hangs"));
-    CHECK(state(scene, "router", "NoneServing") == State::unknown);
+    CHECK(
+        judged(scene, Tier::router, "NoBrokerRoute").text.contains("Broker b2:8082, which hangs"));
+    CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
 }
 
 TEST_CASE("a Router that knows no Broker is blamed, and not the Brokers") {
@@ -116,12 +117,12 @@ TEST_CASE("a Router that knows no Broker is blamed, and not the Brokers") {
     scene.view().druid->balancers.clear();
     const std::string service = GENERATE("druid/broker", "misspelt");
     scene.router_knows("r1", {{service, {}}});
-    CHECK(judged(scene, "router", "NoBrokerRoute").text ==
+    CHECK(judged(scene, Tier::router, "NoBrokerRoute").text ==
           "Router r1:8888 knows no Broker of " + service + ", although Brokers serve.");
-    CHECK(state(scene, "router", "NoneServing") == State::holds);  // it uses its last Broker
+    CHECK(state(scene, Tier::router, "NoneServing") == State::holds);  // it uses its last Broker
     scene.fails_query_through("r1", Reason::unavailable);
-    CHECK(state(scene, "router", "NoneServing") == State::violated);
-    CHECK(state(scene, "broker", "NoneServing") == State::holds);
+    CHECK(state(scene, Tier::router, "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::holds);
 }
 
 TEST_CASE("a Router that refuses the login is unknown, and its alert can end") {
@@ -130,20 +131,20 @@ TEST_CASE("a Router that refuses the login is unknown, and its alert can end") {
     scene.fails_query_through("r1", Reason::authentication);
     for (const auto role : cluster::both_roles)
         scene.fails_route("r1", role, Reason::authentication);
-    CHECK(judged(scene, "router", "NoLeaderRoute").text.contains("authentication"));
-    CHECK(state(scene, "router", "NoBrokerRoute") == State::unknown);
-    CHECK(state(scene, "router", "NoneServing") == State::unknown);
-    CHECK(judged(scene, "router", "NoneServing").ends_alert);
-    CHECK(state(scene, "agent", "TargetUnknown", "r1") == State::violated);
+    CHECK(judged(scene, Tier::router, "NoLeaderRoute").text.contains("authentication"));
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::unknown);
+    CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
+    CHECK(judged(scene, Tier::router, "NoneServing").ends_alert);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "r1") == State::violated);
 }
 
 TEST_CASE("masters that hang are an outage, unless a Router reaches the leader") {
     auto scene = healthy();
     scene.at(1s).hangs("m1").hangs("m2");
-    CHECK(state(scene, "master", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
     scene.at(2s).routes_to_leader("r1", Role::overlord, true);
-    CHECK(state(scene, "master", "NoneServing") == State::holds);
-    CHECK(state(scene, "overlord", "NoLeader") == State::holds);
+    CHECK(state(scene, Tier::master, "NoneServing") == State::holds);
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::holds);
 }
 
 TEST_CASE(
@@ -155,28 +156,28 @@ TEST_CASE(
         .fails_master("m2", Reason::timed_out)
         .again();
     for (auto& routed : scene.router("r1").routed_leader) routed = {};
-    CHECK(state(scene, "master", "NoneServing") == State::unknown);
-    CHECK(state(scene, "overlord", "NoLeader") == State::unknown);
+    CHECK(state(scene, Tier::master, "NoneServing") == State::unknown);
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
     scene.fails_route("r1", Role::overlord, Reason::timed_out);
-    CHECK(state(scene, "overlord", "NoLeader") == State::violated);
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
     scene.view().same_hosts = {{"b1", "m1"}, {"b2", "m2"}};
-    CHECK(state(scene, "master", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
 }
 
 TEST_CASE("a name without an address is an outage only if the name server says so") {
     auto scene = on_kubernetes();
     auto& druid = *scene.view().druid;
     const bool is_certain = GENERATE(true, false);
-    for (const auto* tier : {"coordinator", "overlord", "broker", "router"})
+    for (const auto tier : {Tier::coordinator, Tier::overlord, Tier::broker, Tier::router})
         druid.unresolved.push_back({tier, "pods:8088", "an error", is_certain});
     const auto expected = is_certain ? State::violated : State::unknown;
-    CHECK(state(scene, "router", "NoneServing") == expected);
+    CHECK(state(scene, Tier::router, "NoneServing") == expected);
     druid.brokers.clear();
     druid.masters.clear();
-    CHECK(state(scene, "master", "NoneServing") == expected);
-    CHECK(state(scene, "broker", "NoneServing") == expected);
-    CHECK(judged(scene, "broker", "NoneServing").text.contains("pods:8088"));
-    CHECK(judged(scene, "overlord", "NoLeader").text.contains("pods:8088"));
+    CHECK(state(scene, Tier::master, "NoneServing") == expected);
+    CHECK(state(scene, Tier::broker, "NoneServing") == expected);
+    CHECK(judged(scene, Tier::broker, "NoneServing").text.contains("pods:8088"));
+    CHECK(judged(scene, Tier::overlord, "NoLeader").text.contains("pods:8088"));
 }
 
 TEST_CASE("an empty tree in ZooKeeper is an outage only if Druid has used it") {
@@ -185,7 +186,7 @@ TEST_CASE("an empty tree in ZooKeeper is an outage only if Druid has used it") {
     const auto with = [&](cluster::Announcements all) {
         all.read_through = "zk1:2181";
         scene.view().zookeeper->record_announcements(scene.answer(std::move(all)));
-        return state(scene, "master", "NoneServing");
+        return state(scene, Tier::master, "NoneServing");
     };
     CHECK(with({}) == State::unknown);
     CHECK(with({.has_folders = true}) == State::violated);
@@ -205,11 +206,11 @@ TEST_CASE("a standby whose /leader fails is no spare") {
         scene.at(12s).again();
     }
     CHECK(spare() == 0);
-    CHECK(state(scene, "coordinator", "NoStandby") == State::violated);
-    CHECK(state(scene, "coordinator", "StandbyNotCandidate", "m2") == State::violated);
+    CHECK(state(scene, Tier::coordinator, "NoStandby") == State::violated);
+    CHECK(state(scene, Tier::coordinator, "StandbyNotCandidate", "m2") == State::violated);
 
     fail_leader_question(scene.denies("m1"), "m1", Reason::unavailable);
-    CHECK(judged(scene, "coordinator", "NoLeader").text ==
+    CHECK(judged(scene, Tier::coordinator, "NoLeader").text ==
           "No Coordinator has led since m1:8081 stopped leading. The masters can't reach the API "
           "server of Kubernetes, where they elect it.");
 }
@@ -218,20 +219,21 @@ TEST_CASE(
     "on Kubernetes, a silent leader is down when it has lost the lock, and false if it returns") {
     auto scene = on_kubernetes();
     scene.at(1s).hangs("m1");
-    CHECK(state(scene, "master", "NodeDown", "m1") == State::unknown);
+    CHECK(state(scene, Tier::master, "NodeDown", "m1") == State::unknown);
     scene.at(2s).leads("m2");
-    CHECK(state(scene, "master", "NodeDown", "m1") == State::violated);
+    CHECK(state(scene, Tier::master, "NodeDown", "m1") == State::violated);
     scene.at(3s).names_leader("m2", "m2").leads("m1").at(3100ms).leads("m2");
-    const auto text = judged(scene, "coordinator", "MultipleLeaders").text;
+    const auto text = judged(scene, Tier::coordinator, "MultipleLeaders").text;
     CHECK(text.ends_with("they lead. m1:8081 is the false leader: the lock names http://m2:8081."));
 }
 
 TEST_CASE("FailedOver does not call a false leader the leader") {
     auto scene = healthy();
     scene.at(1s).denies("m1").at(2s).leads("m2").at(3s).shows_latch(Role::coordinator, {"m1"});
-    CHECK(judged(scene, "coordinator", "FailedOver").text.contains("may be a false leader"));
+    CHECK(judged(scene, Tier::coordinator, "FailedOver").text.contains("may be a false leader"));
     scene.shows_latch(Role::coordinator, {"m2", "m1"});
-    CHECK(judged(scene, "coordinator", "FailedOver").text.starts_with("m2:8081 is the leading"));
+    CHECK(
+        judged(scene, Tier::coordinator, "FailedOver").text.starts_with("m2:8081 is the leading"));
 }
 
 TEST_CASE("Overlords that win the latch and never lead fail to start") {
@@ -239,9 +241,10 @@ TEST_CASE("Overlords that win the latch and never lead fail to start") {
     scene.at(1s).denies("m1", Role::overlord);
     for (int turn = 1; turn <= 4; ++turn) {
         scene.at(turn * 2s).again().shows_latch(Role::overlord, {turn % 2 == 1 ? "m2" : "m1"});
-        CHECK(judged(scene, "overlord", "NoLeader").text.contains("fail to start") == (turn >= 3));
+        CHECK(judged(scene, Tier::overlord, "NoLeader").text.contains("fail to start") ==
+              (turn >= 3));
     }
-    CHECK(judged(scene, "overlord", "LeaderFlapping")
+    CHECK(judged(scene, Tier::overlord, "LeaderFlapping")
               .text.starts_with(
                   "Within 10 min, the first entry in the latch changed 4 times. Overlords win"));
 }

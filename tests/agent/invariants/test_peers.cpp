@@ -17,15 +17,14 @@ Scene& peer_reaches(Scene& scene, const std::vector<std::string>& names) {
     return scene;
 }
 
-void check_path(const Scene& scene, std::string_view tier, std::string_view name,
-                const std::string& node) {
+void check_path(const Scene& scene, Tier tier, std::string_view name, const std::string& node) {
     CAPTURE(tier, node);
     const auto verdict = judged(scene, tier, name, node);
     CHECK(verdict.state == State::holds);
     CHECK(verdict.text.contains("watch2:19105 can"));
     REQUIRE(!verdict.evidence.empty());
     CHECK(verdict.evidence.back().who == "watch2:19105");
-    const auto path = judged(scene, "agent", "TargetUnknown", node);
+    const auto path = judged(scene, Tier::agent, "TargetUnknown", node);
     CHECK(path.state == State::violated);
     CHECK(path.text.contains("The network is broken"));
 }
@@ -35,18 +34,18 @@ void check_path(const Scene& scene, std::string_view tier, std::string_view name
 TEST_CASE("a ZooKeeper member that refuses us and answers a peer is not down") {
     auto scene = healthy();
     scene.at(1s).fails_session("zk2", Reason::refused).fails_ruok("zk2", Reason::refused);
-    CHECK(state(scene, "zookeeper", "MemberDown", "zk2") == State::violated);
+    CHECK(state(scene, Tier::zookeeper, "MemberDown", "zk2") == State::violated);
     peer_reaches(scene.at(2s), {"zk2"});
-    check_path(scene, "zookeeper", "MemberDown", "zk2");
+    check_path(scene, Tier::zookeeper, "MemberDown", "zk2");
 }
 
 TEST_CASE("a silent member that its leader does not count is not down if a peer reaches it") {
     auto scene = healthy();
     scene.at(1s).fails_session("zk2", Reason::timed_out).fails_ruok("zk2", Reason::timed_out);
     scene.says_state("zk1", leader_state(1));
-    CHECK(state(scene, "zookeeper", "MemberDown", "zk2") == State::violated);
+    CHECK(state(scene, Tier::zookeeper, "MemberDown", "zk2") == State::violated);
     peer_reaches(scene.at(2s), {"zk2"});
-    check_path(scene, "zookeeper", "MemberDown", "zk2");
+    check_path(scene, Tier::zookeeper, "MemberDown", "zk2");
 }
 
 TEST_CASE(
@@ -58,31 +57,31 @@ TEST_CASE(
         .fails_broker("b2", Reason::refused)
         .fails_router("r1", Reason::refused)
         .fails_balancer(Reason::refused);
-    CHECK(state(scene, "metadata", "NodeDown", "pg2") == State::violated);
+    CHECK(state(scene, Tier::metadata, "NodeDown", "pg2") == State::violated);
     peer_reaches(scene.at(2s), {"pg2", "m2", "b2", "r1", "lb"});
-    check_path(scene, "metadata", "NodeDown", "pg2");
-    check_path(scene, "master", "NodeDown", "m2");
-    check_path(scene, "router", "NodeDown", "r1");
-    check_path(scene, "balancer", "Down", "lb");
+    check_path(scene, Tier::metadata, "NodeDown", "pg2");
+    check_path(scene, Tier::master, "NodeDown", "m2");
+    check_path(scene, Tier::router, "NodeDown", "r1");
+    check_path(scene, Tier::balancer, "Down", "lb");
 }
 
 TEST_CASE("that every master is out of our reach does not prove that none serves") {
     auto scene = healthy();
     scene.at(1s).fails_master("m1", Reason::refused).fails_master("m2", Reason::refused);
-    CHECK(state(scene, "master", "NoneServing") == State::violated);
+    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
     peer_reaches(scene.at(2s), {"m1"});
-    CHECK(state(scene, "master", "NoneServing") == State::unknown);
-    CHECK(state(scene, "coordinator", "NoLeader") != State::violated);
+    CHECK(state(scene, Tier::master, "NoneServing") == State::unknown);
+    CHECK(state(scene, Tier::coordinator, "NoLeader") != State::violated);
 }
 
 TEST_CASE("when the peer does not reach it either, it is down") {
     auto scene = healthy();
     scene.at(1s).fails_master("m2", Reason::refused);
     peer_reaches(scene.at(2s), {"m2"});
-    CHECK(state(scene, "master", "NodeDown", "m2") == State::holds);
+    CHECK(state(scene, Tier::master, "NodeDown", "m2") == State::holds);
     peer_reaches(scene.at(3s), {"m1"});
-    CHECK(state(scene, "master", "NodeDown", "m2") == State::violated);
-    CHECK(state(scene, "agent", "TargetUnknown", "m2") == State::holds);
+    CHECK(state(scene, Tier::master, "NodeDown", "m2") == State::violated);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "m2") == State::holds);
 }
 
 TEST_CASE("a cluster that only a peer reaches is not out of reach, and one warning tells it") {
@@ -93,18 +92,18 @@ TEST_CASE("a cluster that only a peer reaches is not out of reach, and one warni
         scene.fails_session(name, Reason::timed_out).fails_ruok(name, Reason::timed_out);
         scene.fails_state(name, Reason::timed_out);
     }
-    CHECK(!judged(scene, "cluster", "Unreachable").text.contains("watch2"));
+    CHECK(!judged(scene, Tier::cluster, "Unreachable").text.contains("watch2"));
     peer_reaches(scene.at(1s), {"zk3"});
-    const auto verdict = judged(scene, "cluster", "Unreachable");
+    const auto verdict = judged(scene, Tier::cluster, "Unreachable");
     CHECK(verdict.state == State::unknown);
     CHECK(verdict.text.contains("watch2:19105 reaches it"));
     const auto paths =
-        invariants::find({"agent", "TargetUnknown"})->evaluate(scene.view(), scene.now());
+        invariants::find({Tier::agent, "TargetUnknown"})->evaluate(scene.view(), scene.now());
     CHECK(std::ranges::count(paths, State::violated, &invariants::Verdict::state) == 1);
     CHECK(paths.front().text == verdict.text);
     // The peer's word counts for 15 s.
     scene.at(17s).fails_session("zk1", Reason::timed_out);
-    CHECK(state(scene, "cluster", "Unreachable") == State::violated);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::violated);
 }
 
 }  // namespace test_peers

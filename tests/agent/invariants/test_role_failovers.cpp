@@ -22,35 +22,35 @@ void fails_over(Scene& scene, milliseconds gap) {
 TEST_CASE("a failover is told for a quarter of an hour, with how long none led") {
     auto scene = healthy();
     fails_over(scene, 7s);
-    const auto verdict = judged(scene, "overlord", "FailedOver");
+    const auto verdict = judged(scene, Tier::overlord, "FailedOver");
     CHECK(verdict.state == State::violated);
     CHECK(
         verdict.text ==
         "m2:8081 is the leading Overlord now. Before, it was m1:8081. No leader was seen for 7 s.");
     scene.at(16min).again();
-    CHECK(state(scene, "overlord", "FailedOver") == State::holds);
+    CHECK(state(scene, Tier::overlord, "FailedOver") == State::holds);
 }
 
 TEST_CASE("a failover that took longer than the budget is slow, and one within it is not") {
     auto scene = healthy();
     fails_over(scene, 34s);
-    CHECK(state(scene, "coordinator", "FailoverSlow") == State::holds);
+    CHECK(state(scene, Tier::coordinator, "FailoverSlow") == State::holds);
 
     scene = healthy();
     fails_over(scene, 36s);
-    const auto verdict = judged(scene, "coordinator", "FailoverSlow");
+    const auto verdict = judged(scene, Tier::coordinator, "FailoverSlow");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text ==
           "The failover of the Coordinator from m1:8081 to m2:8081 took 36 s, longer than 35 s.");
     scene.at(17min).again();
-    CHECK(state(scene, "coordinator", "FailoverSlow") == State::holds);
+    CHECK(state(scene, Tier::coordinator, "FailoverSlow") == State::holds);
 }
 
 TEST_CASE("the text about a failover just above the budget does not name the same time twice") {
     auto scene = healthy();
     fails_over(scene, 35'300ms);
     CHECK(
-        judged(scene, "coordinator", "FailoverSlow").text ==
+        judged(scene, Tier::coordinator, "FailoverSlow").text ==
         "The failover of the Coordinator from m1:8081 to m2:8081 took a little longer than 35 s.");
 }
 
@@ -61,30 +61,30 @@ TEST_CASE("a failover that was not seen is not slow") {
     }
     scene.at(61s).denies_both("m1");
     scene.at(120s).leads_both("m2");
-    CHECK(state(scene, "coordinator", "FailedOver") == State::violated);
-    CHECK(state(scene, "coordinator", "FailoverSlow") == State::holds);
+    CHECK(state(scene, Tier::coordinator, "FailedOver") == State::violated);
+    CHECK(state(scene, Tier::coordinator, "FailoverSlow") == State::holds);
 
     scene.at(121s).fails_master("m2", Reason::timed_out);
     scene.at(180s).denies_both("m1");
     scene.at(181s).leads_both("m1");
-    CHECK(state(scene, "coordinator", "FailoverSlow") == State::holds);
+    CHECK(state(scene, Tier::coordinator, "FailoverSlow") == State::holds);
 }
 
 TEST_CASE("a leader that changes four times in ten minutes flaps, and calms down after them") {
     auto scene = healthy();
     for (int i = 1; i <= 4; ++i) {
-        CHECK(state(scene, "overlord", "LeaderFlapping") == State::holds);
+        CHECK(state(scene, Tier::overlord, "LeaderFlapping") == State::holds);
         const std::string to = i % 2 ? "m2" : "m1";
         const std::string from = i % 2 ? "m1" : "m2";
         scene.at(i * 60s).denies_both(from).leads_both(to);
     }
     const auto last_change = scene.instant();
     scene.at(5min).again();
-    const auto verdict = judged(scene, "overlord", "LeaderFlapping");
+    const auto verdict = judged(scene, Tier::overlord, "LeaderFlapping");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.since == last_change);
     scene.at(11min + 1s).again();
-    CHECK(state(scene, "overlord", "LeaderFlapping") == State::holds);
+    CHECK(state(scene, Tier::overlord, "LeaderFlapping") == State::holds);
 }
 
 TEST_CASE("a latch whose first child is another again and again flaps, though nobody ever led") {
@@ -93,11 +93,11 @@ TEST_CASE("a latch whose first child is another again and again flaps, though no
     auto scene = healthy();
     for (int i = 1; i <= 2; ++i) {
         scene.at(i * 8s).shows_latch(Role::overlord, {"m2", "m1"});
-        CHECK(state(scene, "overlord", "LeaderFlapping") == State::holds);
+        CHECK(state(scene, Tier::overlord, "LeaderFlapping") == State::holds);
         scene.at(i * 8s + 4s).shows_latch(Role::overlord, {});
         scene.shows_latch(Role::overlord, {"m1", "m2"});
     }
-    const auto verdict = judged(scene, "overlord", "LeaderFlapping");
+    const auto verdict = judged(scene, Tier::overlord, "LeaderFlapping");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("the first entry in the latch changed 4 times"));
 }
@@ -108,8 +108,8 @@ TEST_CASE("a leader that denied and then fell silent may have led again, so noth
     scene.at(5s).fails_master("m1", Reason::timed_out);
     scene.at(49s).fails_master("m1", Reason::timed_out).denies_both("m2");
     scene.at(50s).leads_both("m2");
-    CHECK(state(scene, "coordinator", "FailedOver") == State::violated);
-    CHECK(state(scene, "coordinator", "FailoverSlow") == State::holds);
+    CHECK(state(scene, Tier::coordinator, "FailedOver") == State::violated);
+    CHECK(state(scene, Tier::coordinator, "FailoverSlow") == State::holds);
 }
 
 TEST_CASE("a failover is not proved to be slow if the new leader was silent in between") {
@@ -124,7 +124,7 @@ TEST_CASE("a failover is not proved to be slow if the new leader was silent in b
         }
     }
     scene.at(51s).leads("m2");
-    const auto verdict = state(scene, "coordinator", "FailoverSlow");
+    const auto verdict = state(scene, Tier::coordinator, "FailoverSlow");
     CHECK(verdict == (was_silent ? State::holds : State::violated));
 }
 
@@ -133,7 +133,8 @@ TEST_CASE("of a failover that was seen in part, only that part counts") {
     for (auto when = 1s; when <= 41s; ++when) scene.at(when).denies("m1").denies("m2");
     scene.at(60s).denies("m1").fails_master("m2", Reason::timed_out);
     scene.at(61s).leads("m2");
-    CHECK(judged(scene, "coordinator", "FailoverSlow").text.contains("took at least 40 s, longer"));
+    CHECK(judged(scene, Tier::coordinator, "FailoverSlow")
+              .text.contains("took at least 40 s, longer"));
 }
 
 }  // namespace test_role_failovers

@@ -11,7 +11,7 @@ using invariants::State;
 namespace {
 
 State coordinator(const Scene& scene, std::string_view name, const std::string& node = {}) {
-    return state(scene, "coordinator", name, node);
+    return state(scene, Tier::coordinator, name, node);
 }
 
 void redirect_m2(Scene& scene, std::string location) {
@@ -29,7 +29,7 @@ TEST_CASE("masters that name different leaders in three rounds disagree") {
         scene.at(round * 10s).grants_session("zk1").leads("m1").denies("m2");
         scene.names_leader("m1", "m1").names_leader("m2", "m2");
     }
-    const auto verdict = judged(scene, "coordinator", "LeadersDisagree");
+    const auto verdict = judged(scene, Tier::coordinator, "LeadersDisagree");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.hold == 30s);
     CHECK(verdict.text.contains("m1:8081 and m2:8081"));
@@ -129,7 +129,9 @@ TEST_CASE("a standby redirects to the leader, and neither elsewhere, nor to itse
     auto scene = healthy();
     CHECK(coordinator(scene, "RedirectBroken", "m2") == State::holds);
     CHECK(coordinator(scene, "RedirectBroken", "m1") == State::holds);
-    const auto fault = [&] { return judged(scene, "coordinator", "RedirectBroken", "m2").text; };
+    const auto fault = [&] {
+        return judged(scene, Tier::coordinator, "RedirectBroken", "m2").text;
+    };
     scene.at(1s);
     redirect_m2(scene, "http://m2:8081/druid/coordinator/v1/loadstatus");
     CHECK(fault() == "Coordinator m2:8081 redirects to itself.");
@@ -188,7 +190,7 @@ TEST_CASE("without a leader nobody has to redirect") {
 TEST_CASE("a healthy standby outside the latch would not take over") {
     auto scene = healthy();
     scene.at(1s).shows_latch(Role::coordinator, {"m1"});
-    const auto verdict = judged(scene, "coordinator", "StandbyNotCandidate", "m2");
+    const auto verdict = judged(scene, Tier::coordinator, "StandbyNotCandidate", "m2");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("not in the latch"));
     scene.fails_master("m2", Reason::refused);
@@ -209,9 +211,9 @@ TEST_CASE("where Druid is below another path of ZooKeeper, no master is blamed")
     scene.view().zookeeper->announced_once.clear();
     scene.announces({});
     for (const auto role : cluster::both_roles) scene.shows_latch(role, {});
-    for (const auto& verdict :
-         {judged(scene, "master", "NoneFound"), judged(scene, "coordinator", "LatchMismatch"),
-          judged(scene, "coordinator", "StandbyNotCandidate", "m2")}) {
+    for (const auto& verdict : {judged(scene, Tier::master, "NoneFound"),
+                                judged(scene, Tier::coordinator, "LatchMismatch"),
+                                judged(scene, Tier::coordinator, "StandbyNotCandidate", "m2")}) {
         CHECK(verdict.state == State::unknown);
         CHECK(verdict.text.contains("a chroot"));
     }
@@ -233,7 +235,7 @@ TEST_CASE("where no master tells its properties, an empty latch may be elsewhere
     for (const auto* master : {"m1", "m2"}) scene.tells(master, properties);
     CHECK(coordinator(scene, "StandbyNotCandidate", "m2") == State::holds);
     scene.at(1s).shows_latch(Role::coordinator, {});
-    CHECK(judged(scene, "coordinator", "LatchMismatch").text.contains("coordinatorPath"));
+    CHECK(judged(scene, Tier::coordinator, "LatchMismatch").text.contains("coordinatorPath"));
     CHECK(coordinator(scene, "StandbyNotCandidate", "m2") == State::unknown);
     scene.tells("m2", Scene::properties());
     CHECK(coordinator(scene, "LatchMismatch") == State::violated);
@@ -259,10 +261,11 @@ TEST_CASE("without ZooKeeper the latch is out of sight, and a healthy standby is
     scene.view().zookeeper.reset();
     CHECK(coordinator(scene, "NoStandby") == State::holds);
     CHECK(coordinator(scene, "NoLeader") == State::holds);
-    CHECK(invariants::find({"coordinator", "LatchMismatch"})
+    CHECK(invariants::find({Tier::coordinator, "LatchMismatch"})
               ->evaluate(scene.view(), scene.now())
               .empty());
-    CHECK(state(scene, "coordinator", "StandbyNotCandidate", "m2") == State::holds);  // by /leader
+    CHECK(state(scene, Tier::coordinator, "StandbyNotCandidate", "m2") ==
+          State::holds);  // by /leader
 }
 
 }  // namespace test_role_witnesses

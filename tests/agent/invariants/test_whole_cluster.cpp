@@ -27,21 +27,21 @@ Scene silent_ensemble() {
 
 TEST_CASE("an ensemble of which one member goes on answering pings is not out of reach") {
     auto scene = silent_ensemble();
-    CHECK(state(scene, "cluster", "Unreachable") == State::violated);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::violated);
     scene.says_zxid("zk1", 5);
-    CHECK(state(scene, "cluster", "Unreachable") == State::holds);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::holds);
     scene.at(11s);
     for (const char* name : {"zk1", "zk2", "zk3"}) scene.fails_session(name, Reason::timed_out);
-    CHECK(state(scene, "cluster", "Unreachable") == State::violated);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::violated);
 }
 
 TEST_CASE("a cluster whose logins all wait for their next try is not out of reach") {
     Scene scene;
     scene.at(1s).took(0ms);
     for (const char* name : {"pg1", "pg2"}) scene.fails_database(name, Reason::authentication);
-    CHECK(state(scene, "cluster", "Unreachable") == State::unknown);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::unknown);
     scene.at(3s).took(1ms).fails_database("pg1", Reason::authentication);
-    CHECK(state(scene, "cluster", "Unreachable") == State::holds);
+    CHECK(state(scene, Tier::cluster, "Unreachable") == State::holds);
 }
 
 TEST_CASE("a node that is silent only to us is told, unless a greater fault tells it") {
@@ -49,29 +49,29 @@ TEST_CASE("a node that is silent only to us is told, unless a greater fault tell
     scene.all_is_well().at(20s).again().at(21s);
     scene.fails_session("zk2", Reason::timed_out).fails_ruok("zk2", Reason::timed_out);
     scene.fails_state("zk2", Reason::timed_out);
-    CHECK(state(scene, "zookeeper", "MemberDown", "zk2") == State::unknown);
-    const auto verdict = judged(scene, "agent", "TargetUnknown", "zk2");
+    CHECK(state(scene, Tier::zookeeper, "MemberDown", "zk2") == State::unknown);
+    const auto verdict = judged(scene, Tier::agent, "TargetUnknown", "zk2");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("no other node says that it is down"));
     CHECK(!verdict.evidence.empty());
-    CHECK(state(scene, "agent", "TargetUnknown", "zk1") == State::holds);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "zk1") == State::holds);
     for (const auto when : {22s, 24s}) {
         scene.at(when);
         for (const char* name : {"zk1", "zk2", "zk3"}) scene.fails_session(name, Reason::timed_out);
     }
-    CHECK(state(scene, "zookeeper", "QuorumLost") == State::violated);
-    CHECK(state(scene, "agent", "TargetUnknown", "zk2") == State::holds);
+    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::violated);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "zk2") == State::holds);
 }
 
 TEST_CASE("a primary that is silent only to us is told, unless it is proved that there is none") {
     Scene scene;
     scene.all_is_well().at(20s).again().at(21s).fails_database("pg1", Reason::timed_out);
     scene.is_standby("pg2");
-    CHECK(state(scene, "metadata", "NoPrimary") == State::unknown);
-    CHECK(state(scene, "agent", "TargetUnknown", "pg1") == State::violated);
+    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::unknown);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "pg1") == State::violated);
     scene.is_standby("pg2", 0x3000000, "");
-    CHECK(state(scene, "metadata", "NoPrimary") == State::violated);
-    CHECK(state(scene, "agent", "TargetUnknown", "pg1") == State::holds);
+    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::violated);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "pg1") == State::holds);
 }
 
 TEST_CASE("a member that only rejects is told, because nothing else is known of it") {
@@ -79,13 +79,13 @@ TEST_CASE("a member that only rejects is told, because nothing else is known of 
     scene.all_is_well().at(20s).grants_session("zk1");
     scene.fails_session("zk2", Reason::closed).fails_ruok("zk2", Reason::closed);
     scene.fails_state("zk2", Reason::closed);
-    const auto member = judged(scene, "agent", "TargetUnknown", "zk2");
+    const auto member = judged(scene, Tier::agent, "TargetUnknown", "zk2");
     CHECK(member.state == State::violated);
     CHECK(member.text.contains("accepts connections, but gives no usable answer"));
-    CHECK(state(scene, "agent", "TargetUnknown", "zk1") == State::holds);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "zk1") == State::holds);
     // SessionUnusable tells of a member that still serves the session that the agent has.
     scene.says_zxid("zk2", 0x100000001).at(21s).fails_ruok("zk2", Reason::closed);
-    CHECK(state(scene, "agent", "TargetUnknown", "zk2") == State::holds);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "zk2") == State::holds);
 }
 
 TEST_CASE(
@@ -95,22 +95,22 @@ TEST_CASE(
     auto state = state_of(cluster::ServerMode::follower);
     state.told_by = "srvr";
     scene.says_state("zk2", state);
-    const auto verdict = judged(scene, "agent", "TargetUnknown", "zk2");
+    const auto verdict = judged(scene, Tier::agent, "TargetUnknown", "zk2");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("4lw.commands.whitelist=srvr,mntr,conf,ruok"));
     // In an election it does not serve. Then it does not tell which words it allows.
     scene.at(1s).says_state("zk2", test::state_of(cluster::ServerMode::not_serving));
-    CHECK(test::state(scene, "agent", "TargetUnknown", "zk2") == State::violated);
+    CHECK(test::state(scene, Tier::agent, "TargetUnknown", "zk2") == State::violated);
     state.told_by = "AdminServer";
     scene.says_state("zk2", state);
-    CHECK(test::state(scene, "agent", "TargetUnknown", "zk2") == State::holds);
+    CHECK(test::state(scene, Tier::agent, "TargetUnknown", "zk2") == State::holds);
 }
 
 TEST_CASE("what can't be read from an ensemble that has a quorum is told") {
     Scene scene;
     const auto look = [&] {
-        for (auto& verdict :
-             invariants::find({"agent", "TargetUnknown"})->evaluate(scene.view(), scene.now())) {
+        for (auto& verdict : invariants::find({Tier::agent, "TargetUnknown"})
+                                 ->evaluate(scene.view(), scene.now())) {
             if (verdict.node == cluster::whole_ensemble) return verdict.state;
         }
         return State::unknown;
@@ -131,15 +131,15 @@ TEST_CASE("what can't be read from an ensemble that has a quorum is told") {
 TEST_CASE("a member that answers nobody who does not authenticate can't be watched whole") {
     Scene scene;
     scene.all_is_well();
-    CHECK(state(scene, "agent", "TargetUnknown", "zk2") == State::holds);
+    CHECK(state(scene, Tier::agent, "TargetUnknown", "zk2") == State::holds);
     auto& member = scene.view().zookeeper->members[1];
     auto session = *member.new_session.newest();
     session.answer = NewSession{.wants_authentication = true};
     member.new_session.record(session);
-    const auto verdict = judged(scene, "agent", "TargetUnknown", "zk2");
+    const auto verdict = judged(scene, Tier::agent, "TargetUnknown", "zk2");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("set `digest`"));
-    CHECK(state(scene, "zookeeper", "QuorumLost") == State::holds);
+    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::holds);
 }
 
 }  // namespace test_whole_cluster

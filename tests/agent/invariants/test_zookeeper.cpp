@@ -14,7 +14,7 @@ using invariants::State;
 namespace {
 
 State zk(const Scene& scene, std::string_view name, const std::string& node = {}) {
-    return state(scene, "zookeeper", name, node);
+    return state(scene, Tier::zookeeper, name, node);
 }
 
 /// Two members frozen: their kernel accepts, nobody answers; the survivor still calls itself
@@ -51,7 +51,7 @@ cluster::Membership list_of_others(const char* member) {
 /// The verdict that is about no single member; nullopt if there is none.
 std::optional<invariants::Verdict> of_the_ensemble(const Scene& scene, std::string_view name) {
     const auto verdicts =
-        invariants::find({"zookeeper", name})->evaluate(scene.view(), scene.now());
+        invariants::find({Tier::zookeeper, name})->evaluate(scene.view(), scene.now());
     const auto found =
         std::ranges::find(verdicts, cluster::whole_ensemble, &invariants::Verdict::node);
     return found == verdicts.end() ? std::nullopt : std::optional(*found);
@@ -66,7 +66,7 @@ void answers_nothing(Scene& scene, const char* member, Reason reason) {
 TEST_CASE(
     "if a majority is frozen, the quorum is lost, even if the leader still counts two followers") {
     const auto scene = two_frozen();
-    const auto verdict = judged(scene, "zookeeper", "QuorumLost");
+    const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.hold == 3s);
     CHECK(verdict.evidence.size() == 3);
@@ -80,7 +80,7 @@ TEST_CASE("if members lead and follow but grant no session, nothing is written")
             scene.fails_session(member, Reason::timed_out).says_imok(member);
         for (const auto* member : {"zk2", "zk3"})
             scene.says_state(member, state_of(ServerMode::follower));
-        return judged(scene, "zookeeper", "QuorumLost").text;
+        return judged(scene, Tier::zookeeper, "QuorumLost").text;
     };
     // More rounds than a track keeps.
     for (auto when = 1s; when < 20s; ++when) told_at(when);
@@ -119,7 +119,7 @@ TEST_CASE("an ensemble that writes slowly has a quorum as long as its leader's l
     slow.at(23s).says_state("zk1", leader_state(2)).says_zxid("zk1", grows(20s));
     for (const auto* member : {"zk1", "zk2", "zk3"})
         slow.fails_session(member, Reason::timed_out).says_imok(member);
-    const auto stopped = judged(slow, "zookeeper", "QuorumLost");
+    const auto stopped = judged(slow, Tier::zookeeper, "QuorumLost");
     CHECK(stopped.state == State::violated);
     CHECK(stopped.text.starts_with("ZooKeeper has written nothing for 3 s"));
     CHECK(stopped.since->mono == slow.now() - 3s);
@@ -149,7 +149,7 @@ TEST_CASE("one round of failed sessions may be an election") {
     CHECK(zk(scene, "QuorumLost") == State::unknown);
     scene.at(2s);
     nobody_serves();
-    const auto verdict = judged(scene, "zookeeper", "QuorumLost");
+    const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
     CHECK(verdict.state == State::violated);
     // A new leader of a large tree writes a snapshot before it serves.
     CHECK(
@@ -176,7 +176,7 @@ TEST_CASE("the time without a quorum begins after the last granted session") {
     scene.fails_session("zk1", Reason::refused).fails_ruok("zk1", Reason::refused);
     CHECK(zk(scene, "QuorumLost") == State::unknown);
     scene.at(15s).fails_session("zk1", Reason::refused).fails_ruok("zk1", Reason::refused);
-    const auto verdict = judged(scene, "zookeeper", "QuorumLost");
+    const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.since->mono == scene.now() - 1001ms);
 }
@@ -196,7 +196,7 @@ TEST_CASE("if no member answers, the quorum is lost after a longer hold") {
                 .fails_ruok(member, Reason::refused)
                 .fails_state(member, Reason::refused);
     }
-    const auto verdict = judged(scene, "zookeeper", "QuorumLost");
+    const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.hold == 15s);
 }
@@ -248,12 +248,12 @@ TEST_CASE("a member that is silent only to us votes if the leader must have noti
     for (const auto when : {10s, 20s}) CHECK(look(when) == State::unknown);
     CHECK(look(30s) == State::holds);
     answers_nothing(scene.at(31s), "zk3", Reason::timed_out);
-    const auto verdict = judged(scene, "zookeeper", "MemberDown", "zk3");
+    const auto verdict = judged(scene, Tier::zookeeper, "MemberDown", "zk3");
     CHECK(verdict.state == State::unknown);
     CHECK(verdict.text ==
           "zk3:2181 does not answer this agent, but its leader counts it. A firewall, or another "
           "client port?");
-    CHECK(judged(scene, "agent", "TargetUnknown", "zk3").text == verdict.text);
+    CHECK(judged(scene, Tier::agent, "TargetUnknown", "zk3").text == verdict.text);
 }
 
 TEST_CASE("a silent member that its leader has lost, too, is down") {
@@ -324,7 +324,7 @@ TEST_CASE("one silence that is longer than an election counts as two rounds") {
              .answer = std::unexpected(Failure{Reason::timed_out, {}, {}, {}})});
     }
     scene.says_imok("zk1");
-    const auto verdict = judged(scene, "zookeeper", "QuorumLost");
+    const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.since->mono == answered.mono - 1250ms);
 }
@@ -411,7 +411,7 @@ TEST_CASE("two members of one ensemble both lead only if each counts a majority"
     scene.at(1s).says_state("zk2", leader_state(0));
     CHECK(zk(scene, "MultipleLeaders") == State::holds);
     scene.at(2s).says_state("zk2", leader_state(1));
-    const auto verdict = judged(scene, "zookeeper", "MultipleLeaders");
+    const auto verdict = judged(scene, Tier::zookeeper, "MultipleLeaders");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.hold == 14s);
 }
@@ -463,7 +463,7 @@ TEST_CASE("leaders of two ensembles are reported at once") {
     auto elsewhere = membership_of(2, 3);
     for (auto& server : elsewhere.servers) server.address = "other:2888:3888";
     scene.at(1s).says_membership("zk2", list_of_others("zk2")).says_state("zk2", leader_state(0));
-    const auto verdict = judged(scene, "zookeeper", "MultipleLeaders");
+    const auto verdict = judged(scene, Tier::zookeeper, "MultipleLeaders");
     CHECK(verdict.state == State::violated);
     CHECK(!verdict.hold);
 }
@@ -482,7 +482,7 @@ TEST_CASE("fewer than three voters are unsafe, and so is an even number") {
             scene.says_membership(member, membership_of(member[2] - '0', voters));
         }
         scene.says_config(membership_of(cluster::Membership::nobody, voters));
-        return judged(scene, "zookeeper", "EnsembleSizeUnsafe").state;
+        return judged(scene, Tier::zookeeper, "EnsembleSizeUnsafe").state;
     };
     CHECK(of(2) == State::violated);
     CHECK(of(3) == State::holds);
@@ -549,8 +549,8 @@ TEST_CASE("voters that are not configured here are alive if the leader counts th
 TEST_CASE("TargetUnknown names voters that are not configured here, and the remedy") {
     auto scene = healthy();
     const auto told = [&] {
-        for (const auto& verdict :
-             invariants::find({"agent", "TargetUnknown"})->evaluate(scene.view(), scene.now())) {
+        for (const auto& verdict : invariants::find({Tier::agent, "TargetUnknown"})
+                                       ->evaluate(scene.view(), scene.now())) {
             if (verdict.node == "ensemble" && verdict.state == State::violated) return verdict.text;
         }
         return std::string{};
@@ -569,18 +569,18 @@ TEST_CASE("a longer tickTime makes the hold longer") {
     auto membership = membership_of(1, 3);
     membership.tick_time = 4s;
     scene.says_membership("zk1", membership);
-    CHECK(judged(scene, "zookeeper", "QuorumLost").hold == 6s);
+    CHECK(judged(scene, Tier::zookeeper, "QuorumLost").hold == 6s);
 }
 
 TEST_CASE("an imok from before the silence does not make the hold shorter") {
     auto scene = healthy();
     scene.at(3s).took(1250ms);
     for (const auto* member : {"zk1", "zk2", "zk3"}) scene.fails_session(member, Reason::timed_out);
-    const auto nobody = judged(scene, "zookeeper", "QuorumLost");
+    const auto nobody = judged(scene, Tier::zookeeper, "QuorumLost");
     CHECK(nobody.hold == 15s);
     // The survivor of a frozen majority is asked again. Its alert must not start anew.
     scene.at(3500ms).took(1ms).says_imok("zk1");
-    const auto one_answers = judged(scene, "zookeeper", "QuorumLost");
+    const auto one_answers = judged(scene, Tier::zookeeper, "QuorumLost");
     CHECK(one_answers.hold == 3s);
     REQUIRE(nobody.since);
     CHECK(nobody.since->mono == one_answers.since->mono);
@@ -595,10 +595,10 @@ TEST_CASE("the first imok after a silence does not make the hold shorter") {
         }
     }
     scene.at(9200ms).says_imok("zk1");
-    CHECK(judged(scene, "zookeeper", "QuorumLost").hold == 15s);
+    CHECK(judged(scene, Tier::zookeeper, "QuorumLost").hold == 15s);
     // A session that was asked for since then, and is silent, too, is no broken path.
     scene.at(10500ms).fails_session("zk1", Reason::timed_out);
-    CHECK(judged(scene, "zookeeper", "QuorumLost").hold == 3s);
+    CHECK(judged(scene, Tier::zookeeper, "QuorumLost").hold == 3s);
 }
 
 TEST_CASE("leaders that tell no server list may be of one ensemble") {
@@ -683,12 +683,12 @@ TEST_CASE("a voter that its leader still counts is not missing") {
     answers_nothing(scene.at(31s), "zk3", Reason::refused);
     CHECK(zk(scene, "QuorumAtRisk") == State::holds);
     CHECK(zk(scene, "MultipleLeaders") == State::holds);
-    const auto verdict = judged(scene, "zookeeper", "MemberDown", "zk3");
+    const auto verdict = judged(scene, Tier::zookeeper, "MemberDown", "zk3");
     CHECK(verdict.state == State::unknown);
     CHECK(verdict.text ==
           "zk3:2181 refuses this agent, but its leader counts it. A firewall, or another client "
           "port?");
-    const auto told = judged(scene, "agent", "TargetUnknown", "zk3");
+    const auto told = judged(scene, Tier::agent, "TargetUnknown", "zk3");
     CHECK(told.state == State::violated);
     CHECK(told.text == verdict.text);
 }
@@ -708,12 +708,12 @@ TEST_CASE("if the leader counts one of two members that we can't reach, the othe
     const std::string fails = reason == Reason::refused ? "refuses" : "does not answer";
     const auto one_lives = two_fail(reason, 1);
     for (const auto* member : {"zk2", "zk3"}) {
-        const auto verdict = judged(one_lives, "zookeeper", "MemberDown", member);
+        const auto verdict = judged(one_lives, Tier::zookeeper, "MemberDown", member);
         CHECK(verdict.state == State::unknown);
         CHECK(verdict.text == Scene::node(member) + " " + fails +
                                   " this agent. The leader counts some of the members that this "
                                   "agent can't reach, but does not say which.");
-        CHECK(judged(one_lives, "agent", "TargetUnknown", member).text == verdict.text);
+        CHECK(judged(one_lives, Tier::agent, "TargetUnknown", member).text == verdict.text);
     }
     const auto some = of_the_ensemble(one_lives, "MemberDown");
     REQUIRE(some);
@@ -723,7 +723,7 @@ TEST_CASE("if the leader counts one of two members that we can't reach, the othe
           "counts only 1 of them.");
     CHECK(some->evidence.size() == 3);
     CHECK(zk(one_lives, "MultipleLeaders") == State::holds);
-    const auto at_risk = judged(one_lives, "zookeeper", "QuorumAtRisk");
+    const auto at_risk = judged(one_lives, Tier::zookeeper, "QuorumAtRisk");
     CHECK(at_risk.state == State::violated);
     CHECK(at_risk.text == "If one more voter fails, ZooKeeper can lose its quorum: 2 of 3 vote.");
 
@@ -756,7 +756,7 @@ TEST_CASE("if one member refuses and one is silent, the leader may count either 
         answers_nothing(scene, "zk3", Reason::refused);
     }
     CHECK(zk(scene, "MemberDown", "zk2") == State::unknown);
-    const auto refuses = judged(scene, "zookeeper", "MemberDown", "zk3");
+    const auto refuses = judged(scene, Tier::zookeeper, "MemberDown", "zk3");
     CHECK(refuses.state == State::unknown);
     CHECK(refuses.text.contains("does not say which"));
     CHECK(of_the_ensemble(scene, "MemberDown"));

@@ -11,7 +11,7 @@ using invariants::State;
 namespace {
 
 invariants::Verdict zk(const Scene& scene, std::string_view name, const std::string& node) {
-    return judged(scene, "zookeeper", name, node);
+    return judged(scene, Tier::zookeeper, name, node);
 }
 
 ServerState busy(double outstanding, std::optional<double> sum = {}, std::optional<double> n = {}) {
@@ -227,7 +227,7 @@ TEST_CASE("what a member does not tell stays reported while the member is silent
     for (auto when = 10s; when <= 600s; when += 10s) {
         scene.at(when).again().fails_session("zk3", Reason::timed_out);
         scene.fails_ruok("zk3", Reason::timed_out).fails_state("zk3", Reason::timed_out);
-        const auto verdict = judged(scene, "agent", "TargetUnknown", "zk3");
+        const auto verdict = judged(scene, Tier::agent, "TargetUnknown", "zk3");
         REQUIRE(verdict.state == State::violated);
         REQUIRE(verdict.text.contains("4lw.commands.whitelist"));
     }
@@ -322,7 +322,7 @@ TEST_CASE("with a leader that may have leaderServes=no, one dead voter puts the 
         scene.says_state("zk1", state_of(ServerMode::not_serving));
     }
     CHECK(zk(scene, "MemberNotServing", "zk1").state == State::unknown);
-    const auto told = judged(scene, "agent", "TargetUnknown", "zk1");
+    const auto told = judged(scene, Tier::agent, "TargetUnknown", "zk1");
     CHECK(told.state == State::violated);
     CHECK(told.text.contains("leaderServes=no"));
     scene.fails_session("zk3", Reason::refused).fails_ruok("zk3", Reason::refused);

@@ -166,7 +166,7 @@ TEST_CASE("a new session shows a frozen majority ten seconds before mntr does") 
             tries_session(scene, frozen, Reason::timed_out, 1s);
             scene.fails_ruok(frozen, Reason::timed_out).fails_state(frozen, Reason::timed_out);
         }
-        const auto verdict = judged(scene, "zookeeper", "QuorumLost");
+        const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
         REQUIRE(verdict.state == State::violated);
         if (!fires) fires = verdict.since.value().mono + verdict.hold.value();
         if (leads && std::stoi(part[5]) == 2) ++rounds_with_a_leader;
@@ -176,7 +176,7 @@ TEST_CASE("a new session shows a frozen majority ten seconds before mntr does") 
     CHECK(rounds_with_a_leader == 9);  // for that long, mntr shows a healthy leader
 
     scene.at(40s).grants_session("zk1");
-    CHECK(state(scene, "zookeeper", "QuorumLost") == State::holds);
+    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::holds);
 }
 
 }  // namespace test_zookeeper_timelines

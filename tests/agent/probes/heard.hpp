@@ -3,6 +3,7 @@
 #include <deque>
 #include <memory>
 
+#include "cluster/every_track.hpp"
 #include "cluster/observation.hpp"
 #include "net/waiter.hpp"
 #include "probes/probe.hpp"
@@ -13,9 +14,12 @@ namespace druidwatch::probes {
 template <class T>
 class Heard {
   public:
-    Sink<T> sink() {
-        return [state = state_](cluster::Observation<T> observation) {
-            state->observations.push_back(std::move(observation));
+    /// Takes the answers to this check, and ignores the others.
+    template <class Node>
+    Sink sink(const cluster::Check<Node, T>& check) {
+        return [state = state_, &check](const cluster::Answer& answer) {
+            if (!answer.to(check)) return;
+            state->observations.push_back(*answer.to(check));
             state->arrived.wake();
         };
     }
@@ -39,5 +43,20 @@ class Heard {
 
 /// Once at the start, then only when poked.
 inline constexpr config::Pace on_demand{.interval = 1h, .suspicious = 1h};
+
+using Intervals = std::vector<std::pair<config::Pace config::Poll::*, config::Pace>>;
+
+/// Adds these sinks and intervals. All other checks are `on_demand`.
+inline ProbeContext heard_by(ProbeContext context, std::vector<Sink> sinks,
+                             const Intervals& intervals = {}) {
+    auto poll = std::make_shared<config::Poll>();
+    cluster::for_each_check([&](const auto& check) { *poll.*check.interval = on_demand; });
+    for (const auto& [key, interval] : intervals) *poll.*key = interval;
+    context.poll = poll;
+    context.sink = [sinks = std::move(sinks)](const cluster::Answer& answer) {
+        for (const auto& sink : sinks) sink(answer);
+    };
+    return context;
+}
 
 }  // namespace druidwatch::probes

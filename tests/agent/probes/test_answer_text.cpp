@@ -1,6 +1,6 @@
 #include "agent/probes/captures.hpp"
 #include "agent/probes/mutations.hpp"
-#include "probes/answer_text.hpp"
+#include "base/answer_text.hpp"
 
 namespace test_answer_text {
 

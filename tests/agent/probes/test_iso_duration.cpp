@@ -1,5 +1,5 @@
 #include "agent/probes/mutations.hpp"
-#include "probes/iso_duration.hpp"
+#include "base/iso_duration.hpp"
 #include "support/catch.hpp"
 
 namespace test_iso_duration {

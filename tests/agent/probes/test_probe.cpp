@@ -11,12 +11,14 @@ using cluster::Trigger;
 
 namespace {
 
+constexpr cluster::Check<cluster::Broker, int> readiness{checks::broker_readiness, nullptr};
+
 /// Asks nobody: its answer is what the test put there, once the test lets it go.
 class Rehearsal final : public Probe {
   public:
-    Rehearsal(ProbeContext context, Sink<int> sink, bool& gone)
-        : Probe(std::move(context), "broker", "b1:8082"), sink_(std::move(sink)), gone_(gone) {
-        ask_every(on_demand, "readiness", [this](Round& round) { return ask(round); });
+    Rehearsal(ProbeContext context, bool& gone)
+        : Probe(std::move(context), Tier::broker, "b1:8082"), gone_(gone) {
+        ask_every(readiness, [this](Round& round) { return ask(round); });
     }
     ~Rehearsal() override { gone_ = true; }
 
@@ -31,25 +33,24 @@ class Rehearsal final : public Probe {
         co_await answer.wait();
         seen.answered = loop().now();
         seen.answer = next;
-        report("readiness", round, std::move(seen), sink_);
+        report(readiness, round, std::move(seen));
     }
 
-    Sink<int> sink_;
     bool& gone_;
 };
 
 struct Stage {
     std::shared_ptr<Rehearsal> start() {
-        auto probe =
-            make_probe<Rehearsal>(ProbeContext{.loop = loop,
-                                               .meter =
-                                                   [this](const ProbeReport& report) {
-                                                       CHECK(report.tier == "broker");
-                                                       CHECK(report.question == "readiness");
-                                                       CHECK(report.target == "b1:8082");
-                                                       measured.push_back(report.failure);
-                                                   }},
-                                  heard.sink(), gone);
+        auto probe = make_probe<Rehearsal>(heard_by({.loop = loop,
+                                                     .meter =
+                                                         [this](const ProbeReport& report) {
+                                                             CHECK(report.tier == Tier::broker);
+                                                             CHECK(report.question == "readiness");
+                                                             CHECK(report.target == "b1:8082");
+                                                             measured.push_back(report.failure);
+                                                         }},
+                                                    {heard.sink(readiness)}),
+                                           gone);
         probe->start();
         return probe;
     }
@@ -113,7 +114,8 @@ namespace {
 /// Two questions at the same time; the answer to the first is missed.
 class TwoQuestions final : public Probe {
   public:
-    explicit TwoQuestions(ProbeContext context) : Probe(std::move(context), "broker", "b1:8082") {
+    explicit TwoQuestions(ProbeContext context)
+        : Probe(std::move(context), Tier::broker, "b1:8082") {
         ask_every(on_demand, 0ms, [this](Round& round) { return ask(0, round); });
         ask_every(on_demand, 0ms, [this](Round& round) { return ask(1, round); });
     }
@@ -173,8 +175,8 @@ namespace {
 /// Its question needs what its start makes.
 class Prepared final : public Probe {
   public:
-    explicit Prepared(ProbeContext context) : Probe(std::move(context), "broker", "b1:8082") {
-        ask_every(on_demand, "readiness", [this](Round&) { return ask(); }).ask_now(Trigger::watch);
+    explicit Prepared(ProbeContext context) : Probe(std::move(context), Tier::broker, "b1:8082") {
+        ask_every(readiness, [this](Round&) { return ask(); }).ask_now(Trigger::watch);
     }
 
     std::optional<bool> asked_when_ready;
@@ -206,7 +208,7 @@ namespace {
 
 class Growing final : public Probe {
   public:
-    explicit Growing(ProbeContext context) : Probe(std::move(context), "broker", "b1:8082") {}
+    explicit Growing(ProbeContext context) : Probe(std::move(context), Tier::broker, "b1:8082") {}
 
     void add_question() {
         ask_every({.interval = 1h, .suspicious = 5ms}, 0ms, [this](Round&) { return ask(); });

@@ -17,9 +17,9 @@ std::size_t entries_of(const std::vector<Times>& answers) {
     const std::string node = "m1:8081";
     recording::AnswerLog log;
     for (const auto& [asked, answered] : answers) {
-        log.add({"coordinator", node, "isLeader"},
-                cluster::Observation<bool>{
-                    .asked = Instant{} + asked, .answered = Instant{} + answered, .answer = true});
+        log.add({cluster::checks::is_leader<cluster::Role::coordinator>,
+                 node,
+                 {.asked = Instant{} + asked, .answered = Instant{} + answered, .answer = true}});
     }
     boost::json::object frame;
     log.take(frame, Monotonic{10s});

@@ -1,8 +1,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/pfr/tuple_size.hpp>
 
+#include "cluster/node_list.hpp"
 #include "recording/json_codec.hpp"
-#include "recording/node_list.hpp"
 #include "support/catch.hpp"
 
 namespace test_json_codec {
@@ -14,39 +14,18 @@ using recording::read_json;
 
 namespace {
 
+/// A field that BOOST_DESCRIBE does not name would be missing in recordings.
 template <class T>
-constexpr bool has_all_fields =
-    boost::mp11::mp_size<recording::FieldsOf<T>>::value == boost::pfr::tuple_size_v<T>;
-
-// A field that answer_fields.hpp does not name would be missing in recordings.
-static_assert(has_all_fields<Failure>);
-static_assert(has_all_fields<NewSession>);
-static_assert(has_all_fields<ServerState>);
-static_assert(has_all_fields<ListedServer>);
-static_assert(has_all_fields<Membership>);
-static_assert(has_all_fields<NodeCreation>);
-static_assert(has_all_fields<Contender>);
-static_assert(has_all_fields<Latch>);
-static_assert(has_all_fields<Announcement>);
-static_assert(has_all_fields<Announcements>);
-static_assert(has_all_fields<NamedLeader>);
-static_assert(has_all_fields<LeaderRequest>);
-static_assert(has_all_fields<DutyGroup>);
-static_assert(has_all_fields<Duties>);
-static_assert(has_all_fields<DruidProperties>);
-static_assert(has_all_fields<ServersSeen>);
-static_assert(has_all_fields<AnsweredBy>);
-static_assert(has_all_fields<RouterBrokers>);
-static_assert(has_all_fields<RouterBrokers::Service>);
-static_assert(has_all_fields<UnresolvedName>);
-static_assert(has_all_fields<Channel>);
-static_assert(has_all_fields<ReplicationClient>);
-static_assert(has_all_fields<Slot>);
-static_assert(has_all_fields<SynchronousCommits>);
-static_assert(has_all_fields<Group>);
-static_assert(has_all_fields<DatabaseState>);
-static_assert(has_all_fields<recording::RecordedProcess>);
-static_assert(has_all_fields<recording::NodeList>);
+void check_all_fields() {
+    if constexpr (recording::HasFields<T>) {
+        INFO(typeid(T).name());
+        CHECK(boost::mp11::mp_size<recording::FieldsOf<T>>::value == boost::pfr::tuple_size_v<T>);
+        boost::mp11::mp_for_each<recording::FieldsOf<T>>(
+            [](auto field) { check_all_fields<std::decay_t<decltype(T().*field.pointer)>>(); });
+    } else if constexpr (recording::IsList<T> || recording::IsOptional<T>) {
+        check_all_fields<typename T::value_type>();
+    }
+}
 
 template <class T>
 bool is_read_again(const T& value) {
@@ -74,6 +53,16 @@ TEST_CASE("what another release wrote is read as far as it is known") {
         R"({"mode":"juggling","version":"4.0","quorum_size":3,"colour":"green"})");
     const auto state = read_json<ServerState>(value);
     CHECK(state == ServerState{.version = "4.0", .quorum_size = 3});
+}
+
+TEST_CASE("all fields of every check's answer are recorded, under a name that no other check has") {
+    std::set<std::pair<Tier, std::string_view>> names;
+    for_each_check([&]<class Node, class T>(const Check<Node, T>& check) {
+        check_all_fields<T>();
+        CHECK(names.emplace(check.tier, check.title).second);
+    });
+    check_all_fields<Failure>();
+    check_all_fields<UnresolvedName>();
 }
 
 }  // namespace test_json_codec

@@ -29,6 +29,10 @@ class Told {
         std::make_shared<const config::Config>(config::Config{.clusters = {test::small_cluster()}});
 };
 
+bool look(RecordingQueue& queue, const watch::SnapshotPtr& snapshot, bool is_last = false) {
+    return queue.look(snapshot, test::answers_since(*snapshot, snapshot->taken.mono - 1s), is_last);
+}
+
 std::string all_texts(RecordingQueue& queue) {
     queue.close();
     std::string all;
@@ -45,8 +49,8 @@ TEST_CASE("while the disk is slow, no answer is lost") {
     std::string at_once;
     for (seconds at{0}; at <= 90s; ++at) {
         const auto snapshot = told.at(at);
-        CHECK(slow.look(snapshot, at == 90s));
-        CHECK(quick.look(snapshot, at == 90s));
+        CHECK(look(slow, snapshot, at == 90s));
+        CHECK(look(quick, snapshot, at == 90s));
         if (at % 10s == 0s) at_once += quick.next()->text;
     }
     const auto late = all_texts(slow);
@@ -58,13 +62,13 @@ TEST_CASE("if the disk is slow for too long, the recording goes on later in a ne
     Told told("healthy");
     RecordingQueue queue(30'000);
     seconds at{0};
-    while (queue.look(told.at(at))) {
+    while (look(queue, told.at(at))) {
         REQUIRE(at < 1h);
         ++at;
     }
     for (auto waiting = at / 10s; waiting > 0; --waiting) CHECK(queue.next()->file == 1);
     const auto again = at + RecordingQueue::retry_after + 1s;
-    for (++at; at <= again; ++at) CHECK(queue.look(told.at(at)));
+    for (++at; at <= again; ++at) CHECK(look(queue, told.at(at)));
     const auto next = queue.next();
     CHECK(next->file == 2);
     CHECK(next->begins_file);
@@ -74,11 +78,11 @@ TEST_CASE("what was told last is on the disk when the agent ends") {
     const test::TemporaryFolder place;
     const auto folder = place / "recording";
     Told told("quorum-lost");
-    watch::SnapshotBoard board;
+
     const auto last = told.at(80s);
     {
-        const recording::RecordingThread thread({folder, 1 << 24}, board, {});
-        board.publish(last);
+        recording::RecordingThread thread({folder, 1 << 24}, {});
+        thread.add(last, test::answers_since(*last, {}));
     }
     const auto found = recording::snapshot_at(folder, last->taken.wall);
     REQUIRE(found);

@@ -22,7 +22,8 @@ Names firing(const watch::Snapshot& snapshot) {
     Names names;
     for (const auto& alert : snapshot.alerts) {
         if (alert.state != AlertState::firing) continue;
-        names.push_back(alert.key.tier + " " + alert.key.name + ": " + alert.description);
+        names.push_back(fmt::to_string(alert.key.tier) + " " + alert.key.name + ": " +
+                        alert.description);
     }
     std::ranges::sort(names);
     return names;
@@ -51,9 +52,11 @@ Lines record(test::Story& story, seconds end, seconds begin = 0s,
     };
     FrameWriter writer;
     Lines lines{writer.begin_file(look(begin))};
+    Monotonic last{};
     for (auto at = begin; at <= end; ++at) {
-        writer.add(look(at));
-        if (at % 10s == 0s) lines.push_back(writer.take_frame());
+        const auto snapshot = look(at);
+        writer.add(test::answers_since(snapshot, std::exchange(last, snapshot.taken.mono)));
+        if (at % 10s == 0s) lines.push_back(writer.take_frame(snapshot.taken));
     }
     return lines;
 }

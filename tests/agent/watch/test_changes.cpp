@@ -26,7 +26,7 @@ TEST_CASE("a verdict is logged when its state changes, and only then") {
 TEST_CASE("the beginning and the end of a hold are logged") {
     const auto in_state = [](AlertState state) {
         return std::vector<Alert>{
-            {.key = {"lab", "broker", "NodeDown", "b1:8082"}, .state = state}};
+            {.key = {"lab", Tier::broker, "NodeDown", "b1:8082"}, .state = state}};
     };
     const auto message = [](const std::vector<Alert>& before, const std::vector<Alert>& now) {
         const auto changes = changes_of_alerts(before, now);

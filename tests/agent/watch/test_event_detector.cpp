@@ -1,4 +1,4 @@
-#include "cluster/node_changes.hpp"
+#include "cluster/node_list.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 #include "watch/event_detector.hpp"
@@ -38,7 +38,7 @@ EventDetector begun(const Scene& scene) {
 }
 
 Alert node_down(AlertState state, WallTime since = WallTime{} + 100s) {
-    Alert alert{.key = {"production", "master", "NodeDown", "m1:8081"}, .state = state};
+    Alert alert{.key = {"production", Tier::master, "NodeDown", "m1:8081"}, .state = state};
     alert.violated_since = since;
     alert.firing_since = since + 10s;
     alert.resolved_at = since + 30s;
@@ -165,7 +165,9 @@ TEST_CASE("the leader and another address of it are not two leaders") {
         CHECK(detector.new_events(seen(scene)).empty());
     }
     const config::Global defaults;
-    cluster::apply({.forgotten = {Scene::node("m2")}}, druid, cluster::NodeMaker(defaults));
+    set_nodes(druid,
+              cluster::NodeChanges{.forgotten = {Scene::node("m2")}}.applied_to(node_list(druid)),
+              defaults);
     druid.names_compared = true;
     scene.at(5s).leads("m1");
     CHECK(detector.new_events(seen(scene)).empty());
@@ -184,7 +186,7 @@ TEST_CASE("a failover is an event only when its leaders are known to be two proc
 TEST_CASE("an overlap becomes an event when it is over, and says whether its alert fired") {
     auto scene = healthy();
     auto detector = begun(scene);
-    Alert alert{.key = {scene.view().name, "coordinator", "MultipleLeaders", ""}};
+    Alert alert{.key = {scene.view().name, Tier::coordinator, "MultipleLeaders", ""}};
     scene.at(2s).leads("m2");
     const auto from = scene.instant().wall;
     for (auto at = 2s + 250ms; at < 6s; at += 500ms) {

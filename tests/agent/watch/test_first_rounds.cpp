@@ -58,12 +58,13 @@ struct TwoClusters {
     std::vector<std::string> unasked() const {
         std::vector<std::string> questions;
         for (const auto& cluster : board.latest()->clusters) {
-            cluster::for_each_track(cluster.view, [&](const cluster::Asked& asked,
-                                                      const auto& track) {
-                const bool needs_discovery = asked.tier == "router" && asked.question == "cluster";
-                if (track.newest() || needs_discovery) return;
-                questions.push_back(fmt::format("{} {}", asked.tier, asked.question));
-            });
+            cluster::for_each_track(
+                cluster.view, [&](const cluster::Asked& asked, const auto& track) {
+                    const bool needs_discovery =
+                        asked.check.tier == Tier::router && asked.check.title == "cluster";
+                    if (track.newest() || needs_discovery) return;
+                    questions.push_back(fmt::format("{} {}", asked.check.tier, asked.check.title));
+                });
         }
         return questions;
     }

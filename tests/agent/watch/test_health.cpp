@@ -27,7 +27,7 @@ std::string_view state(const Health& health, std::string_view part) {
     return name_of(std::ranges::find(health.parts, part, &Part::name)->state);
 }
 
-Alert alert(const std::string& tier, const std::string& name, seconds age,
+Alert alert(Tier tier, const std::string& name, seconds age,
             AlertState state = AlertState::firing) {
     return {.key = {"production", tier, name, ""},
             .severity = invariants::Severity::critical,
@@ -48,7 +48,7 @@ TEST_CASE("a healthy cluster says how many nodes are spare") {
 }
 
 TEST_CASE("the sentence says what is wrong and for how long") {
-    const auto found = health(healthy(), {alert("overlord", "MultipleLeaders", 14s)});
+    const auto found = health(healthy(), {alert(Tier::overlord, "MultipleLeaders", 14s)});
     CHECK(found.sentence == "production has two leading Overlords, for 14 s.");
     CHECK(found.is_healthy == false);
     CHECK(state(found, "overlord") == "broken");
@@ -56,9 +56,9 @@ TEST_CASE("the sentence says what is wrong and for how long") {
 }
 
 TEST_CASE("the sentence names the cause, and its consequence only if that lasts longer") {
-    auto consequence = alert("coordinator", "NoLeader", 20s);
+    auto consequence = alert(Tier::coordinator, "NoLeader", 20s);
     consequence.probable_cause = "zookeeper QuorumLost";
-    auto cause = alert("zookeeper", "QuorumLost", 30s);
+    auto cause = alert(Tier::zookeeper, "QuorumLost", 30s);
     CHECK(health(healthy(), {consequence, cause}).sentence ==
           "production has a ZooKeeper that can't write, for 30 s.");
     cause.state = AlertState::resolved;
@@ -66,13 +66,13 @@ TEST_CASE("the sentence names the cause, and its consequence only if that lasts 
 }
 
 TEST_CASE("a critical alert counts until it resolves, unless it is in maintenance") {
-    auto kept = alert("overlord", "MultipleLeaders", 14s);
+    auto kept = alert(Tier::overlord, "MultipleLeaders", 14s);
     kept.violated_now = false;
     CHECK(health(healthy(), {kept}).is_healthy == false);
     CHECK(!health(healthy(), {kept}).sentence.contains("healthy"));
     kept.in_maintenance = true;
     CHECK(health(healthy(), {kept}).is_healthy == true);
-    CHECK(health(healthy(), {alert("overlord", "MultipleLeaders", 14s, AlertState::resolved)})
+    CHECK(health(healthy(), {alert(Tier::overlord, "MultipleLeaders", 14s, AlertState::resolved)})
               .is_healthy == true);
 }
 

@@ -16,7 +16,7 @@ class Watched {
     Watched() : watch(test::small_cluster(), {}, {}, scene.instant()) {}
 
     bool evaluate() {
-        watch.view() = scene.view();
+        const_cast<cluster::ClusterView&>(watch.view()) = scene.view();
         return watch.evaluate(scene.instant());
     }
     ClusterCounters counters() const { return watch.snapshot(scene.instant()).counters; }
@@ -24,7 +24,7 @@ class Watched {
         std::vector<std::string> names;
         for (const auto& alert : watch.alerts()) {
             if (alert.state == alerting::AlertState::firing)
-                names.push_back(alert.key.tier + " " + alert.key.name);
+                names.push_back(fmt::to_string(alert.key.tier) + " " + alert.key.name);
         }
         std::ranges::sort(names);
         return names;
@@ -55,7 +55,7 @@ TEST_CASE("if both masters are killed, each alert fires after its hold and names
     for (const auto role : cluster::both_roles)
         watched.scene.fails_route("r1", role, Reason::unavailable);
     CHECK(!watched.evaluate());
-    CHECK(watched.watch.suspicious("master", watched.scene.now()));
+    CHECK(watched.watch.suspicious(Tier::master, watched.scene.now()));
     watched.scene.at(6s).again();
     CHECK(watched.evaluate());
     CHECK(watched.firing() == std::vector<std::string>{"coordinator NoLeader", "master NoneServing",
@@ -94,8 +94,8 @@ TEST_CASE("a failover is counted once, with its duration") {
     watched.evaluate();
     watched.evaluate();
     auto counters = watched.counters();
-    CHECK(counters.leader_changes.at("coordinator") == 1);
-    CHECK(counters.failover_duration.at("coordinator").sum == Approx(7.0).margin(0.01));
+    CHECK(counters.leader_changes.at(Tier::coordinator) == 1);
+    CHECK(counters.failover_duration.at(Tier::coordinator).sum == Approx(7.0).margin(0.01));
 }
 
 TEST_CASE("a failover is counted as soon as it is known that its leaders are two processes") {
@@ -105,11 +105,11 @@ TEST_CASE("a failover is counted as soon as it is known that its leaders are two
     auto& druid = *watched.scene.view().druid;
     druid.names_compared = false;
     watched.evaluate();
-    CHECK(watched.counters().leader_changes["coordinator"] == 0);
-    CHECK(watched.counters().failover_duration.contains("coordinator"));
+    CHECK(watched.counters().leader_changes[Tier::coordinator] == 0);
+    CHECK(watched.counters().failover_duration.contains(Tier::coordinator));
     druid.names_compared = true;
     watched.evaluate();
-    CHECK(watched.counters().leader_changes["coordinator"] == 1);
+    CHECK(watched.counters().leader_changes[Tier::coordinator] == 1);
 }
 
 TEST_CASE("the counters of failovers begin with 0, for each role and for the metadata store") {
@@ -117,8 +117,8 @@ TEST_CASE("the counters of failovers begin with 0, for each role and for the met
     watched.scene.at(0s).all_is_well();
     watched.evaluate();
     auto counters = watched.counters();
-    REQUIRE(counters.failover_duration.contains("metadata"));
-    CHECK(counters.failover_duration.at("coordinator").total == 0);
+    REQUIRE(counters.failover_duration.contains(Tier::metadata));
+    CHECK(counters.failover_duration.at(Tier::coordinator).total == 0);
     watched.scene.view().metadata->failovers.push_back(
         {.from = "pg1",
          .to = "pg2",
@@ -127,8 +127,8 @@ TEST_CASE("the counters of failovers begin with 0, for each role and for the met
     watched.evaluate();
     watched.evaluate();
     counters = watched.counters();
-    CHECK(counters.leader_changes.at("metadata") == 1);
-    CHECK(counters.failover_duration.at("metadata").sum == Approx(3.0).margin(0.01));
+    CHECK(counters.leader_changes.at(Tier::metadata) == 1);
+    CHECK(counters.failover_duration.at(Tier::metadata).sum == Approx(3.0).margin(0.01));
 }
 
 TEST_CASE("a view is complete when every question was asked, except the irregular ones") {

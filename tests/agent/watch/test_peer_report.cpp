@@ -73,10 +73,10 @@ TEST_CASE("a verdict counts if the peer itself has proved it") {
     using invariants::State;
     CHECK(report->proved.at("production") ==
           alerting::PeerVerdicts::Proved{
-              {{"production", "master", "NodeDown", "m1:8081"}, State::violated},
-              {{"production", "master", "NoneServing", ""}, State::holds},
+              {{"production", Tier::master, "NodeDown", "m1:8081"}, State::violated},
+              {{"production", Tier::master, "NoneServing", ""}, State::holds},
               // Its alert still fires there, so its end does not count yet.
-              {{"production", "broker", "NodeDown", "b1:8082"}, State::violated}});
+              {{"production", Tier::broker, "NodeDown", "b1:8082"}, State::violated}});
 }
 
 TEST_CASE("a peer tells which alerts it sends") {

@@ -209,7 +209,7 @@ TEST_CASE("the buckets of a histogram are cumulative") {
     watch::Snapshot snapshot;
     snapshot.clusters.push_back(
         {.view = {.name = "eu/production"},
-         .counters = {.answer_times = {{"broker", "readiness", histogram}}}});
+         .counters = {.answer_times = {{Tier::broker, "readiness", histogram}}}});
     const auto text = write_metrics(snapshot, {});
     const std::string labels =
         R"({druid_cluster="eu/production",question="readiness",tier="broker",)";

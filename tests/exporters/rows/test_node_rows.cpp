@@ -14,7 +14,7 @@ using test::Scene;
 
 namespace {
 
-NodeRow row(const Scene& scene, std::string_view tier, const std::string& name) {
+NodeRow row(const Scene& scene, Tier tier, const std::string& name) {
     for (const auto& [each, rows] : node_rows(scene.view(), scene.now())) {
         if (each != tier) continue;
         const auto found = std::ranges::find(rows, Scene::node(name), &NodeRow::node);
@@ -37,10 +37,10 @@ std::string said(const NodeRow& row) { return std::string(name_of(row.state)) + 
 }  // namespace
 
 TEST_CASE("tiers stand in the order of dependence") {
-    std::vector<std::string_view> tiers;
+    std::vector<Tier> tiers;
     for (const auto& tier : node_rows(well().view(), well().now())) tiers.push_back(tier.tier);
-    CHECK(tiers == std::vector<std::string_view>{"zookeeper", "metadata", "coordinator", "overlord",
-                                                 "broker", "balancer", "router"});
+    CHECK(tiers == std::vector<Tier>{Tier::zookeeper, Tier::metadata, Tier::coordinator,
+                                     Tier::overlord, Tier::broker, Tier::balancer, Tier::router});
 }
 
 TEST_CASE("a tier that is not watched has no rows") {
@@ -49,27 +49,27 @@ TEST_CASE("a tier that is not watched has no rows") {
     scene.view().druid.reset();
     const auto tiers = node_rows(scene.view(), scene.now());
     REQUIRE(tiers.size() == 1);
-    CHECK(tiers.front().tier == "metadata");
+    CHECK(tiers.front().tier == Tier::metadata);
 }
 
 TEST_CASE("in a healthy cluster, every row says what its node is") {
     const auto scene = well();
-    CHECK(said(row(scene, "zookeeper", "zk1")) == "leading: leader");
-    CHECK(said(row(scene, "zookeeper", "zk2")) == "up: follower");
-    CHECK(said(row(scene, "metadata", "pg1")) == "leading: primary");
-    CHECK(said(row(scene, "metadata", "pg2")) == "up: standby · lag 0 s");
-    CHECK(said(row(scene, "metadata", "pg-vip")) == "up: endpoint · primary");
-    CHECK(said(row(scene, "overlord", "m1")) == "leading: leader");
-    CHECK(said(row(scene, "overlord", "m2")) == "up: standby");
-    CHECK(said(row(scene, "broker", "b1")) == "up: 1 ms");
-    CHECK(row(scene, "coordinator", "m1").leads ==
+    CHECK(said(row(scene, Tier::zookeeper, "zk1")) == "leading: leader");
+    CHECK(said(row(scene, Tier::zookeeper, "zk2")) == "up: follower");
+    CHECK(said(row(scene, Tier::metadata, "pg1")) == "leading: primary");
+    CHECK(said(row(scene, Tier::metadata, "pg2")) == "up: standby · lag 0 s");
+    CHECK(said(row(scene, Tier::metadata, "pg-vip")) == "up: endpoint · primary");
+    CHECK(said(row(scene, Tier::overlord, "m1")) == "leading: leader");
+    CHECK(said(row(scene, Tier::overlord, "m2")) == "up: standby");
+    CHECK(said(row(scene, Tier::broker, "b1")) == "up: 1 ms");
+    CHECK(row(scene, Tier::coordinator, "m1").leads ==
           std::vector<std::string_view>{"coordinator", "overlord"});
-    CHECK(row(scene, "broker", "b1").last_answer == scene.instant().wall);
+    CHECK(row(scene, Tier::broker, "b1").last_answer == scene.instant().wall);
 }
 
 TEST_CASE("each kind of failure gives its node a state") {
     const auto failing = [](Reason reason) {
-        return said(row(well().fails_broker("b1", reason), "broker", "b1"));
+        return said(row(well().fails_broker("b1", reason), Tier::broker, "b1"));
     };
     CHECK(failing(Reason::refused) == "down: refused");
     CHECK(failing(Reason::reset) == "rejected: reset");
@@ -78,21 +78,21 @@ TEST_CASE("each kind of failure gives its node a state") {
 }
 
 TEST_CASE("a node is unknown if it was never asked, or if its answer is too old") {
-    CHECK(said(row(Scene{}, "broker", "b1")) == "unknown: not asked yet");
-    CHECK(said(row(well().at(10min), "broker", "b1")) == "unknown: no recent answer");
-    CHECK(row(well().at(10min), "broker", "b1").last_answer.has_value());
+    CHECK(said(row(Scene{}, Tier::broker, "b1")) == "unknown: not asked yet");
+    CHECK(said(row(well().at(10min), Tier::broker, "b1")) == "unknown: no recent answer");
+    CHECK(row(well().at(10min), Tier::broker, "b1").last_answer.has_value());
 }
 
 TEST_CASE("the row of a failing node has its last answer and the failure") {
     auto scene = well();
     const auto answered = scene.instant().wall;
     scene.at(1s).fails_broker("b1", Reason::refused);
-    CHECK(row(scene, "broker", "b1").last_answer == answered);
-    CHECK(row(scene, "broker", "b1").said == "question on b1:8082: refused");
+    CHECK(row(scene, Tier::broker, "b1").last_answer == answered);
+    CHECK(row(scene, Tier::broker, "b1").said == "question on b1:8082: refused");
 }
 
 TEST_CASE("a member that answers but does not serve is degraded, and the note says why") {
-    const auto zk1 = [](Scene& scene) { return said(row(scene, "zookeeper", "zk1")); };
+    const auto zk1 = [](Scene& scene) { return said(row(scene, Tier::zookeeper, "zk1")); };
     CHECK(zk1(well().says_state("zk1", test::state_of(ServerMode::not_serving))) ==
           "degraded: not serving");
     CHECK(zk1(well().fails_session("zk1", Reason::timed_out)) ==
@@ -106,45 +106,45 @@ TEST_CASE("a member that answers but does not serve is degraded, and the note sa
 TEST_CASE("a member that allows no four-letter words can still serve") {
     auto scene = well();
     scene.fails_state("zk2", Reason::not_allowed).fails_ruok("zk2", Reason::not_allowed);
-    CHECK(said(row(scene, "zookeeper", "zk2")) == "up: grants sessions");
-    CHECK(!row(scene, "zookeeper", "zk2").claims);
+    CHECK(said(row(scene, Tier::zookeeper, "zk2")) == "up: grants sessions");
+    CHECK(!row(scene, Tier::zookeeper, "zk2").claims);
 }
 
 TEST_CASE("a standby that does not stream is degraded") {
-    CHECK(said(row(well().is_standby("pg2", 0x3000000, "stopped"), "metadata", "pg2")) ==
+    CHECK(said(row(well().is_standby("pg2", 0x3000000, "stopped"), Tier::metadata, "pg2")) ==
           "degraded: standby · lag 0 s · does not stream");
 }
 
 TEST_CASE("an endpoint that leads to a standby is degraded") {
-    CHECK(said(row(well().endpoint_leads_to("pg2"), "metadata", "pg-vip")) ==
+    CHECK(said(row(well().endpoint_leads_to("pg2"), Tier::metadata, "pg-vip")) ==
           "degraded: endpoint · not the primary");
 }
 
 TEST_CASE("a leader that does not hold the latch is a false leader") {
     const auto scene = well().leads("m2", Role::overlord);
-    CHECK(said(row(scene, "overlord", "m1")) == "leading: leader");
-    CHECK(said(row(scene, "overlord", "m2")) == "leading: false leader");
+    CHECK(said(row(scene, Tier::overlord, "m1")) == "leading: leader");
+    CHECK(said(row(scene, Tier::overlord, "m2")) == "leading: false leader");
 }
 
 TEST_CASE("if the latch is not known, no leader is called false") {
     const auto scene = well().leads("m2", Role::overlord).hides_latches();
-    CHECK(said(row(scene, "overlord", "m2")) == "leading: leader");
+    CHECK(said(row(scene, Tier::overlord, "m2")) == "leading: leader");
 }
 
 TEST_CASE(
     "a standby without an entry in the latch is degraded, and so is a holder that does not lead") {
-    CHECK(said(row(well().shows_latch(Role::overlord, {"m1"}), "overlord", "m2")) ==
+    CHECK(said(row(well().shows_latch(Role::overlord, {"m1"}), Tier::overlord, "m2")) ==
           "degraded: standby · not in the latch");
-    CHECK(said(row(well().denies("m1", Role::overlord), "overlord", "m1")) ==
+    CHECK(said(row(well().denies("m1", Role::overlord), Tier::overlord, "m1")) ==
           "degraded: holds the latch, but does not lead");
 }
 
 TEST_CASE("a ready Broker is degraded if a query fails, but not if queries are not allowed") {
-    CHECK(said(row(well().fails_query("b1", Reason::timed_out), "broker", "b1")) ==
+    CHECK(said(row(well().fails_query("b1", Reason::timed_out), Tier::broker, "b1")) ==
           "degraded: ready · SELECT 1 fails");
-    CHECK(row(well().fails_query("b1", Reason::authentication), "broker", "b1").state ==
+    CHECK(row(well().fails_query("b1", Reason::authentication), Tier::broker, "b1").state ==
           NodeState::up);
-    CHECK(said(row(well().broker_not_ready("b1"), "broker", "b1")) == "degraded: not ready");
+    CHECK(said(row(well().broker_not_ready("b1"), Tier::broker, "b1")) == "degraded: not ready");
 }
 
 TEST_CASE(

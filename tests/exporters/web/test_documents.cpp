@@ -117,8 +117,8 @@ TEST_CASE("the document lists the alerts that this agent sends as firing") {
     using alerting::AlertState;
     watch::Snapshot snapshot;
     snapshot.alerts = {
-        {.key = {"", "agent", "PeerSilent", "watch2:19105"}, .state = AlertState::firing},
-        {.key = {"a", "broker", "NodeDown", "b1:8082"},
+        {.key = {"", Tier::agent, "PeerSilent", "watch2:19105"}, .state = AlertState::firing},
+        {.key = {"a", Tier::broker, "NodeDown", "b1:8082"},
          .state = AlertState::firing,
          .in_maintenance = true},
         {.state = AlertState::firing, .unproved = true},

@@ -82,18 +82,17 @@ TEST_CASE("a question that is not allowed has a remedy") {
 
 TEST_CASE("there is a remedy only if a person can change something") {
     const std::string node = "n1:8081";
-    const auto remedy_of = [&](std::string_view tier, Reason reason) {
-        return remedy({.tier = tier, .node = node, .question = "any"}, reason);
+    const auto remedy_of = [&](Tier tier, Reason reason) {
+        return remedy({{.tier = tier}, node}, reason);
     };
-    CHECK(remedy_of("broker", Reason::refused).empty());
-    CHECK(remedy_of("broker", Reason::timed_out).empty());
-    for (const auto* tier : {"zookeeper", "metadata", "master", "broker"}) {
+    CHECK(remedy_of(Tier::broker, Reason::refused).empty());
+    CHECK(remedy_of(Tier::broker, Reason::timed_out).empty());
+    for (const auto tier : {Tier::zookeeper, Tier::metadata, Tier::master, Tier::broker}) {
         CHECK(!remedy_of(tier, Reason::not_allowed).empty());
         CHECK(!remedy_of(tier, Reason::authentication).empty());
         CHECK(!remedy_of(tier, Reason::tls).empty());
     }
-    const cluster::Asked latch{
-        .tier = "zookeeper", .node = cluster::whole_ensemble, .question = "latch"};
+    const cluster::Asked latch{cluster::checks::announcements, cluster::whole_ensemble};
     CHECK(remedy(latch, Reason::not_allowed).contains("digest"));
 }
 

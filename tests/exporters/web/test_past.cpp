@@ -41,9 +41,9 @@ WallTime record(Story story, seconds until, const std::string& folder) {
         auto snapshot = story.until(at).snapshot();
         snapshot.config = config;
         if (at == 0s) files.begin_file(writer.begin_file(snapshot), began).value();
-        writer.add(snapshot);
+        writer.add(test::answers_since(snapshot, snapshot.taken.mono - 1s));
+        if (at == until) files.append(writer.take_frame(snapshot.taken)).value();
     }
-    files.append(writer.take_frame()).value();
     return began;
 }
 

@@ -31,7 +31,7 @@ const RuleCase& where(const std::vector<RuleCase>& cases, const std::string& clu
 }  // namespace
 
 TEST_CASE("without overrides, a row has one case") {
-    const auto cases = cases_with({"metadata", "ReplicationLag"}, {});
+    const auto cases = cases_with({Tier::metadata, "ReplicationLag"}, {});
     REQUIRE(cases.size() == 1);
     CHECK(cases[0].severity == Severity::warning);
     CHECK(cases[0].holds.longest == 30s);
@@ -40,7 +40,7 @@ TEST_CASE("without overrides, a row has one case") {
 }
 
 TEST_CASE("an override without `match` changes the only case") {
-    const auto cases = cases_with({"metadata", "ReplicationLag"},
+    const auto cases = cases_with({Tier::metadata, "ReplicationLag"},
                                   {{.alert = "DruidHaReplicationLag", .hold = 5min}});
     REQUIRE(cases.size() == 1);
     CHECK(cases[0].holds.shortest == 5min);
@@ -49,9 +49,9 @@ TEST_CASE("an override without `match` changes the only case") {
 
 TEST_CASE("an override for one cluster does not change the others") {
     const auto cases =
-        cases_with({"metadata", "ReplicationLag"}, {{.alert = "DruidHaReplicationLag",
-                                                     .match = {{"druid_cluster", "staging"}},
-                                                     .severity = "info"}});
+        cases_with({Tier::metadata, "ReplicationLag"}, {{.alert = "DruidHaReplicationLag",
+                                                         .match = {{"druid_cluster", "staging"}},
+                                                         .severity = "info"}});
     CHECK(cases.size() == 2);
     CHECK(where(cases, "staging", "n1").severity == Severity::info);
     CHECK(where(cases, "production", "n1").severity == Severity::warning);
@@ -59,7 +59,7 @@ TEST_CASE("an override for one cluster does not change the others") {
 
 TEST_CASE("if two overrides set the same value, the later one counts") {
     const auto cases = cases_with(
-        {"metadata", "ReplicationLag"},
+        {Tier::metadata, "ReplicationLag"},
         {{.alert = "DruidHaReplicationLag",
           .match = {{"druid_cluster", "staging"}, {"node", "n1"}},
           .severity = "info",
@@ -78,15 +78,15 @@ TEST_CASE("if two overrides set the same value, the later one counts") {
 TEST_CASE("an override that matches no alert of the row makes no case") {
     for (const auto& [label, value] : std::map<std::string, std::string>{
              {"tier", "broker"}, {"severity", "critical"}, {"instance", "n1"}, {"node", "n1"}}) {
-        const auto cases =
-            cases_with({"metadata", "NoFailoverCandidate"}, {{.alert = "DruidHaNoFailoverCandidate",
-                                                              .match = {{label, value}},
-                                                              .severity = "critical"}});
+        const auto cases = cases_with({Tier::metadata, "NoFailoverCandidate"},
+                                      {{.alert = "DruidHaNoFailoverCandidate",
+                                        .match = {{label, value}},
+                                        .severity = "critical"}});
         REQUIRE(cases.size() == 1);
         CHECK(cases[0].severity == Severity::warning);
     }
     const auto same = cases_with(
-        {"metadata", "NodeDown"},
+        {Tier::metadata, "NodeDown"},
         {{.alert = "DruidHaNodeDown", .match = {{"tier", "metadata"}}, .severity = "critical"}});
     REQUIRE(same.size() == 1);
     CHECK(same[0].severity == Severity::critical);
@@ -97,16 +97,16 @@ TEST_CASE("a rule waits for the longest hold, and for the configured budget") {
     const auto holds = [&](invariants::InvariantId row) {
         return holds_of(*invariants::find(row), global);
     };
-    CHECK(holds({"zookeeper", "QuorumLost"}).shortest == 3s);
-    CHECK(holds({"zookeeper", "QuorumLost"}).longest == 15s);
-    CHECK(holds({"overlord", "NoLeader"}).shortest == 5s);
-    CHECK(holds({"overlord", "NoLeader"}).longest == 35s);
+    CHECK(holds({Tier::zookeeper, "QuorumLost"}).shortest == 3s);
+    CHECK(holds({Tier::zookeeper, "QuorumLost"}).longest == 15s);
+    CHECK(holds({Tier::overlord, "NoLeader"}).shortest == 5s);
+    CHECK(holds({Tier::overlord, "NoLeader"}).longest == 35s);
     global.failover_budget = 65s;
-    CHECK(holds({"overlord", "NoLeader"}).longest == 65s);
-    CHECK(holds({"coordinator", "LeaderUnhealthy"}).longest == 65s);
-    CHECK(holds({"overlord", "NoStandby"}).longest == 15s);
+    CHECK(holds({Tier::overlord, "NoLeader"}).longest == 65s);
+    CHECK(holds({Tier::coordinator, "LeaderUnhealthy"}).longest == 65s);
+    CHECK(holds({Tier::overlord, "NoStandby"}).longest == 15s);
     global.failover_budget = 10s;
-    CHECK(holds({"router", "NoLeaderRoute"}).shortest == 30s);
+    CHECK(holds({Tier::router, "NoLeaderRoute"}).shortest == 30s);
 }
 
 }  // namespace test_rule_cases

@@ -78,7 +78,7 @@ TEST_CASE("an alert that would fire after the end is compared, too") {
     CHECK(difference_text(was, happened({fired(60min, 5min)}), stretch)
               .ends_with("later by 4 min 50 s\n"));
     // The recording ends before the longer hold does.
-    const alerting::Alert waits{.key = {"production", "broker", "NodeDown", "b1:8082"},
+    const alerting::Alert waits{.key = {"production", Tier::broker, "NodeDown", "b1:8082"},
                                 .violated_since = night + 60min};
     CHECK(difference_text(was, {.pending = {waits}, .end = night + 63min}, stretch)
               .ends_with("had not fired at 2026-12-23T01:03:00.000Z, when the replay ends\n"));

@@ -1,12 +1,12 @@
 #include "agent/probes/captures.hpp"
 #include "agent/probes/mutations.hpp"
-#include "probes/balancer/answered_by.hpp"
+#include "cluster/druid/balancer.hpp"
 
 namespace test_answered_by {
 
 using namespace druidwatch;
 using namespace druidwatch::probes;
-using namespace druidwatch::probes::balancer;
+using namespace druidwatch::cluster;
 using cluster::AnsweredBy;
 
 TEST_CASE("the Broker that answers through a balancer says under which name it announces itself") {

@@ -38,27 +38,31 @@ struct MasterStage {
     std::shared_ptr<MasterProbe> start(const std::vector<cluster::Role>& roles,
                                        config::Pace leads = on_demand,
                                        std::optional<config::Pace> listing = {}) {
-        const MasterProbe::Common common{.paces = {.leads = leads,
-                                                   .slow = slow,
-                                                   .properties = on_demand,
-                                                   .duties = on_demand,
-                                                   .servers = on_demand,
-                                                   .cluster = listing},
-                                         .slow_client = slow_client,
-                                         .has_quorum = [this] { return quorum; },
-                                         .is_led = [this](cluster::Role) { return is_led; },
-                                         .is_any_missing = [this] { return is_any_missing; }};
+        using enum cluster::Role;
+        using config::Poll;
+        const Dependencies dependencies{.slow_client = slow_client,
+                                        .has_quorum = [this] { return quorum; },
+                                        .is_led = [this](cluster::Role) { return is_led; },
+                                        .is_any_missing = [this] { return is_any_missing; },
+                                        .lists_processes = listing.has_value()};
+        cluster::Master node{{.node = address_of_url(master->url())}};
+        for (const auto role : roles) node.roles[static_cast<std::size_t>(role)].emplace();
         auto probe = make_probe<MasterProbe>(
-            ProbeContext{.loop = loop, .timeout = timeout},
+            heard_by({.loop = loop, .timeout = timeout},
+                     {coordinator_leads.sink(checks::is_leader<coordinator>),
+                      coordinator_leader.sink(checks::named_leader<coordinator>),
+                      coordinator_request.sink(checks::leaders_work<coordinator>),
+                      overlord_leads.sink(checks::is_leader<overlord>),
+                      overlord_leader.sink(checks::named_leader<overlord>),
+                      overlord_request.sink(checks::leaders_work<overlord>),
+                      properties.sink(checks::master_properties), duties.sink(checks::duties),
+                      servers.sink(checks::coordinator_servers),
+                      listed.sink(checks::coordinator_processes)},
+                     {{&Poll::master, leads},
+                      {&Poll::master_slow, slow},
+                      {&Poll::processes, listing.value_or(on_demand)}}),
             HttpTarget{.client = client, .url = master->url(), .credentials = {}},
-            std::make_shared<MasterProbe::Common>(common), roles,
-            MasterProbe::Sinks{.leads = {coordinator_leads.sink(), overlord_leads.sink()},
-                               .leader = {coordinator_leader.sink(), overlord_leader.sink()},
-                               .request = {coordinator_request.sink(), overlord_request.sink()},
-                               .properties = properties.sink(),
-                               .duties = duties.sink(),
-                               .servers = servers.sink(),
-                               .cluster = listed.sink()});
+            std::make_shared<Dependencies>(dependencies), node);
         probe->start();
         return probe;
     }

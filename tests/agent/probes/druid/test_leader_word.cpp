@@ -1,12 +1,12 @@
 #include "agent/probes/captures.hpp"
 #include "agent/probes/mutations.hpp"
-#include "probes/druid/answers.hpp"
+#include "cluster/druid/master.hpp"
 
 namespace test_leader_word {
 
 using namespace druidwatch;
 using namespace druidwatch::probes;
-using namespace druidwatch::probes::druid;
+using namespace druidwatch::cluster;
 
 namespace {
 

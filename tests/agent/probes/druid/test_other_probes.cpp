@@ -1,8 +1,8 @@
 #include "agent/probes/heard.hpp"
 #include "agent/probes/http_stand_in.hpp"
-#include "probes/balancer/balancer_probe.hpp"
-#include "probes/druid/answers.hpp"
-#include "probes/druid/broker_probe.hpp"
+#include "cluster/druid/answers.hpp"
+#include "probes/druid/balancer_probe.hpp"
+#include "probes/druid/http_probe.hpp"
 #include "probes/druid/router_probe.hpp"
 
 namespace test_other_probes {
@@ -10,7 +10,7 @@ namespace test_other_probes {
 using namespace druidwatch;
 using namespace druidwatch::probes;
 using namespace druidwatch::probes::druid;
-using cluster::Trigger;
+using namespace cluster;
 
 namespace {
 
@@ -18,7 +18,15 @@ constexpr config::Pace often{.interval = 10ms, .suspicious = 10ms};
 
 struct Stage {
     HttpTarget target() { return {.client = client, .url = process.url(), .credentials = {}}; }
-    ProbeContext context() { return {.loop = loop, .timeout = answer_in}; }
+    template <class P, class Node>
+    std::shared_ptr<P> start(std::vector<Sink> sinks, const Intervals& intervals = {}) {
+        auto probe = make_probe<P>(
+            heard_by({.loop = loop, .timeout = answer_in}, std::move(sinks), intervals), target(),
+            std::make_shared<Dependencies>(slow_client, [this] { return quorum; }),
+            Node{{.node = target().node()}});
+        probe->start();
+        return probe;
+    }
     auto sys_servers_asked() const {
         return std::ranges::count_if(process.requests, [](const auto& request) {
             return request.contains(sys_servers_query);
@@ -26,6 +34,7 @@ struct Stage {
     }
 
     milliseconds answer_in = 2s;
+    bool quorum = true;
 
     net::Loop loop;
     net::HttpClient client{loop};
@@ -33,20 +42,11 @@ struct Stage {
     HttpStandIn process{loop};
 };
 
-/// Asks the stage's process as a load balancer, whenever it is poked.
-std::shared_ptr<balancer::BalancerProbe> start_balancer_probe(Stage& stage, Heard<bool>& ready) {
-    auto probe = make_probe<balancer::BalancerProbe>(
-        stage.context(), stage.target(),
-        balancer::BalancerProbe::Paces{on_demand, on_demand, on_demand},
-        balancer::BalancerProbe::Sinks{ready.sink(), {}});
-    probe->start();
-    return probe;
-}
-
 }  // namespace
 
 TEST_CASE("a Broker is asked for its readiness, a query and its properties") {
     Stage stage;
+    stage.quorum = false;
     stage.process.answer("/druid/broker/v1/readiness", 200, "");
     stage.process.answer("/druid/v2/sql", 200, R"([{"EXPR$0":1}])");
     stage.process.answer("/status/properties", 200,
@@ -55,14 +55,9 @@ TEST_CASE("a Broker is asked for its readiness, a query and its properties") {
     Heard<cluster::QueryResult> query;
     Heard<cluster::BrokerSettings> settings;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = make_probe<BrokerProbe>(
-            stage.context(), stage.target(), stage.slow_client,
-            BrokerProbe::Paces{on_demand, on_demand, on_demand, on_demand}, [] { return false; },
-            BrokerProbe::Sinks{.ready = ready.sink(),
-                               .query = query.sink(),
-                               .servers = {},
-                               .settings = settings.sink()});
-        probe->start();
+        const auto probe = stage.start<HttpProbe, Broker>(
+            {ready.sink(checks::broker_readiness), query.sink(checks::broker_query),
+             settings.sink(checks::broker_properties)});
         CHECK(!(co_await settings.next()).answer->watches_all);
         CHECK((co_await ready.next()).answer == true);
         CHECK((co_await query.next()).answer == cluster::QueryResult::answered);
@@ -84,7 +79,7 @@ TEST_CASE("a Broker is asked for its readiness, a query and its properties") {
 TEST_CASE("a Broker is asked for its servers only if it answers and there is a quorum") {
     Stage stage;
     stage.answer_in = 20ms;
-    bool quorum = false;
+    stage.quorum = false;
     stage.process.answer("/druid/broker/v1/readiness", 200, "");
     stage.process.answer("/druid/v2/sql", 200,
                          R"([{"server":"h2:8083","server_type":"historical"}])");
@@ -92,12 +87,9 @@ TEST_CASE("a Broker is asked for its servers only if it answers and there is a q
     Heard<bool> ready;
     Heard<cluster::ServersSeen> servers;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = make_probe<BrokerProbe>(
-            stage.context(), stage.target(), stage.slow_client,
-            BrokerProbe::Paces{often, on_demand, on_demand, on_demand}, [&] { return quorum; },
-            BrokerProbe::Sinks{
-                .ready = ready.sink(), .query = {}, .servers = servers.sink(), .settings = {}});
-        probe->start();
+        const auto probe = stage.start<HttpProbe, Broker>(
+            {ready.sink(checks::broker_readiness), servers.sink(checks::broker_servers)},
+            {{&config::Poll::broker, often}});
         const auto listen = [&]() -> net::Task<void> {
             const auto first_round = stage.loop.in(1100ms);
             while (stage.loop.now().mono < first_round) co_await ready.next();
@@ -107,7 +99,7 @@ TEST_CASE("a Broker is asked for its servers only if it answers and there is a q
         stage.process.release();
         co_await listen();  // there is no quorum
         CHECK(stage.sys_servers_asked() == 0);
-        quorum = true;
+        stage.quorum = true;
         CHECK((co_await servers.next()).answer == cluster::ServersSeen{{"h2:8083"}});
     });
     CHECK(stage.sys_servers_asked() == 1);
@@ -123,12 +115,11 @@ TEST_CASE("a Router is asked for its health, and for a leader of each role throu
     Heard<bool> coordinator;
     Heard<bool> overlord;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = make_probe<RouterProbe>(
-            stage.context(), stage.target(), stage.slow_client,
-            RouterProbe::Paces{on_demand, often, on_demand}, [] { return true; },
-            RouterProbe::Sinks{.healthy = healthy.sink(),
-                               .routed_leader = {coordinator.sink(), overlord.sink()}});
-        probe->start();
+        const auto probe = stage.start<RouterProbe, Router>(
+            {healthy.sink(checks::router_health),
+             coordinator.sink(checks::routed_leader<Role::coordinator>),
+             overlord.sink(checks::routed_leader<Role::overlord>)},
+            {{&config::Poll::router_slow, often}});
         CHECK((co_await healthy.next()).answer == true);
         CHECK((co_await coordinator.next()).answer == true);
         CHECK((co_await overlord.next()).answer == false);
@@ -142,17 +133,15 @@ TEST_CASE("a Router is asked for its Brokers before its first health counts, and
     stage.process.answer("/druid/v2/sql", 500, "");
     Heard<bool> healthy;
     Heard<cluster::QueryResult> query;
-    cluster::RouterBrokers known;
+    Heard<cluster::RouterBrokers> known;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = make_probe<RouterProbe>(
-            stage.context(), stage.target(), stage.slow_client,
-            RouterProbe::Paces{often, on_demand, on_demand}, [] { return true; },
-            RouterProbe::Sinks{.healthy = healthy.sink(),
-                               .query = query.sink(),
-                               .brokers = [&](const auto& seen) { known = *seen.answer; }});
-        probe->start();
+        const auto probe = stage.start<RouterProbe, Router>(
+            {healthy.sink(checks::router_health), query.sink(checks::router_query),
+             known.sink(checks::router_brokers)},
+            {{&config::Poll::router, often}});
         co_await healthy.next();
-        CHECK(describe(known) == "druid/cold: no Broker");
+        REQUIRE(!known.empty());
+        CHECK(describe(*(co_await known.next()).answer) == "druid/cold: no Broker");
         CHECK((co_await query.next()).answer.error().reason == Reason::unavailable);
     });
 }
@@ -198,11 +187,11 @@ TEST_CASE("queries name the native engine only after Dart has refused a system t
         gate.node_answered();
         const auto target = stage.target();
         stage.process.answer("/druid/v2/sql", 400, "another mistake");
-        co_await engine.ask_system_table(gate, target, sys_servers_query, 2s);
+        co_await engine.ask_system_table(gate, target, checks::broker_servers.request, 2s);
         CHECK(engine.request(target, select_one_query, 2s).body == R"({"query":"SELECT 1"})");
         stage.process.answer("/druid/v2/sql", 400,
                              "Cannot query table(s) [sys.servers] with SQL engine [msq-dart]");
-        co_await engine.ask_system_table(gate, target, sys_servers_query, 2s);
+        co_await engine.ask_system_table(gate, target, checks::broker_servers.request, 2s);
         CHECK(stage.process.requests.back().contains("native"));
         CHECK(engine.request(target, select_one_query, 2s).body ==
               R"({"query":"SELECT 1","context":{"engine":"native"}})");
@@ -230,12 +219,10 @@ TEST_CASE("a Router is not asked for leaders before it has answered any question
     Heard<bool> healthy;
     Heard<bool> coordinator;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = make_probe<RouterProbe>(
-            stage.context(), stage.target(), stage.slow_client,
-            RouterProbe::Paces{often, on_demand, on_demand}, [] { return true; },
-            RouterProbe::Sinks{.healthy = healthy.sink(),
-                               .routed_leader = {coordinator.sink(), {}}});
-        probe->start();
+        const auto probe = stage.start<RouterProbe, Router>(
+            {healthy.sink(checks::router_health),
+             coordinator.sink(checks::routed_leader<Role::coordinator>)},
+            {{&config::Poll::router, often}});
         const auto first_round = stage.loop.in(1100ms);
         while (stage.loop.now().mono < first_round) co_await healthy.next();
         CHECK(stage.process.asked("/druid/coordinator/v1/isLeader") == 0);
@@ -253,11 +240,9 @@ TEST_CASE("a balancer is asked on a new connection each time, also which Broker 
     Heard<cluster::AnsweredBy> answered_by;
     Heard<cluster::QueryResult> query;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = make_probe<balancer::BalancerProbe>(
-            stage.context(), stage.target(),
-            balancer::BalancerProbe::Paces{on_demand, on_demand, on_demand},
-            balancer::BalancerProbe::Sinks{ready.sink(), answered_by.sink(), query.sink()});
-        probe->start();
+        const auto probe = stage.start<BalancerProbe, Balancer>(
+            {ready.sink(checks::balancer_readiness), answered_by.sink(checks::answered_by),
+             query.sink(checks::balancer_query)});
         co_await query.next();
         CHECK((co_await answered_by.next()).answer == cluster::AnsweredBy{"b1:8082"});
         for (int round = 1; round <= 3; ++round) {
@@ -273,7 +258,8 @@ TEST_CASE("a load balancer in front of Routers gets a query, because Routers hav
     stage.process.answer("/druid/v2/sql", 200, R"([{"EXPR$0":1}])");
     Heard<bool> ready;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = start_balancer_probe(stage, ready);
+        const auto probe =
+            stage.start<BalancerProbe, Balancer>({ready.sink(checks::balancer_readiness)});
         CHECK((co_await ready.next()).answer == true);
         stage.process.answer("/druid/v2/sql", 502, "");
         probe->ask_now();
@@ -290,7 +276,8 @@ TEST_CASE("a query that hangs behind Routers is no silence of their load balance
     stage.process.hold("/druid/v2/sql");
     Heard<bool> ready;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = start_balancer_probe(stage, ready);
+        const auto probe =
+            stage.start<BalancerProbe, Balancer>({ready.sink(checks::balancer_readiness)});
         probe->ask_now();  // before the first round of queries
         CHECK((co_await ready.next()).answer.error().reason != Reason::timed_out);
     });
@@ -302,7 +289,8 @@ TEST_CASE("a load balancer in front of Routers without SQL is asked for their he
     stage.process.answer("/status/health", 200, "true");
     Heard<bool> ready;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = start_balancer_probe(stage, ready);
+        const auto probe =
+            stage.start<BalancerProbe, Balancer>({ready.sink(checks::balancer_readiness)});
         CHECK((co_await ready.next()).answer == true);
         stage.process.answer("/status/health", 404, "default backend - 404");
         probe->ask_now();
@@ -315,11 +303,8 @@ TEST_CASE("which Broker answers is asked on a new connection each time") {
     stage.process.answer("/status/properties", 200, R"({"druid.host":"b1"})");
     Heard<cluster::AnsweredBy> answered_by;
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = make_probe<balancer::BalancerProbe>(
-            stage.context(), stage.target(),
-            balancer::BalancerProbe::Paces{on_demand, often, on_demand},
-            balancer::BalancerProbe::Sinks{{}, answered_by.sink()});
-        probe->start();
+        const auto probe = stage.start<BalancerProbe, Balancer>(
+            {answered_by.sink(checks::answered_by)}, {{&config::Poll::answered_by, often}});
         for (int round = 0; round < 5; ++round) co_await answered_by.next();
         CHECK(stage.process.connections() >= 5);
     });

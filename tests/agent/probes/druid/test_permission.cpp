@@ -1,11 +1,11 @@
 #include "agent/probes/captures.hpp"
-#include "probes/druid/permission.hpp"
+#include "cluster/druid/permission.hpp"
 
 namespace test_permission {
 
 using namespace druidwatch;
 using namespace druidwatch::probes;
-using namespace druidwatch::probes::druid;
+using namespace druidwatch::cluster;
 
 namespace {
 

@@ -1,12 +1,12 @@
 #include "agent/probes/captures.hpp"
 #include "agent/probes/mutations.hpp"
-#include "probes/druid/properties.hpp"
+#include "cluster/druid/properties.hpp"
 
 namespace test_properties {
 
 using namespace druidwatch;
 using namespace druidwatch::probes;
-using namespace druidwatch::probes::druid;
+using namespace druidwatch::cluster;
 
 TEST_CASE("the properties of a master have its ZooKeeper, session timeout and metadata store") {
     const auto answer = captured_http("druid/healthy33.leader.status-properties.txt");

@@ -1,12 +1,12 @@
 #include "agent/probes/captures.hpp"
 #include "agent/probes/mutations.hpp"
-#include "probes/druid/answers.hpp"
+#include "cluster/druid/router.hpp"
 
 namespace test_readiness {
 
 using namespace druidwatch;
 using namespace druidwatch::probes;
-using namespace druidwatch::probes::druid;
+using namespace druidwatch::cluster;
 
 TEST_CASE("the HTTP status says whether a Broker is ready, also through a load balancer") {
     for (const auto* fixture :

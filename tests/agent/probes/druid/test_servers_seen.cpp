@@ -1,12 +1,12 @@
 #include "agent/probes/captures.hpp"
 #include "agent/probes/mutations.hpp"
-#include "probes/druid/answers.hpp"
+#include "cluster/druid/answers.hpp"
 
 namespace test_servers_seen {
 
 using namespace druidwatch;
 using namespace druidwatch::probes;
-using namespace druidwatch::probes::druid;
+using namespace druidwatch::cluster;
 using cluster::ServersSeen;
 
 namespace {

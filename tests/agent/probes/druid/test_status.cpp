@@ -1,12 +1,12 @@
 #include "agent/probes/captures.hpp"
 #include "agent/probes/mutations.hpp"
-#include "probes/druid/answers.hpp"
+#include "cluster/druid/answers.hpp"
 
 namespace test_status {
 
 using namespace druidwatch;
 using namespace druidwatch::probes;
-using namespace druidwatch::probes::druid;
+using namespace druidwatch::cluster;
 
 TEST_CASE("the status of a process has its version") {
     CHECK(parse_version(200, R"({"version":"33.0.0","modules":[]})") == "33.0.0");

@@ -1,6 +1,6 @@
 #include "agent/probes/captures.hpp"
+#include "base/answer_text.hpp"
 #include "base/text.hpp"
-#include "probes/answer_text.hpp"
 #include "probes/mysql/group_state.hpp"
 
 namespace test_group_state {

@@ -58,9 +58,10 @@ struct Stage {
         settings.target.endpoint = endpoint;
         settings.target.parameters = {{"user", "mon"}, {"sslmode", sslmode}};
         settings.druid_user = "druid";
-        auto probe =
-            make_probe<NodeProbe>(ProbeContext{.loop = loop, .timeout = timeout, .logins = logins},
-                                  settings, on_demand, state.sink());
+        auto probe = make_probe<NodeProbe>(
+            heard_by({.loop = loop, .timeout = timeout, .logins = logins},
+                     {state.sink(checks::database_node), state.sink(checks::database_endpoint)}),
+            settings);
         probe->start();
         return probe;
     }

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/answer_text.hpp"
 #include "base/text.hpp"
-#include "probes/answer_text.hpp"
 #include "probes/mysql/node_state.hpp"
 
 namespace druidwatch::probes::mysql {

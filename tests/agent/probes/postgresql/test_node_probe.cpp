@@ -98,8 +98,10 @@ struct Stage {
         NodeProbe::Settings settings;
         settings.target.endpoint = endpoint;
         settings.target.parameters = {{"dbname", "druid"}, {"user", "mon"}, {"sslmode", "disable"}};
-        auto probe = make_probe<NodeProbe>(ProbeContext{.loop = loop, .timeout = timeout}, settings,
-                                           on_demand, state.sink());
+        auto probe = make_probe<NodeProbe>(
+            heard_by({.loop = loop, .timeout = timeout},
+                     {state.sink(checks::database_node), state.sink(checks::database_endpoint)}),
+            settings);
         probe->start();
         return probe;
     }

@@ -1,8 +1,8 @@
 #include <regex>
 
 #include "agent/probes/zookeeper/captured_texts.hpp"
+#include "base/answer_text.hpp"
 #include "cluster/reach.hpp"
-#include "probes/answer_text.hpp"
 #include "probes/zookeeper/member_answers.hpp"
 #include "probes/zookeeper/session_handshake.hpp"
 #include "support/timeline.hpp"

@@ -15,11 +15,11 @@ namespace {
 struct Stage {
     std::shared_ptr<EnsembleProbe> start(std::vector<Member> members) {
         auto probe = make_probe<EnsembleProbe>(
-            ProbeContext{.loop = loop, .first_rounds_within = 0ms}, "zk1:2181", std::move(members),
-            "/druid",
-            EnsembleProbe::Sinks{.latch = {coordinator.sink(), overlord.sink()},
-                                 .announcements = announced.sink(),
-                                 .config_node = config.sink()});
+            heard_by({.loop = loop, .first_rounds_within = 0ms},
+                     {coordinator.sink(checks::latch<cluster::Role::coordinator>),
+                      overlord.sink(checks::latch<cluster::Role::overlord>),
+                      announced.sink(checks::announcements), config.sink(checks::config_node)}),
+            "zk1:2181", std::move(members), "/druid");
         probe->start();
         return probe;
     }

@@ -17,12 +17,17 @@ struct Stage {
         for (const auto& member : ensemble) {
             members.push_back({.endpoint = member.endpoint(), .digest = digest});
         }
-        auto probe = make_probe<HandshakeProbe>(ProbeContext{.loop = loop, .timeout = timeout},
-                                                "ensemble", std::move(members), pace,
-                                                [this](std::size_t member, auto observation) {
-                                                    asked.push_back(member);
-                                                    heard[member].sink()(std::move(observation));
-                                                });
+        const Sink sink = [this, members](const cluster::Answer& answer) {
+            for (std::size_t i = 0; i < members.size(); ++i) {
+                if (to_string(members[i].endpoint) != answer.node()) continue;
+                asked.push_back(i);
+                heard[i].sink(checks::new_session)(answer);
+            }
+        };
+        auto probe =
+            make_probe<HandshakeProbe>(heard_by({.loop = loop, .timeout = timeout}, {sink},
+                                                {{&config::Poll::zookeeper_session, pace}}),
+                                       "ensemble", std::move(members));
         probe->start();
         return probe;
     }

@@ -15,29 +15,29 @@ namespace {
 
 struct Stage {
     std::shared_ptr<MemberProbe> start() {
-        MemberProbe::Sinks sinks{.ruok = ruok.sink(),
-                                 .state = state.sink(),
-                                 .membership = membership.sink(),
-                                 .on_lost =
-                                     [this](const Failure& failure) {
-                                         losses.push_back(failure);
-                                         lost.wake();
-                                     },
-                                 .on_overdue =
-                                     [this] {
-                                         ++overdue;
-                                         late.wake();
-                                     },
-                                 .on_zxid =
-                                     [this](std::uint64_t zxid, Instant asked, Instant told) {
-                                         CHECK(asked.mono <= told.mono);
-                                         zxids.push_back(zxid);
-                                         progress.wake();
-                                     },
-                                 .base_node = base_node.sink()};
-        auto probe = make_probe<MemberProbe>(ProbeContext{.loop = loop, .timeout = timeout}, member,
-                                             AdminLocation::Places{admin, usual_admin}, base_path,
-                                             MemberProbe::Paces{pace, on_demand}, std::move(sinks));
+        MemberProbe::Listener listener{.on_lost =
+                                           [this](const Failure& failure) {
+                                               losses.push_back(failure);
+                                               lost.wake();
+                                           },
+                                       .on_overdue =
+                                           [this] {
+                                               ++overdue;
+                                               late.wake();
+                                           }};
+        const Sink pings = [this](const cluster::Answer& answer) {
+            const auto* ping = answer.to(checks::ping);
+            if (!ping) return;
+            CHECK(ping->asked.mono <= ping->answered.mono);
+            zxids.push_back(*ping->answer);
+            progress.wake();
+        };
+        auto probe = make_probe<MemberProbe>(
+            heard_by({.loop = loop, .timeout = timeout},
+                     {ruok.sink(checks::ruok), state.sink(checks::mntr),
+                      membership.sink(checks::conf), base_node.sink(checks::base_node), pings},
+                     {{&config::Poll::zookeeper_member, pace}}),
+            member, AdminLocation::Places{admin, usual_admin}, base_path, std::move(listener));
         probe->start();
         return probe;
     }

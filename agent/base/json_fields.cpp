@@ -1,0 +1,35 @@
+#include "base/json_fields.hpp"
+
+#include <boost/json.hpp>
+
+#include "base/answer_text.hpp"
+
+namespace druidwatch {
+
+boost::json::value parse_json(std::string_view text, boost::json::storage_ptr memory) {
+    if (text.empty()) return nullptr;
+    boost::json::error_code ignored;  // without it, `parse` throws
+    return boost::json::parse(text, ignored, std::move(memory));
+}
+
+std::string text_of(const boost::json::object& object, std::string_view key) {
+    const auto* value = object.if_contains(key);
+    return value && value->is_string() ? excerpt(value->get_string()) : std::string{};
+}
+
+std::string host_of_druid(const boost::json::object& process) {
+    constexpr std::size_t longest_name = 253;  // of a host in DNS (RFC 1035)
+    const auto* value = process.if_contains("host");
+    auto host =
+        value && value->is_string() ? excerpt(value->get_string(), longest_name) : std::string{};
+    return host.empty() ? "localhost" : host;
+}
+
+int port_of(const boost::json::object& object, std::string_view key) {
+    const auto* value = object.if_contains(key);
+    if (!value || !value->is_int64()) return -1;
+    const auto port = value->get_int64();
+    return port > 0 && port <= 65'535 ? static_cast<int>(port) : -1;
+}
+
+}  // namespace druidwatch

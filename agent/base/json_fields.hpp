@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <boost/json/value.hpp>
+
+namespace druidwatch {
+
+/// Returns null if the text is not JSON.
+boost::json::value parse_json(std::string_view text, boost::json::storage_ptr memory = {});
+
+/// Returns a text field for people to read, changed by `excerpt`: at most 120 bytes of printable
+/// ASCII. Empty if the field is missing or is not a text.
+std::string text_of(const boost::json::object& object, std::string_view key);
+
+/// Returns the field `host` of a Druid process. If it is empty, the process is at localhost, as
+/// Java reads it (InetAddress.getByName).
+std::string host_of_druid(const boost::json::object& process);
+
+/// Returns a port field, 1 to 65535. Returns -1 if the field is missing or is not a port. Druid
+/// writes -1, too, for a port that it does not open.
+int port_of(const boost::json::object& object, std::string_view key);
+
+}  // namespace druidwatch

@@ -1,0 +1,110 @@
+#pragma once
+
+#include <any>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+#include "base/tier.hpp"
+#include "cluster/track.hpp"
+#include "config/config.hpp"
+
+namespace druidwatch::cluster {
+
+/// What a check sends over HTTP: a GET of `path`, or else the query `sql`.
+struct CheckRequest {
+    std::string_view path{};
+    std::string_view sql{};
+    std::size_t max_body = 64 << 10;  ///< bytes of the answer
+};
+
+/// When `HttpProbe` runs a check.
+enum class Schedule {
+    always,
+    while_leading,  ///< only while the node is the leading Coordinator
+    by_probe,       ///< the probe of its kind of node has code for it
+};
+
+/// All of a check that does not depend on the type of its answer.
+struct CheckInfo {
+    Tier tier;
+    std::string_view id;     ///< public: the label `question` of metrics
+    std::string_view title;  ///< public: on the page, in the API and in recordings
+    config::Pace config::Poll::* interval;
+    CheckRequest request{};
+    /// The node answers it from memory, so it shows whether the node runs.
+    bool is_liveness = false;
+    /// Druid waits for ZooKeeper or the leader before it answers. See `probes::SlowGate`.
+    bool may_block = false;
+    Schedule schedule = Schedule::always;
+    /// The first view is complete without it. That is also true if it may block.
+    bool is_optional = false;
+    /// False if the answer comes with a session that is open anyway. Then the page does not list
+    /// it.
+    bool is_listed = true;
+    std::uint8_t answers_kept = 1;  ///< how many in a row the rules compare
+
+    bool is_needed_for_first_view() const { return !may_block && !is_optional; }
+};
+
+/// Declares one thing that the agent asks every node of a kind. Probes, view, reload, recording,
+/// replay, page and metrics work from this declaration. Its address identifies the check.
+///
+/// `T` needs `describe` for the page, and BOOST_DESCRIBE for recordings. Every later release reads
+/// these, so never rename a described field, and never use the name of a removed one again.
+template <class Node, class T>
+struct Check : CheckInfo {
+    Track<T>* (*track)(Node&);  ///< returns nullptr if the check does not apply to this node
+    Result<T> (*parse)(int status, std::string_view body) = nullptr;  ///< for HTTP
+
+    Track<T>* of(Node& node) const { return track(node); }
+    const Track<T>* of(const Node& node) const { return track(const_cast<Node&>(node)); }
+};
+
+/// For `Check::track`: the answers are in this member of the node.
+template <auto Member>
+inline constexpr auto stored_in = [](auto& node) { return &(node.*Member); };
+
+/// Has the declarations. Each stands beside its kind of node.
+namespace checks {}
+
+/// The table of all checks of a kind of node. Each kind specialises it.
+template <class Node>
+inline constexpr std::tuple<> checks_of{};
+
+template <class... Checks, class Visit>
+void for_each_check(const std::tuple<Checks...>& table, Visit visit) {
+    std::apply([&](const auto&... check) { (visit(check), ...); }, table);
+}
+
+/// What one node has answered to one check, or how the check has failed. It never changes.
+class Answer {
+  public:
+    template <class Node, class T>
+    Answer(const Check<Node, T>& check, std::string node, Observation<T> observation)
+        : check_(&check), node_(std::move(node)), observation_(std::move(observation)) {}
+
+    const std::string& node() const { return node_; }
+    /// nullptr if this is the answer to another check.
+    template <class Node, class T>
+    const Observation<T>* to(const Check<Node, T>& check) const {
+        return check_ == &check ? std::any_cast<Observation<T>>(&observation_) : nullptr;
+    }
+
+  private:
+    const CheckInfo* check_;
+    std::string node_;
+    std::any observation_;
+};
+
+/// Sets for how long the node's answers count, by the intervals of the configuration.
+template <class Node, class Table>
+void set_intervals(Node& node, const Table& table, const config::Global& global) {
+    for_each_check(table, [&](const auto& check) {
+        if (auto* track = check.of(node))
+            track->configure((global.poll.*check.interval).interval, global.poll_timeout,
+                             check.answers_kept);
+    });
+}
+
+}  // namespace druidwatch::cluster

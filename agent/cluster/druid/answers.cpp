@@ -1,0 +1,190 @@
+#include "cluster/druid/answers.hpp"
+
+#include <boost/json.hpp>
+#include <fmt/ranges.h>
+
+#include "base/answer_text.hpp"
+#include "base/endpoint.hpp"
+#include "base/iso_duration.hpp"
+#include "base/json_fields.hpp"
+#include "base/text.hpp"
+#include "cluster/druid/permission.hpp"
+
+namespace druidwatch::cluster {
+
+namespace json = boost::json;
+
+// All processes
+
+namespace {
+
+/// Writes a role as Druid writes it in ZooKeeper: middleManager becomes MIDDLE_MANAGER.
+std::string announced_role(std::string_view role) {
+    std::string announced;
+    for (const char c : excerpt(role)) {
+        const bool small = c >= 'a' && c <= 'z';
+        if (c >= 'A' && c <= 'Z' && !announced.empty()) announced += '_';
+        announced += small ? static_cast<char>(c - 'a' + 'A') : c;
+    }
+    return announced;
+}
+
+std::optional<Announcement> read_process(const std::string& role, const json::value& value) {
+    const auto* process = value.if_object();
+    if (!process || !process->contains("host")) return {};
+    return Announcement{.role = role,
+                        .host = host_of_druid(*process),
+                        .plaintext_port = port_of(*process, "plaintextPort"),
+                        .tls_port = port_of(*process, "tlsPort"),
+                        .service = text_of(*process, "service")};
+}
+
+}  // namespace
+
+Result<Announcements> parse_cluster_listing(int status, std::string_view body) {
+    if (status != 200) {
+        return std::unexpected(failure_of_answer(status, body, Permission::state_read));
+    }
+    const auto document = parse_json(body);
+    const auto* roles = document.if_object();
+    if (!roles) return std::unexpected(unreadable(body));
+
+    Announcements listing;
+    for (const auto& [name, value] : *roles) {
+        const auto* processes = value.if_array();
+        if (!processes) return std::unexpected(unreadable(body));
+        const auto role = announced_role(name);
+        for (const auto& entry : *processes) {
+            auto process = read_process(role, entry);
+            if (!process) return std::unexpected(unreadable(body));
+            listing.processes.push_back(std::move(*process));
+        }
+    }
+    return listing;
+}
+
+Result<Announcements> parse_sys_processes(int status, std::string_view body) {
+    if (status != 200)
+        return std::unexpected(failure_of_answer(status, body, Permission::sys_servers));
+    const auto document = parse_json(body);
+    const auto* rows = document.if_array();
+    if (!rows) return std::unexpected(unreadable(body));
+    // The columns have no druid.service, so only the Coordinator's list is complete.
+    Announcements listing{.whole = false};
+    for (const auto& value : *rows) {
+        const auto* row = value.if_object();
+        if (!row || !row->contains("host")) return std::unexpected(unreadable(body));
+        listing.processes.push_back({.role = announced_role(text_of(*row, "server_type")),
+                                     .host = host_of_druid(*row),
+                                     .plaintext_port = port_of(*row, "plaintext_port"),
+                                     .tls_port = port_of(*row, "tls_port")});
+    }
+    return listing;
+}
+
+// Historicals and Brokers
+
+namespace {
+
+/// The names of what an answer tells about a server.
+struct ServerColumns {
+    std::string_view name;
+    std::string_view type;
+    std::string_view size;
+};
+
+Result<ServersSeen> read(int status, std::string_view body, Permission needed,
+                         const ServerColumns& columns) {
+    if (status != 200) return std::unexpected(failure_of_answer(status, body, needed));
+    const auto document = parse_json(body);
+    const auto* rows = document.if_array();
+    if (!rows) return std::unexpected(unreadable(body));
+
+    ServersSeen seen;
+    for (const auto& value : *rows) {
+        const auto* row = value.if_object();
+        auto server = row ? text_of(*row, columns.name) : std::string{};
+        if (server.empty()) return std::unexpected(unreadable(body));
+        const auto type = text_of(*row, columns.type);
+        if (type == "broker") seen.brokers.push_back(server);
+        if (type != "historical") continue;
+        const auto* bytes = row->if_contains(columns.size);
+        if (bytes && *bytes == 0) seen.empty.push_back(server);
+        seen.historicals.push_back(std::move(server));
+    }
+    sort_without_doubles(seen.historicals);
+    sort_without_doubles(seen.empty);
+    sort_without_doubles(seen.brokers);
+    return seen;
+}
+
+}  // namespace
+
+Result<ServersSeen> parse_sys_servers(int status, std::string_view body) {
+    return read(status, body, Permission::sys_servers,
+                {.name = "server", .type = "server_type", .size = "curr_size"});
+}
+
+Result<ServersSeen> parse_coordinator_servers(int status, std::string_view body) {
+    return read(status, body, Permission::state_read,
+                {.name = "host", .type = "type", .size = "currSize"});
+}
+
+std::string describe(const ServersSeen& servers) {
+    if (servers.historicals.empty()) return "no Historical";
+    return fmt::format("{}", fmt::join(servers.historicals, ", "));
+}
+
+// Readiness and health
+
+Result<bool> parse_readiness(int status, std::string_view body) {
+    if (status == 200 && !trimmed(body).empty()) return std::unexpected(unreadable(body));
+    if (status == 200) return true;
+    if (status == 503) return false;
+    return std::unexpected(failure_of_answer(status, body, Permission::none));
+}
+
+Result<bool> parse_health(int status, std::string_view body) {
+    if (status == 200 && trimmed(body) == "true") return true;
+    return std::unexpected(failure_of_answer(status, body, Permission::none));
+}
+
+// SELECT 1
+
+namespace {
+
+bool is_one(std::string_view body) {
+    const auto document = parse_json(body);
+    const auto* rows = document.if_array();
+    const auto* row = rows && rows->size() == 1 ? rows->front().if_object() : nullptr;
+    return row && row->size() == 1 && row->begin()->value() == 1;
+}
+
+}  // namespace
+
+Result<QueryResult> parse_select_one(int status, std::string_view body) {
+    if (status == 405) return QueryResult::sql_off;
+    if (status == 404) return QueryResult::not_found;
+    if (status != 200) return std::unexpected(failure_of_answer(status, body, Permission::user));
+    if (!is_one(body)) return std::unexpected(unreadable(body));
+    return QueryResult::answered;
+}
+
+std::string describe(QueryResult result) {
+    return result == QueryResult::answered ? "answered" : "SQL is switched off";
+}
+
+// The version
+
+Result<std::string> parse_version(int status, std::string_view body) {
+    if (status != 200) {
+        return std::unexpected(failure_of_answer(status, body, Permission::state_read));
+    }
+    const auto document = parse_json(body);
+    const auto* told = document.if_object();
+    auto version = told ? text_of(*told, "version") : std::string{};
+    if (version.empty()) return std::unexpected(unreadable(body));
+    return version;
+}
+
+}  // namespace druidwatch::cluster

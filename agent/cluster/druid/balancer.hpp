@@ -1,0 +1,93 @@
+#pragma once
+
+#include <deque>
+
+#include "cluster/druid/answers.hpp"
+#include "cluster/druid/process.hpp"
+#include "cluster/druid/properties.hpp"
+
+namespace druidwatch::cluster {
+
+/// The Broker that answered a request through a balancer.
+struct AnsweredBy {
+    std::string broker;  ///< host:port as it announces itself
+
+    bool operator==(const AnsweredBy&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(AnsweredBy, (), (broker))
+std::string describe(const AnsweredBy& answerer);
+
+/// Reads from `/status/properties` which Broker answered through the balancer:
+///
+///     {"druid.host":"broker1","druid.plaintextPort":"8082"}
+///
+/// If a Broker does not set `druid.host`, its answer does not say who it is: Druid then uses the
+/// name of the machine.
+Result<AnsweredBy> parse_answered_by(int status, std::string_view body);
+
+/// One request through a balancer, on a new connection.
+struct BalancerRequest {
+    Instant answered;
+    bool passed = false;  ///< a ready Broker answered, or a Router that serves
+};
+
+struct Balancer : Process {
+    static constexpr NodeKind kind{
+        .tier = Tier::balancer, .urls = &config::Druid::load_balancers, .is_proxy = true};
+
+    static constexpr std::size_t passages_kept = 20;
+
+    Track<bool> ready{};
+    Track<AnsweredBy> answered_by{};
+    Track<QueryResult> query{};
+    std::deque<BalancerRequest> passages{};  ///< newest first
+    std::deque<std::string> answerers{};     ///< the Brokers of the last answers, newest first
+    Boxed<PeerWord> peer_word{};
+
+    const PeerWord* reached_by(Monotonic now) const {
+        return Unreached().add(ready).but_reached_by(peer_word, now);
+    }
+
+    // Each records an answer, and is true if it means something else than the one before.
+    bool record_passage(Observation<bool> observation);
+    bool record_answerer(Observation<AnsweredBy> observation);
+};
+
+namespace checks {
+
+inline constexpr Check<Balancer, bool> balancer_readiness{{.tier = Tier::balancer,
+                                                           .id = "readiness",
+                                                           .title = "readiness",
+                                                           .interval = &config::Poll::balancer,
+                                                           .request = {readiness_path},
+                                                           .is_liveness = true,
+                                                           .schedule = Schedule::by_probe},
+                                                          stored_in<&Balancer::ready>,
+                                                          parse_readiness};
+inline constexpr Check<Balancer, AnsweredBy> answered_by{
+    {.tier = Tier::balancer,
+     .id = "answered_by",
+     .title = "answering Broker",
+     .interval = &config::Poll::answered_by,
+     .request = {.path = properties_path, .max_body = properties_limit},
+     .is_optional = true},
+    stored_in<&Balancer::answered_by>,
+    parse_answered_by};
+inline constexpr Check<Balancer, QueryResult> balancer_query{
+    {.tier = Tier::balancer,
+     .id = "select_one",
+     .title = "SELECT 1",
+     .interval = &config::Poll::broker_query,
+     .request = {.sql = select_one_query},
+     .schedule = Schedule::by_probe,
+     .is_optional = true},
+    stored_in<&Balancer::query>,
+    parse_select_one};
+
+}  // namespace checks
+
+template <>
+inline constexpr auto checks_of<Balancer> =
+    std::tie(checks::balancer_readiness, checks::answered_by, checks::balancer_query);
+
+}  // namespace druidwatch::cluster

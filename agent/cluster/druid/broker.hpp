@@ -1,0 +1,71 @@
+#pragma once
+
+#include "cluster/druid/answers.hpp"
+#include "cluster/druid/process.hpp"
+#include "cluster/druid/properties.hpp"
+
+namespace druidwatch::cluster {
+
+struct Broker : Process {
+    static constexpr NodeKind kind{
+        .tier = Tier::broker, .urls = &config::Druid::brokers, .announced_as = {"BROKER"}};
+
+    /// Its readiness. Once true, it stays true, even without ZooKeeper (BrokerServerView.java).
+    Track<bool> ready{};
+    Track<QueryResult> query{};
+    Track<ServersSeen> servers{};
+    Track<BrokerSettings> settings{};
+    Boxed<PeerWord> peer_word{};
+
+    /// druid.service, as it announces it or as its properties have it; empty if not known.
+    const std::string& service_name() const;
+
+    const PeerWord* reached_by(Monotonic now) const {
+        return Unreached().add(ready).but_reached_by(peer_word, now);
+    }
+};
+
+namespace checks {
+
+inline constexpr Check<Broker, bool> broker_readiness{{.tier = Tier::broker,
+                                                       .id = "readiness",
+                                                       .title = "readiness",
+                                                       .interval = &config::Poll::broker,
+                                                       .request = {readiness_path},
+                                                       .is_liveness = true},
+                                                      stored_in<&Broker::ready>,
+                                                      parse_readiness};
+inline constexpr Check<Broker, QueryResult> broker_query{{.tier = Tier::broker,
+                                                          .id = "select_one",
+                                                          .title = "SELECT 1",
+                                                          .interval = &config::Poll::broker_query,
+                                                          .request = {.sql = select_one_query}},
+                                                         stored_in<&Broker::query>,
+                                                         parse_select_one};
+inline constexpr Check<Broker, ServersSeen> broker_servers{
+    {.tier = Tier::broker,
+     .id = "sys_servers",
+     .title = "sys.servers",
+     .interval = &config::Poll::broker_view,
+     .request = {.sql = sys_servers_query, .max_body = servers_limit},
+     .may_block = true,
+     .answers_kept = 2},
+    stored_in<&Broker::servers>,
+    parse_sys_servers};
+inline constexpr Check<Broker, BrokerSettings> broker_properties{
+    {.tier = Tier::broker,
+     .id = "properties",
+     .title = "properties",
+     .interval = &config::Poll::properties,
+     .request = {.path = properties_path, .max_body = properties_limit}},
+    stored_in<&Broker::settings>,
+    parse_broker_settings};
+
+}  // namespace checks
+
+template <>
+inline constexpr auto checks_of<Broker> =
+    std::tie(checks::broker_readiness, checks::broker_query, checks::broker_servers,
+             checks::broker_properties);
+
+}  // namespace druidwatch::cluster

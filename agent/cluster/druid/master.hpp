@@ -1,0 +1,166 @@
+#pragma once
+
+#include "cluster/druid/answers.hpp"
+#include "cluster/druid/master_answers.hpp"
+#include "cluster/druid/properties.hpp"
+
+namespace druidwatch::cluster {
+
+/// When answers prove that a master did not lead: it denied, or it was down.
+struct TimeWithoutLead {
+    struct Period {
+        Monotonic from;
+        Monotonic to;
+    };
+
+    Period last;
+    Period before_silence{};  ///< it may have led while it was silent between the two
+};
+
+/// What a master answers about one of its roles.
+struct RoleAnswers {
+    Track<bool> leads;          ///< isLeader
+    Track<NamedLeader> leader;  ///< /leader
+    Track<LeaderRequest> request;
+    std::optional<Instant> leads_since{};  ///< when the first claim after its last denial was asked
+    std::optional<TimeWithoutLead> did_not_lead{};  ///< since its last claim
+
+    /// Since this master leads; all time if it does not.
+    Epoch term() const { return leads_since ? Epoch(leads_since->mono) : Epoch(); }
+};
+
+/// When a group of duties last ended a run, by the agent's clock.
+struct DutyProgress {
+    DutyGroup group;
+    Instant moved;  ///< the first answer with this `last_run_end`
+};
+
+struct Master : Process {
+    static constexpr NodeKind kind{.tier = Tier::master,
+                                   .announced_as = {"COORDINATOR", "OVERLORD"}};
+
+    std::array<Boxed<RoleAnswers>, 2> roles{};  ///< by Role; a combined master has both
+    Track<DruidProperties> properties{};
+    Track<Duties> duties{};        ///< of the leading Coordinator
+    Track<ServersSeen> servers{};  ///< of the leading Coordinator
+    /// All processes that the leading Coordinator knows; asked only if nodes are discovered that
+    /// way.
+    Track<Announcements> cluster{};
+    std::vector<DutyProgress> duty_progress{};
+    Boxed<PeerWord> peer_word{};
+
+    const RoleAnswers* role(Role which) const {
+        return roles[static_cast<std::size_t>(which)].get();
+    }
+    RoleAnswers* role(Role which) { return roles[static_cast<std::size_t>(which)].get(); }
+
+    std::vector<Role> role_list() const;
+
+    /// Whether its newest answer is that it leads, and is not too old.
+    bool claims(Role which, Monotonic now) const;
+
+    /// What a peer says that reaches this master while we don't; nullptr if there is no such peer.
+    const PeerWord* reached_by(Monotonic now) const;
+
+    /// Whether its address leads to several processes, as a Service of Kubernetes does: it says
+    /// that it leads, but redirects a request for the leader. One process decides both by the same
+    /// field (CoordinatorRedirectInfo.java, OverlordRedirectInfo.java).
+    bool is_several_processes(Monotonic now) const;
+
+    /// Records the answer, also in `duty_progress`. True if it means something else than the one
+    /// before.
+    bool record_duties(Observation<Duties> observation);
+};
+
+/// For `Check::track`: the answers are in this member of the master's role.
+template <Role R, auto Member>
+inline constexpr auto stored_in_role =
+    [](Master& master) { return master.role(R) ? &(master.role(R)->*Member) : nullptr; };
+
+namespace checks {
+
+/// With a slash at the end of the path, the leader would log an error.
+template <Role R>
+inline constexpr Check<Master, bool> is_leader{
+    {.tier = tier_of(R),
+     .id = by_role(R, "coordinator_is_leader", "overlord_is_leader"),
+     .title = "isLeader",
+     .interval = &config::Poll::master,
+     .request = {by_role(R, "/druid/coordinator/v1/isLeader", "/druid/indexer/v1/isLeader")},
+     .is_liveness = true,
+     .schedule = Schedule::by_probe},
+    stored_in_role<R, &RoleAnswers::leads>,
+    parse_is_leader};
+template <Role R>
+inline constexpr Check<Master, NamedLeader> named_leader{
+    {.tier = tier_of(R),
+     .id = by_role(R, "coordinator_leader", "overlord_leader"),
+     .title = "leader",
+     .interval = &config::Poll::master_slow,
+     .request = {by_role(R, "/druid/coordinator/v1/leader", "/druid/indexer/v1/leader")},
+     .may_block = true,
+     .schedule = Schedule::by_probe,
+     .answers_kept = 3},
+    stored_in_role<R, &RoleAnswers::leader>,
+    parse_named_leader};
+/// Its request depends on earlier answers: see `leader_request_path`.
+template <Role R>
+inline constexpr Check<Master, LeaderRequest> leaders_work{
+    {.tier = tier_of(R),
+     .id = by_role(R, "coordinator_request", "overlord_request"),
+     .title = "leader's work",
+     .interval = &config::Poll::master_slow,
+     .may_block = true,
+     .schedule = Schedule::by_probe},
+    stored_in_role<R, &RoleAnswers::request>};
+inline constexpr Check<Master, DruidProperties> master_properties{
+    {.tier = Tier::master,
+     .id = "properties",
+     .title = "properties",
+     .interval = &config::Poll::properties,
+     .request = {.path = properties_path, .max_body = properties_limit},
+     .schedule = Schedule::by_probe},
+    stored_in<&Master::properties>,
+    parse_properties};
+inline constexpr Check<Master, Duties> duties{{.tier = Tier::coordinator,
+                                               .id = "duties",
+                                               .title = "duties",
+                                               .interval = &config::Poll::duties,
+                                               .request = {"/druid/coordinator/v1/duties"},
+                                               .may_block = true,
+                                               .schedule = Schedule::by_probe},
+                                              stored_in<&Master::duties>,
+                                              parse_duties};
+inline constexpr Check<Master, ServersSeen> coordinator_servers{
+    {.tier = Tier::coordinator,
+     .id = "servers",
+     .title = "servers",
+     .interval = &config::Poll::broker_view,
+     .request = {.path = "/druid/coordinator/v1/servers?simple", .max_body = servers_limit},
+     .may_block = true,
+     .schedule = Schedule::while_leading,
+     .answers_kept = 2},
+    stored_in<&Master::servers>,
+    parse_coordinator_servers};
+inline constexpr Check<Master, Announcements> coordinator_processes{
+    {.tier = Tier::coordinator,
+     .id = "cluster",
+     .title = "cluster",
+     .interval = &config::Poll::processes,
+     .request = {.path = cluster_path, .max_body = cluster_limit},
+     .may_block = true,
+     .schedule = Schedule::by_probe},
+    stored_in<&Master::cluster>,
+    parse_cluster_listing};
+
+}  // namespace checks
+
+template <>
+inline constexpr auto checks_of<Master> =
+    std::tie(checks::is_leader<Role::coordinator>, checks::named_leader<Role::coordinator>,
+             checks::leaders_work<Role::coordinator>, checks::is_leader<Role::overlord>,
+             checks::named_leader<Role::overlord>, checks::leaders_work<Role::overlord>,
+             checks::master_properties, checks::duties, checks::coordinator_servers,
+             checks::coordinator_processes);
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,205 @@
+#include "cluster/druid/master_answers.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/answer_text.hpp"
+#include "base/endpoint.hpp"
+#include "base/iso_duration.hpp"
+#include "base/json_fields.hpp"
+#include "base/text.hpp"
+#include "cluster/druid/permission.hpp"
+
+namespace druidwatch::cluster {
+
+namespace json = boost::json;
+
+std::string describe(const NamedLeader& leader) {
+    return leader.url.empty() ? "nobody" : leader.url;
+}
+
+std::string describe(const LeaderRequest& request) {
+    using enum LeaderRequest::Fate;
+    switch (request.fate) {
+        case answered:
+            return "answered";
+        case redirected:
+            return fmt::format("redirected to {}", request.location);
+        case nowhere:
+            return "it knows no leader, or it leads and does not work yet";
+    }
+    std::unreachable();
+}
+
+std::string describe(const Duties& duties) {
+    if (!duties.are_listed) return "this version of Druid does not list its duties";
+    return fmt::format("groups of duties: {}", duties.groups.size());
+}
+
+bool same_meaning(const Duties& a, const Duties& b) {
+    return std::ranges::equal(a.groups, b.groups, [](const DutyGroup& x, const DutyGroup& y) {
+        return x.name == y.name && x.period == y.period && x.paused == y.paused;
+    });
+}
+
+// isLeader
+
+namespace {
+
+/// Whether the body says {"leader":true}, or {"leader":false} if `leads` is false.
+bool says_leader(std::string_view body, bool leads) {
+    const auto document = parse_json(body);
+    const auto* object = document.if_object();
+    const auto* word = object ? object->if_contains("leader") : nullptr;
+    return word && word->is_bool() && word->get_bool() == leads;
+}
+
+}  // namespace
+
+Result<bool> parse_is_leader(int status, std::string_view body) {
+    if (status == 200 && says_leader(body, true)) return true;
+    if (status == 404 && says_leader(body, false)) return false;
+    return std::unexpected(failure_of_answer(status, body, Permission::none));
+}
+
+Result<bool> parse_routed_leader(int status, std::string_view body) {
+    if (status == 200 && says_leader(body, true)) return true;
+    if (status == 404 && says_leader(body, false)) return false;
+    // A Router that is overloaded also answers 503, but with another text.
+    if ((status == 503 || status == 400) && body.contains("Unable to determine destination"))
+        return false;
+    auto failure = failure_of_answer(status, body, Permission::user);
+    if (status == 404) {
+        failure.reason = Reason::not_allowed;
+        failure.answer = "not forwarded: set druid.router.managementProxy.enabled=true";
+    }
+    return std::unexpected(std::move(failure));
+}
+
+// /leader
+
+Result<NamedLeader> parse_named_leader(int status, std::string_view body) {
+    if (status != 200)
+        return std::unexpected(failure_of_answer(status, body, Permission::state_read));
+    const auto url = trimmed(body);
+    if (url.empty()) return NamedLeader{};
+    if (!endpoint_of_url(url)) return std::unexpected(unreadable(body));
+    return NamedLeader{excerpt(url)};
+}
+
+// What only the leader answers
+
+namespace {
+
+using Fate = LeaderRequest::Fate;
+
+constexpr std::size_t longest_location = 512;
+
+// The body may have megabytes, and its content does not matter here. It must only not be a page of
+// another program.
+bool is_json(std::string_view body) {
+    const auto text = trimmed(body);
+    return text.starts_with('{') || text.starts_with('[');
+}
+
+/// Whether a leading Overlord says that it has no workers to list:
+///
+///     {"error":"Task Runner does not support worker listing"}
+///
+/// OverlordResource.getWorkers answers this if there are no MiddleManagers
+/// (druid.indexer.runner.type is k8s or local). An Overlord without a task runner answers 503.
+bool has_no_workers_to_list(int status, std::string_view body) {
+    return status == 500 && body.contains("does not support worker listing");
+}
+
+bool is_location(std::string_view text) {
+    return !text.empty() && text.size() <= longest_location &&
+           std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
+}
+
+}  // namespace
+
+Result<LeaderRequest> parse_leader_request(int status, std::string_view body,
+                                           std::string_view location) {
+    if (has_no_workers_to_list(status, body)) return LeaderRequest{Fate::answered, {}};
+    switch (status) {
+        case 200:
+            if (!is_json(body)) return std::unexpected(unreadable(body));
+            return LeaderRequest{Fate::answered, {}};
+        case 307:
+            if (!is_location(location)) {
+                return std::unexpected(unreadable("a redirect without a location"));
+            }
+            return LeaderRequest{Fate::redirected, std::string(location)};
+        case 503:
+            return LeaderRequest{Fate::nowhere, {}};
+        default:
+            return std::unexpected(failure_of_answer(status, body, Permission::state_read));
+    }
+}
+
+// The duties of the Coordinator
+
+namespace {
+
+// Druid writes PT5S, but its JSON mapper can be set to write milliseconds.
+std::optional<milliseconds> period_of(const json::object& group) {
+    const auto* value = group.if_contains("period");
+    if (value && value->is_int64()) {
+        const auto count = value->get_int64();
+        if (count > longest_duration.count()) return {};
+        return milliseconds{count};
+    }
+    return parse_iso_duration(text_of(group, "period"));
+}
+
+milliseconds average(const json::object& group, std::string_view name) {
+    const auto* value = group.if_contains(name);
+    const auto count = value && value->is_int64() ? value->get_int64() : 0;
+    return milliseconds{std::clamp<std::int64_t>(count, 0, longest_duration.count())};
+}
+
+std::optional<DutyGroup> read_group(const json::value& value) {
+    const auto* group = value.if_object();
+    if (!group) return {};
+    const auto period = period_of(*group);
+    DutyGroup read{
+        .name = text_of(*group, "name"),
+        .period = period.value_or(0ms),
+        .last_run_end = text_of(*group, "lastRunEnd"),
+        .usual_distance = average(*group, "avgRunGapMillis") + average(*group, "avgRuntimeMillis")};
+    if (read.name.empty() || read.period <= 0ms) return {};
+    return read;
+}
+
+}  // namespace
+
+Result<Duties> parse_duties(int status, std::string_view body) {
+    if (status == 404) return Duties{.groups = {}, .are_listed = false};
+    if (status != 200) {
+        return std::unexpected(failure_of_answer(status, body, Permission::state_read));
+    }
+    const auto document = parse_json(body);
+    const auto* whole = document.if_object();
+    const auto* listed = whole ? whole->if_contains("dutyGroups") : nullptr;
+    const auto* groups = listed ? listed->if_array() : nullptr;
+    if (!groups) return std::unexpected(unreadable(body));
+
+    Duties duties;
+    for (const auto& value : *groups) {
+        auto group = read_group(value);
+        if (!group) return std::unexpected(unreadable(body));
+        duties.groups.push_back(std::move(*group));
+    }
+    return duties;
+}
+
+bool is_paused(int status, std::string_view body) {
+    const auto document = parse_json(body);
+    const auto* configuration = status == 200 ? document.if_object() : nullptr;
+    const auto* paused = configuration ? configuration->if_contains("pauseCoordination") : nullptr;
+    return paused && *paused == true;
+}
+
+}  // namespace druidwatch::cluster

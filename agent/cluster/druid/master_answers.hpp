@@ -1,0 +1,126 @@
+#pragma once
+
+#include "cluster/druid/process.hpp"
+
+namespace druidwatch::cluster {
+
+/// The leader that a master names in its answer to `/leader`.
+struct NamedLeader {
+    std::string url;  ///< empty if the master knows no leader
+
+    bool operator==(const NamedLeader&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(NamedLeader, (), (url))
+std::string describe(const NamedLeader& leader);
+
+/// What a master does with a request that only the leader answers, such as `loadstatus` for a
+/// Coordinator and `workers` for an Overlord. If a leader can't do its work, or a master does not
+/// answer, the observation has a `Failure` instead.
+struct LeaderRequest {
+    enum class Fate {
+        answered,    ///< it leads and works
+        redirected,  ///< 307: it is a standby
+        nowhere,     ///< 503: it knows no leader, or it leads and does not work yet
+    };
+    Fate fate = Fate::answered;
+    std::string location;  ///< the header Location of the redirect; else empty
+
+    bool operator==(const LeaderRequest&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(LeaderRequest, (), (fate, location))
+std::string describe(const LeaderRequest& request);
+BOOST_DESCRIBE_ENUM(LeaderRequest::Fate, answered, redirected, nowhere)
+
+/// A group of the Coordinator's duties. Druid lists them since version 32.
+struct DutyGroup {
+    std::string name;
+    milliseconds period{};
+    std::string last_run_end;  ///< by the Coordinator's clock, as text; empty: it has not run yet
+    milliseconds usual_distance{};  ///< between the starts of two runs, on average
+    bool paused = false;            ///< pauseCoordination is set: runs begin and do nothing
+
+    bool operator==(const DutyGroup&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(DutyGroup, (), (name, period, last_run_end, usual_distance, paused))
+
+struct Duties {
+    std::vector<DutyGroup> groups;
+    bool are_listed = true;  ///< false before Druid 32
+
+    bool operator==(const Duties&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Duties, (), (groups, are_listed))
+std::string describe(const Duties& duties);
+
+/// Compares the names, the periods and the pauses of the groups. The ends of their runs are left
+/// out, because they change all the time; `DutyProgress` keeps them.
+bool same_meaning(const Duties& a, const Duties& b);
+
+// isLeader
+
+/// Reads what a master says about itself: 200 {"leader":true} or 404 {"leader":false}. Both the
+/// status and the body must say so, because a process without the role answers another 404, or
+/// redirects.
+Result<bool> parse_is_leader(int status, std::string_view body);
+
+/// Reads `isLeader` of a role, asked through a Router. True if the node to which the Router
+/// forwards says that it leads. False if that node says that it does not, or if the Router knows no
+/// leader:
+///
+///     503 {"error":"Unable to determine destination[...]; is your coordinator/overlord running?"}
+///
+/// Druid 28 and older send this text with 400. If the Router knows a leader but can't reach it
+/// (502), the failure is `unavailable`. If the Router forwards nothing, it is `not_allowed`.
+Result<bool> parse_routed_leader(int status, std::string_view body);
+
+// /leader
+
+/// Reads whom a master names as the leader. The body is a URL without quotes, or empty if the
+/// master knows no leader:
+///
+///     http://127.0.0.1:8081
+Result<NamedLeader> parse_named_leader(int status, std::string_view body);
+
+// What only the leader answers
+
+/// Requests that only the leader answers, and only if it does its work. `proved` means that it has
+/// answered one since it leads. Before that, a Coordinator is asked for `loadstatus`, because it
+/// needs the segments of the metadata store for the answer. It copies all segments for each such
+/// answer, so we ask this only until it has answered once.
+constexpr std::string_view leader_request_path(Role role, bool proved) {
+    if (role == Role::overlord) return "/druid/indexer/v1/workers";
+    return proved ? "/druid/coordinator/v1/loadqueue?simple" : "/druid/coordinator/v1/loadstatus";
+}
+
+/// The time that a new leader has for this answer. `loadstatus` took 35 ms of CPU time with 500,000
+/// segments that no Historical had loaded (Druid 33). It takes longer with more segments and with
+/// more loaded segments, and a new leader is busy.
+inline constexpr seconds first_work_within{10};
+
+/// The most bytes of such an answer: a line for each datasource, or for each worker and its tasks.
+inline constexpr std::size_t leader_request_limit = 8 << 20;
+
+/// Reads what a master does with that request. It answers (200), redirects to the leader at
+/// `location` (307), or knows no leader that works (503). A leader that can't do its work answers
+/// another 5xx, which is the failure `unavailable`.
+Result<LeaderRequest> parse_leader_request(int status, std::string_view body,
+                                           std::string_view location);
+
+// The duties of the Coordinator
+
+inline constexpr std::string_view dynamic_configuration_path = "/druid/coordinator/v1/config";
+
+/// Reads the duty groups of the leading Coordinator:
+///
+///     {"dutyGroups":[{"name":"HistoricalManagementDuties","period":"PT5S",
+///                     "lastRunEnd":"2026-11-24T05:54:31.733Z","avgRunGapMillis":4996}]}
+///
+/// Druid before 32 does not have this path and answers 404. A group that has not run yet has no
+/// `lastRunEnd`.
+Result<Duties> parse_duties(int status, std::string_view body);
+
+/// Whether the Coordinator's dynamic configuration pauses the duties: {"pauseCoordination":true}.
+/// False if the answer does not say so.
+bool is_paused(int status, std::string_view body);
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,257 @@
+#include "cluster/druid/properties.hpp"
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/answer_text.hpp"
+#include "base/endpoint.hpp"
+#include "base/iso_duration.hpp"
+#include "base/json_fields.hpp"
+#include "base/text.hpp"
+#include "cluster/druid/permission.hpp"
+
+namespace druidwatch::cluster {
+namespace {
+
+namespace json = boost::json;
+
+/// Stands in a URI for every part that was removed.
+constexpr std::string_view struck_out = "***";
+
+bool is_secret(std::string_view parameter) {
+    constexpr std::string_view words[] = {"user", "pass", "pwd", "key", "token", "secret", "cred"};
+    const auto name = lower_case(parameter);
+    return std::ranges::any_of(words, [&](auto word) { return name.contains(word); });
+}
+
+/// Whether the text is a host name or a numeric address, with or without a port. An IPv6 address
+/// must be in brackets.
+bool is_host(std::string_view host) {
+    const auto end = host.starts_with('[') ? host.find(']') : host.find(':');
+    if (end != std::string_view::npos) {
+        auto port = host.substr(end + (host.starts_with('[') ? 1 : 0));
+        if (port.starts_with(':') && !to_integer<std::uint16_t>(port.substr(1))) return false;
+    }
+    return std::ranges::all_of(host, [](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+               std::string_view("-._:[]").contains(c);
+    });
+}
+
+std::string hosts_of(std::string_view authority) {
+    std::string hosts;
+    while (true) {
+        const auto part = split_at_first(authority, ',');
+        auto host = part ? part->before : authority;
+        if (const auto at = host.rfind('@'); at != std::string_view::npos) {
+            host.remove_prefix(at + 1);
+        }
+        if (!is_host(host)) return std::string(struck_out);
+        hosts += host;
+        if (!part) return hosts;
+        hosts += ',';
+        authority = part->after;
+    }
+}
+
+std::string parameters_of(std::string_view text) {
+    std::string kept;
+    while (!text.empty()) {
+        const auto end = text.find_first_of("&;");
+        const auto parameter = text.substr(0, end);
+        const auto named = split_at_first(parameter, '=');
+        if (named && !is_secret(named->before)) {
+            kept += parameter;
+        } else {
+            kept += named ? named->before : std::string_view{};
+            kept += named ? "=" : "";
+            kept += struck_out;
+        }
+        if (end == std::string_view::npos) break;
+        kept += text[end];
+        text.remove_prefix(end + 1);
+    }
+    return kept;
+}
+
+/// With one of these, a Broker ignores some segments (BrokerSegmentWatcherConfig.java).
+constexpr std::string_view limits_of_watched_segments[] = {
+    "druid.broker.segment.watchedTiers", "druid.broker.segment.ignoredTiers",
+    "druid.broker.segment.watchedDataSources"};
+
+/// They decide the port in the name by which a process announces itself.
+constexpr std::string_view settings_of_ports[] = {"druid.plaintextPort", "druid.port",
+                                                  "druid.enableTlsPort", "druid.tlsPort"};
+
+/// Reads the properties of any process.
+Result<json::object> parse_object(int status, std::string_view body) {
+    if (status != 200) {
+        return std::unexpected(failure_of_answer(status, body, Permission::config_read));
+    }
+    auto document = parse_json(body);
+    // The failure does not repeat the text, because it may contain passwords.
+    if (!document.is_object()) return std::unexpected(unreadable("not a JSON object"));
+    return std::move(document.get_object());
+}
+
+/// Whether the property is a reference such as ${env:POD_IP}. Druid shows properties as they are
+/// written, so the value itself is not known.
+bool is_reference(const json::object& properties, std::string_view key) {
+    const auto* value = properties.if_contains(key);
+    return value && value->is_string() && std::string_view(value->get_string()).contains("${");
+}
+
+std::string value_of(const json::object& properties, std::string_view key,
+                     std::string_view otherwise) {
+    const auto* value = properties.if_contains(key);
+    if (!value || !value->is_string() || is_reference(properties, key)) {
+        return std::string(otherwise);
+    }
+    return std::string(value->get_string());
+}
+
+// For Druid, "druid" and "/druid" are the same path.
+std::string normalised_path(std::string path) {
+    if (!path.starts_with('/')) path.insert(path.begin(), '/');
+    while (path.size() > 1 && path.ends_with('/')) path.pop_back();
+    return path;
+}
+
+std::optional<int> port(std::string_view text) {
+    const auto number = to_integer<std::uint16_t>(text);
+    if (!number || *number == 0) return {};
+    return *number;
+}
+
+// Druid accepts an IPv6 address with or without brackets, and also a host followed by its port.
+std::string host_of(std::string_view text) {
+    const bool with_port = text.starts_with('[') || text.find(':') == text.rfind(':');
+    if (const auto endpoint = parse_endpoint(text); endpoint && with_port) {
+        return excerpt(endpoint->host);
+    }
+    auto host = excerpt(text);
+    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+    return host;
+}
+
+}  // namespace
+
+std::string without_credentials(std::string_view uri) {
+    const auto slashes = uri.find("//");
+    if (slashes == std::string_view::npos) {
+        const auto end = uri.find_first_of("?;");
+        if (end == std::string_view::npos)
+            return uri.contains('@') ? std::string(struck_out) : std::string(uri);
+        return std::string(uri.substr(0, end + 1)) + parameters_of(uri.substr(end + 1));
+    }
+    auto rest = uri.substr(slashes + 2);
+    const auto scheme = uri.substr(0, slashes + 2);
+    const auto query_at = rest.find_first_of("?;");
+    const auto place = rest.substr(0, query_at);
+    const auto path_at = std::min(place.find('/'), place.size());
+    const auto path = place.substr(path_at);
+    const auto query =
+        query_at == std::string_view::npos ? std::string_view{} : rest.substr(query_at);
+    // An @ belongs before the path. If it is behind, a password has a / or ? in it, and parts of
+    // the password may be anywhere.
+    if (path.contains('@') || query.substr(0, query.find('=')).contains('@')) {
+        return std::string(scheme) + std::string(struck_out);
+    }
+    std::string kept(scheme);
+    kept += hosts_of(place.substr(0, path_at));
+    kept += path;
+    if (!query.empty()) kept += query.front() + parameters_of(query.substr(1));
+    return kept;
+}
+
+Result<BrokerSettings> parse_broker_settings(int status, std::string_view body) {
+    const auto properties = parse_object(status, body);
+    if (!properties) return std::unexpected(properties.error());
+    return BrokerSettings{
+        // The default is from CliBroker.java.
+        .service = is_reference(*properties, "druid.service")
+                       ? std::string()
+                       : excerpt(value_of(*properties, "druid.service", "druid/broker")),
+        .watches_all = std::ranges::none_of(limits_of_watched_segments,
+                                            [&](auto key) { return properties->contains(key); })};
+}
+
+Result<DruidProperties> parse_properties(int status, std::string_view body) {
+    const auto properties = parse_object(status, body);
+    if (!properties) return std::unexpected(properties.error());
+
+    const auto value = [&](std::string_view key, std::string_view otherwise) {
+        return value_of(*properties, key, otherwise);
+    };
+    // Masters are compared by these. Druid's default is no answer where only Druid knows the value.
+    const auto value_if_told = [&](std::string_view key, std::string_view otherwise) {
+        return is_reference(*properties, key) ? std::string() : value(key, otherwise);
+    };
+    const auto base_path = value_if_told("druid.zk.paths.base", "druid");
+    DruidProperties told{
+        .session_timeout = 30s,
+        .zookeeper = value_if_told("druid.zk.service.host", "localhost"),
+        .base_path = base_path.empty() ? std::string() : normalised_path(base_path),
+        .connect_uri =
+            without_credentials(value("druid.metadata.storage.connector.connectURI", "")),
+        .storage_type = excerpt(value_if_told("druid.metadata.storage.type", "derby")),
+        .tables_base = excerpt(value_if_told("druid.metadata.storage.tables.base", "druid")),
+        .discovery = excerpt(value_if_told("druid.discovery.type", "curator")),
+        .time_zone = excerpt(value("user.timezone", "")),
+        .host = host_of(value("druid.host", "")),
+        .database_user = excerpt(value("druid.metadata.storage.connector.user", "")),
+    };
+    if (value("druid.zk.service.enabled", "true") == "false") told.zookeeper.clear();
+    const auto timeout = to_integer<std::uint32_t>(value("druid.zk.service.sessionTimeoutMs", ""));
+    if (timeout && *timeout > 0) told.session_timeout = milliseconds{*timeout};
+    const auto duration = [&](std::string_view key, milliseconds otherwise) {
+        return parse_iso_duration(value(key, "")).value_or(otherwise);
+    };
+    // If the type is a reference such as ${env:NAME}, it may be k8s.
+    if (told.discovery == "k8s" || told.discovery.empty()) {
+        // Another master can take the lock when it has seen no renewal for the lease duration. It
+        // looks every 1 to 2.2 retry periods, and waits for up to one more before it leads
+        // (LeaderElector.java of the Kubernetes client). With the defaults of Druid, the longest of
+        // 200,000 simulated failovers took 84 s.
+        told.session_timeout = duration("druid.discovery.k8s.leaseDuration", 60s) +
+                               5 * duration("druid.discovery.k8s.retryPeriod", 5s);
+    }
+    if (told.discovery == "consul") {
+        // Consul may take twice the TTL to end the leader's session. Then come its lock delay, and
+        // one interval until the standby looks (ConsulLeaderSelector.java).
+        constexpr milliseconds lock_delay = 5s;
+        const auto interval = duration("druid.discovery.consul.service.healthCheckInterval", 10s);
+        const auto ttl = duration("druid.discovery.consul.leader.leaderSessionTtl",
+                                  std::max<milliseconds>(45s, 3 * interval));
+        told.session_timeout = 2 * ttl + lock_delay + interval;
+    }
+    told.start_delay = duration("druid.coordinator.startDelay", told.start_delay);
+    constexpr std::string_view coordinator_path = "druid.zk.paths.coordinatorPath";
+    if (is_reference(*properties, coordinator_path)) {
+        told.coordinator_path.reset();
+    } else if (const auto path = value(coordinator_path, ""); !path.empty()) {
+        told.coordinator_path = normalised_path(path);
+    }
+    if (value("druid.enablePlaintextPort", "true") != "false") {
+        // The old name of this property is druid.port. DruidNode.java still reads it.
+        told.plaintext_port = port(value("druid.plaintextPort", value("druid.port", "")));
+    }
+    told.has_tls = value("druid.enableTlsPort", "false") == "true";
+    // Others know the process by its host and port together.
+    const bool is_port_hidden = std::ranges::any_of(
+        settings_of_ports, [&](auto key) { return is_reference(*properties, key); });
+    if (is_port_hidden) told.host.clear();
+    if (told.has_tls) told.tls_port = port(value("druid.tlsPort", ""));
+    return told;
+}
+
+std::string describe(const DruidProperties& properties) {
+    return fmt::format("ZooKeeper {}{}, metadata store {}", properties.zookeeper,
+                       properties.base_path, properties.connect_uri);
+}
+
+std::string describe(const BrokerSettings& settings) {
+    return settings.service + (settings.watches_all ? "" : ", ignores some tiers or data sources");
+}
+
+}  // namespace druidwatch::cluster

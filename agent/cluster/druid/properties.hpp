@@ -1,0 +1,73 @@
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "base/result.hpp"
+#include "base/time.hpp"
+
+namespace druidwatch::cluster {
+
+/// The settings of a process, from `/status/properties`, without credentials. A text is empty if
+/// the process does not tell the setting and Druid has no default for it.
+struct DruidProperties {
+    std::optional<milliseconds> session_timeout;
+    std::string zookeeper;
+    std::string base_path;
+    std::string connect_uri;
+    std::string storage_type;  ///< of the metadata store
+    std::string tables_base;
+    std::string discovery;            ///< curator, k8s or consul
+    std::string time_zone{};          ///< user.timezone of the JVM
+    milliseconds start_delay = 5min;  ///< from an election to the Coordinator's first duties
+    /// The path that has the Coordinator's latch (druid.zk.paths.coordinatorPath); empty if the
+    /// latch is below the base path. nullopt if the setting is a reference such as ${env:NAME},
+    /// because only Druid knows its value.
+    std::optional<std::string> coordinator_path{""};
+    std::string host;  ///< druid.host: the host name by which it announces itself
+    std::optional<int> plaintext_port;
+    std::optional<int> tls_port;
+    bool has_tls = false;
+    std::string database_user{};  ///< druid.metadata.storage.connector.user
+
+    bool operator==(const DruidProperties&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(DruidProperties, (),
+                      (session_timeout, zookeeper, base_path, connect_uri, storage_type,
+                       tables_base, discovery, time_zone, start_delay, coordinator_path, host,
+                       plaintext_port, tls_port, has_tls, database_user))
+std::string describe(const DruidProperties& properties);
+
+/// What a Broker's properties say about its place among the Brokers.
+struct BrokerSettings {
+    std::string service;  ///< druid.service
+    /// Whether it knows the segments of all tiers and data sources.
+    bool watches_all = true;
+
+    bool operator==(const BrokerSettings&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(BrokerSettings, (), (service, watches_all))
+std::string describe(const BrokerSettings& settings);
+
+inline constexpr std::string_view properties_path = "/status/properties";
+/// The most bytes of an answer. With a class path among the JVM properties it has about 15 KB.
+inline constexpr std::size_t properties_limit = 1 << 20;
+
+/// Reads the settings of a process. A setting that the answer does not have gets Druid's default.
+///
+///     {"druid.zk.service.host":"zk1:2181,zk2:2181","druid.zk.paths.base":"/druid"}
+Result<DruidProperties> parse_properties(int status, std::string_view body);
+
+/// Reads the settings of a Broker.
+///
+///     {"druid.service":"druid/hot","druid.broker.segment.watchedTiers":"[\"hot\"]"}
+Result<BrokerSettings> parse_broker_settings(int status, std::string_view body);
+
+/// Removes the user, the password and everything else from a JDBC URI that may be secret. When in
+/// doubt about a part, removes it:
+///
+///     jdbc:postgresql://pg1:5432/druid?user=druid&password=secret   becomes
+///     jdbc:postgresql://pg1:5432/druid?user=***&password=***
+std::string without_credentials(std::string_view uri);
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,115 @@
+#pragma once
+
+#include "cluster/druid/master.hpp"
+
+namespace druidwatch::cluster {
+
+/// The Brokers that a Router knows, for each druid.service to which it sends queries.
+struct RouterBrokers {
+    struct Service {
+        std::string name;
+        std::vector<std::string> brokers;  ///< host:port, in ascending order
+
+        bool operator==(const Service&) const = default;
+    };
+    std::vector<Service> services;
+
+    bool operator==(const RouterBrokers&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(RouterBrokers, (), (services))
+BOOST_DESCRIBE_STRUCT(RouterBrokers::Service, (), (name, brokers))
+
+/// "druid/broker: b1:8082, b2:8082; druid/cold: no Broker".
+std::string describe(const RouterBrokers& known);
+
+/// Reads the Brokers that a Router has for each druid.service to which it sends queries:
+///
+///     {"druid/broker-hot":["b1:8082"],"druid/broker-cold":[]}
+///
+/// The services are those in druid.router.tierToBrokerMap (TieredBrokerHostSelector.java).
+Result<RouterBrokers> parse_router_brokers(int status, std::string_view body);
+
+struct Router : Process {
+    static constexpr NodeKind kind{
+        .tier = Tier::router, .urls = &config::Druid::routers, .announced_as = {"ROUTER"}};
+
+    /// Always true, except in recordings without `brokers`: there, false means that a druid.service
+    /// has no Broker.
+    Track<bool> healthy{};
+    std::array<Track<bool>, 2> routed_leader{};  ///< by Role: isLeader, asked through this Router
+    Track<QueryResult> query{};
+    Track<RouterBrokers> brokers{};
+    /// The masters and Brokers, asked through this Router; only with `discovery: router`.
+    Track<Announcements> cluster{};
+    Boxed<PeerWord> peer_word{};
+
+    /// The values of druid.service to which it sends queries, and of which it knows no Broker.
+    std::vector<std::string> services_without_broker(Monotonic now) const;
+
+    /// Whether it says that it knows no Broker of any service.
+    bool knows_no_broker(Monotonic now) const;
+
+    const PeerWord* reached_by(Monotonic now) const {
+        return Unreached().add(healthy).but_reached_by(peer_word, now);
+    }
+};
+
+namespace checks {
+
+inline constexpr Check<Router, bool> router_health{{.tier = Tier::router,
+                                                    .id = "health",
+                                                    .title = "health",
+                                                    .interval = &config::Poll::router,
+                                                    .request = {health_path},
+                                                    .is_liveness = true,
+                                                    .schedule = Schedule::by_probe},
+                                                   stored_in<&Router::healthy>,
+                                                   parse_health};
+template <Role R>
+inline constexpr Check<Router, bool> routed_leader{
+    {.tier = Tier::router,
+     .id = by_role(R, "routed_coordinator", "routed_overlord"),
+     .title = by_role(R, "isLeader of the Coordinator", "isLeader of the Overlord"),
+     .interval = &config::Poll::router_slow,
+     .request = is_leader<R>.request,
+     .may_block = true,
+     .schedule = Schedule::by_probe},
+    [](Router& router) { return &router.routed_leader[static_cast<std::size_t>(R)]; },
+    parse_routed_leader};
+inline constexpr Check<Router, QueryResult> router_query{{.tier = Tier::router,
+                                                          .id = "select_one",
+                                                          .title = "SELECT 1",
+                                                          .interval = &config::Poll::broker_query,
+                                                          .request = {.sql = select_one_query},
+                                                          .is_optional = true},
+                                                         stored_in<&Router::query>,
+                                                         parse_select_one};
+inline constexpr Check<Router, RouterBrokers> router_brokers{
+    {.tier = Tier::router,
+     .id = "brokers",
+     .title = "Brokers",
+     .interval = &config::Poll::router_slow,
+     .request = {"/druid/router/v1/brokers"},
+     .is_optional = true},
+    stored_in<&Router::brokers>,
+    parse_router_brokers};
+inline constexpr Check<Router, Announcements> router_processes{
+    {.tier = Tier::router,
+     .id = "cluster",
+     .title = "cluster",
+     .interval = &config::Poll::processes,
+     .request = {.path = cluster_path, .max_body = cluster_limit},
+     .may_block = true,
+     .schedule = Schedule::by_probe},
+    stored_in<&Router::cluster>,
+    parse_cluster_listing};
+
+}  // namespace checks
+
+template <>
+inline constexpr auto checks_of<Router> =
+    std::tie(checks::router_health, checks::routed_leader<Role::coordinator>,
+             checks::routed_leader<Role::overlord>, checks::router_query, checks::router_brokers,
+             checks::router_processes);
+
+}  // namespace druidwatch::cluster

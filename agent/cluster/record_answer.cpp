@@ -1,0 +1,104 @@
+#include "cluster/record_answer.hpp"
+
+#include "cluster/every_track.hpp"
+
+namespace druidwatch::cluster {
+
+namespace {
+
+/// Most answers are only stored. The overloads are for those from which the agent concludes more.
+/// Each returns whether the answer means something new.
+struct AnswerRecorder {
+    ClusterView& view;
+    Effects& effects;
+
+    template <class Node, class T>
+    bool record(Node& node, const Check<Node, T>& check, const Observation<T>& seen) const {
+        return check.of(node)->record(seen);
+    }
+
+    bool record(Master& master, const Check<Master, bool>& check,
+                const Observation<bool>& seen) const {
+        if (!check.is_liveness) return check.of(master)->record(seen);
+        const auto role = check.tier == Tier::coordinator ? Role::coordinator : Role::overlord;
+        const bool changed = view.druid->record_claim(master, role, seen);
+        // Two claims may be two leaders or a hand-over. The next answers decide.
+        effects.leader_in_doubt = seen.answer == true &&
+                                  view.druid->claimants(role, seen.answered.mono).size() > 1 &&
+                                  !proven_overlap(view.druid->history_of(role).claims);
+        return changed;
+    }
+    static bool record(Master& master, const Check<Master, Duties>&,
+                       const Observation<Duties>& seen) {
+        return master.record_duties(seen);
+    }
+
+    static bool record(Balancer& balancer, const Check<Balancer, bool>& check,
+                       const Observation<bool>& seen) {
+        return check.is_liveness ? balancer.record_passage(seen) : check.of(balancer)->record(seen);
+    }
+    bool record(Balancer& balancer, const Check<Balancer, AnsweredBy>&,
+                const Observation<AnsweredBy>& seen) const {
+        effects.suspect.reset();  // it is normal that another Broker answers each time
+        return balancer.record_answerer(seen);
+    }
+
+    bool record(ZooKeeperMember& member, const Check<ZooKeeperMember, ServerState>&,
+                const Observation<ServerState>& seen) const {
+        return view.zookeeper->record_state(index_in(view.zookeeper->members, member), seen);
+    }
+    bool record(ZooKeeperMember& member, const Check<ZooKeeperMember, std::uint64_t>&,
+                const Observation<std::uint64_t>& seen) const {
+        return view.zookeeper->record_zxid(index_in(view.zookeeper->members, member), seen);
+    }
+    bool record(ZooKeeperView& ensemble, const Check<ZooKeeperView, Latch>& check,
+                const Observation<Latch>& seen) const {
+        const auto role =
+            &check == &checks::latch<Role::overlord> ? Role::overlord : Role::coordinator;
+        effects.suspect = tier_of(role);
+        effects.leader_in_doubt = ensemble.latch_of(role).record(seen);
+        return effects.leader_in_doubt;
+    }
+    static bool record(ZooKeeperView& ensemble, const Check<ZooKeeperView, Announcements>&,
+                       const Observation<Announcements>& seen) {
+        return ensemble.record_announcements(seen);
+    }
+
+    bool record(DatabaseNode& node, const Check<DatabaseNode, DatabaseState>& check,
+                const Observation<DatabaseState>& seen) const {
+        if (&check != &checks::database_node) return check.of(node)->record(seen);
+        auto& store = *view.metadata;
+        const auto now = seen.answered.mono;
+        const bool was_missing = node.state.newest() && !store.primary(now);
+        const bool changed = store.record(index_in(store.nodes, node), seen);
+        const bool is_new =
+            !store.failovers.empty() && store.failovers.front().first_proof_of_new.mono == now;
+        effects.primary_found = is_new || (was_missing && store.primary(now));
+        return changed;
+    }
+
+    template <class Node>
+    static std::size_t index_in(const std::vector<Node>& nodes, const Node& node) {
+        return static_cast<std::size_t>(&node - nodes.data());
+    }
+};
+
+}  // namespace
+
+Effects record_answer(ClusterView& view, const Answer& answer, const config::Global& global) {
+    Effects effects;
+    visit_answer(view, answer, [&](auto& node, const auto& check, const auto& seen) {
+        const bool is_first = !check.of(node)->newest();
+        effects.suspect = check.tier;
+        effects.changed = AnswerRecorder{view, effects}.record(node, check, seen);
+        if (is_first || !effects.changed) effects.suspect.reset();
+    });
+    if (answer.to(checks::master_properties)) {
+        effects.properties_told = true;
+        follow_database_user(view);
+        effects.endpoint_changed = follow_connect_uri(view, global);
+    }
+    return effects;
+}
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,56 @@
+#include "probes/druid/balancer_probe.hpp"
+
+namespace druidwatch::probes::druid {
+
+namespace {
+
+constexpr int not_found = 404;
+
+/// Whether the query came through to a Broker. One that is busy denies it with 429.
+cluster::Observation<bool> as_readiness(const cluster::Observation<cluster::QueryResult>& query) {
+    cluster::Observation<bool> ready{
+        .asked = query.asked, .answered = query.answered, .answer = true};
+    if (!query.answer && query.answer.error().reason != Reason::exhausted) {
+        auto failure = query.answer.error();
+        // A Router has just answered, so the balancer is not silent: the query hangs behind it.
+        if (failure.reason == Reason::timed_out) failure.reason = Reason::unavailable;
+        ready.answer = std::unexpected(std::move(failure));
+    }
+    return ready;
+}
+
+}  // namespace
+
+BalancerProbe::BalancerProbe(ProbeContext context, HttpTarget http,
+                             std::shared_ptr<Dependencies> dependencies,
+                             const cluster::Balancer& node)
+    : HttpProbe(std::move(context), std::move(http), std::move(dependencies), node) {
+    poll(checks::balancer_readiness, [this](Round& round) { return ask_readiness(round); });
+    poll(checks::balancer_query, [this](Round& round) -> net::Task<void> {
+        if (!has_routers_) co_await run(checks::balancer_query, round);
+    });
+}
+
+net::Task<void> BalancerProbe::ask_readiness(Round& round) {
+    const auto& check = checks::balancer_readiness;
+    auto went = *co_await send(check);
+    has_routers_ = went.response && went.response->status == not_found;
+    if (has_routers_) co_return co_await ask_routers(round);
+    report(check, round, observe(std::move(went), check.parse));
+}
+
+net::Task<void> BalancerProbe::ask_routers(Round& round) {
+    const auto& readiness = checks::balancer_readiness;
+    const bool is_sent = queries().may_send();
+    const auto query =
+        observe(*co_await send(checks::balancer_query), checks::balancer_query.parse);
+    report(checks::balancer_query, round, query);
+    const bool is_without_sql = query.answer && *query.answer != cluster::QueryResult::answered;
+    if (is_sent && !round.missed && !is_without_sql)
+        co_return report(readiness, round, as_readiness(query));
+    // The health also tells a Druid without SQL from a web server that answers 404 to everything.
+    auto health = *co_await send(readiness, {cluster::health_path}, timeout());
+    report(readiness, round, observe(std::move(health), cluster::parse_health));
+}
+
+}  // namespace druidwatch::probes::druid
