@@ -12,25 +12,26 @@ if(DRUIDWATCH_FUZZ)
   return()
 endif()
 
-include(cmake/rooms.cmake)
+include(cmake/modules.cmake)
 include(cmake/embed.cmake)
 
 option(DRUIDWATCH_TESTS "Build the tests and benchmarks" ON)
 
-# Floors of ARCHITECTURE.md, from the ground up: a room links only what stands below it.
-druidwatch_room(base agent/base LINK fmt::fmt Boost::json)
-druidwatch_room(config agent/config SELDOM NEEDS base LINK yaml-cpp Boost::url)
-druidwatch_room(cluster agent/cluster NEEDS config)
-druidwatch_room(net agent/net NEEDS config
+# The layers of ARCHITECTURE.md, the lowest first: a module links only what stands below it.
+add_module(base agent/base LINK fmt::fmt Boost::json)
+add_module(config agent/config NO_OPTIMIZE NEEDS base LINK yaml-cpp Boost::url)
+add_module(cluster agent/cluster NEEDS config)
+add_module(os agent/os NEEDS base LINK PkgConfig::libsystemd spdlog::spdlog)
+add_module(net agent/net NEEDS config os
                 LINK asio_parts Boost::url PkgConfig::libpq PkgConfig::libmariadb
-                     PkgConfig::libsystemd zookeeper_client spdlog::spdlog Boost::json)
-druidwatch_room(probes agent/probes NEEDS cluster net LINK Boost::json Boost::url ZLIB::ZLIB)
-druidwatch_room(invariants agent/invariants NEEDS cluster)
-druidwatch_room(alerting agent/alerting NEEDS invariants net LINK Boost::json)
-druidwatch_room(history agent/history NEEDS cluster net LINK Boost::json SQLite::SQLite3)
-druidwatch_room(watch agent/watch NEEDS probes invariants alerting history)
-druidwatch_room(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
-druidwatch_room(exporters exporters SELDOM NEEDS recording
+                     zookeeper_client Boost::json)
+add_module(probes agent/probes NEEDS cluster net LINK Boost::json Boost::url ZLIB::ZLIB)
+add_module(invariants agent/invariants NEEDS cluster)
+add_module(alerting agent/alerting NEEDS invariants net LINK Boost::json)
+add_module(history agent/history NEEDS cluster net LINK Boost::json SQLite::SQLite3)
+add_module(watch agent/watch NEEDS probes invariants alerting history)
+add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
+add_module(exporters exporters NO_OPTIMIZE NEEDS recording
                 LINK PkgConfig::cmark_gfm Boost::json Boost::url PkgConfig::libisal crypt)
 druidwatch_embed(druidwatch_exporters embedded_page exporters/web/page
                  index.html page.css runbook.css elements.js time.js node.js tiers.js alerts.js
@@ -39,7 +40,7 @@ druidwatch_embed(druidwatch_exporters embedded_api exporters/web/api openapi.jso
 file(GLOB_RECURSE runbooks CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/alerts/runbooks
      alerts/runbooks/*.md)
 druidwatch_embed(druidwatch_exporters embedded_runbooks alerts/runbooks ${runbooks})
-druidwatch_room(cli agent/cli SELDOM NEEDS exporters LINK Boost::program_options)
+add_module(cli agent/cli NO_OPTIMIZE NEEDS exporters LINK Boost::program_options)
 configure_file(cmake/version.hpp.in generated/version.hpp @ONLY)
 target_include_directories(druidwatch_cli PRIVATE ${PROJECT_BINARY_DIR})
 
@@ -49,7 +50,7 @@ target_link_libraries(druidwatch PRIVATE druidwatch_cli)
 if(jemalloc_FOUND AND NOT DRUIDWATCH_SANITIZE)
   target_link_libraries(druidwatch PRIVATE PkgConfig::jemalloc)
 endif()
-druidwatch_settle(druidwatch)
+apply_common_options(druidwatch)
 install(TARGETS druidwatch RUNTIME)
 add_subdirectory(packaging)
 

@@ -12,7 +12,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "exporters/process_usage.hpp"
-#include "exporters/web/documents.hpp"
+#include "exporters/web/api/documents.hpp"
 #include "exporters/web/event_feed.hpp"
 #include "watch/snapshot.hpp"
 

@@ -18,13 +18,13 @@
 #include <sys/socket.h>
 
 #include "base/url.hpp"
-#include "exporters/prometheus/probe_runner.hpp"
-#include "exporters/web/connection.hpp"
+#include "exporters/prometheus/probe/probe_runner.hpp"
 #include "exporters/web/history_lookup.hpp"
-#include "exporters/web/listen_address.hpp"
+#include "exporters/web/http/connection.hpp"
+#include "exporters/web/http/listen_address.hpp"
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
-#include "net/awaited_error.hpp"
+#include "net/loop/awaited_error.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -156,7 +156,7 @@ class WebServer::Impl {
         acceptors_.clear();
     }
 
-    /// Called from the conductor's thread.
+    /// Called from the agent's thread.
     void changed() {
         if (!is_streaming_ || change_posted_.exchange(true)) return;
         asio::post(io_, [this] {

@@ -7,8 +7,8 @@
 
 #include "base/endpoint.hpp"
 #include "exporters/web/event_feed.hpp"
-#include "exporters/web/limits.hpp"
-#include "net/log.hpp"
+#include "exporters/web/http/limits.hpp"
+#include "os/log.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::exporters {
@@ -34,14 +34,14 @@ struct WebSettings {
     std::shared_ptr<const ReloadRequests> reload{};  ///< reads the configuration again
     /// In the format of exporter-toolkit; empty: plain HTTP without users.
     std::string config_file{};
-    net::Log log{};
+    os::Log log{};
 };
 
 /// Serves metrics, page and API. It has a thread of its own and uses only snapshots, so no client
 /// can delay a probe.
 class WebServer {
   public:
-    /// Listens to the board from now on, so it must be made before the conductor publishes. Throws
+    /// Listens to the board from now on, so it must be made before the agent publishes. Throws
     /// std::runtime_error with all errors of the web configuration file.
     WebServer(WebSettings settings, watch::SnapshotBoard& board, Clock clock = system_now);
     ~WebServer();  ///< calls stop()

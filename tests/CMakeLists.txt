@@ -7,15 +7,15 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_library(druidwatch_test_support STATIC support/scene.cpp support/scene_zookeeper.cpp support/scene_druid.cpp)
 target_link_libraries(druidwatch_test_support PUBLIC druidwatch_cluster)
 target_include_directories(druidwatch_test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-druidwatch_settle(druidwatch_test_support)
+apply_common_options(druidwatch_test_support)
 
 # Whole snapshots, told as stories, for the exporters' tests and for a browser's.
 add_library(druidwatch_test_stories STATIC support/story.cpp)
 target_link_libraries(druidwatch_test_stories PUBLIC druidwatch_watch druidwatch_test_support)
-druidwatch_settle(druidwatch_test_stories)
+apply_common_options(druidwatch_test_stories)
 add_executable(page_server browser/page_server.cpp browser/told_day.cpp)
 target_link_libraries(page_server PRIVATE druidwatch_exporters druidwatch_test_stories)
-druidwatch_settle(page_server)
+apply_common_options(page_server)
 
 # A whole cluster and its agent in simulated time, see docs/developing.md.
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/simulation/*.cpp)
@@ -24,27 +24,27 @@ target_link_libraries(simulate PRIVATE druidwatch_recording druidwatch_test_supp
 if(jemalloc_FOUND AND NOT DRUIDWATCH_SANITIZE)
   target_link_libraries(simulate PRIVATE PkgConfig::jemalloc)
 endif()
-druidwatch_settle(simulate)
+apply_common_options(simulate)
 
 # What exporters/prometheus/METRICS.md has to say.
 add_executable(print_metrics checks/print_metrics.cpp)
 target_link_libraries(print_metrics PRIVATE druidwatch_exporters)
-druidwatch_settle(print_metrics)
+apply_common_options(print_metrics)
 
 # Every alert, for the check of the runbooks.
 add_executable(print_catalog checks/print_catalog.cpp)
 target_link_libraries(print_catalog PRIVATE druidwatch_alerting)
-druidwatch_settle(print_catalog)
+apply_common_options(print_catalog)
 
 # What docs/configuration.md has to say.
 add_executable(print_configuration checks/print_configuration.cpp)
 target_link_libraries(print_configuration PRIVATE druidwatch_config)
-druidwatch_settle(print_configuration)
+apply_common_options(print_configuration)
 
 # What all tests but the unit tests ask for.
 add_custom_target(shipped DEPENDS packaged page_server print_catalog print_metrics print_configuration simulate)
 
-# druidwatch_tests(NAME FOLDER NEEDS rooms): one test program per room, of all sources in FOLDER.
+# druidwatch_tests(NAME FOLDER NEEDS modules): one test program per module, of all sources in FOLDER.
 function(druidwatch_tests name folder)
   cmake_parse_arguments(TESTS "" "" "NEEDS;LINK" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
@@ -57,7 +57,7 @@ function(druidwatch_tests name folder)
   target_include_directories(test_${name} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
   target_compile_definitions(test_${name} PRIVATE
     DRUIDWATCH_FIXTURES="${CMAKE_CURRENT_SOURCE_DIR}/fixtures")
-  druidwatch_settle_unoptimised(test_${name})
+  apply_common_options_unoptimised(test_${name})
   add_test(NAME ${name} COMMAND test_${name})
   add_dependencies(tested test_${name})
 endfunction()

@@ -10,7 +10,7 @@ namespace {
 using invariants::State;
 
 /// A judgement about an agent, with what the catalog says about the alert.
-Judgement about(const std::string& agent, std::string_view name, bool is_violated) {
+AlertInput about(const std::string& agent, std::string_view name, bool is_violated) {
     const auto& alert = invariants::agent_alert(name);
     return {.key = {.tier = Tier::agent, .name = std::string(name), .node = agent},
             .severity = alert.severity,
@@ -21,14 +21,14 @@ Judgement about(const std::string& agent, std::string_view name, bool is_violate
 
 }  // namespace
 
-Judgement watchdog(const std::string& agent) {
+AlertInput watchdog(const std::string& agent) {
     auto judgement = about(agent, "Watchdog", true);
     judgement.text = fmt::format("{} works. If this alert ends, the agent has stopped.", agent);
     return judgement;
 }
 
-Judgement configuration_stale(const std::string& agent, const std::vector<std::string>& errors,
-                              WallTime failed_at) {
+AlertInput configuration_stale(const std::string& agent, const std::vector<std::string>& errors,
+                               WallTime failed_at) {
     auto judgement = about(agent, "ConfigurationStale", !errors.empty());
     if (errors.empty()) return judgement;
     judgement.text = fmt::format("{} still uses its old configuration: {}", agent, errors[0]);
@@ -36,7 +36,7 @@ Judgement configuration_stale(const std::string& agent, const std::vector<std::s
     return judgement;
 }
 
-Judgement peer_silent(const std::string& peer, const std::string& error, WallTime failed_at) {
+AlertInput peer_silent(const std::string& peer, const std::string& error, WallTime failed_at) {
     auto judgement = about(peer, "PeerSilent", !error.empty());
     if (error.empty()) return judgement;
     judgement.text = fmt::format("{} does not answer: {}", peer, error);
@@ -44,8 +44,8 @@ Judgement peer_silent(const std::string& peer, const std::string& error, WallTim
     return judgement;
 }
 
-Judgement notifications_failing(const std::string& agent,
-                                const std::vector<AlertmanagerStatus>& alertmanagers) {
+AlertInput notifications_failing(const std::string& agent,
+                                 const std::vector<AlertmanagerStatus>& alertmanagers) {
     auto judgement = about(agent, "NotificationsFailing", false);
     for (const auto& one : alertmanagers) {
         if (one.waiting == 0 || one.last_error.empty()) continue;

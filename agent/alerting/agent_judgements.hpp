@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "alerting/alertmanager.hpp"
+#include "alerting/delivery/alertmanager.hpp"
 #include "alerting/lifecycle.hpp"
 
 // What the agent judges about itself and its peers. These alerts belong to no cluster.
@@ -11,19 +11,19 @@
 namespace druidwatch::alerting {
 
 /// The agent's sign of life: an alert that always fires, as long as it is judged.
-Judgement watchdog(const std::string& agent);
+AlertInput watchdog(const std::string& agent);
 
 /// Violated if the last reload of the configuration failed. `errors` are the reasons, one per line;
 /// empty if it did not fail.
-Judgement configuration_stale(const std::string& agent, const std::vector<std::string>& errors,
-                              WallTime failed_at);
+AlertInput configuration_stale(const std::string& agent, const std::vector<std::string>& errors,
+                               WallTime failed_at);
 
 /// Violated if a peer does not answer. `error` says why; empty while it answers.
-Judgement peer_silent(const std::string& peer, const std::string& error, WallTime failed_at);
+AlertInput peer_silent(const std::string& peer, const std::string& error, WallTime failed_at);
 
 /// Violated while an Alertmanager does not take an alert. Only the other Alertmanagers can tell a
 /// person.
-Judgement notifications_failing(const std::string& agent,
-                                const std::vector<AlertmanagerStatus>& alertmanagers);
+AlertInput notifications_failing(const std::string& agent,
+                                 const std::vector<AlertmanagerStatus>& alertmanagers);
 
 }  // namespace druidwatch::alerting

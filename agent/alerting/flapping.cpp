@@ -26,7 +26,7 @@ milliseconds Flapping::calm(const AlertKey& key, Monotonic now) const {
     return recent_faults(key, now).size() < often ? milliseconds{0} : damping_.calm;
 }
 
-std::string Flapping::told(const AlertKey& key, Monotonic now) const {
+std::string Flapping::reported(const AlertKey& key, Monotonic now) const {
     if (calm(key, now) == 0ms) return {};
     return fmt::format(
         "This happened {} times within {}, so the alert stays until all was well for {}.",

@@ -31,7 +31,7 @@ class Flapping {
 
     /// The sentence for the description: "This happened 4 times within 15 min, so the alert stays
     /// until all was well for 5 min." Empty if the alert does not flap.
-    std::string told(const AlertKey& key, Monotonic now) const;
+    std::string reported(const AlertKey& key, Monotonic now) const;
 
     void forget_old(Monotonic now);
 

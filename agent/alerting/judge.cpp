@@ -5,7 +5,7 @@
 #include <boost/container/small_vector.hpp>
 
 #include "alerting/maintenance.hpp"
-#include "invariants/moment.hpp"
+#include "invariants/evaluation_context.hpp"
 #include "invariants/whole_cluster.hpp"
 
 namespace druidwatch::alerting {
@@ -21,15 +21,15 @@ constexpr InvariantId unreachable{Tier::cluster, "Unreachable"};
 constexpr InvariantId target_unknown{Tier::agent, "TargetUnknown"};
 
 /// Whether any verdict is violated; if `node` is given, only the verdict of that node counts.
-bool is_violated(const JudgedInvariant& judged, std::string_view node = {}) {
+bool is_violated(const EvaluatedInvariant& judged, std::string_view node = {}) {
     return std::ranges::any_of(judged.verdicts, [&](const Verdict& verdict) {
         return verdict.state == State::violated && (node.empty() || verdict.node == node);
     });
 }
 
 /// Finds the first of the row's causes that is violated now, and those that hold.
-void find_causes(Judgement& judgement, const Invariant& invariant,
-                 const std::vector<JudgedInvariant>& judged) {
+void find_causes(AlertInput& judgement, const Invariant& invariant,
+                 const std::vector<EvaluatedInvariant>& judged) {
     for (const auto& id : invariant.because_of) {
         const auto row = std::ranges::find_if(
             judged, [&](const auto& other) { return other.invariant->id == id; });
@@ -49,7 +49,7 @@ bool matches(const config::Override& over, const AlertKey& key, invariants::Seve
     return has_labels(labels_of({.key = key, .severity = shipped}), over.match);
 }
 
-void apply_overrides(Judgement& judgement, const std::vector<config::Override>& overrides) {
+void apply_overrides(AlertInput& judgement, const std::vector<config::Override>& overrides) {
     const auto shipped = judgement.severity;
     for (const auto& over : overrides) {
         if (!matches(over, judgement.key, shipped)) continue;
@@ -81,9 +81,9 @@ class VerdictPool {
 
 }  // namespace
 
-std::vector<JudgedInvariant> judge(const cluster::ClusterView& view, Monotonic now) {
-    const invariants::Moment moment(view, now);
-    std::vector<JudgedInvariant> all;
+std::vector<EvaluatedInvariant> judge(const cluster::ClusterView& view, Monotonic now) {
+    const invariants::EvaluationContext moment(view, now);
+    std::vector<EvaluatedInvariant> all;
     all.reserve(invariants::catalog().size());
     const auto heard = invariants::whole_cluster::last_heard(moment);
     bool out_of_reach = false;
@@ -113,12 +113,12 @@ std::vector<JudgedInvariant> judge(const cluster::ClusterView& view, Monotonic n
     return all;
 }
 
-std::vector<Judgement> make_judgements(const std::string& cluster,
-                                       const std::vector<JudgedInvariant>& judged,
-                                       const std::vector<config::Override>& overrides,
-                                       const Lifecycle* alerts) {
+std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
+                                          const std::vector<EvaluatedInvariant>& judged,
+                                          const std::vector<config::Override>& overrides,
+                                          const Lifecycle* alerts) {
     const auto open = alerts ? alerts->open_rows() : std::vector<InvariantId>{};
-    std::vector<Judgement> all;
+    std::vector<AlertInput> all;
     all.reserve(judged.size() / 2);  // an estimate: most rows hold, and are left out
     for (const auto& [invariant, verdicts] : judged) {
         const bool may_end_an_alert = !alerts || std::ranges::count(open, invariant->id) > 0;
@@ -150,12 +150,12 @@ std::vector<Judgement> make_judgements(const std::string& cluster,
     return all;
 }
 
-void add_peer_verdicts(std::vector<Judgement>& judgements, const PeerVerdicts& peers,
+void add_peer_verdicts(std::vector<AlertInput>& judgements, const PeerVerdicts& peers,
                        Monotonic now) {
     for (auto& judgement : judgements) judgement.peers = peers.of(judgement.key, now);
 }
 
-void apply_overrides(std::vector<Judgement>& judgements,
+void apply_overrides(std::vector<AlertInput>& judgements,
                      const std::vector<config::Override>& overrides) {
     for (auto& judgement : judgements) apply_overrides(judgement, overrides);
 }

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "alerting/lifecycle.hpp"
-#include "base/shared.hpp"
+#include "base/copy_on_write.hpp"
 #include "config/config.hpp"
 #include "invariants/catalog.hpp"
 
@@ -24,51 +24,51 @@ class SharedVerdicts {
     std::size_t size() const { return verdicts_ ? verdicts_->size() : 0; }
 
   private:
-    Shared<invariants::Verdicts> verdicts_;
+    CopyOnWrite<invariants::Verdicts> verdicts_;
 };
 
 /// One row of the catalog with its verdicts about a cluster.
-struct JudgedInvariant {
+struct EvaluatedInvariant {
     const invariants::Invariant* invariant;
     SharedVerdicts verdicts;
 };
 
 /// The rows of the catalog, judged at one moment. Copies share the rows, because each snapshot
 /// keeps them.
-class JudgedCatalog {
+class Evaluation {
   public:
-    JudgedCatalog() : JudgedCatalog(std::vector<JudgedInvariant>()) {}
-    JudgedCatalog(std::vector<JudgedInvariant> rows)
-        : rows_(std::make_shared<const std::vector<JudgedInvariant>>(std::move(rows))) {}
+    Evaluation() : Evaluation(std::vector<EvaluatedInvariant>()) {}
+    Evaluation(std::vector<EvaluatedInvariant> rows)
+        : rows_(std::make_shared<const std::vector<EvaluatedInvariant>>(std::move(rows))) {}
 
-    const std::vector<JudgedInvariant>& rows() const { return *rows_; }
+    const std::vector<EvaluatedInvariant>& rows() const { return *rows_; }
     auto begin() const { return rows_->begin(); }
     auto end() const { return rows_->end(); }
 
   private:
-    std::shared_ptr<const std::vector<JudgedInvariant>> rows_;
+    std::shared_ptr<const std::vector<EvaluatedInvariant>> rows_;
 };
 
 /// Judges every row of the catalog on one view, and leaves out rows without a verdict. While
 /// nothing of the cluster answers, only Unreachable is violated, and all other rows are unknown. If
 /// another agent reaches the cluster then, TargetUnknown is violated instead.
-std::vector<JudgedInvariant> judge(const cluster::ClusterView& view, Monotonic now);
+std::vector<EvaluatedInvariant> judge(const cluster::ClusterView& view, Monotonic now);
 
 /// Turns verdicts into what the lifecycle takes: applies the overrides of the configuration, and
 /// finds the cause. If the lifecycle's `alerts` are given, `holds` is left out where there is no
 /// alert that it could end. Most verdicts are like that. Then only violations get their text and
 /// evidence, because the lifecycle reads no others.
-std::vector<Judgement> make_judgements(const std::string& cluster,
-                                       const std::vector<JudgedInvariant>& judged,
-                                       const std::vector<config::Override>& overrides,
-                                       const Lifecycle* alerts = nullptr);
+std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
+                                          const std::vector<EvaluatedInvariant>& judged,
+                                          const std::vector<config::Override>& overrides,
+                                          const Lifecycle* alerts = nullptr);
 
 /// Adds what other agents prove about the same invariants.
-void add_peer_verdicts(std::vector<Judgement>& judgements, const PeerVerdicts& peers,
+void add_peer_verdicts(std::vector<AlertInput>& judgements, const PeerVerdicts& peers,
                        Monotonic now);
 
 /// Applies the overrides that match to severity and hold. If several match, the last one counts.
-void apply_overrides(std::vector<Judgement>& judgements,
+void apply_overrides(std::vector<AlertInput>& judgements,
                      const std::vector<config::Override>& overrides);
 
 }  // namespace druidwatch::alerting

@@ -18,7 +18,7 @@ constexpr milliseconds unknown_remembered = 24h;
 /// How much of the time up to now no answer has confirmed yet. While a hold runs, the next answer
 /// is due after the fast interval and the timeout, 2 s each. One answer never proves more than half
 /// a hold.
-Monotonic::duration unconfirmed_time(const Judgement& judgement, Monotonic now) {
+Monotonic::duration unconfirmed_time(const AlertInput& judgement, Monotonic now) {
     if (!judgement.last_proof || judgement.hold == 0ms) return {};
     const auto proved_until =
         *judgement.last_proof + std::min<milliseconds>(4s, judgement.hold / 2);
@@ -31,7 +31,7 @@ std::size_t hash_of(const AlertKey& key) {
 
 }  // namespace
 
-bool Lifecycle::step(std::span<const Judgement> judgements, Instant now) {
+bool Lifecycle::step(std::span<const AlertInput> judgements, Instant now) {
     bool changed = false;
     for (const auto& judgement : judgements) changed = apply(judgement, now) || changed;
     for (auto& [key, entry] : entries_) {
@@ -55,7 +55,7 @@ void Lifecycle::leave_out(Monotonic::duration time) {
     for (auto& [key, entry] : entries_) entry.last_step += time;
 }
 
-bool Lifecycle::apply(const Judgement& judgement, Instant now) {
+bool Lifecycle::apply(const AlertInput& judgement, Instant now) {
     auto found = entries_.find(judgement.key);
     const bool alive = found != entries_.end() && found->second.alert.state != AlertState::resolved;
     if (judgement.state == State::unknown) last_unknown_[hash_of(judgement.key)] = now.mono;
@@ -91,7 +91,7 @@ bool Lifecycle::apply(const Judgement& judgement, Instant now) {
 
 /// For an alert that fires and is not violated now: checks whether its end is proved, here or by a
 /// peer.
-bool Lifecycle::resolve_if_proved(Entry& entry, const Judgement& judgement, Instant now) {
+bool Lifecycle::resolve_if_proved(Entry& entry, const AlertInput& judgement, Instant now) {
     if (judgement.peers.state == State::violated) return false;
     const bool over_here = judgement.state == State::holds;
     const bool over_for_peers =
@@ -99,7 +99,7 @@ bool Lifecycle::resolve_if_proved(Entry& entry, const Judgement& judgement, Inst
     return (over_here || over_for_peers) && resolve_if_due(entry, now);
 }
 
-Lifecycle::Entry Lifecycle::begin(const Judgement& judgement, Instant now) const {
+Lifecycle::Entry Lifecycle::begin(const AlertInput& judgement, Instant now) const {
     const auto since = judgement.since.value_or(now);
     const auto unknown = last_unknown_.find(hash_of(judgement.key));
     const auto counted_from =
@@ -116,7 +116,7 @@ Lifecycle::Entry Lifecycle::begin(const Judgement& judgement, Instant now) const
 
 /// Finds a cause that is over already. A slow failover, for example, is reported only after it has
 /// ended, and its cause may have ended before.
-std::string Lifecycle::cause_in_the_past(const Judgement& judgement) const {
+std::string Lifecycle::cause_in_the_past(const AlertInput& judgement) const {
     if (!judgement.since || !judgement.cause.empty()) return {};
     for (const auto& id : judgement.possible_causes) {
         for (const auto& [key, entry] : entries_) {
@@ -131,7 +131,7 @@ std::string Lifecycle::cause_in_the_past(const Judgement& judgement) const {
 }
 
 /// Call it before `happened_at` is updated.
-void Lifecycle::update_cause(Entry& entry, const Judgement& judgement) const {
+void Lifecycle::update_cause(Entry& entry, const AlertInput& judgement) const {
     // The answers that show a cause may come some seconds after those that show its consequence.
     constexpr milliseconds cause_seen_within = 15s;
     auto& alert = entry.alert;
@@ -151,7 +151,7 @@ void Lifecycle::update_cause(Entry& entry, const Judgement& judgement) const {
     entry.cause_fired = entry.cause_fired || fires(alert.key.cluster, cause);
 }
 
-bool Lifecycle::record_violation(Entry& entry, const Judgement& judgement, Instant now) {
+bool Lifecycle::record_violation(Entry& entry, const AlertInput& judgement, Instant now) {
     auto& alert = entry.alert;
     alert.unproved = false;
     entry.needs_proof = false;
@@ -173,8 +173,8 @@ bool Lifecycle::record_violation(Entry& entry, const Judgement& judgement, Insta
     if (fires_now || returns) flapping_.note_fault(alert.key, now);
     entry.keep_until =
         now.mono + std::max(judgement.keep_firing, flapping_.calm(alert.key, now.mono));
-    if (const auto told = flapping_.told(alert.key, now.mono); !told.empty()) {
-        alert.description += ' ' + told;
+    if (const auto reported = flapping_.reported(alert.key, now.mono); !reported.empty()) {
+        alert.description += ' ' + reported;
     }
     entry.proved_at = now.mono;
     return fires_now;

@@ -19,7 +19,7 @@ namespace druidwatch::alerting {
 
 /// One verdict with everything that decides about its alert. Overrides are applied and the cause is
 /// known.
-struct Judgement {
+struct AlertInput {
     AlertKey key;
     invariants::Severity severity = invariants::Severity::warning;
     milliseconds hold{0};
@@ -66,7 +66,7 @@ class Lifecycle {
     /// Takes the verdicts of all invariants and updates the alerts. Verdicts with `State::holds`
     /// may be left out for rows that are not in `open_rows`. If the key of an alert is missing, its
     /// target does not exist any more, so the alert resolves. True when an alert fired or resolved.
-    bool step(std::span<const Judgement> judgements, Instant now);
+    bool step(std::span<const AlertInput> judgements, Instant now);
 
     /// Says that the agent could not listen for `time` since the last step, because it got no CPU
     /// time. That time does not count toward any hold.
@@ -121,13 +121,13 @@ class Lifecycle {
         bool needs_proof = false;  ///< see RememberedAlert
     };
 
-    bool apply(const Judgement& judgement, Instant now);
-    Entry begin(const Judgement& judgement, Instant now) const;
-    bool record_violation(Entry& entry, const Judgement& judgement, Instant now);
-    void update_cause(Entry& entry, const Judgement& judgement) const;
-    bool resolve_if_proved(Entry& entry, const Judgement& judgement, Instant now);
+    bool apply(const AlertInput& judgement, Instant now);
+    Entry begin(const AlertInput& judgement, Instant now) const;
+    bool record_violation(Entry& entry, const AlertInput& judgement, Instant now);
+    void update_cause(Entry& entry, const AlertInput& judgement) const;
+    bool resolve_if_proved(Entry& entry, const AlertInput& judgement, Instant now);
     bool fires(std::string_view cluster, std::string_view cause) const;
-    std::string cause_in_the_past(const Judgement& judgement) const;
+    std::string cause_in_the_past(const AlertInput& judgement) const;
     bool resolve_if_due(Entry& entry, Instant now);
     static bool resolve(Entry& entry, Instant now);
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "alerting/lifecycle.hpp"
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 
 // What a lifecycle gives to the agent's next start, and takes back.
 

@@ -5,7 +5,7 @@
 namespace druidwatch::alerting {
 namespace {
 
-constexpr auto fresh_for = cluster::PeerWord::fresh_for;
+constexpr auto fresh_for = cluster::PeerObservation::fresh_for;
 
 }  // namespace
 

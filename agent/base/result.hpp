@@ -8,7 +8,8 @@
 
 namespace druidwatch {
 
-/// Why a question got no usable answer. `cluster::reach_of` says what that means for the node.
+/// Why a question got no usable answer. `cluster::probe_status_of` says what that means for the
+/// node.
 enum class Reason {
     refused,         ///< the host answered that no process listens on the port
     unreachable,     ///< no route, or the name does not resolve: says nothing about the node

@@ -20,7 +20,7 @@ Options with_default_config(Options options, const std::string& packaged) {
     return options;
 }
 
-std::string words_of_config(const Options& options) {
+std::string describe_config(const Options& options) {
     if (options.config_file.empty()) {
         return "configuration: a Druid quickstart on localhost. To use your own file, give "
                "--config.file";
@@ -32,7 +32,7 @@ std::string words_of_config(const Options& options) {
 
 void tell_default_config(const Options& options) {
     if (options.config_file.empty() || options.config_file_is_default) {
-        print_message(words_of_config(options));
+        print_message(describe_config(options));
     }
 }
 

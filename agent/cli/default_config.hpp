@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "cli/options.hpp"
+#include "cli/arguments/options.hpp"
 
 namespace druidwatch::cli {
 
@@ -15,7 +15,7 @@ inline constexpr const char* packaged_config = "/etc/druidwatch/druidwatch.yml";
 Options with_default_config(Options options, const std::string& packaged = packaged_config);
 
 /// Says which configuration a command uses, as one line without a line end.
-std::string words_of_config(const Options& options);
+std::string describe_config(const Options& options);
 
 /// Prints that line to standard error, unless the user named the file.
 void tell_default_config(const Options& options);

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cli/options.hpp"
+#include "cli/arguments/options.hpp"
 #include "cli/startup.hpp"
 #include "watch/snapshot.hpp"
 

@@ -7,18 +7,18 @@
 
 #include <fmt/format.h>
 
-#include "cli/commands.hpp"
-#include "cli/config_check.hpp"
+#include "cli/arguments/help.hpp"
+#include "cli/arguments/options.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/config_check/config_check.hpp"
+#include "cli/config_check/packaged_service.hpp"
 #include "cli/default_config.hpp"
-#include "cli/help.hpp"
-#include "cli/options.hpp"
-#include "cli/packaged_service.hpp"
 #include "cli/terminal.hpp"
 #include "cli/version.hpp"
-#include "net/mariadb.hpp"
-#include "net/postgres.hpp"
-#include "net/system_authorities.hpp"
-#include "net/tls_client.hpp"
+#include "net/mariadb/mariadb.hpp"
+#include "net/postgres/postgres.hpp"
+#include "net/tls/system_authorities.hpp"
+#include "net/tls/tls_client.hpp"
 
 namespace druidwatch::cli {
 namespace {

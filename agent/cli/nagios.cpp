@@ -29,7 +29,7 @@ struct Findings {
     bool lacks_proof = false;         ///< it is not known whether a cluster is healthy
 };
 
-void add_unknown(Findings& findings, const alerting::Judgement& judgement) {
+void add_unknown(Findings& findings, const alerting::AlertInput& judgement) {
     const auto same = std::ranges::find(findings.unknown, judgement.text, &ProvedText::text);
     if (same == findings.unknown.end()) {
         findings.unknown.push_back({judgement.text, judgement.evidence});
@@ -38,7 +38,7 @@ void add_unknown(Findings& findings, const alerting::Judgement& judgement) {
     }
 }
 
-void add(Findings& findings, const alerting::Judgement& judgement, bool in_maintenance) {
+void add(Findings& findings, const alerting::AlertInput& judgement, bool in_maintenance) {
     const auto severity = judgement.severity;
     if (judgement.state == State::holds || severity == Severity::none) return;
     if (in_maintenance) {
@@ -63,15 +63,15 @@ void add(Findings& findings, const alerting::Judgement& judgement, bool in_maint
 }
 
 Findings find(const watch::Snapshot& snapshot) {
-    const auto told = snapshot.config ? snapshot.config->alerting : config::Alerting{};
+    const auto reported = snapshot.config ? snapshot.config->alerting : config::Alerting{};
     Findings findings;
     for (const auto& cluster : snapshot.clusters) {
         bool is_excused = false;  // the file tells `check` to ignore a finding
-        for (const auto& judgement :
-             alerting::make_judgements(cluster.view.name, cluster.judged.rows(), told.overrides)) {
+        for (const auto& judgement : alerting::make_alert_inputs(
+                 cluster.view.name, cluster.judged.rows(), reported.overrides)) {
             const alerting::Alert alert{.key = judgement.key, .severity = judgement.severity};
             const bool in_maintenance =
-                alerting::in_maintenance(told.maintenance, alert, snapshot.taken.wall);
+                alerting::in_maintenance(reported.maintenance, alert, snapshot.taken.wall);
             add(findings, judgement, in_maintenance);
             is_excused = is_excused || (judgement.state != State::holds &&
                                         (in_maintenance || judgement.severity == Severity::none));

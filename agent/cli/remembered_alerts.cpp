@@ -1,11 +1,11 @@
 #include "cli/remembered_alerts.hpp"
 
-#include "alerting/alertmanager_payload.hpp"
+#include "alerting/delivery/alertmanager_payload.hpp"
 #include "alerting/remembered_json.hpp"
 
 namespace druidwatch::cli {
 
-std::vector<alerting::RememberedAlert> remembered_alerts(const history::Archive& archive,
+std::vector<alerting::RememberedAlert> remembered_alerts(const history::HistoryWriter& archive,
                                                          WallTime now) {
     std::vector<alerting::RememberedAlert> all;
     for (const auto& document : archive.remembered()) {

@@ -7,23 +7,23 @@
 #include <boost/asio/signal_set.hpp>
 #include <fmt/format.h>
 
-#include "alerting/alertmanager.hpp"
+#include "alerting/delivery/alertmanager.hpp"
 #include "base/url.hpp"
 #include "cli/default_config.hpp"
 #include "cli/login_memory_file.hpp"
 #include "cli/remembered_alerts.hpp"
 #include "cli/version.hpp"
 #include "config/secret.hpp"
-#include "exporters/prometheus/probe_runner.hpp"
+#include "exporters/prometheus/probe/probe_runner.hpp"
 #include "exporters/server.hpp"
 #include "exporters/web/history_lookup.hpp"
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
-#include "history/archive.hpp"
-#include "net/service_manager.hpp"
+#include "history/history_writer.hpp"
+#include "net/loop/keep_alive.hpp"
 #include "recording/recording_thread.hpp"
-#include "watch/conductor.hpp"
-#include "watch/credentials.hpp"
+#include "watch/agent.hpp"
+#include "watch/reload/credentials.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -40,7 +40,7 @@ std::string path_for_browsers(const Options& options) {
     return std::string(path_of_url(options.external_url));
 }
 
-exporters::WebSettings web_settings(const Options& options, const net::Log& log) {
+exporters::WebSettings web_settings(const Options& options, const os::Log& log) {
     exporters::WebSettings settings{.listen_addresses = {},
                                     .external_url = options.external_url,
                                     .links = {.runbooks = path_for_browsers(options) + "/runbooks"},
@@ -73,7 +73,7 @@ std::string recording_folder(const std::optional<config::Storage>& storage) {
 }
 
 std::unique_ptr<recording::RecordingThread> recording_of(
-    const std::optional<config::Storage>& storage, const net::Log& log) {
+    const std::optional<config::Storage>& storage, const os::Log& log) {
     const auto folder = recording_folder(storage);
     if (folder.empty()) return nullptr;
     return std::make_unique<recording::RecordingThread>(
@@ -99,7 +99,7 @@ bool same_heartbeat(const watch::Settings& one, const watch::Settings& other) {
 /// Puts all parts of the agent together, and passes a new configuration on to them.
 class RunningAgent {
   public:
-    RunningAgent(const Options& options, Startup startup, const net::Log& log);
+    RunningAgent(const Options& options, Startup startup, const os::Log& log);
 
     void run();
 
@@ -120,22 +120,22 @@ class RunningAgent {
     std::string status() const { return "watching; page: " + options_.page_url + "/"; }
 
     const Options options_;
-    const net::Log log_;
+    const os::Log log_;
     const std::shared_ptr<const LoginMemoryFile> login_file_;
     const std::shared_ptr<probes::LoginMemory> logins_;
     watch::SettingsPtr settings_;
     watch::SnapshotBoard board_;
-    std::shared_ptr<history::Archive> archive_;
+    std::shared_ptr<history::HistoryWriter> archive_;
     std::unique_ptr<recording::RecordingThread> recording_;  ///< nullptr: nothing is recorded
     net::Loop loop_;
     net::HttpClient http_{loop_};
     std::shared_ptr<exporters::ProbeRunner> probes_;
     // Declared after the loop, to which its thread posts.
     std::unique_ptr<exporters::WebServer> web_;
-    const net::ServiceManager manager_;
+    const os::ServiceManager manager_;
     alerting::AlertmanagerClient alertmanagers_;
     std::unique_ptr<alerting::Heartbeat> heartbeat_;  ///< nullptr if no heartbeat is configured
-    watch::Conductor conductor_;
+    watch::Agent agent_;
     boost::asio::signal_set end_signals_{loop_.context(), SIGTERM, SIGINT};
     boost::asio::signal_set hangup_{loop_.context(), SIGHUP};
     /// Requests for a reload that came after the file was last read.
@@ -146,7 +146,7 @@ class RunningAgent {
     bool reading_secrets_ = false;
 };
 
-RunningAgent::RunningAgent(const Options& options, Startup startup, const net::Log& log)
+RunningAgent::RunningAgent(const Options& options, Startup startup, const os::Log& log)
     : options_(options),
       log_(log),
       login_file_(
@@ -156,8 +156,8 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const net::L
           watch::Settings{.config = std::move(startup.config),
                           .secrets = std::move(startup.secrets.values),
                           .logins = logins_})),
-      archive_(std::make_shared<history::Archive>(
-          history::ArchiveSettings{settings_->config.storage, agent_name(options),
+      archive_(std::make_shared<history::HistoryWriter>(
+          history::HistorySettings{settings_->config.storage, agent_name(options),
                                    std::string(version())},
           system_now, log)),
       recording_(recording_of(settings_->config.storage, log)),
@@ -167,10 +167,10 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const net::L
       web_(serve()),
       alertmanagers_(loop_, http_, agent_links(options)),
       heartbeat_(heartbeat_of(*settings_)),
-      conductor_(loop_, http_, settings_, agent_info(options), board_, listeners()) {
+      agent_(loop_, http_, settings_, agent_info(options), board_, listeners()) {
     probes_->use_settings(settings_);
     set_alertmanagers(*settings_);
-    conductor_.restore(remembered_alerts(*archive_, loop_.now().wall));
+    agent_.restore(remembered_alerts(*archive_, loop_.now().wall));
 }
 
 /// Reads the failed logins of the last run, and keeps the file up to date from then on.
@@ -221,13 +221,13 @@ void RunningAgent::run() {
         if (!error) loop_.stop();
     });
     await_hangup();
-    conductor_.start();
-    log_.info(words_of_config(options_));
+    agent_.start();
+    log_.info(describe_config(options_));
     log_.info("watching", {{"clusters", std::to_string(settings_->config.clusters.size())},
                            {"page", options_.page_url + "/"},
                            {"version", std::string(version())}});
     manager_.ready(status());
-    loop_.spawn(manager_.keep_alive(loop_.wheel()));
+    loop_.spawn(keep_alive(manager_, loop_.wheel()));
     loop_.spawn(follow_secrets());
     loop_.run();
     manager_.stopping();
@@ -272,7 +272,7 @@ void RunningAgent::take(std::expected<Startup, std::vector<std::string>> read) {
             log_.error("the new configuration has an error: the agent keeps the old one",
                        {{"error", error}});
         }
-        conductor_.reload_failed(errors);
+        agent_.reload_failed(errors);
     }
     manager_.ready(status());
     for (const auto& done : std::exchange(running_reloads_, {})) done(errors);
@@ -286,7 +286,7 @@ void RunningAgent::use_settings(Startup startup) {
         log_.warn(line);
     }
     const auto plan = change_settings(std::move(startup.config), std::move(startup.secrets.values));
-    conductor_.reload_succeeded();
+    agent_.reload_succeeded();
     log_.info("the configuration was read again", {{"changes", to_string(plan)}});
 }
 
@@ -299,7 +299,7 @@ watch::ReloadPlan RunningAgent::change_settings(config::Config config, watch::Se
     set_alertmanagers(*next);
     if (!same_heartbeat(*settings_, *next)) heartbeat_ = heartbeat_of(*next);
     probes_->use_settings(next);
-    conductor_.use_settings(next, heartbeat_.get());
+    agent_.use_settings(next, heartbeat_.get());
     settings_ = std::move(next);
     return plan;
 }
@@ -345,7 +345,7 @@ std::unique_ptr<alerting::Heartbeat> RunningAgent::heartbeat_of(const watch::Set
 
 }  // namespace
 
-void run_agent(const Options& options, Startup startup, const net::Log& log) {
+void run_agent(const Options& options, Startup startup, const os::Log& log) {
     RunningAgent(options, std::move(startup), log).run();
 }
 

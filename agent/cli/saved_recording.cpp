@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/told/agent_api.hpp"
+#include "cli/api_client/agent_api.hpp"
 
 namespace druidwatch::cli {
 

@@ -3,7 +3,7 @@
 #include <expected>
 #include <string>
 
-#include "cli/options.hpp"
+#include "cli/arguments/options.hpp"
 #include "recording/past.hpp"
 
 namespace druidwatch::cli {

@@ -8,8 +8,8 @@
 
 #include "base/endpoint.hpp"
 #include "base/url.hpp"
-#include "cli/config_check.hpp"
-#include "cli/config_mistakes.hpp"
+#include "cli/config_check/config_check.hpp"
+#include "cli/config_check/config_mistakes.hpp"
 #include "exporters/web/access/access.hpp"
 
 namespace druidwatch::cli {

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/options.hpp"
+#include "cli/arguments/options.hpp"
 #include "config/config.hpp"
-#include "watch/secrets.hpp"
+#include "watch/reload/secrets.hpp"
 
 namespace druidwatch::cli {
 

@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "base/tier.hpp"
-#include "cluster/track.hpp"
+#include "cluster/observation_history.hpp"
 #include "config/config.hpp"
 
 namespace druidwatch::cluster {
@@ -34,7 +34,8 @@ struct CheckInfo {
     CheckRequest request{};
     /// The node answers it from memory, so it shows whether the node runs.
     bool is_liveness = false;
-    /// Druid waits for ZooKeeper or the leader before it answers. See `probes::SlowGate`.
+    /// Druid waits for ZooKeeper or the leader before it answers. See
+    /// `probes::BlockingRequestLimiter`.
     bool may_block = false;
     Schedule schedule = Schedule::always;
     /// The first view is complete without it. That is also true if it may block.
@@ -54,11 +55,14 @@ struct CheckInfo {
 /// these, so never rename a described field, and never use the name of a removed one again.
 template <class Node, class T>
 struct Check : CheckInfo {
-    Track<T>* (*track)(Node&);  ///< returns nullptr if the check does not apply to this node
+    ObservationHistory<T>* (*track)(
+        Node&);  ///< returns nullptr if the check does not apply to this node
     Result<T> (*parse)(int status, std::string_view body) = nullptr;  ///< for HTTP
 
-    Track<T>* of(Node& node) const { return track(node); }
-    const Track<T>* of(const Node& node) const { return track(const_cast<Node&>(node)); }
+    ObservationHistory<T>* of(Node& node) const { return track(node); }
+    const ObservationHistory<T>* of(const Node& node) const {
+        return track(const_cast<Node&>(node));
+    }
 };
 
 /// For `Check::track`: the answers are in this member of the node.

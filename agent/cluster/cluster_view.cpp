@@ -2,9 +2,9 @@
 
 #include <set>
 
-#include "cluster/connect_uri.hpp"
-#include "cluster/every_track.hpp"
-#include "cluster/node_list.hpp"
+#include "cluster/all_checks.hpp"
+#include "cluster/discovery/node_list.hpp"
+#include "cluster/metadata/connect_uri.hpp"
 
 namespace druidwatch::cluster {
 namespace {
@@ -22,7 +22,7 @@ bool is_localhost_elsewhere(const ConnectUri& uri, const DruidView& druid) {
 }
 
 /// The connectURIs of the masters that answer now. A master that was removed may have an old one.
-std::set<std::string> told_connect_uris(const DruidView& druid) {
+std::set<std::string> reported_connect_uris(const DruidView& druid) {
     std::set<std::string> uris;
     for (const auto& master : druid.masters) {
         const auto* newest = master.properties.newest();
@@ -38,7 +38,7 @@ std::optional<DatabaseEndpoint> endpoint_of(const std::string& connect_uri, cons
     const auto uri = parse_connect_uri(connect_uri);
     if (!uri || is_localhost_elsewhere(*uri, druid)) return {};
     DatabaseEndpoint endpoint{
-        .choice = uri->choice, .told_by_druid = true, .database = uri->database};
+        .choice = uri->choice, .reported_by_druid = true, .database = uri->database};
     for (const auto& host : uri->hosts) {
         endpoint.hosts.push_back({.node = to_string(host)});
         set_intervals(endpoint.hosts.back(), std::tie(checks::database_endpoint), global);
@@ -62,8 +62,8 @@ std::string ClusterView::host_of(const std::string& node) const {
 }
 
 milliseconds session_timeout(const ClusterView& view) {
-    const auto told = view.druid ? view.druid->session_timeout() : std::nullopt;
-    return told.value_or(30s);
+    const auto reported = view.druid ? view.druid->session_timeout() : std::nullopt;
+    return reported.value_or(30s);
 }
 
 milliseconds failover_budget(const ClusterView& view) {
@@ -73,15 +73,17 @@ milliseconds failover_budget(const ClusterView& view) {
 bool follow_connect_uri(ClusterView& view, const config::Global& global) {
     if (!view.metadata || !view.druid) return false;
     auto& endpoint = view.metadata->endpoint;
-    if (endpoint && !endpoint->told_by_druid) return false;
-    const auto uris = told_connect_uris(*view.druid);
+    if (endpoint && !endpoint->reported_by_druid) return false;
+    const auto uris = reported_connect_uris(*view.druid);
     if (uris.empty()) return false;
-    auto told = uris.size() == 1 ? endpoint_of(*uris.begin(), *view.druid, global) : std::nullopt;
-    if (endpoint.has_value() == told.has_value() && (!told || is_same_place(*endpoint, *told))) {
+    auto reported =
+        uris.size() == 1 ? endpoint_of(*uris.begin(), *view.druid, global) : std::nullopt;
+    if (endpoint.has_value() == reported.has_value() &&
+        (!reported || is_same_place(*endpoint, *reported))) {
         return false;
     }
 
-    endpoint = std::move(told);
+    endpoint = std::move(reported);
     return true;
 }
 
@@ -100,7 +102,7 @@ void follow_database_user(ClusterView& view) {
 
 std::optional<Monotonic> next_staleness(const ClusterView& view, Monotonic now) {
     std::optional<Monotonic> next;
-    for_each_track(view, [&](const Asked&, const auto& track) {
+    for_each_history(view, [&](const CheckId&, const auto& track) {
         const auto at = track.stale_at();
         if (at && *at >= now && (!next || *at < *next)) next = *at + 1ms;
     });

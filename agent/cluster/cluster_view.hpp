@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "base/boxed.hpp"
-#include "cluster/druid_view.hpp"
+#include "cluster/druid/druid_view.hpp"
 #include "cluster/evidence.hpp"
-#include "cluster/metadata_view.hpp"
-#include "cluster/zookeeper_view.hpp"
+#include "cluster/metadata/metadata_view.hpp"
+#include "cluster/zookeeper/zookeeper_view.hpp"
 #include "config/config.hpp"
 
 namespace druidwatch::cluster {

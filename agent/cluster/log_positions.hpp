@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/shared.hpp"
+#include "base/copy_on_write.hpp"
 #include "base/time.hpp"
 
 namespace druidwatch::cluster {
@@ -61,7 +61,7 @@ class LogPositions {
     std::size_t depth_;
     milliseconds spacing_;
     /// Ascending in time and in position. They are shared, because each snapshot copies them.
-    Shared<std::vector<Sample>> samples_;
+    CopyOnWrite<std::vector<Sample>> samples_;
 };
 
 }  // namespace druidwatch::cluster

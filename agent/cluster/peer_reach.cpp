@@ -8,26 +8,26 @@ bool record_peer_report(ClusterView& view, const std::string& peer, const PeerRe
     for_each_node(view, [&](auto& node) {
         const bool before = node.reached_by(asked.mono) != nullptr;
         const auto found = reach.find(node.node);
-        const auto& old = node.peer_word;
+        const auto& old = node.peer_observation;
         if (found != reach.end()) {
-            const PeerWord word{peer, asked + -found->second, asked.mono};
+            const PeerObservation word{peer, asked + -found->second, asked.mono};
             if (!old || old->peer == peer || old->answered.mono < word.answered.mono) {
-                node.peer_word = word;
+                node.peer_observation = word;
             }
         } else if (old && old->peer == peer) {
-            node.peer_word.reset();
+            node.peer_observation.reset();
         }
         changed = changed || before != (node.reached_by(asked.mono) != nullptr);
     });
     return changed;
 }
 
-std::optional<Monotonic> next_word_ends(const ClusterView& view, Monotonic now) {
+std::optional<Monotonic> next_peer_observation_ends(const ClusterView& view, Monotonic now) {
     std::optional<Monotonic> next;
     for_each_node(view, [&](const auto& node) {
         const auto* word = node.reached_by(now);
         if (!word) return;
-        const auto ends = word->heard + PeerWord::fresh_for + 1ms;
+        const auto ends = word->heard + PeerObservation::fresh_for + 1ms;
         next = std::min(next.value_or(ends), ends);
     });
     return next;

@@ -3,7 +3,7 @@
 #include <map>
 #include <string>
 
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 
 namespace druidwatch::cluster {
 
@@ -17,6 +17,6 @@ bool record_peer_report(ClusterView& view, const std::string& peer, const PeerRe
                         Instant asked);
 
 /// When the next of the peers' words that count now becomes too old.
-std::optional<Monotonic> next_word_ends(const ClusterView& view, Monotonic now);
+std::optional<Monotonic> next_peer_observation_ends(const ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::cluster

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "cluster/cluster_view.hpp"
-#include "cluster/node_list.hpp"
+#include "cluster/discovery/node_list.hpp"
 
 namespace druidwatch::cluster {
 
@@ -54,7 +54,7 @@ void configure(MetadataView& view, const config::MetadataStore& store,
     for (auto& node : view.nodes) {
         set_intervals(node, checks_of<DatabaseNode>, global);
         node.state.configure(global.poll.database.interval, global.poll_timeout,
-                             Track<DatabaseState>::depth);
+                             ObservationHistory<DatabaseState>::depth);
     }
     std::erase_if(view.writable,
                   [&](const Claim& claim) { return !has_node(view.nodes, claim.node); });

@@ -1,6 +1,6 @@
 #include "cluster/record_answer.hpp"
 
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 
 namespace druidwatch::cluster {
 
@@ -35,12 +35,12 @@ struct AnswerRecorder {
 
     static bool record(Balancer& balancer, const Check<Balancer, bool>& check,
                        const Observation<bool>& seen) {
-        return check.is_liveness ? balancer.record_passage(seen) : check.of(balancer)->record(seen);
+        return check.is_liveness ? balancer.record_request(seen) : check.of(balancer)->record(seen);
     }
     bool record(Balancer& balancer, const Check<Balancer, AnsweredBy>&,
                 const Observation<AnsweredBy>& seen) const {
         effects.suspect.reset();  // it is normal that another Broker answers each time
-        return balancer.record_answerer(seen);
+        return balancer.record_backend(seen);
     }
 
     bool record(ZooKeeperMember& member, const Check<ZooKeeperMember, ServerState>&,
@@ -94,7 +94,7 @@ Effects record_answer(ClusterView& view, const Answer& answer, const config::Glo
         if (is_first || !effects.changed) effects.suspect.reset();
     });
     if (answer.to(checks::master_properties)) {
-        effects.properties_told = true;
+        effects.properties_reported = true;
         follow_database_user(view);
         effects.endpoint_changed = follow_connect_uri(view, global);
     }

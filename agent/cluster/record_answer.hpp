@@ -6,12 +6,12 @@ namespace druidwatch::cluster {
 
 /// What an input has changed in a view. The caller reacts to it.
 struct Effects {
-    bool changed = false;           ///< it means something new, so the cluster must be judged
-    std::optional<Tier> suspect{};  ///< the change may be a sign of trouble in this tier
-    bool leader_in_doubt = false;   ///< a latch has changed, or two masters say that they lead
-    bool properties_told = false;   ///< by a master
-    bool endpoint_changed = false;  ///< they name another address of the metadata store
-    bool primary_found = false;     ///< the metadata store has a new primary, or has one again
+    bool changed = false;              ///< it means something new, so the cluster must be judged
+    std::optional<Tier> suspect{};     ///< the change may be a sign of trouble in this tier
+    bool leader_in_doubt = false;      ///< a latch has changed, or two masters say that they lead
+    bool properties_reported = false;  ///< by a master
+    bool endpoint_changed = false;     ///< they name another address of the metadata store
+    bool primary_found = false;        ///< the metadata store has a new primary, or has one again
 };
 
 /// Stores the answer, and updates what the agent concludes from it. Ignores it if its node is gone.

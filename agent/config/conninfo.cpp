@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "config/nearest.hpp"
+#include "config/yaml/nearest.hpp"
 
 namespace druidwatch::config {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <system_error>
 
-#include "config/codecs.hpp"
 #include "config/read_file.hpp"
-#include "config/section.hpp"
 #include "config/sections/sections.hpp"
+#include "config/yaml/codecs.hpp"
+#include "config/yaml/section.hpp"
 
 namespace druidwatch::config {
 

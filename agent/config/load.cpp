@@ -5,9 +5,9 @@
 
 #include <fmt/format.h>
 
-#include "config/document.hpp"
 #include "config/read_file.hpp"
 #include "config/sections/sections.hpp"
+#include "config/yaml/document.hpp"
 
 namespace druidwatch::config {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "config/document.hpp"
 #include "config/error.hpp"
+#include "config/yaml/document.hpp"
 
 namespace druidwatch::config {
 

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "config/codecs.hpp"
+#include "config/yaml/codecs.hpp"
 
 namespace druidwatch::config {
 namespace {

@@ -3,8 +3,8 @@
 #include <span>
 #include <string>
 
-#include "config/document.hpp"
 #include "config/values.hpp"
+#include "config/yaml/document.hpp"
 
 namespace druidwatch::config {
 

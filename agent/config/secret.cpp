@@ -11,8 +11,8 @@
 #include <sys/stat.h>
 
 #include "base/utf8.hpp"
-#include "config/document.hpp"
 #include "config/read_file.hpp"
+#include "config/yaml/document.hpp"
 
 namespace druidwatch::config {
 namespace {

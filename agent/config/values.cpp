@@ -122,26 +122,26 @@ constexpr std::array<std::string_view, 6> api_paths{
     "/druid/coordinator/v1", "/druid/indexer/v1",     "/druid/broker/v1",
     "/druid/v2/sql",         "/druid/v2/datasources", "/druid/v2/candidates"};
 /// The complete paths: of Druid, ZooKeeper's AdminServer, Alertmanager and the agent.
-constexpr std::array<std::string_view, 20> pages{"/unified-console.html",
-                                                 "/console.html",
-                                                 "/druid/v2",
-                                                 "/status/health",
-                                                 "/status/properties",
-                                                 "/status/selfDiscovered",
-                                                 "/status/selfDiscovered/status",
-                                                 "/commands",
-                                                 "/commands/monitor",
-                                                 "/commands/stat",
-                                                 "/api/v1/alerts",
-                                                 "/api/v1/clusters",
-                                                 "/api/v1/history",
-                                                 "/api/v2/alerts",
-                                                 "/api/v2/alerts/groups",
-                                                 "/api/v2/silences",
-                                                 "/api/v2/receivers",
-                                                 "/api/v2/status",
-                                                 "/-/healthy",
-                                                 "/-/ready"};
+constexpr std::array<std::string_view, 20> known_pages{"/unified-console.html",
+                                                       "/console.html",
+                                                       "/druid/v2",
+                                                       "/status/health",
+                                                       "/status/properties",
+                                                       "/status/selfDiscovered",
+                                                       "/status/selfDiscovered/status",
+                                                       "/commands",
+                                                       "/commands/monitor",
+                                                       "/commands/stat",
+                                                       "/api/v1/alerts",
+                                                       "/api/v1/clusters",
+                                                       "/api/v1/history",
+                                                       "/api/v2/alerts",
+                                                       "/api/v2/alerts/groups",
+                                                       "/api/v2/silences",
+                                                       "/api/v2/receivers",
+                                                       "/api/v2/status",
+                                                       "/-/healthy",
+                                                       "/-/ready"};
 
 /// Removes a known path at the end, and the fragment: "http://b1:8082/druid/v2/sql" becomes
 /// "http://b1:8082". The fragment is for the browser only: no server ever gets what follows the
@@ -163,7 +163,7 @@ std::string_view base_of(std::string_view url) {
         const auto behind = path.substr(at + api.size());
         if (behind.empty() || behind.starts_with('/')) kept = path_begins + at;
     }
-    for (const auto page : pages) {
+    for (const auto page : known_pages) {
         if (path.ends_with(page)) kept = path_begins + path.size() - page.size();
     }
     return without_slashes(url.substr(0, kept));

@@ -17,7 +17,7 @@ std::string lost(const LeaderChange& change) {
     return {};
 }
 
-std::string told(const LeaderChange& change) {
+std::string reported(const LeaderChange& change) {
     const auto gap = change.gap > 0ms
                          ? fmt::format(". No leader was seen for {}", human(change.gap))
                          : std::string();  // both led for a while
@@ -25,17 +25,17 @@ std::string told(const LeaderChange& change) {
                        lost(change));
 }
 
-std::string told(const Overlap& overlap) {
+std::string reported(const Overlap& overlap) {
     return fmt::format("{} and {} both led for at least {}.", overlap.one, overlap.other,
                        human(overlap.until - overlap.from));
 }
 
-std::string told(const AlertChange& alert) {
+std::string reported(const AlertChange& alert) {
     if (alert.resolved) return fmt::format("Resolved: {}", alert.description);
     return alert.description;
 }
 
-std::string told(const AgentChange& change) {
+std::string reported(const AgentChange& change) {
     if (!change.stopped) return fmt::format("{} started.", change.agent);
     return fmt::format("{} {}.", change.agent, change.cut_off ? "ended unexpectedly" : "stopped");
 }
@@ -76,7 +76,7 @@ std::optional<Kind> parse_kind(std::string_view name) {
 }
 
 std::string sentence(const Event& event) {
-    return std::visit([](const auto& what) { return told(what); }, event.what);
+    return std::visit([](const auto& what) { return reported(what); }, event.what);
 }
 
 bool matches(const Event& event, const Query& query) {

@@ -42,7 +42,7 @@ Stored<FolderLock> FolderLock::take(const std::string& folder) {
     }
     const auto pid = std::to_string(::getpid());
     // This only helps the next process to write a better message. A full disk has no room for it.
-    [[maybe_unused]] const bool told =
+    [[maybe_unused]] const bool reported =
         ::ftruncate(descriptor, 0) == 0 && ::pwrite(descriptor, pid.data(), pid.size(), 0) > 0;
     return lock;
 }

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "base/endpoint.hpp"
-#include "cluster/discovery.hpp"
-#include "invariants/life.hpp"
-#include "invariants/witness.hpp"
+#include "cluster/discovery/discovery.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/liveness.hpp"
 
 namespace druidwatch::invariants {
 namespace {
@@ -25,15 +25,15 @@ std::string host_of(const std::string& url) {
 
 /// Whether druid.host of the master is localhost although the agent asks it on another host.
 bool calls_itself_localhost(const Master& master) {
-    const auto* told = master.properties.last_answer();
-    if (!told || !is_loopback(told->answer->host)) return false;
+    const auto* reported = master.properties.last_answer();
+    if (!reported || !is_loopback(reported->answer->host)) return false;
     // If the announced name localhost leads to this master, it runs on the agent's host. Then the
     // name is right here.
     const bool is_here = std::ranges::any_of(master.also, [](const auto& name) {
         const auto endpoint = parse_endpoint(name);
         return endpoint && is_loopback(endpoint->host);
     });
-    return !is_here && !is_same_host(told->answer->host, host_of(master.url));
+    return !is_here && !is_same_host(reported->answer->host, host_of(master.url));
 }
 
 /// On a single host, localhost is the right name for all of Druid's processes.
@@ -62,9 +62,9 @@ Verdict host_is_localhost(const ClusterView& view, Monotonic now) {
     std::vector<std::string> names;
     for (const auto& master : view.druid->masters) {
         if (!calls_itself_localhost(master)) continue;
-        const auto& told = *master.properties.last_answer();
+        const auto& reported = *master.properties.last_answer();
         names.push_back(master.node);
-        evidence.push_back(said(master.node, told, "druid.host=" + told.answer->host));
+        evidence.push_back(said(master.node, reported, "druid.host=" + reported.answer->host));
     }
     const auto* announced = view.zookeeper ? view.zookeeper->announcements.current(now) : nullptr;
     using Processes = std::span<const Announcement>;

@@ -8,18 +8,18 @@
 #include <fmt/format.h>
 
 #include "invariants/addresses.hpp"
-#include "invariants/balancer.hpp"
-#include "invariants/broker.hpp"
-#include "invariants/life.hpp"
+#include "invariants/evaluation_context.hpp"
+#include "invariants/liveness.hpp"
 #include "invariants/lost_hosts.hpp"
-#include "invariants/master.hpp"
-#include "invariants/metadata.hpp"
-#include "invariants/moment.hpp"
-#include "invariants/role.hpp"
-#include "invariants/role_words.hpp"
-#include "invariants/router.hpp"
+#include "invariants/masters/master.hpp"
+#include "invariants/masters/role.hpp"
+#include "invariants/masters/role_evidence.hpp"
+#include "invariants/metadata/metadata.hpp"
+#include "invariants/queries/balancer.hpp"
+#include "invariants/queries/broker.hpp"
+#include "invariants/queries/router.hpp"
 #include "invariants/whole_cluster.hpp"
-#include "invariants/zookeeper.hpp"
+#include "invariants/zookeeper/zookeeper.hpp"
 
 namespace druidwatch::invariants {
 namespace {
@@ -50,10 +50,10 @@ constexpr InvariantId host_of_router{Tier::router, "HostDown"};
 /// `rule<Rule>` has the same type for all of them. If the cluster does not have what a function
 /// needs, there is no verdict. `Arguments` stand between the view and the time.
 template <auto Rule, auto... Arguments>
-Verdicts rule(const Moment& moment) {
+Verdicts rule(const EvaluationContext& moment) {
     using Function = decltype(Rule);
     const auto& [view, now, ensemble, newest_results] = moment;
-    if constexpr (std::is_invocable_v<Function, const Moment&>) {
+    if constexpr (std::is_invocable_v<Function, const EvaluationContext&>) {
         return Verdicts{Rule(moment)};
     } else if constexpr (std::is_invocable_v<Function, const Ensemble&>) {
         return ensemble ? Verdicts{Rule(*ensemble)} : Verdicts{};
@@ -112,14 +112,15 @@ bool needs_routers(const ClusterView& view) {
 /// explains only what is missing there.
 template <const InvariantId& Id>
 Invariant host_down_row() {
-    return {
-        .id = Id,
-        .severity = warning,
-        .hold = 10s,
-        .of_a_node = true,
-        .summary = "All watched nodes on a host are down.",
-        .phrase = "has a host on which all watched nodes are down",
-        .rule = [](const Moment& moment) { return host_down(moment.view, Id.tier, moment.now); }};
+    return {.id = Id,
+            .severity = warning,
+            .hold = 10s,
+            .of_a_node = true,
+            .summary = "All watched nodes on a host are down.",
+            .phrase = "has a host on which all watched nodes are down",
+            .rule = [](const EvaluationContext& moment) {
+                return host_down(moment.view, Id.tier, moment.now);
+            }};
 }
 
 std::vector<Invariant> of_cluster() {
@@ -758,10 +759,10 @@ std::string to_string(InvariantId id) { return fmt::format("{} {}", id.tier, id.
 std::string alert_name(std::string_view invariant) { return fmt::format("DruidHa{}", invariant); }
 
 Verdicts Invariant::evaluate(const ClusterView& view, Monotonic now) const {
-    return evaluate(Moment(view, now));
+    return evaluate(EvaluationContext(view, now));
 }
 
-Verdicts Invariant::evaluate(const Moment& moment) const {
+Verdicts Invariant::evaluate(const EvaluationContext& moment) const {
     const auto& view = moment.view;
     if (applies_to != nullptr && !applies_to(view)) return {};
     auto verdicts = rule(moment);

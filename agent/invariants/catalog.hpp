@@ -10,7 +10,7 @@
 
 namespace druidwatch::invariants {
 
-struct Moment;
+struct EvaluationContext;
 
 enum class Severity { critical, warning, info, none };
 
@@ -61,11 +61,12 @@ struct Invariant {
     /// Whether the rule counts or compares Druid's nodes. Until it is known which names belong to
     /// one process, it could count one process twice. So the verdict is `unknown` until then.
     bool compares_nodes = false;
-    Verdicts (*rule)(const Moment&);
+    Verdicts (*rule)(const EvaluationContext&);
 
     /// Judges a cluster. If the cluster does not have what the invariant is about, there is no
-    /// verdict, not even `holds`. Whoever judges several rows makes the `Moment` once for all.
-    Verdicts evaluate(const Moment& moment) const;
+    /// verdict, not even `holds`. Whoever judges several rows makes the `EvaluationContext` once
+    /// for all.
+    Verdicts evaluate(const EvaluationContext& moment) const;
     Verdicts evaluate(const cluster::ClusterView& view, Monotonic now) const;
 };
 

@@ -1,10 +1,10 @@
 #include "invariants/headroom.hpp"
 
-#include "invariants/balancer.hpp"
-#include "invariants/broker.hpp"
-#include "invariants/ensemble.hpp"
-#include "invariants/role.hpp"
+#include "invariants/masters/role.hpp"
+#include "invariants/queries/balancer.hpp"
+#include "invariants/queries/broker.hpp"
 #include "invariants/standbys.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
 
 namespace druidwatch::invariants {
 namespace {
@@ -18,7 +18,7 @@ std::optional<int> of_zookeeper(const ZooKeeperView& view, Monotonic now) {
         if (!member.asked->new_session.evidence(now)) return {};
     }
     const bool all_silent = std::ranges::none_of(ensemble.members, [](const auto& member) {
-        return member.life == Life::down || member.serves || member.answers_at_all;
+        return member.liveness == Liveness::down || member.serves || member.answers_at_all;
     });
     if (all_silent) return {};
     const auto headroom = ensemble.quorum.headroom(ensemble.alive());

@@ -7,22 +7,22 @@
 
 #include <fmt/format.h>
 
-#include "cluster/every_track.hpp"
-#include "invariants/broker.hpp"
-#include "invariants/ensemble.hpp"
-#include "invariants/life.hpp"
-#include "invariants/master.hpp"
-#include "invariants/metadata.hpp"
-#include "invariants/router.hpp"
+#include "cluster/all_checks.hpp"
+#include "invariants/liveness.hpp"
+#include "invariants/masters/master.hpp"
+#include "invariants/metadata/metadata.hpp"
+#include "invariants/queries/broker.hpp"
+#include "invariants/queries/router.hpp"
 #include "invariants/standbys.hpp"
 #include "invariants/whole_cluster.hpp"
-#include "invariants/zookeeper.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
+#include "invariants/zookeeper/zookeeper.hpp"
 
 namespace druidwatch::invariants {
 
 using cluster::ClusterView;
 using cluster::LostHost;
-using cluster::Reach;
+using cluster::ProbeStatus;
 
 namespace {
 
@@ -39,7 +39,7 @@ std::optional<Ensemble> ensemble_of(const ClusterView& view, Monotonic now) {
 /// A lost host has at least two nodes.
 bool do_several_nodes_fail(const ClusterView& view) {
     std::set<std::string_view> failing;
-    cluster::for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
+    cluster::for_each_history(view, [&](const cluster::CheckId& asked, const auto& track) {
         if (track.failing_since() && asked.node != cluster::whole_ensemble)
             failing.insert(asked.node);
     });
@@ -65,8 +65,9 @@ std::map<Tier, Verdicts> down_by_tier(const ClusterView& view,
 
 /// Whether anything answers at this address. A load balancer without Brokers answers with an error.
 bool is_there(const cluster::Balancer& balancer, Monotonic now) {
-    const auto reached = reach(balancer.ready, now);
-    return reached == Reach::answers || reached == Reach::rejected || reached == Reach::not_allowed;
+    const auto reached = probe_status(balancer.ready, now);
+    return reached == ProbeStatus::answers || reached == ProbeStatus::rejected ||
+           reached == ProbeStatus::not_allowed;
 }
 
 /// The nodes whose silence may be a broken path between the agent and their host: Routers, and
@@ -77,12 +78,14 @@ std::set<std::string> silent_without_witness(const ClusterView& view,
     std::set<std::string> silent;
     if (view.zookeeper && !has_witness_of_members(ensemble)) {
         for (const auto& member : view.zookeeper->members) {
-            if (reach(member.new_session, now) == Reach::silent) silent.insert(member.node);
+            if (probe_status(member.new_session, now) == ProbeStatus::no_response)
+                silent.insert(member.node);
         }
     }
     if (view.druid) {
         for (const auto& router : view.druid->routers) {
-            if (reach(router.healthy, now) == Reach::silent) silent.insert(router.node);
+            if (probe_status(router.healthy, now) == ProbeStatus::no_response)
+                silent.insert(router.node);
         }
     }
     return silent;
@@ -204,15 +207,15 @@ std::optional<cluster::Evidence> proof_of_lost_host(const ClusterView& view,
     };
     const auto results = whole_cluster::newest_results(view, now);
     for (const auto& [other, newest] : results) {
-        if (newest.reach != Reach::silent && is_neighbour(std::string(other))) return {};
+        if (newest.reach != ProbeStatus::no_response && is_neighbour(std::string(other))) return {};
     }
     std::map<std::string, bool> is_lost;  // by node: whether others have lost it, too
     if (view.druid) {
         for (const auto& master : view.druid->masters) {
-            is_lost[master.node] = life_of(view, master, now) == Life::down;
+            is_lost[master.node] = liveness_of(view, master, now) == Liveness::down;
         }
         for (const auto& broker : view.druid->brokers) {
-            is_lost[broker.node] = life_of(view, broker, now) == Life::down;
+            is_lost[broker.node] = liveness_of(view, broker, now) == Liveness::down;
         }
     }
     const auto ensemble = ensemble_of(view, now);
@@ -226,7 +229,7 @@ std::optional<cluster::Evidence> proof_of_lost_host(const ClusterView& view,
         if (!is_neighbour(other)) continue;
         const auto newest = results.find(other);
         if (!lost || newest == results.end()) return {};
-        proof = {other, "is down, too, on the same host", newest->second.told};
+        proof = {other, "is down, too, on the same host", newest->second.reported};
     }
     return proof;
 }

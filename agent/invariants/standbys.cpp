@@ -4,13 +4,13 @@
 
 #include <fmt/format.h>
 
-#include "cluster/announced_names.hpp"
-#include "invariants/database_nodes.hpp"
-#include "invariants/ensemble.hpp"
-#include "invariants/latch_place.hpp"
-#include "invariants/life.hpp"
-#include "invariants/told_processes.hpp"
-#include "invariants/witness.hpp"
+#include "cluster/discovery/announced_names.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/liveness.hpp"
+#include "invariants/masters/latch_place.hpp"
+#include "invariants/metadata/database_nodes.hpp"
+#include "invariants/reported_processes.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
 
 namespace druidwatch::invariants {
 
@@ -56,7 +56,8 @@ Readiness readiness_of(const ClusterView& view, Role role, const cluster::Master
     if (!answers) return Readiness::unfit;
     const auto* leads = answers->leads.current(now);
     if (!leads) {
-        return life_of(view, master, now) == Life::down ? Readiness::unfit : Readiness::unclear;
+        return liveness_of(view, master, now) == Liveness::down ? Readiness::unfit
+                                                                : Readiness::unclear;
     }
     if (*leads) return Readiness::leads;
     if (fails_to_read_election(view, role, master, now)) return Readiness::unfit;
@@ -72,7 +73,7 @@ Readiness readiness_of(const ClusterView& view, Role role, const cluster::Master
             return Readiness::unfit;
         case LatchPlace::another_tree:
         case LatchPlace::unclear:
-        case LatchPlace::untold:
+        case LatchPlace::unreported:
         case LatchPlace::unread:
             return Readiness::unclear;
     }
@@ -93,13 +94,13 @@ Readiness readiness_of(const MetadataView& view, const cluster::DatabaseNode& no
 
 std::optional<cluster::Evidence> unwatched_masters(const ClusterView& view, Role role,
                                                    Monotonic now) {
-    const auto* told = told_processes(view, now);
-    if (!told) return {};
+    const auto* reported = reported_processes(view, now);
+    if (!reported) return {};
     std::vector<std::string> watched;
     for (const auto& master : view.druid->masters) {
         if (master.role(role)) watched.push_back(master.node);
     }
-    const auto names = names_of_kind(*told, cluster::announced_name(role));
+    const auto names = names_of_kind(*reported, cluster::announced_name(role));
     if (watched.empty() || names.size() <= watched.size()) return {};
     const bool coordinates = role == Role::coordinator;
     return cluster::Evidence{
@@ -107,7 +108,7 @@ std::optional<cluster::Evidence> unwatched_masters(const ClusterView& view, Role
         fmt::format("Druid has the {} {}. Write the address of each in `{}`, or set `discovery`",
                     coordinates ? "Coordinators" : "Overlords", enumerate(names),
                     coordinates ? "coordinators" : "overlords"),
-        last_told_processes(view)->answered.wall};
+        last_reported_processes(view)->answered.wall};
 }
 
 std::optional<int> standbys(const ClusterView& view, Role role, Monotonic now) {

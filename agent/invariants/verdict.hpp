@@ -55,7 +55,7 @@ struct Verdict {
         return std::move(*this);
     }
     template <class T>
-    Verdict proved_by(const cluster::Track<T>& check) && {
+    Verdict proved_by(const cluster::ObservationHistory<T>& check) && {
         return std::move(*this).proved_at(check.newest()->answered.mono);
     }
     Verdict from(Instant moment) && {

@@ -5,25 +5,25 @@
 
 #include <fmt/format.h>
 
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 #include "cluster/peer_reach.hpp"
-#include "invariants/broker.hpp"
-#include "invariants/database_nodes.hpp"
-#include "invariants/ensemble.hpp"
-#include "invariants/master.hpp"
-#include "invariants/metadata.hpp"
-#include "invariants/moment.hpp"
-#include "invariants/router.hpp"
+#include "invariants/evaluation_context.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/masters/master.hpp"
+#include "invariants/metadata/database_nodes.hpp"
+#include "invariants/metadata/metadata.hpp"
+#include "invariants/queries/broker.hpp"
+#include "invariants/queries/router.hpp"
+#include "invariants/reported_processes.hpp"
 #include "invariants/standbys.hpp"
-#include "invariants/told_processes.hpp"
-#include "invariants/witness.hpp"
-#include "invariants/zookeeper.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
+#include "invariants/zookeeper/zookeeper.hpp"
 
 namespace druidwatch::invariants::whole_cluster {
 
 using cluster::ClusterView;
 using cluster::EvidenceList;
-using cluster::Reach;
+using cluster::ProbeStatus;
 
 namespace {
 
@@ -32,52 +32,53 @@ constexpr std::size_t usual_number_of_nodes = 16;
 }  // namespace
 
 NewestResults newest_results(const ClusterView& view, Monotonic now) {
-    NewestResults words;
-    words.reserve(usual_number_of_nodes);
-    for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
+    NewestResults results;
+    results.reserve(usual_number_of_nodes);
+    for_each_history(view, [&](const cluster::CheckId& asked, const auto& track) {
         const auto* newest = track.newest();
         // The ensemble is no node: latches are read through members, which are asked themselves.
         if (!newest || asked.node == cluster::whole_ensemble) return;
         // Silence counts from when we asked. So an answer that came while we waited is newer.
         const bool was_silent =
-            !newest->answer && cluster::reach_of(newest->answer.error().reason) == Reach::silent;
+            !newest->answer &&
+            cluster::probe_status_of(newest->answer.error().reason) == ProbeStatus::no_response;
         auto at = was_silent ? newest->asked.mono : newest->answered.mono;
-        auto reached = reach(track, now);
+        auto reached = probe_status(track, now);
         if (was_not_asked(*newest)) {
             at = {};
-            if (reached != Reach::silent) reached = Reach::unknown;
+            if (reached != ProbeStatus::no_response) reached = ProbeStatus::unknown;
         }
-        auto& word = words[asked.node];
-        if (at < word.at) return;
-        word = {.reach = reached,
-                .at = at,
-                .failure = newest->answer ? nullptr : &newest->answer.error(),
-                .told = newest->answered.wall,
-                .is_evidence = track.evidence(now) != nullptr};
+        auto& result = results[asked.node];
+        if (at < result.at) return;
+        result = {.reach = reached,
+                  .at = at,
+                  .failure = newest->answer ? nullptr : &newest->answer.error(),
+                  .reported = newest->answered.wall,
+                  .is_evidence = track.evidence(now) != nullptr};
     });
     if (view.zookeeper) {
         for (const auto& member : view.zookeeper->members) {
             // Without a quorum, a leader grants no new session, but still answers pings.
             const auto* log = member.current_log(now);
             if (!log) continue;
-            auto& word = words[member.node];
+            auto& result = results[member.node];
             // If its connections are exhausted, it rejects new ones and still serves this session.
-            if (log->told.mono < word.at && word.reach != Reach::rejected) continue;
-            word = {.reach = Reach::answers,
-                    .at = std::max(log->told.mono, word.at),
-                    .told = log->told.wall};
+            if (log->reported.mono < result.at && result.reach != ProbeStatus::rejected) continue;
+            result = {.reach = ProbeStatus::answers,
+                      .at = std::max(log->reported.mono, result.at),
+                      .reported = log->reported.wall};
         }
     }
     // An answer to a rarer question may still count as evidence, but is even older.
     const auto too_old =
-        std::ranges::remove_if(words, [](const auto& one) { return !one.second.is_evidence; });
-    words.erase(too_old.begin(), too_old.end());
-    return words;
+        std::ranges::remove_if(results, [](const auto& one) { return !one.second.is_evidence; });
+    results.erase(too_old.begin(), too_old.end());
+    return results;
 }
 
 namespace {
 
-bool quorum_is_lost(const Moment& moment) {
+bool quorum_is_lost(const EvaluationContext& moment) {
     return moment.ensemble && !moment.ensemble->proven &&
            zookeeper::quorum_lost(*moment.ensemble, moment.now).state == State::violated;
 }
@@ -89,7 +90,7 @@ bool primary_is_lost(const cluster::MetadataView& view, Monotonic now) {
 bool do_all_members_grant_sessions(const Ensemble& ensemble, Monotonic now) {
     return std::ranges::all_of(ensemble.members, [&](const Ensemble::Member& member) {
         const auto* session = member.asked->new_session.current(now);
-        return member.ours && member.life == Life::up && session && !session->read_only;
+        return member.ours && member.liveness == Liveness::up && session && !session->read_only;
     });
 }
 
@@ -97,18 +98,21 @@ bool do_all_members_grant_sessions(const Ensemble& ensemble, Monotonic now) {
 /// NodeDown is unknown for them, so no other alert would report them. Also the verdicts of
 /// MemberNotServing for ZooKeeper members that run and may not serve. While the quorum or the
 /// primary is lost, the nodes that depend on it are left out, because there is an alert for that.
-std::map<std::string, Verdict, std::less<>> unclear_nodes(const Moment& moment, bool quorum_lost) {
-    const auto& [view, now, ensemble, words] = moment;
+std::map<std::string, Verdict, std::less<>> unclear_nodes(const EvaluationContext& moment,
+                                                          bool quorum_lost) {
+    const auto& [view, now, ensemble, results] = moment;
     std::map<std::string, Verdict, std::less<>> unclear;
     const auto add = [&](Verdicts verdicts, auto is_unclear) {
         for (auto& verdict : verdicts) {
             if (verdict.state != State::unknown) continue;
-            const auto word = words.find(verdict.node);
-            if (word == words.end() || !is_unclear(word->second.reach)) continue;
+            const auto result = results.find(verdict.node);
+            if (result == results.end() || !is_unclear(result->second.reach)) continue;
             unclear.emplace(verdict.node, std::move(verdict));
         }
     };
-    const auto no_usable_answer = [](Reach reached) { return reached != Reach::answers; };
+    const auto no_usable_answer = [](ProbeStatus reached) {
+        return reached != ProbeStatus::answers;
+    };
 
     if (ensemble && !quorum_lost && !do_all_members_grant_sessions(*ensemble, now)) {
         const auto down = zookeeper::member_down(*ensemble, now);
@@ -117,11 +121,12 @@ std::map<std::string, Verdict, std::less<>> unclear_nodes(const Moment& moment, 
         std::erase_if(not_serving, [&](const Verdict& one) {
             return std::ranges::find(down, one.node, &Verdict::node)->state != State::holds;
         });
-        add(std::move(not_serving),
-            [](Reach reached) { return reached == Reach::answers || reached == Reach::rejected; });
+        add(std::move(not_serving), [](ProbeStatus reached) {
+            return reached == ProbeStatus::answers || reached == ProbeStatus::rejected;
+        });
     }
     const bool all_answer = std::ranges::none_of(
-        words, [&](const auto& one) { return no_usable_answer(one.second.reach); });
+        results, [&](const auto& one) { return no_usable_answer(one.second.reach); });
     if (all_answer) return unclear;
     if (view.metadata && !primary_is_lost(*view.metadata, now)) {
         add(metadata::node_down(*view.metadata, now), no_usable_answer);
@@ -158,17 +163,17 @@ constexpr milliseconds znodes_found_within = 30s;
 
 Gaps refused_questions(const ClusterView& view, bool quorum_lost, Monotonic now) {
     Gaps gaps;
-    for_each_track(view, [&](const cluster::Asked& asked, const auto& track) {
+    for_each_history(view, [&](const cluster::CheckId& asked, const auto& track) {
         if (!track.failing_since()) return;
         if (asked.check.tier == Tier::router && router::is_switched_off(track.failure(now))) return;
         // They matter only to ViewDiverges, which says then that they are not known.
         if (&asked.check == &cluster::checks::broker_properties) return;
-        const auto reached = reach(track, now);
+        const auto reached = probe_status(track, now);
         // With a quorum, latches and announcements can be read through any member. After its start,
         // and after a lost session, the agent needs some seconds for that.
         const bool is_unread = asked.node == cluster::whole_ensemble && !quorum_lost &&
                                now - *track.failing_since() >= znodes_found_within;
-        if (reached == Reach::not_allowed || is_unread) {
+        if (reached == ProbeStatus::not_allowed || is_unread) {
             gaps[asked.node].push_back(said(asked.node, *track.newest(), {}));
         }
     });
@@ -243,7 +248,7 @@ std::optional<Verdict> no_master_is_watched(const ClusterView& view, bool quorum
         now - view.started.mono < znodes_found_within)
         return {};
     const bool has_other_alert =
-        quorum_lost || !druid->unresolved.empty() || told_processes(view, now);
+        quorum_lost || !druid->unresolved.empty() || reported_processes(view, now);
     if (has_other_alert) return {};
     return violated(why_none_is_watched(view, Tier::coordinator, "master", now), {}).of("cluster");
 }
@@ -260,23 +265,23 @@ Verdicts one_for_all(Verdict all, const std::vector<std::string_view>& nodes) {
 
 }  // namespace
 
-Verdict unreachable(const Moment& moment) {
-    const auto& [view, now, ensemble, words] = moment;
+Verdict unreachable(const EvaluationContext& moment) {
+    const auto& [view, now, ensemble, results] = moment;
     EvidenceList evidence;
     bool was_any_accepted = false;
-    for (const auto& [node, word] : words) {
-        if (word.reach == Reach::unknown) continue;
-        if (word.reach != Reach::silent) return holds();
-        evidence.push_back({std::string(node), describe(*word.failure), word.told});
-        was_any_accepted = was_any_accepted || word.failure->was_accepted;
+    for (const auto& [node, result] : results) {
+        if (result.reach == ProbeStatus::unknown) continue;
+        if (result.reach != ProbeStatus::no_response) return holds();
+        evidence.push_back({std::string(node), describe(*result.failure), result.reported});
+        was_any_accepted = was_any_accepted || result.failure->was_accepted;
     }
-    if (words.empty() && view.druid) {
+    if (results.empty() && view.druid) {
         for (const auto& name : view.druid->unresolved) {
             if (name.is_certain) return holds();  // the name server has answered
             if (!name.error.empty()) evidence.push_back(evidence_of(name, wall_time(view, now)));
         }
     }
-    if (words.empty() && evidence.empty()) return unknown("Nothing was asked yet.");
+    if (results.empty() && evidence.empty()) return unknown("Nothing was asked yet.");
     if (evidence.empty()) return unknown("Every login waits for its next try.");
     auto text = fmt::format(
         "No node of {} answers or refuses a connection. The network between this agent and the "
@@ -298,17 +303,18 @@ Verdict unreachable(const Moment& moment) {
     return verdict;
 }
 
-std::optional<Monotonic> last_heard(const Moment& moment) {
+std::optional<Monotonic> last_heard(const EvaluationContext& moment) {
     std::optional<Monotonic> last;
-    for (const auto& [node, word] : moment.newest_results) {
-        if (word.reach == Reach::silent || word.reach == Reach::unknown) continue;
-        if (!last || word.at > *last) last = word.at;
+    for (const auto& [node, result] : moment.newest_results) {
+        if (result.reach == ProbeStatus::no_response || result.reach == ProbeStatus::unknown)
+            continue;
+        if (!last || result.at > *last) last = result.at;
     }
     return last;
 }
 
-Verdicts target_unknown(const Moment& moment) {
-    const auto& [view, now, ensemble, words] = moment;
+Verdicts target_unknown(const EvaluationContext& moment) {
+    const auto& [view, now, ensemble, results] = moment;
     const bool quorum_lost = quorum_is_lost(moment);
     auto gaps = refused_questions(view, quorum_lost, now);
     if (ensemble) add_gaps(*ensemble, now, gaps);
@@ -339,8 +345,8 @@ Verdicts target_unknown(const Moment& moment) {
             auto& list = gap->second;
             auto text = fmt::format("{} can be watched only in part: {}.", node, list.front().said);
             verdict = violated(std::move(text), std::move(list));
-        } else if (const auto told = unclear.find(node); told != unclear.end()) {
-            verdict = violated(told->second.text, told->second.evidence);
+        } else if (const auto reported = unclear.find(node); reported != unclear.end()) {
+            verdict = violated(reported->second.text, reported->second.evidence);
         }
         verdict.node = node;
     }

@@ -8,21 +8,21 @@
 #include "invariants/verdict.hpp"
 
 namespace druidwatch::invariants {
-struct Moment;
+struct EvaluationContext;
 }
 
 namespace druidwatch::invariants::whole_cluster {
 
 /// The row Unreachable of the catalog's cluster tier.
-Verdict unreachable(const Moment& moment);
+Verdict unreachable(const EvaluationContext& moment);
 
 /// The newest answer or failure of a node, whatever it was asked.
 struct NewestResult {
     /// `unknown`: it refused a login, and was not asked again since.
-    cluster::Reach reach = cluster::Reach::unknown;
+    cluster::ProbeStatus reach = cluster::ProbeStatus::unknown;
     Monotonic at{};
     const Failure* failure = nullptr;  ///< as the view has it; nullptr if it answered
-    WallTime told{};                   ///< when the answer or the failure came
+    WallTime reported{};               ///< when the answer or the failure came
     bool is_evidence = true;           ///< false if it is too old
 };
 
@@ -35,11 +35,11 @@ NewestResults newest_results(const cluster::ClusterView& view, Monotonic now);
 /// When a node of the cluster last answered any question; a refusal counts, too. Nodes that are
 /// silent now are left out. If a violation began after this time, perhaps only the network between
 /// the agent and the cluster is broken.
-std::optional<Monotonic> last_heard(const Moment& moment);
+std::optional<Monotonic> last_heard(const EvaluationContext& moment);
 
 /// The row TargetUnknown of the agent tier. It is violated for a node that refuses a question, if a
 /// person can change that; the text says how. It is also violated for a node that only a peer
 /// reaches, and for a silent node that may be up or down.
-Verdicts target_unknown(const Moment& moment);
+Verdicts target_unknown(const EvaluationContext& moment);
 
 }  // namespace druidwatch::invariants::whole_cluster

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/endpoint.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 
 namespace druidwatch::net {
 

@@ -12,9 +12,9 @@
 #include <netdb.h>
 #include <sys/socket.h>
 
-#include "net/background.hpp"
-#include "net/timer_wheel.hpp"
-#include "net/waiter.hpp"
+#include "net/loop/background.hpp"
+#include "net/loop/timer_wheel.hpp"
+#include "net/loop/waiter.hpp"
 
 namespace druidwatch::net {
 namespace asio = boost::asio;
@@ -139,7 +139,7 @@ Task<Result<Addresses>> Resolver::resolve(std::string host, Monotonic deadline,
             Waiter& waiter;
             ~Leave() { std::erase(name.waiting, &waiter); }
         } const leave{*name, answered};
-        const Alarm alarm(wheel_, until, [&answered] { answered.wake(); });
+        const Timer alarm(wheel_, until, [&answered] { answered.wake(); });
         co_await answered.wait();
     }
     if (!name->addresses) {

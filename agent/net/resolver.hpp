@@ -13,7 +13,7 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "net/task.hpp"
+#include "net/loop/task.hpp"
 
 namespace druidwatch::net {
 

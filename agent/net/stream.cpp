@@ -10,11 +10,11 @@
 #include <boost/asio/write.hpp>
 #include <boost/system/system_error.hpp>
 
-#include "net/awaited_error.hpp"
 #include "net/first_address.hpp"
-#include "net/loop.hpp"
+#include "net/loop/awaited_error.hpp"
+#include "net/loop/loop.hpp"
 #include "net/reason_of.hpp"
-#include "net/tls_client.hpp"
+#include "net/tls/tls_client.hpp"
 
 namespace druidwatch::net {
 namespace asio = boost::asio;
@@ -52,7 +52,7 @@ struct Stream::Impl {
         Monotonic begun_;
         Monotonic deadline_;
         bool passed_ = false;
-        std::optional<Alarm> alarm_;
+        std::optional<Timer> alarm_;
     };
 
     struct Tls {
@@ -88,7 +88,7 @@ struct Stream::Impl {
         }
         const auto reason = reason_of(error);
         if (reason == Reason::tls && tls) {
-            return failure(reason, words_of_tls_failure(tls->stream.native_handle(), error,
+            return failure(reason, describe_tls_failure(tls->stream.native_handle(), error,
                                                         tls->files, tls->host));
         }
         return failure(reason, error == asio::error::eof ? "connection closed" : error.message());

@@ -9,8 +9,8 @@
 #include "base/endpoint.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "net/task.hpp"
-#include "net/tls_files.hpp"
+#include "net/loop/task.hpp"
+#include "net/tls/tls_files.hpp"
 
 namespace druidwatch::net {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/endpoint.hpp"
-#include "cluster/metadata_view.hpp"
+#include "cluster/metadata/metadata_view.hpp"
 #include "net/idle_close_detector.hpp"
 #include "probes/probe.hpp"
 

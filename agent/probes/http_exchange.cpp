@@ -4,7 +4,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/url.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 
 namespace druidwatch::probes {
 

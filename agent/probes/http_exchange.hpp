@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "cluster/observation.hpp"
-#include "net/http.hpp"
-#include "net/timer_wheel.hpp"
+#include "net/http/http.hpp"
+#include "net/loop/timer_wheel.hpp"
 
 namespace druidwatch::net {
 class Loop;

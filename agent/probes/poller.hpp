@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "cluster/observation.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 #include "probes/cadence.hpp"
 
 namespace druidwatch::probes {
@@ -58,7 +58,7 @@ class Poller {
 
     net::Loop& loop_;
     std::weak_ptr<void> owner_;
-    std::optional<net::Alarm> next_round_;
+    std::optional<net::Timer> next_round_;
     net::TaskHandle round_;
     Cadence cadence_;
     Ask ask_;

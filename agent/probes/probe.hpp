@@ -11,7 +11,7 @@
 
 #include "cluster/check.hpp"
 #include "cluster/observation.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 #include "probes/login_backoff.hpp"
 #include "probes/poller.hpp"
 

@@ -61,7 +61,7 @@ void AnswerLog::add(const Key& key, Seen seen, bool has_failed, cluster::Trigger
 
 void AnswerLog::begin_file(const cluster::ClusterView& view, Monotonic now) {
     std::set<std::string> nodes;
-    for_each_track(view, [&](const auto& asked, const auto&) { nodes.insert(asked.node); });
+    for_each_history(view, [&](const auto& asked, const auto&) { nodes.insert(asked.node); });
     auto before = std::exchange(*this, {});
     for (auto& [key, series] : before.series_) {
         // The view of a snapshot may be older than a new node.

@@ -61,19 +61,19 @@ std::shared_ptr<const RecordedAnswer::Make> read_result(const cluster::CheckInfo
 }
 
 /// Sorts only keys, because a large cluster tells ten thousand things in a line.
-void sort_by_time(std::vector<Told>& told) {
+void sort_by_time(std::vector<RecordedEvent>& recorded) {
     // A node must be known before its answers.
     std::vector<std::tuple<Monotonic, bool, std::size_t>> order;
-    order.reserve(told.size());
-    for (std::size_t i = 0; i < told.size(); ++i) {
-        order.emplace_back(told[i].at.mono, std::holds_alternative<RecordedAnswer>(told[i].what),
-                           i);
+    order.reserve(recorded.size());
+    for (std::size_t i = 0; i < recorded.size(); ++i) {
+        order.emplace_back(recorded[i].at.mono,
+                           std::holds_alternative<RecordedAnswer>(recorded[i].what), i);
     }
     std::ranges::sort(order);
-    std::vector<Told> sorted;
-    sorted.reserve(told.size());
-    for (const auto& [at, is_answer, place] : order) sorted.push_back(std::move(told[place]));
-    told = std::move(sorted);
+    std::vector<RecordedEvent> sorted;
+    sorted.reserve(recorded.size());
+    for (const auto& [at, is_answer, place] : order) sorted.push_back(std::move(recorded[place]));
+    recorded = std::move(sorted);
 }
 
 }  // namespace
@@ -129,7 +129,7 @@ Instant FrameReader::at(const json::object& line) const {
 }
 
 Frame FrameReader::frame_of(const json::object& line) {
-    Frame frame{.at = at(line), .told = {}};
+    Frame frame{.at = at(line), .recorded = {}};
     const auto start = frame.at + (started_ - frame.at.mono);
     for (const auto& [name, value] : line.at("clusters").as_object()) {
         read_inputs(value.as_object(), name, frame);
@@ -139,11 +139,11 @@ Frame FrameReader::frame_of(const json::object& line) {
     if (const auto* pauses = line.if_contains("pauses")) {
         for (const auto& one : pauses->as_array()) {
             const auto from = after(start, one.at(0));
-            frame.told.push_back(
+            frame.recorded.push_back(
                 {from, {}, watch::Pause{after(start, one.at(1)).mono - from.mono}});
         }
     }
-    sort_by_time(frame.told);
+    sort_by_time(frame.recorded);
     return frame;
 }
 
@@ -157,7 +157,7 @@ void FrameReader::read_inputs(const json::object& keys, const std::string& name,
             using T = std::variant_alternative_t<index, watch::Input>;
             if constexpr (HasFields<T>) {
                 if (kind == input_names[index])
-                    frame.told.push_back(
+                    frame.recorded.push_back(
                         {after(frame.at, one.at(1)), name, read_json<T>(value, started_)});
             }
         });
@@ -166,14 +166,14 @@ void FrameReader::read_inputs(const json::object& keys, const std::string& name,
 
 void FrameReader::read_format_1(const json::object& keys, const std::string& name, Frame& frame) {
     if (const auto* nodes = keys.if_contains("nodes"))
-        frame.told.push_back({after(frame.at, keys.at("nodes_since")), name,
-                              read_json<cluster::NodeList>(*nodes, started_)});
+        frame.recorded.push_back({after(frame.at, keys.at("nodes_since")), name,
+                                  read_json<cluster::NodeList>(*nodes, started_)});
     if (!keys.contains("peers")) return;
     const auto start = frame.at + (started_ - frame.at.mono);
     auto& reached = clusters_[name].reached;
     // It has an entry for each node. Those with the same peer and time were one report.
     std::map<std::pair<Monotonic, std::string>, cluster::PeerReach> reports;
-    const auto add = [&](const std::string& node, const cluster::PeerWord& word) {
+    const auto add = [&](const std::string& node, const cluster::PeerObservation& word) {
         reports[{word.heard, word.peer}][node] = word.heard - word.answered.mono;
     };
     for (const auto& one : keys.at("peers").as_array()) {
@@ -187,8 +187,8 @@ void FrameReader::read_format_1(const json::object& keys, const std::string& nam
             add(node, word);  // the line before may have a part
     }
     for (const auto& [key, reach] : reports)
-        frame.told.push_back({start + (key.first - started_), name,
-                              watch::PeerUpdate{.peer = key.second, .reach = reach}});
+        frame.recorded.push_back({start + (key.first - started_), name,
+                                  watch::PeerUpdate{.peer = key.second, .reach = reach}});
 }
 
 void FrameReader::read_answers(const json::object& keys, const std::string& name, Frame& frame) {
@@ -219,7 +219,7 @@ void FrameReader::read_answers(const json::object& keys, const std::string& name
         }
         if (!series.make || times < 1)
             continue;  // an unknown check, or its first answer is missing
-        if (frame.told.size() + static_cast<std::size_t>(times) > most_answers) {
+        if (frame.recorded.size() + static_cast<std::size_t>(times) > most_answers) {
             throw std::length_error("it has too many answers");
         }
         for (int i = 0; i < times; ++i) {
@@ -227,7 +227,7 @@ void FrameReader::read_answers(const json::object& keys, const std::string& name
             const auto later = times > 1 ? (last.mono - first.mono) * i / (times - 1)
                                          : Monotonic::duration::zero();
             const auto answered = first + later;
-            frame.told.push_back(
+            frame.recorded.push_back(
                 {answered, name, RecordedAnswer{series.make, answered + -took, trigger}});
             trigger = cluster::Trigger::poll;
         }

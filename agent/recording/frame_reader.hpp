@@ -70,7 +70,7 @@ struct RecordedAnswer {
     cluster::Trigger trigger = cluster::Trigger::poll;
 };
 
-struct Told {
+struct RecordedEvent {
     Instant at;
     std::string cluster;  ///< empty for a pause of format 1, which concerns all clusters
     std::variant<watch::Input, RecordedAnswer> what;
@@ -79,7 +79,7 @@ struct Told {
 /// What the agent was told in some seconds, oldest first.
 struct Frame {
     Instant at;  ///< when it ended
-    std::vector<Told> told;
+    std::vector<RecordedEvent> recorded;
 };
 
 /// Reads the lines of a recording in their order. Other releases of druidwatch may have written
@@ -103,8 +103,8 @@ class FrameReader {
     /// What earlier lines have said about one cluster.
     struct Cluster {
         std::vector<Series> series;
-        boost::json::object inputs;                        ///< by name: the last of each kind
-        std::map<std::string, cluster::PeerWord> reached;  ///< format 1: by node
+        boost::json::object inputs;  ///< by name: the last of each kind
+        std::map<std::string, cluster::PeerObservation> reached;  ///< format 1: by node
     };
 
     std::variant<Beginning, Frame> begin(const boost::json::object& line);

@@ -7,7 +7,7 @@
 #include <boost/json/value.hpp>
 #include <boost/mp11/algorithm.hpp>
 
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 #include "recording/microseconds.hpp"
 
 // Writes any answer as JSON, and reads it again. It goes over the fields that BOOST_DESCRIBE

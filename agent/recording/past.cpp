@@ -123,13 +123,13 @@ std::expected<void, std::string> play(const Lines& lines, WallTime until, Replay
     bool has_begun = false;
     bool was_played = false;
     const auto read = lines([&](std::string_view line) {
-        const auto told = reader.read(line);
-        if (!told) {
-            trouble = told.error();
+        const auto recorded = reader.read(line);
+        if (!recorded) {
+            trouble = recorded.error();
             has_begun = false;  // without this line, those that follow in the file can't be read
             return true;
         }
-        if (const auto* beginning = std::get_if<Beginning>(&*told)) {
+        if (const auto* beginning = std::get_if<Beginning>(&*recorded)) {
             if (beginning->at.wall > until) {
                 trouble = fmt::format("the recording begins at {}", rfc3339(beginning->at.wall));
                 return false;
@@ -138,7 +138,7 @@ std::expected<void, std::string> play(const Lines& lines, WallTime until, Replay
             has_begun = was_played = true;
             return true;
         }
-        const auto& frame = std::get<Frame>(*told);
+        const auto& frame = std::get<Frame>(*recorded);
         if (has_begun) replay.play(frame, until);
         return frame.at.wall <= until;
     });

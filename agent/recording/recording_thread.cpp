@@ -21,7 +21,7 @@ void name_this_thread() { pthread_setname_np(pthread_self(), "recording"); }
 /// The object and the thread at the disk own this together. If that thread hangs, the object is
 /// destroyed without it.
 struct RecordingThread::Shared {
-    Shared(Settings settings, net::Log its_log)
+    Shared(Settings settings, os::Log its_log)
         : folder(std::move(settings.folder), settings.limit), log(std::move(its_log)) {}
 
     void write() {
@@ -59,11 +59,11 @@ struct RecordingThread::Shared {
 
     RecordingQueue queue;
     RecordingFolder folder;  ///< only for the thread at the disk
-    net::Log log;
+    os::Log log;
     std::atomic<bool> works = true;
 };
 
-RecordingThread::RecordingThread(Settings settings, net::Log log)
+RecordingThread::RecordingThread(Settings settings, os::Log log)
     : shared_(std::make_shared<Shared>(std::move(settings), std::move(log))),
       disk_([shared = shared_] { shared->write(); }),
       looks_([this](const std::stop_token& stop) { look(stop); }) {}

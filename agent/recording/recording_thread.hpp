@@ -7,8 +7,8 @@
 #include <string>
 #include <thread>
 
-#include "net/disk_thread.hpp"
-#include "net/log.hpp"
+#include "os/disk_thread.hpp"
+#include "os/log.hpp"
 #include "watch/input.hpp"
 #include "watch/snapshot.hpp"
 
@@ -25,7 +25,7 @@ class RecordingThread {
         std::uint64_t limit = 0;  ///< how many bytes all files may have
     };
 
-    RecordingThread(Settings settings, net::Log log);
+    RecordingThread(Settings settings, os::Log log);
     /// Writes what is not written yet. Waits at most `patience` for the disk.
     ~RecordingThread();
     RecordingThread(const RecordingThread&) = delete;
@@ -49,7 +49,7 @@ class RecordingThread {
     watch::InputEvents events_;
 
     std::shared_ptr<Shared> shared_;
-    net::DiskThread disk_;
+    os::DiskThread disk_;
     std::jthread looks_;
 };
 

@@ -5,7 +5,7 @@
 
 #include "alerting/judge.hpp"
 #include "alerting/maintenance.hpp"
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 #include "cluster/peer_reach.hpp"
 #include "recording/answer_log.hpp"
 #include "recording/json_codec.hpp"
@@ -36,7 +36,7 @@ milliseconds hold_of(const alerting::AlertKey& key, const config::Alerting& aler
         return one.id.tier == key.tier && one.id.name == key.name;
     });
     if (row == invariants::catalog().end()) return 0ms;
-    std::vector<alerting::Judgement> judged{
+    std::vector<alerting::AlertInput> judged{
         {.key = key, .severity = row->severity, .hold = row->hold}};
     alerting::apply_overrides(judged, alerting.overrides);
     return judged.front().hold;
@@ -73,12 +73,12 @@ struct Replay::Cluster {
           known(description, config.global, config.alerting, now),
           judge_again_at(now.mono) {}
 
-    void take(const Told& told, Instant now) {
-        if (const auto* recorded = std::get_if<RecordedAnswer>(&told.what)) {
-            auto answer = (*recorded->make)(recorded->asked, told.at, recorded->trigger);
+    void take(const RecordedEvent& recorded, Instant now) {
+        if (const auto* stored = std::get_if<RecordedAnswer>(&recorded.what)) {
+            auto answer = (*stored->make)(stored->asked, recorded.at, stored->trigger);
             if (is_new(answer)) due |= known.apply(std::move(answer), now).changed;
         } else {
-            due |= known.apply(std::get<watch::Input>(told.what), now).changed;
+            due |= known.apply(std::get<watch::Input>(recorded.what), now).changed;
         }
     }
 
@@ -103,7 +103,7 @@ struct Replay::Cluster {
     }
 
     const config::Cluster described;
-    watch::KnownCluster known;
+    watch::ClusterState known;
     Monotonic paused_until;
     Instant judged_at;
     Monotonic judge_again_at;
@@ -167,18 +167,18 @@ void Replay::take_clusters(const std::function<void(Cluster&, Cluster*)>& begin)
 }
 
 void Replay::play(const Frame& frame, WallTime until) {
-    for (const auto& told : frame.told) {
-        if (told.at.wall > until) break;
-        advance(told.at);
-        const auto* pause = std::get_if<watch::Pause>(std::get_if<watch::Input>(&told.what));
-        if (pause && told.cluster.empty()) skip(told.at + pause->length);
+    for (const auto& recorded : frame.recorded) {
+        if (recorded.at.wall > until) break;
+        advance(recorded.at);
+        const auto* pause = std::get_if<watch::Pause>(std::get_if<watch::Input>(&recorded.what));
+        if (pause && recorded.cluster.empty()) skip(recorded.at + pause->length);
         const auto its = std::ranges::find_if(
-            clusters_, [&](const Cluster& one) { return one.described.name == told.cluster; });
+            clusters_, [&](const Cluster& one) { return one.described.name == recorded.cluster; });
         if (its == clusters_.end()) continue;
         if (pause) {
-            its->pause(now_, told.at.mono + pause->length);
+            its->pause(now_, recorded.at.mono + pause->length);
         } else {
-            its->take(told, now_);
+            its->take(recorded, now_);
         }
     }
     advance(frame.at.wall > until ? frame.at + (until - frame.at.wall) : frame.at);

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "recording/frame_reader.hpp"
-#include "watch/known_cluster.hpp"
+#include "watch/cluster_state.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::recording {

@@ -18,8 +18,8 @@ struct Change {
 };
 
 /// Verdicts whose state has changed: "holds → violated". A new one was `unknown` before.
-std::vector<Change> changes_of_verdicts(const alerting::JudgedCatalog& before,
-                                        const alerting::JudgedCatalog& now);
+std::vector<Change> changes_of_verdicts(const alerting::Evaluation& before,
+                                        const alerting::Evaluation& now);
 
 /// Alerts whose hold has begun or ended, and alerts that have resolved.
 std::vector<Change> changes_of_alerts(const std::vector<alerting::Alert>& before,

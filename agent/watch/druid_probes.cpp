@@ -1,11 +1,11 @@
 #include <algorithm>
 
-#include "cluster/discovery.hpp"
+#include "cluster/discovery/discovery.hpp"
 #include "probes/druid/balancer_probe.hpp"
 #include "probes/druid/master_probe.hpp"
 #include "probes/druid/router_probe.hpp"
-#include "watch/credentials.hpp"
 #include "watch/probe_setup.hpp"
+#include "watch/reload/credentials.hpp"
 
 namespace druidwatch::watch {
 
@@ -37,7 +37,7 @@ TierProbe make_http_probe(const ProbeSetup& setup, const probes::HttpTarget& tar
 }  // namespace
 
 std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
-    const config::Cluster& cluster, const std::shared_ptr<const KnownCluster>& known,
+    const config::Cluster& cluster, const std::shared_ptr<const ClusterState>& known,
     net::Loop& loop, net::HttpClient& slow_http) {
     if (!cluster.druid) return nullptr;
     const bool by_router = cluster.druid->discovery == config::Discovery::router;

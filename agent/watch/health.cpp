@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "invariants/broker.hpp"
-#include "invariants/metadata.hpp"
-#include "invariants/role.hpp"
-#include "invariants/witness.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/masters/role.hpp"
+#include "invariants/metadata/metadata.hpp"
+#include "invariants/queries/broker.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -25,7 +25,7 @@ bool is_open_fault(const Alert& alert) {
 }
 
 /// A consequence is left out while its cause is an open fault, too. It may outlast the cause.
-bool is_told_by_its_cause(const Alert& alert, const std::vector<Alert>& alerts) {
+bool is_reported_by_its_cause(const Alert& alert, const std::vector<Alert>& alerts) {
     return !alert.probable_cause.empty() && std::ranges::any_of(alerts, [&](const Alert& other) {
         return is_open_fault(other) &&
                invariants::to_string({other.key.tier, other.key.name}) == alert.probable_cause;
@@ -127,7 +127,7 @@ const std::array<PartRule, 5> part_rules{{
 /// Everything that the health of a cluster follows from.
 struct HealthInput {
     const cluster::ClusterView& view;
-    const std::vector<alerting::JudgedInvariant>& judged;
+    const std::vector<alerting::EvaluatedInvariant>& judged;
     const std::vector<Headroom>& headroom;
     const std::vector<Alert>& alerts;
     Instant now;
@@ -192,7 +192,7 @@ std::string why_not_proved(const PartRule& part, const HealthInput& input) {
 std::optional<std::string> what_is_wrong(const HealthInput& input) {
     const auto& alerts = input.alerts;
     const auto worst = std::ranges::find_if(alerts, [&](const Alert& alert) {
-        return is_open_fault(alert) && !is_told_by_its_cause(alert, alerts);
+        return is_open_fault(alert) && !is_reported_by_its_cause(alert, alerts);
     });
     if (worst != alerts.end()) {
         return fmt::format("{} {}, for {}.", input.view.name, phrase_of(*worst),
@@ -251,7 +251,7 @@ std::string_view name_of(PartState state) {
 }
 
 Health health_of(const cluster::ClusterView& view,
-                 const std::vector<alerting::JudgedInvariant>& judged,
+                 const std::vector<alerting::EvaluatedInvariant>& judged,
                  const std::vector<Headroom>& headroom, const std::vector<Alert>& alerts,
                  Instant now) {
     const HealthInput input{view, judged, headroom, alerts, now};

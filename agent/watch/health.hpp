@@ -40,7 +40,7 @@ struct Health {
 
 /// `alerts` are the cluster's own, worst first.
 Health health_of(const cluster::ClusterView& view,
-                 const std::vector<alerting::JudgedInvariant>& judged,
+                 const std::vector<alerting::EvaluatedInvariant>& judged,
                  const std::vector<invariants::Headroom>& headroom,
                  const std::vector<alerting::Alert>& alerts, Instant now);
 

@@ -3,7 +3,7 @@
 #include <variant>
 
 #include "alerting/peer_verdicts.hpp"
-#include "cluster/node_list.hpp"
+#include "cluster/discovery/node_list.hpp"
 #include "cluster/peer_reach.hpp"
 
 namespace druidwatch::watch {

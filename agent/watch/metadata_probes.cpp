@@ -35,7 +35,7 @@ TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target
         made.waits_for = &cluster::Effects::primary_found;
         made.react = [probe] { probe->look_for_primary(); };
     } else {
-        made.waits_for = &cluster::Effects::properties_told;
+        made.waits_for = &cluster::Effects::properties_reported;
         made.react = [probe, &setup, user = druid_user_of(setup)]() mutable {
             if (user == druid_user_of(setup)) return;
             user = druid_user_of(setup);
@@ -55,7 +55,7 @@ void add_metadata_probes(const ProbeSetup& setup, TierProbes& probes) {
     if (store.endpoint) probes.push_back(probe_of(setup, *store.endpoint, Kind::endpoint));
 }
 
-TierProbes probes_of_told_endpoint(const ProbeSetup& setup) {
+TierProbes probes_of_reported_endpoint(const ProbeSetup& setup) {
     // The agent does not use the login in the connectURI. It uses the user and the TLS settings of
     // the first configured node.
     auto target = setup.cluster.metadata_store->nodes.front();

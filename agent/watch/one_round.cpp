@@ -21,8 +21,8 @@ SnapshotPtr one_round(const Settings& settings, const AgentInfo& info, const Rou
     const auto used = std::make_shared<Settings>(settings);
     used->one_round = true;
     used->config.alerting.peers.clear();  // the round is over before peers could answer
-    Conductor conductor(loop, http, used, info, board);
-    conductor.start();
+    Agent agent(loop, http, used, info, board);
+    agent.start();
     loop.spawn(stop_after(loop, end.patience));
     // Posted, because a stop before the loop runs would be lost.
     const std::stop_callback stopped(stop, [&loop] { loop.post([&loop] { loop.stop(); }); });

@@ -3,8 +3,8 @@
 #include <functional>
 #include <stop_token>
 
-#include "watch/conductor.hpp"
-#include "watch/settings.hpp"
+#include "watch/agent.hpp"
+#include "watch/reload/settings.hpp"
 
 namespace druidwatch::watch {
 

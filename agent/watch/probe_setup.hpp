@@ -4,11 +4,11 @@
 #include <string_view>
 #include <vector>
 
-#include "net/http.hpp"
+#include "net/http/http.hpp"
 #include "probes/druid/http_probe.hpp"
 #include "probes/probe.hpp"
-#include "watch/known_cluster.hpp"
-#include "watch/secrets.hpp"
+#include "watch/cluster_state.hpp"
+#include "watch/reload/secrets.hpp"
 
 namespace druidwatch::watch {
 
@@ -26,7 +26,7 @@ struct ProbeSetup {
 
 /// A probe may run for a moment after its cluster was removed. So the result shares `known`.
 std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
-    const config::Cluster& cluster, const std::shared_ptr<const KnownCluster>& known,
+    const config::Cluster& cluster, const std::shared_ptr<const ClusterState>& known,
     net::Loop& loop, net::HttpClient& slow_http);
 
 /// A probe with its tier. While the tier is suspicious, the probe asks in its short interval.
@@ -49,6 +49,6 @@ void add_druid_probes(const ProbeSetup& setup, TierProbes& probes);
 
 /// Makes one probe for each host in Druid's connectURI. Call it only if the configuration names no
 /// endpoint.
-TierProbes probes_of_told_endpoint(const ProbeSetup& setup);
+TierProbes probes_of_reported_endpoint(const ProbeSetup& setup);
 
 }  // namespace druidwatch::watch

@@ -12,7 +12,7 @@
 
 #include <boost/iterator/indirect_iterator.hpp>
 
-#include "alerting/alertmanager_status.hpp"
+#include "alerting/delivery/alertmanager_status.hpp"
 #include "alerting/judge.hpp"
 #include "history/status.hpp"
 #include "invariants/headroom.hpp"
@@ -49,7 +49,7 @@ struct ClusterCounters {
 /// One cluster as it was known and judged at one moment.
 struct ClusterSnapshot {
     cluster::ClusterView view;
-    alerting::JudgedCatalog judged;
+    alerting::Evaluation judged;
     std::vector<invariants::Headroom> headroom;
     Health health;
     /// Every check has run at least once, except those that are optional or may block.
@@ -134,7 +134,7 @@ struct Snapshot {
 
 using SnapshotPtr = std::shared_ptr<const Snapshot>;
 
-/// Holds the newest snapshot. The conductor publishes it, and exporters read it from any thread.
+/// Holds the newest snapshot. The agent publishes it, and exporters read it from any thread.
 class SnapshotBoard {
   public:
     using Listener = std::function<void()>;

@@ -1,4 +1,4 @@
-#include "cluster/memberships.hpp"
+#include "cluster/zookeeper/memberships.hpp"
 #include "config/admin_of_members.hpp"
 #include "probes/zookeeper/ensemble_probe.hpp"
 #include "probes/zookeeper/handshake_probe.hpp"
@@ -123,7 +123,7 @@ void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes) {
     for (const auto& member : ensemble->members) add(Tier::zookeeper, member.get());
     if (!ensemble->tree) return;
     add(Tier::coordinator, ensemble->tree.get());
-    probes.back().waits_for = &cluster::Effects::properties_told;
+    probes.back().waits_for = &cluster::Effects::properties_reported;
     probes.back().react = [&tree = *ensemble->tree, &view = setup.view, &base_path] {
         if (!view.druid) return;
         const auto path = view.druid->coordinator_path(base_path);

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include "base/utf8.hpp"
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 #include "exporters/gzip.hpp"
 #include "exporters/prometheus/metrics.hpp"
-#include "exporters/prometheus/probe_request.hpp"
-#include "exporters/prometheus/probe_runner.hpp"
+#include "exporters/prometheus/probe/probe_request.hpp"
+#include "exporters/prometheus/probe/probe_runner.hpp"
 #include "exporters/prometheus/service_discovery.hpp"
 #include "exporters/rows/node_rows.hpp"
 
@@ -17,7 +17,7 @@ namespace {
 constexpr const char* type_of_metrics = "text/plain; version=0.0.4; charset=utf-8";
 
 template <class T>
-std::string outcome(const cluster::Track<T>& track) {
+std::string outcome(const cluster::ObservationHistory<T>& track) {
     const auto* newest = track.newest();
     if (!newest) return "not asked";
     if (!newest->answer) return to_string(newest->answer.error());
@@ -28,11 +28,12 @@ std::string outcome(const cluster::Track<T>& track) {
 std::string probe_words(const watch::Snapshot& snapshot) {
     std::string text;
     for (const auto& cluster : snapshot.clusters) {
-        cluster::for_each_track(cluster.view, [&](const cluster::Asked& asked, const auto& track) {
-            if (asked.node == cluster::whole_ensemble) return;
-            text += fmt::format("{} {}, {}: {}\n", asked.check.tier, asked.node, asked.check.title,
-                                outcome(track));
-        });
+        cluster::for_each_history(
+            cluster.view, [&](const cluster::CheckId& asked, const auto& track) {
+                if (asked.node == cluster::whole_ensemble) return;
+                text += fmt::format("{} {}, {}: {}\n", asked.check.tier, asked.node,
+                                    asked.check.title, outcome(track));
+            });
         for (const auto& [tier, rows] : node_rows(cluster.view, snapshot.taken.mono)) {
             for (const auto& row : rows) {
                 text += fmt::format("{} {} is {}: {}\n", tier, row.node, name_of(row.state),
@@ -46,8 +47,8 @@ std::string probe_words(const watch::Snapshot& snapshot) {
 /// Whether any question was asked. A target that nobody asked must not be called down.
 bool something_was_asked(const cluster::ClusterView& view) {
     bool any = false;
-    cluster::for_each_track(
-        view, [&](const cluster::Asked&, const auto& track) { any = any || track.newest(); });
+    cluster::for_each_history(
+        view, [&](const cluster::CheckId&, const auto& track) { any = any || track.newest(); });
     return any;
 }
 

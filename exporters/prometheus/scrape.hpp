@@ -5,7 +5,7 @@
 
 #include "exporters/process_usage.hpp"
 #include "exporters/rows/node_rows.hpp"
-#include "invariants/ensemble.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::exporters {

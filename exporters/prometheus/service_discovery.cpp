@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
-#include "cluster/announced_names.hpp"
-#include "cluster/node_list.hpp"
+#include "cluster/discovery/announced_names.hpp"
+#include "cluster/discovery/node_list.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -26,8 +26,9 @@ const cluster::Announcements* announcements(const cluster::ClusterView& view) {
     // Only the leader is asked, so an earlier leader has an old answer.
     const cluster::Observation<cluster::Announcements>* newest = nullptr;
     for (const auto& master : view.druid->masters) {
-        const auto* told = master.cluster.last_answer();
-        if (told && (!newest || told->answered.mono > newest->answered.mono)) newest = told;
+        const auto* reported = master.cluster.last_answer();
+        if (reported && (!newest || reported->answered.mono > newest->answered.mono))
+            newest = reported;
     }
     return newest ? &*newest->answer : nullptr;
 }
@@ -113,10 +114,10 @@ std::optional<std::string> cluster_to_discover(const watch::Snapshot& snapshot) 
         if (!cluster.view.druid) continue;
         auto discovery = config::Discovery::fixed;
         if (snapshot.config) {
-            const auto told = std::ranges::find(snapshot.config->clusters, cluster.view.name,
-                                                &config::Cluster::name);
-            const bool is_there = told != snapshot.config->clusters.end() && told->druid;
-            if (is_there) discovery = told->druid->discovery;
+            const auto reported = std::ranges::find(snapshot.config->clusters, cluster.view.name,
+                                                    &config::Cluster::name);
+            const bool is_there = reported != snapshot.config->clusters.end() && reported->druid;
+            if (is_there) discovery = reported->druid->discovery;
         }
         if (!is_discovered(cluster.view, discovery)) return cluster.view.name;
     }

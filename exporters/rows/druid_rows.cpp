@@ -3,16 +3,16 @@
 #include <fmt/format.h>
 
 #include "exporters/rows/tier_rows.hpp"
-#include "invariants/entry_points.hpp"
-#include "invariants/latch_place.hpp"
+#include "invariants/masters/latch_place.hpp"
+#include "invariants/queries/entry_points.hpp"
 #include "invariants/standbys.hpp"
 
 namespace druidwatch::exporters {
 namespace {
 
 using cluster::Master;
+using cluster::ObservationHistory;
 using cluster::Role;
-using cluster::Track;
 using invariants::LatchPlace;
 using invariants::place_in_latch;
 using invariants::Readiness;
@@ -38,7 +38,7 @@ std::vector<std::string_view> roles_led(const Master& master, Monotonic now) {
 NodeRow row_of(const cluster::ClusterView& view, const Master& master, Role role,
                const Master* holder, Monotonic now) {
     const auto& track = master.role(role)->leads;
-    const auto summary = NodeReachSummary(now).add(track);
+    const auto summary = NodeStatusSummary(now).add(track);
     auto row = summary.row(master.node);
     row.leads = roles_led(master, now);
     if (!summary.answers()) return row;
@@ -61,8 +61,8 @@ NodeRow row_of(const cluster::ClusterView& view, const Master& master, Role role
 }
 
 /// The row of a node that is only asked whether it is ready. The note tells how fast it answered.
-NodeRow ready_row(const std::string& node, const Track<bool>& track, Monotonic now) {
-    const auto summary = NodeReachSummary(now).add(track);
+NodeRow ready_row(const std::string& node, const ObservationHistory<bool>& track, Monotonic now) {
+    const auto summary = NodeStatusSummary(now).add(track);
     auto row = summary.row(node);
     if (!summary.answers()) return row;
     const auto& newest = *track.newest();

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "exporters/rows/tier_rows.hpp"
-#include "invariants/database_nodes.hpp"
+#include "invariants/metadata/database_nodes.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -38,7 +38,7 @@ void describe_standby(NodeRow& row, const DatabaseNode& node, const cluster::Met
 }
 
 NodeRow row_of(const DatabaseNode& node, const cluster::MetadataView& view, Monotonic now) {
-    const auto summary = NodeReachSummary(now).add(node.state);
+    const auto summary = NodeStatusSummary(now).add(node.state);
     auto row = summary.row(node.node);
     if (!summary.answers()) return row;
 
@@ -60,7 +60,7 @@ NodeRow row_of(const DatabaseNode& node, const cluster::MetadataView& view, Mono
 }
 
 NodeRow endpoint_row(const DatabaseNode& endpoint, Monotonic now) {
-    const auto summary = NodeReachSummary(now).add(endpoint.state);
+    const auto summary = NodeStatusSummary(now).add(endpoint.state);
     auto row = summary.row(endpoint.node);
     row.of_tier = false;
     if (!summary.answers()) {

@@ -66,7 +66,8 @@ std::optional<bool> answers_query(const cluster::Broker& broker, Monotonic now) 
         return *answer == cluster::QueryResult::answered ? std::optional(true) : std::nullopt;
     }
     const auto* failure = broker.query.failure(now);
-    if (!failure || cluster::reach_of(failure->reason) == cluster::Reach::not_allowed) return {};
+    if (!failure || cluster::probe_status_of(failure->reason) == cluster::ProbeStatus::not_allowed)
+        return {};
     return false;
 }
 

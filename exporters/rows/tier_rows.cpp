@@ -5,21 +5,21 @@
 namespace druidwatch::exporters {
 namespace {
 
-using cluster::Reach;
+using cluster::ProbeStatus;
 
-NodeState state_of(Reach reach) {
+NodeState state_of(ProbeStatus reach) {
     switch (reach) {
-        case Reach::answers:
+        case ProbeStatus::answers:
             return NodeState::up;
-        case Reach::down:
+        case ProbeStatus::down:
             return NodeState::down;
-        case Reach::rejected:
+        case ProbeStatus::rejected:
             return NodeState::rejected;
-        case Reach::silent:
+        case ProbeStatus::no_response:
             return NodeState::silent;
-        case Reach::not_allowed:
+        case ProbeStatus::not_allowed:
             return NodeState::not_allowed;
-        case Reach::unknown:
+        case ProbeStatus::unknown:
             return NodeState::unknown;
     }
     std::unreachable();
@@ -33,25 +33,25 @@ std::string readable_name(Reason reason) {
 
 }  // namespace
 
-int NodeReachSummary::firmness(Reach reach) {
+int NodeStatusSummary::firmness(ProbeStatus reach) {
     switch (reach) {
-        case Reach::answers:
+        case ProbeStatus::answers:
             return 5;
-        case Reach::down:
+        case ProbeStatus::down:
             return 4;
-        case Reach::rejected:
+        case ProbeStatus::rejected:
             return 3;
-        case Reach::silent:
+        case ProbeStatus::no_response:
             return 2;
-        case Reach::not_allowed:
+        case ProbeStatus::not_allowed:
             return 1;
-        case Reach::unknown:
+        case ProbeStatus::unknown:
             return 0;
     }
     std::unreachable();
 }
 
-NodeRow NodeReachSummary::row(std::string node) const {
+NodeRow NodeStatusSummary::row(std::string node) const {
     NodeRow row{.node = std::move(node), .state = state_of(reach_), .last_answer = last_answer_};
     if (failure_) {
         row.note = readable_name(failure_->reason);

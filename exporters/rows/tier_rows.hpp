@@ -8,13 +8,13 @@ namespace druidwatch::exporters {
 
 /// Sums up all questions to one node: whether it answers any of them. If it answers none, the
 /// failure that tells most counts: a refusal tells more than silence.
-class NodeReachSummary {
+class NodeStatusSummary {
   public:
-    explicit NodeReachSummary(Monotonic now) : now_(now) {}
+    explicit NodeStatusSummary(Monotonic now) : now_(now) {}
 
     template <class T>
-    NodeReachSummary& add(const cluster::Track<T>& track) {
-        const auto reach = cluster::reach(track, now_);
+    NodeStatusSummary& add(const cluster::ObservationHistory<T>& track) {
+        const auto reach = cluster::probe_status(track, now_);
         if (firmness(reach) > firmness(reach_)) {
             reach_ = reach;
             const auto* failure = track.failure(now_);
@@ -26,17 +26,17 @@ class NodeReachSummary {
         return *this;
     }
 
-    bool answers() const { return reach_ == cluster::Reach::answers; }
+    bool answers() const { return reach_ == cluster::ProbeStatus::answers; }
 
     /// Makes the row. If the node does not answer, it says how the questions failed. If it answers,
     /// the caller must fill in the rest.
     NodeRow row(std::string node) const;
 
   private:
-    static int firmness(cluster::Reach reach);
+    static int firmness(cluster::ProbeStatus reach);
 
     Monotonic now_;
-    cluster::Reach reach_ = cluster::Reach::unknown;
+    cluster::ProbeStatus reach_ = cluster::ProbeStatus::unknown;
     std::optional<Failure> failure_;  ///< nullopt if nothing was asked lately
     std::optional<WallTime> last_answer_;
 };

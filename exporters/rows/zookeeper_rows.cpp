@@ -16,20 +16,21 @@ std::string trouble(const ZooKeeperMember& member, bool alone, Monotonic now) {
     if (session && session->read_only) return "read-only";
     if (state && state->mode == ServerMode::standalone && !alone) return "standalone";
     if (const auto* failure = member.new_session.failure(now)) {
-        const auto reach = cluster::reach_of(failure->reason);
-        if (reach == cluster::Reach::silent) return "no new sessions";
-        if (reach != cluster::Reach::not_allowed) return "rejects new sessions";
+        const auto reach = cluster::probe_status_of(failure->reason);
+        if (reach == cluster::ProbeStatus::no_response) return "no new sessions";
+        if (reach != cluster::ProbeStatus::not_allowed) return "rejects new sessions";
     }
     return {};
 }
 
 NodeRow row_of(const ZooKeeperMember& member, bool alone, Monotonic now) {
-    auto summary = NodeReachSummary(now).add(member.new_session).add(member.state).add(member.ruok);
+    auto summary =
+        NodeStatusSummary(now).add(member.new_session).add(member.state).add(member.ruok);
     // Words are asked less often than sessions, so their answers may be from before its end.
     const auto last_answer = summary.row({}).last_answer;
-    if (reach(member.new_session, now) == cluster::Reach::down &&
+    if (probe_status(member.new_session, now) == cluster::ProbeStatus::down &&
         last_answer < member.new_session.newest()->asked.wall) {
-        summary = NodeReachSummary(now).add(member.new_session);
+        summary = NodeStatusSummary(now).add(member.new_session);
     }
     auto row = summary.row(member.node);
     row.last_answer = last_answer;

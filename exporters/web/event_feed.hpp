@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "exporters/web/documents.hpp"
+#include "exporters/web/api/documents.hpp"
 
 namespace druidwatch::exporters {
 

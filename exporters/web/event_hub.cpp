@@ -2,7 +2,7 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
-#include "net/awaited_error.hpp"
+#include "net/loop/awaited_error.hpp"
 
 namespace druidwatch::exporters {
 

@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include "config/load.hpp"
+#include "exporters/web/api/history_json.hpp"
+#include "exporters/web/api/history_query.hpp"
+#include "exporters/web/api/node_json.hpp"
 #include "exporters/web/embedded.hpp"
-#include "exporters/web/history_json.hpp"
 #include "exporters/web/history_lookup.hpp"
-#include "exporters/web/history_query.hpp"
-#include "exporters/web/node_json.hpp"
 #include "exporters/web/reload_requests.hpp"
 
 namespace druidwatch::exporters {

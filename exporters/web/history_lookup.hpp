@@ -6,7 +6,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/thread_pool.hpp>
 
-#include "history/archive.hpp"
+#include "history/history_writer.hpp"
 
 namespace druidwatch::exporters {
 
@@ -16,7 +16,7 @@ class HistoryLookup {
   public:
     static constexpr std::size_t at_once = 16;
 
-    explicit HistoryLookup(std::shared_ptr<const history::Archive> archive)
+    explicit HistoryLookup(std::shared_ptr<const history::HistoryWriter> archive)
         : archive_(std::move(archive)) {}
     ~HistoryLookup() { stop(); }
     HistoryLookup(const HistoryLookup&) = delete;
@@ -37,7 +37,7 @@ class HistoryLookup {
   private:
     boost::asio::awaitable<history::Found> look_up(history::Query query);
 
-    std::shared_ptr<const history::Archive> archive_;
+    std::shared_ptr<const history::HistoryWriter> archive_;
     std::size_t under_way_ = 0;                       ///< used only on the web server's thread
     std::optional<boost::asio::thread_pool> thread_;  ///< made for the first question
 };

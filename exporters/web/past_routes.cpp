@@ -2,8 +2,8 @@
 
 #include "config/values.hpp"
 #include "exporters/query_values.hpp"
+#include "exporters/web/api/history_query.hpp"
 #include "exporters/web/handlers.hpp"
-#include "exporters/web/history_query.hpp"
 #include "exporters/web/recording_lookup.hpp"
 
 namespace druidwatch::exporters {

@@ -2,7 +2,7 @@
 
 #include "exporters/counted.hpp"
 #include "exporters/gzip.hpp"
-#include "exporters/web/awaited.hpp"
+#include "exporters/web/http/awaited.hpp"
 #include "recording/past.hpp"
 
 namespace druidwatch::exporters {

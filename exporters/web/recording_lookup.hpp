@@ -9,7 +9,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "net/background.hpp"
+#include "net/loop/background.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::exporters {

@@ -6,7 +6,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "exporters/web/awaited.hpp"
+#include "exporters/web/http/awaited.hpp"
 
 namespace druidwatch::exporters {
 

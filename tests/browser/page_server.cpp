@@ -12,7 +12,7 @@
 #include "exporters/server.hpp"
 #include "exporters/web/history_lookup.hpp"
 #include "exporters/web/recording_lookup.hpp"
-#include "history/archive.hpp"
+#include "history/history_writer.hpp"
 #include "recording/frame_writer.hpp"
 #include "recording/recording_folder.hpp"
 #include "support/story.hpp"
@@ -60,11 +60,11 @@ int main(int argc, char** argv) {
 
     const Clock clock = [begin] { return story_time(begin); };
     const test::TemporaryFolder kept;
-    const auto archive = std::make_shared<history::Archive>(
-        history::ArchiveSettings{config::Storage{.path = kept.path()}, "watch1:19105", "0.1.0"},
+    const auto archive = std::make_shared<history::HistoryWriter>(
+        history::HistorySettings{config::Storage{.path = kept.path()}, "watch1:19105", "0.1.0"},
         clock);
-    if (age > 0s) archive->record(test::told_day("production", begin.wall - age));
-    archive->record(test::told_day("production", begin.wall));
+    if (age > 0s) archive->record(test::reported_day("production", begin.wall - age));
+    archive->record(test::reported_day("production", begin.wall));
     watch::EventDetector chronicle;
     watch::SnapshotBoard board;
     exporters::WebServer server(

@@ -33,7 +33,7 @@ void alert(std::vector<Event>& events, const std::string& cluster, const std::st
 
 }  // namespace
 
-std::vector<Event> told_day(const std::string& cluster, WallTime now) {
+std::vector<Event> reported_day(const std::string& cluster, WallTime now) {
     const history::AgentChange agent{.agent = "watch1:19105", .version = "0.1.0"};
     auto stopped = agent;
     stopped.stopped = true;

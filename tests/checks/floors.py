@@ -9,7 +9,7 @@ from pathlib import Path
 
 FLOORS = [
     {"base"},
-    {"config"},
+    {"config", "os"},
     {"cluster", "net"},
     {"probes", "invariants"},
     {"alerting", "history"},

@@ -15,7 +15,7 @@ namespace {
 
 std::int64_t seconds_of(milliseconds duration) { return duration / std::chrono::seconds{1}; }
 
-boost::json::object told(const Invariant& row) {
+boost::json::object reported(const Invariant& row) {
     boost::json::array lasts;
     for (const auto duration : {row.keep_firing, row.looks_back}) {
         if (duration > 0ms) lasts.emplace_back(seconds_of(duration));
@@ -32,7 +32,7 @@ boost::json::object told(const Invariant& row) {
             {"summary", row.summary}};
 }
 
-boost::json::object told(const AgentAlert& alert) {
+boost::json::object reported(const AgentAlert& alert) {
     return {{"tier", "agent"},
             {"runbook", fmt::format("agent/{}", alert.name)},
             {"severity", name_of(alert.severity)},
@@ -49,9 +49,9 @@ boost::json::object told(const AgentAlert& alert) {
 ///     {"tier":"metadata","name":"FailedOver",...,"hold":0,"lasts":[900],"summary":"..."}
 int main() {
     for (const auto& row : invariants::catalog()) {
-        fmt::print("{}\n", boost::json::serialize(told(row)));
+        fmt::print("{}\n", boost::json::serialize(reported(row)));
     }
     for (const auto& alert : invariants::agent_alerts()) {
-        fmt::print("{}\n", boost::json::serialize(told(alert)));
+        fmt::print("{}\n", boost::json::serialize(reported(alert)));
     }
 }

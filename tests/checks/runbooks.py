@@ -29,7 +29,7 @@ ENDS = {
 }
 
 # The keys of `poll` whose questions pass this gate: one that gets no answer holds up the next ones for its `patience`.
-GATE = "agent/probes/slow_gate.hpp"
+GATE = "agent/probes/blocking_request_limiter.hpp"
 SLOW = {"master_slow", "duties", "broker_view", "router_slow"}
 
 SECONDS = {"ms": 0.001, "s": 1, "min": 60, "h": 3600}

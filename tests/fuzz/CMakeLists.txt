@@ -2,8 +2,8 @@
 # so that this stays a matter of seconds; whatever else a new target needs is listed here.
 foreach(source
         base/endpoint base/result base/time base/url
-        config/values cluster/connect_uri cluster/database_state cluster/gtid_set cluster/zookeeper_answers
-        net/rows net/zookeeper_frames
+        config/values cluster/metadata/connect_uri cluster/metadata/database_state cluster/metadata/gtid_set cluster/zookeeper/zookeeper_answers
+        net/rows net/zookeeper/zookeeper_frames
         base/answer_text base/iso_duration base/json_fields
         cluster/epoch cluster/failure_log cluster/druid/answers cluster/druid/balancer
         cluster/druid/master_answers cluster/druid/permission cluster/druid/properties cluster/druid/router

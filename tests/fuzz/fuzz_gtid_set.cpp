@@ -1,4 +1,4 @@
-#include "cluster/gtid_set.hpp"
+#include "cluster/metadata/gtid_set.hpp"
 #include "fuzz/target.hpp"
 
 namespace druidwatch::fuzz {

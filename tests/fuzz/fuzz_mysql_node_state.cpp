@@ -4,9 +4,9 @@
 namespace druidwatch::fuzz {
 
 void examine(std::string_view bytes) {
-    const auto told = probes::mysql::told_in(bytes);
+    const auto reported = probes::mysql::reported_in(bytes);
     const auto state =
-        parsed([&] { return probes::mysql::parse_node_state(told); }, {Reason::protocol});
+        parsed([&] { return probes::mysql::parse_node_state(reported); }, {Reason::protocol});
     if (!state) return;
     for (const auto* text : {&state->version, &state->lineage, &state->identity, &state->address,
                              &state->errant, &state->hidden_sessions}) {

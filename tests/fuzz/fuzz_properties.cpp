@@ -1,5 +1,5 @@
-#include "cluster/connect_uri.hpp"
 #include "cluster/druid/properties.hpp"
+#include "cluster/metadata/connect_uri.hpp"
 #include "fuzz/target.hpp"
 
 namespace druidwatch::fuzz {
@@ -7,10 +7,11 @@ namespace druidwatch::fuzz {
 void examine(std::string_view bytes) {
     using namespace cluster;
     for (const int status : http_statuses) {
-        const auto told = parsed([&] { return parse_properties(status, bytes); }, http_failures);
-        if (!told) continue;
-        require(told->session_timeout > 0ms);
-        require(told->base_path.starts_with('/'));
+        const auto reported =
+            parsed([&] { return parse_properties(status, bytes); }, http_failures);
+        if (!reported) continue;
+        require(reported->session_timeout > 0ms);
+        require(reported->base_path.starts_with('/'));
     }
     // What is kept of a URI has no more to strike out.
     const auto kept = without_credentials(bytes);

@@ -12,7 +12,7 @@ using namespace probes::zookeeper;
 /// An event as plain numbers: its kind, and what it tells.
 using Told = std::vector<std::int64_t>;
 
-Told told(const SessionEvent& event) {
+Told reported(const SessionEvent& event) {
     Told numbers{static_cast<std::int64_t>(event.index())};
     if (const auto* session = std::get_if<SessionGranted>(&event)) {
         numbers.insert(numbers.end(), {session->id, session->timeout.count(), session->read_only});
@@ -52,7 +52,7 @@ Heard hear(std::string_view bytes, std::size_t piece) {
                 break;
             }
             require(inbound.size() < left || left == 0);
-            heard.events.push_back(told(**event));
+            heard.events.push_back(reported(**event));
         }
     }
     return heard;

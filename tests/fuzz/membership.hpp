@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 #include "fuzz/target.hpp"
 
 namespace druidwatch::fuzz {

@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 #include "fuzz/target.hpp"
 
 namespace druidwatch::fuzz {

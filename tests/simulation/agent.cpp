@@ -4,7 +4,7 @@
 
 #include "probes/zookeeper/handshake_probe.hpp"
 #include "support/scene.hpp"
-#include "watch/watched_cluster.hpp"
+#include "watch/cluster_monitor.hpp"
 
 namespace druidwatch::simulation {
 namespace {
@@ -15,7 +15,7 @@ using probes::Cadence;
 using probes::zookeeper::HandshakeProbe;
 using test::Scene;
 namespace checks = cluster::checks;
-using watch::WatchedCluster;
+using watch::ClusterMonitor;
 
 constexpr milliseconds tree_session_timeout = 6s;
 // A pong that is later than this is overdue, and after a third of the session timeout the session
@@ -47,13 +47,13 @@ Sink<bool> noting_accept(const Server& server, Sink<bool> record) {
 
 }  // namespace
 
-Agent::Agent(World& world, Chance& chance, Instant start, bool srvr_only)
+Agent::Agent(World& world, Random& chance, Instant start, bool srvr_only)
     : world_(world),
       config_(config_of(world)),
       answers_(world, srvr_only),
       phase_(chance.between(0ms, 60s)),
       now_(start),
-      known_(std::make_unique<watch::KnownCluster>(config_, global_, config::Alerting{}, start)),
+      known_(std::make_unique<watch::ClusterState>(config_, global_, config::Alerting{}, start)),
       tree_(world.ensemble, world.clock, chance, tree_session_timeout, reaches_member) {
     make_questions();
 }
@@ -61,7 +61,7 @@ Agent::Agent(World& world, Chance& chance, Instant start, bool srvr_only)
 void Agent::reload(Instant now) {
     now_ = now;
     const auto before = std::exchange(config_, config_of(world_));
-    auto next = std::make_unique<watch::KnownCluster>(config_, global_, config::Alerting{}, now);
+    auto next = std::make_unique<watch::ClusterState>(config_, global_, config::Alerting{}, now);
     next->take_over(*known_, before, config_, config::Config{.global = global_});
     known_ = std::move(next);
     make_questions();
@@ -70,7 +70,7 @@ void Agent::reload(Instant now) {
 void Agent::restart(Instant now) {
     now_ = now;
     const auto remembered = known_->lifecycle().remember(now);
-    known_ = std::make_unique<watch::KnownCluster>(config_, global_, config::Alerting{}, now);
+    known_ = std::make_unique<watch::ClusterState>(config_, global_, config::Alerting{}, now);
     known_->restore(remembered, now);
     tree_.close();
     tree_member_.reset();
@@ -121,8 +121,8 @@ Question& Agent::add(Tier tier, std::string_view what, config::Pace pace, Exchan
         std::make_unique<Question>(tier, cadence(what, pace), std::move(exchange), patience));
 }
 
-SlowRound& Agent::add_slow(Tier tier, std::string_view what, config::Pace pace, SlowGate& gate,
-                           std::vector<SlowRound::Part> parts) {
+SlowRound& Agent::add_slow(Tier tier, std::string_view what, config::Pace pace,
+                           BlockingRequestLimiter& gate, std::vector<SlowRound::Part> parts) {
     return slow_.emplace_back(
         tier, cadence(what, pace), gate,
         [this](Instant now) {
@@ -134,8 +134,9 @@ SlowRound& Agent::add_slow(Tier tier, std::string_view what, config::Pace pace, 
         std::move(parts));
 }
 
-SlowGate& Agent::add_gate(milliseconds interval) {
-    return gates_.emplace_back(SlowGate{.limit = probes::SlowQuestionLimit(interval)});
+BlockingRequestLimiter& Agent::add_gate(milliseconds interval) {
+    return gates_.emplace_back(
+        BlockingRequestLimiter{.limit = probes::BlockingRequestPolicy(interval)});
 }
 
 void Agent::add_members() {
@@ -292,7 +293,7 @@ void Agent::add_master(std::size_t index, const cluster::Master& view) {
 }
 
 /// Records the answer to a quick question, which allows slow questions.
-Sink<bool> Agent::opening(SlowGate& gate, Sink<bool> record) {
+Sink<bool> Agent::opening(BlockingRequestLimiter& gate, Sink<bool> record) {
     return [&gate, record = std::move(record)](Observation<bool> seen) {
         if (seen.answer) gate.limit.note_answer();
         record(std::move(seen));
@@ -443,13 +444,13 @@ void Agent::hold_sessions() {
         }
         if (contact == Contact::answers && world_.ensemble.serves(i)) {
             held.silent_since.reset();
-            held.told_overdue = false;
+            held.reported_overdue = false;
             continue;
         }
         if (contact == Contact::silent) {
             if (!held.silent_since) held.silent_since = time_;
             if (clock.has_reached(*held.silent_since + overdue_after) &&
-                !std::exchange(held.told_overdue, true)) {
+                !std::exchange(held.reported_overdue, true)) {
                 next_request_ = next_request_.value_or(time_);
             }
             if (!clock.has_reached(*held.silent_since + lost_after)) continue;
@@ -493,7 +494,7 @@ void Agent::judge() {
         if (now_.mono < alarm_) return;
         const auto next = known_->judge_again_at(judged_at_);
         if (now_.mono < next) {
-            alarm_ = std::min(next, now_.mono + WatchedCluster::renewal);
+            alarm_ = std::min(next, now_.mono + ClusterMonitor::renewal);
             return;
         }
     }
@@ -503,15 +504,15 @@ void Agent::judge() {
     have_alerts_changed_ |= known_->evaluate(now);
     judged_at_ = now.mono;
     alarm_ = std::min(known_->next_deadline(judged_at_).value_or(Monotonic::max()),
-                      now.mono + WatchedCluster::renewal);
+                      now.mono + ClusterMonitor::renewal);
     is_any_suspicious_ = false;
-    const auto hurry = [&](auto& asked) {
+    const auto update_intervals = [&](auto& asked) {
         const bool is_fast = known_->suspicious(asked.tier(), now.mono);
         is_any_suspicious_ |= is_fast;
         asked.set_suspicious(is_fast, now_);
     };
-    for (auto& question : questions_) hurry(*question);
-    std::ranges::for_each(slow_, hurry);
+    for (auto& question : questions_) update_intervals(*question);
+    std::ranges::for_each(slow_, update_intervals);
 }
 
 bool Agent::is_calm() const { return !is_any_suspicious_ && known_->lifecycle().pending().empty(); }

@@ -7,7 +7,7 @@
 
 #include "probes/druid/master_probe.hpp"
 #include "simulation/answers.hpp"
-#include "watch/known_cluster.hpp"
+#include "watch/cluster_state.hpp"
 
 namespace druidwatch::simulation {
 
@@ -19,7 +19,7 @@ namespace druidwatch::simulation {
 class Agent {
   public:
     /// `srvr_only`: the members have ZooKeeper's default whitelist, and no AdminServer.
-    Agent(World& world, Chance& chance, Instant start, bool srvr_only);
+    Agent(World& world, Random& chance, Instant start, bool srvr_only);
     Agent(const Agent&) = delete;
     Agent& operator=(const Agent&) = delete;
 
@@ -41,7 +41,7 @@ class Agent {
         known_->apply(node_list(*known_->view().druid), now_);
     }
 
-    const watch::KnownCluster& known() const { return *known_; }
+    const watch::ClusterState& known() const { return *known_; }
     /// Whether an alert has fired or resolved since the last call.
     bool take_alert_change() { return std::exchange(have_alerts_changed_, false); }
     /// Whether nothing is suspected and no alert is pending.
@@ -51,7 +51,7 @@ class Agent {
     /// The session that the agent keeps with a member. Its pings notice a frozen member soon.
     struct HeldSession {
         bool held = false;
-        bool told_overdue = false;
+        bool reported_overdue = false;
         std::optional<Time> silent_since{};
         Question* session = nullptr;
         Question* words = nullptr;
@@ -70,9 +70,9 @@ class Agent {
     void make_questions();
     Question& add(Tier tier, std::string_view what, config::Pace pace, Exchange exchange,
                   milliseconds patience = Question::usual_patience);
-    SlowRound& add_slow(Tier tier, std::string_view what, config::Pace pace, SlowGate& gate,
-                        std::vector<SlowRound::Part> parts);
-    SlowGate& add_gate(milliseconds interval);
+    SlowRound& add_slow(Tier tier, std::string_view what, config::Pace pace,
+                        BlockingRequestLimiter& gate, std::vector<SlowRound::Part> parts);
+    BlockingRequestLimiter& add_gate(milliseconds interval);
     probes::Cadence cadence(std::string_view what, config::Pace pace) const;
 
     void add_members();
@@ -92,7 +92,7 @@ class Agent {
 
     Exchange words_of(std::size_t member);
     bool record_pong(std::size_t member, const Attempt& attempt);
-    static Sink<bool> opening(SlowGate& gate, Sink<bool> record);
+    static Sink<bool> opening(BlockingRequestLimiter& gate, Sink<bool> record);
     template <class T>
     Exchange through_balancer(Sink<T> sink, std::function<Reply<T>(const Broker&)> answer);
     const Broker* next_broker();
@@ -104,9 +104,9 @@ class Agent {
     milliseconds phase_;
     Instant now_;
     Time time_{0};
-    std::unique_ptr<watch::KnownCluster> known_;
+    std::unique_ptr<watch::ClusterState> known_;
     std::vector<std::unique_ptr<Question>> questions_;
-    std::deque<SlowGate> gates_;
+    std::deque<BlockingRequestLimiter> gates_;
     std::deque<SlowRound> slow_;
     std::vector<HeldSession> held_;
     std::vector<Node> nodes_;

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "cluster/database_state.hpp"
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/metadata/database_state.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 #include "simulation/questions.hpp"
 #include "simulation/world.hpp"
 

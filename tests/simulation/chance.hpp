@@ -10,9 +10,9 @@ namespace druidwatch::simulation {
 
 /// Draws everything that is left to chance from a seed. The same seed draws the same values on
 /// every machine. The distributions of the standard library do not promise that.
-class Chance {
+class Random {
   public:
-    explicit Chance(std::uint64_t seed) : numbers_(seed) {}
+    explicit Random(std::uint64_t seed) : numbers_(seed) {}
 
     /// 0 to `count` - 1.
     std::size_t below(std::size_t count) { return numbers_() % count; }

@@ -2,7 +2,7 @@
 
 namespace druidwatch::simulation {
 
-Client::Client(Ensemble& ensemble, Clock& clock, Chance& chance, milliseconds session_timeout,
+Client::Client(Ensemble& ensemble, Clock& clock, Random& chance, milliseconds session_timeout,
                Path path)
     : ensemble_(ensemble), clock_(clock), chance_(chance), timeout_(session_timeout), path_(path) {}
 

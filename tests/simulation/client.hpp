@@ -14,7 +14,7 @@ class Client {
     /// Whether packets between the process and a member arrive.
     using Path = bool (*)(const Server& owner, const Server& member);
 
-    Client(Ensemble& ensemble, Clock& clock, Chance& chance, milliseconds session_timeout,
+    Client(Ensemble& ensemble, Clock& clock, Random& chance, milliseconds session_timeout,
            Path path);
 
     /// `owner` is the process that has this client.
@@ -34,7 +34,7 @@ class Client {
 
     Ensemble& ensemble_;
     Clock& clock_;
-    Chance& chance_;
+    Random& chance_;
     milliseconds timeout_;
     Path path_;
     std::optional<std::size_t> member_;

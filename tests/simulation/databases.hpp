@@ -3,7 +3,7 @@
 #include <array>
 #include <optional>
 
-#include "cluster/database_state.hpp"
+#include "cluster/metadata/database_state.hpp"
 #include "simulation/clock.hpp"
 
 namespace druidwatch::simulation {

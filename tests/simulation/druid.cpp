@@ -15,7 +15,7 @@ constexpr milliseconds overlord_tries_for = 3s;
 
 }  // namespace
 
-Druid::Druid(Ensemble& ensemble, const Databases& databases, Clock& clock, Chance& chance,
+Druid::Druid(Ensemble& ensemble, const Databases& databases, Clock& clock, Random& chance,
              milliseconds session_timeout)
     : ensemble_(ensemble),
       databases_(databases),

@@ -48,7 +48,7 @@ struct Broker : Process {
 /// once, and joins the latch again 1.6 to 5 s after it is connected (measured).
 class Druid {
   public:
-    Druid(Ensemble& ensemble, const Databases& databases, Clock& clock, Chance& chance,
+    Druid(Ensemble& ensemble, const Databases& databases, Clock& clock, Random& chance,
           milliseconds session_timeout);
 
     void step(Time now);
@@ -101,7 +101,7 @@ class Druid {
     Ensemble& ensemble_;
     const Databases& databases_;
     Clock& clock_;
-    Chance& chance_;
+    Random& chance_;
     std::vector<Master> masters_;
     std::vector<Broker> brokers_;
     Process router_;

@@ -14,7 +14,7 @@ bool hear_each_other(const Server& one, const Server& other) {
 
 }  // namespace
 
-Ensemble::Ensemble(std::size_t members, Clock& clock, Chance& chance)
+Ensemble::Ensemble(std::size_t members, Clock& clock, Random& chance)
     : clock_(clock), chance_(chance), members_(members) {
     for (std::size_t i = 0; i < members; ++i)
         members_[i].server.name = "zk" + std::to_string(i + 1);

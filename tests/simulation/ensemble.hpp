@@ -25,7 +25,7 @@ class Ensemble {
         bool gets_writes = false;             ///< its log grows
     };
 
-    Ensemble(std::size_t members, Clock& clock, Chance& chance);
+    Ensemble(std::size_t members, Clock& clock, Random& chance);
 
     void step(Time now);
 
@@ -66,7 +66,7 @@ class Ensemble {
     void expire_sessions();
 
     Clock& clock_;
-    Chance& chance_;
+    Random& chance_;
     std::vector<Member> members_;
     std::vector<Session> sessions_;
     std::optional<Time> elected_at_;  ///< when the election that runs now will be over

@@ -7,7 +7,7 @@
 
 #include "alerting/lifecycle.hpp"
 #include "invariants/verdict.hpp"
-#include "probes/slow_question_limit.hpp"
+#include "probes/blocking_request_policy.hpp"
 #include "support/scene.hpp"
 
 namespace druidwatch::simulation {
@@ -590,7 +590,7 @@ void Expectations::find_what_is_wrong(Time now, bool has_just_restarted) {
     for (auto& one : all_) {
         if (!one.expectation.is_wrong()) {
             one.wrong_since.reset();
-            one.was_told = false;
+            one.was_reported = false;
             continue;
         }
         if (!one.wrong_since) {
@@ -671,13 +671,13 @@ std::vector<std::string> Expectations::missed_alerts(Time now) {
                                std::ranges::none_of(deadline->needs, [&](const Server* server) {
                                    return never_heard_.contains(server);
                                });
-        constexpr auto pause = probes::SlowQuestionLimit::longest_pause;
+        constexpr auto pause = probes::BlockingRequestPolicy::longest_pause;
         const bool may_pause =
             deadline->needs_slow_question && druid_silent_at_ > *one.wrong_since - pause;
         const auto within = deadline->within + (may_pause ? pause : 0ms);
         const bool is_due = can_prove && now - *one.wrong_since > within;
-        if (!is_due || one.was_told || firing_.contains(one.expectation.alert)) continue;
-        one.was_told = true;
+        if (!is_due || one.was_reported || firing_.contains(one.expectation.alert)) continue;
+        one.was_reported = true;
         missed.push_back(
             fmt::format("missed: {} should fire after {}", one.expectation.alert, human(within)));
     }

@@ -73,7 +73,7 @@ class Expectations {
         std::optional<Time> wrong_since{};  ///< the deadline counts from here
         /// Oldest first. If one began during `blind_`, it begins with that period.
         std::vector<Period> wrong_times{};
-        bool was_told = false;
+        bool was_reported = false;
 
         bool was_wrong_since(Time time) const {
             return !wrong_times.empty() && wrong_times.back().to >= time;

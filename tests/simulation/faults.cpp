@@ -148,7 +148,7 @@ Fault agent_starved() {
             .end = [](World& world, Time) { world.is_agent_starved = false; }};
 }
 
-Fault draw(Chance& chance, Cuts cuts) {
+Fault draw(Random& chance, Cuts cuts) {
     const auto& any = chance.any_of<std::string>(every_server);
     switch (chance.below(25)) {
         case 0:
@@ -191,7 +191,7 @@ Fault draw(Chance& chance, Cuts cuts) {
     }
 }
 
-milliseconds draw_duration(Chance& chance) {
+milliseconds draw_duration(Random& chance) {
     // Each long duration comes once for four times that a usual one comes.
     constexpr auto weight = 4 * std::size(usual_durations) + std::size(long_durations);
     const bool is_long = chance.below(weight) < std::size(long_durations);
@@ -214,7 +214,7 @@ Fault at(Time begins, milliseconds duration, Fault fault) {
 /// Faults that belong together and follow each other. One in eight times it is a rolling restart, a
 /// process that crashes again and again, or one that stands still again and again, as a JVM with
 /// too little memory does. Otherwise it is a single fault.
-std::vector<Fault> draw_series(Time begins, Chance& chance, Cuts cuts) {
+std::vector<Fault> draw_series(Time begins, Random& chance, Cuts cuts) {
     std::vector<Fault> series;
     const auto pause = chance.between(10s, 40s);
     switch (chance.below(24)) {
@@ -244,7 +244,7 @@ std::vector<Fault> draw_series(Time begins, Chance& chance, Cuts cuts) {
 
 /// Adds faults that begin at `begins`, unless one of their servers is still concerned by another
 /// one.
-void add_faults(std::vector<Fault>& faults, Time begins, Chance& chance, Cuts cuts) {
+void add_faults(std::vector<Fault>& faults, Time begins, Random& chance, Cuts cuts) {
     /// From the end of a fault until the server is as before: it starts, joins, and is asked.
     constexpr milliseconds recovery = 20s;
     const auto series = draw_series(begins, chance, cuts);
@@ -258,7 +258,7 @@ void add_faults(std::vector<Fault>& faults, Time begins, Chance& chance, Cuts cu
 
 }  // namespace
 
-std::vector<Fault> draw_story(Chance& chance, Cuts cuts) {
+std::vector<Fault> draw_story(Random& chance, Cuts cuts) {
     std::vector<Fault> faults;
     auto at = chance.between(15s, 60s);
     const auto count = 1 + chance.below(4);
@@ -269,7 +269,7 @@ std::vector<Fault> draw_story(Chance& chance, Cuts cuts) {
     return faults;
 }
 
-std::vector<Fault> draw_hour(Chance& chance) {
+std::vector<Fault> draw_hour(Random& chance) {
     std::vector<Fault> faults;
     auto at = chance.between(1min, 5min);
     while (at < 30min) {

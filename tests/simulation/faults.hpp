@@ -28,10 +28,10 @@ enum class Cuts {
 };
 
 /// Draws one to four faults. They begin after a short calm, one soon after the other.
-std::vector<Fault> draw_story(Chance& chance, Cuts cuts);
+std::vector<Fault> draw_story(Random& chance, Cuts cuts);
 
 /// Draws the faults of the first half of an hour. Some come alone, some while another still lasts.
 /// In the second half, all alerts end.
-std::vector<Fault> draw_hour(Chance& chance);
+std::vector<Fault> draw_hour(Random& chance);
 
 }  // namespace druidwatch::simulation

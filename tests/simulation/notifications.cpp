@@ -80,14 +80,15 @@ std::vector<std::string> Notifications::step(const std::vector<Alert>& alerts, T
             groups_.try_emplace(name, Group{.next_flush = now + first_sent_after}).first->second;
         if (now < group.next_flush) continue;
         group.next_flush = now + next_sent_after;
-        std::set<std::string> told;
+        std::set<std::string> reported;
         for (const auto* alert : members) {
             if (is_inhibited(*alert, alerts, start_ + now)) continue;
-            told.insert(fmt::format("{} {} {}", alert->key.tier, alert->key.name, alert->key.node));
+            reported.insert(
+                fmt::format("{} {} {}", alert->key.tier, alert->key.name, alert->key.node));
         }
-        if (!std::ranges::includes(group.told, told))
-            sent.push_back(fmt::format("{}", fmt::join(told, ", ")));
-        group.told = std::move(told);
+        if (!std::ranges::includes(group.reported, reported))
+            sent.push_back(fmt::format("{}", fmt::join(reported, ", ")));
+        group.reported = std::move(reported);
     }
     return sent;
 }

@@ -28,7 +28,7 @@ class Notifications {
   private:
     struct Group {
         Time next_flush{0};
-        std::set<std::string> told;  ///< the alerts of the last notification
+        std::set<std::string> reported;  ///< the alerts of the last notification
     };
 
     WallTime start_;

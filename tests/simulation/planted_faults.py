@@ -30,15 +30,15 @@ class Fault:
 
 FAULTS = {
     "a lost quorum counts from a member's earlier restart": Fault(
-        "agent/invariants/ensemble.cpp", "!since || failing->mono > since->mono", "!since || failing->mono < since->mono"),
+        "agent/invariants/zookeeper/ensemble.cpp", "!since || failing->mono > since->mono", "!since || failing->mono < since->mono"),
     "a frozen leader is blamed for its work": Fault(
-        "agent/invariants/role_work.cpp", "answers.term() & undisturbed", "cluster::Epoch()"),
+        "agent/invariants/masters/role_work.cpp", "answers.term() & undisturbed", "cluster::Epoch()"),
     "while ZooKeeper can't write, a restarted master holds the latch": Fault(
-        "agent/invariants/role_work.cpp", "!assess(*view.zookeeper, now).proven", "false"),
+        "agent/invariants/masters/role_work.cpp", "!assess(*view.zookeeper, now).proven", "false"),
     "a process that only the agent can't reach is down": Fault(
-        "agent/invariants/life.cpp", "announced(view, process, now) == false ? Life::down : Life::unclear", "Life::down"),
+        "agent/invariants/liveness.cpp", "announced(view, process, now) == false ? Liveness::down : Liveness::unclear", "Liveness::down"),
     "a lost host pages for its database after the consequences": Fault(
-        "agent/watch/known_cluster.cpp", "invariants::proof_of_lost_host(view_, node.node, now)", "std::optional<cluster::Evidence>{}"),
+        "agent/watch/cluster_state.cpp", "invariants::proof_of_lost_host(view_, node.node, now)", "std::optional<cluster::Evidence>{}"),
 }
 
 

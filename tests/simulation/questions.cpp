@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "probes/slow_gate.hpp"
+#include "probes/blocking_request_limiter.hpp"
 
 namespace druidwatch::simulation {
 namespace {
@@ -53,10 +53,10 @@ void Question::ask(Instant now) {
     plan();
 }
 
-void SlowGate::step(Instant now) {
+void BlockingRequestLimiter::step(Instant now) {
     if (!open) return;
-    const bool is_over =
-        open->question->is_answered() || now.mono - open->asked.mono >= probes::SlowGate::patience;
+    const bool is_over = open->question->is_answered() ||
+                         now.mono - open->asked.mono >= probes::BlockingRequestLimiter::patience;
     if (!is_over) return;
     limit.settled();
     open.reset();
@@ -64,8 +64,8 @@ void SlowGate::step(Instant now) {
 
 void SlowRound::ask_parts(Instant now) {
     if (!runs_) {
-        const bool looks_again =
-            turned_away_ && now.mono - turned_away_->mono >= probes::SlowGate::look_every;
+        const bool looks_again = turned_away_ && now.mono - turned_away_->mono >=
+                                                     probes::BlockingRequestLimiter::look_every;
         if (looks_again) turned_away_ = now;
         const bool may_try_again = looks_again && may_ask(now);
         const bool is_due = std::exchange(is_due_now_, false) || now.mono >= cadence_.due();

@@ -7,9 +7,9 @@
 
 #include "base/result.hpp"
 #include "cluster/observation.hpp"
+#include "probes/blocking_request_policy.hpp"
 #include "probes/cadence.hpp"
 #include "probes/probe.hpp"
-#include "probes/slow_question_limit.hpp"
 
 namespace druidwatch::simulation {
 
@@ -90,14 +90,14 @@ class Question {
     cluster::Trigger trigger_ = cluster::Trigger::poll;
 };
 
-/// Lets only one slow question to a node run at a time, as `probes::SlowGate` does.
-struct SlowGate {
+/// Lets only one slow question to a node run at a time, as `probes::BlockingRequestLimiter` does.
+struct BlockingRequestLimiter {
     struct Open {
         const Exchange* question;
         Instant asked;
     };
 
-    probes::SlowQuestionLimit limit;
+    probes::BlockingRequestPolicy limit;
     std::optional<Open> open{};  ///< a question that the agent gave up, and the node did not
 
     void step(Instant now);
@@ -112,7 +112,7 @@ class SlowRound {
     };
 
     /// `quorum`: whether ZooKeeper has one, as far as the agent knows.
-    SlowRound(Tier tier, probes::Cadence cadence, SlowGate& gate,
+    SlowRound(Tier tier, probes::Cadence cadence, BlockingRequestLimiter& gate,
               std::function<bool(Instant)> quorum, std::vector<Part> parts)
         : tier_(tier),
           cadence_(cadence),
@@ -138,7 +138,7 @@ class SlowRound {
 
     Tier tier_;
     probes::Cadence cadence_;
-    SlowGate& gate_;
+    BlockingRequestLimiter& gate_;
     std::function<bool(Instant)> quorum_;
     std::vector<Part> parts_;
     std::size_t first_ = 0;  ///< another part begins each round, because it may close the gate

@@ -64,7 +64,7 @@ Recorded::Recorded(const config::Cluster& cluster, const config::Global& global,
                     config::Config{.global = global, .clusters = {cluster}})},
       text_(writer_.begin_file(snapshot_)) {}
 
-void Recorded::look(const watch::KnownCluster& known, Instant now) {
+void Recorded::look(const watch::ClusterState& known, Instant now) {
     snapshot_.taken = now;
     writer_.add(std::exchange(inputs, {}));
     if (++looks_ % 10s == 0s) text_ += writer_.take_frame(snapshot_.taken);

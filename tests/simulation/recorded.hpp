@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "recording/frame_writer.hpp"
-#include "watch/known_cluster.hpp"
+#include "watch/cluster_state.hpp"
 
 namespace druidwatch::simulation {
 
@@ -36,7 +36,7 @@ class Recorded {
     watch::InputEvents inputs;  ///< the agent appends to them
 
     /// Call it at least each second.
-    void look(const watch::KnownCluster& known, Instant now);
+    void look(const watch::ClusterState& known, Instant now);
 
     /// Replays what was recorded. Returns each alert that fired only here or only there.
     std::vector<std::string> differences();

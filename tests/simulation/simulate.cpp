@@ -18,7 +18,7 @@ namespace options = boost::program_options;
 using namespace druidwatch;
 using namespace druidwatch::simulation;
 
-constexpr std::size_t stories_told = 20;
+constexpr std::size_t stories_reported = 20;
 
 void tell(const Report& report) {
     for (const auto& line : report.story) std::cout << line << '\n';
@@ -37,12 +37,12 @@ void play(std::uint64_t first, std::uint64_t count, unsigned jobs, Sum& sum) {
             const auto report = simulate(seed);
             sum.played += report.played.count();
             if (report.mistakes.empty()) continue;
-            const bool is_told = ++sum.failed <= stories_told;
+            const bool is_reported = ++sum.failed <= stories_reported;
             const std::lock_guard lock(output);
             for (const auto& mistake : report.mistakes) {
                 std::cout << fmt::format("seed {}: {}\n", seed, mistake);
             }
-            if (is_told) tell(report);
+            if (is_reported) tell(report);
             std::cout << std::flush;
         }
     };

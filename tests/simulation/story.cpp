@@ -155,7 +155,7 @@ class Story {
         complain(expectations_.missed_alerts(now_));
         if (!is_healed_for(alerts_end_within)) return;
         for (auto& left : expectations_.left_alerts()) {
-            if (told_left_.insert(left).second) complain({left});
+            if (reported_left_.insert(left).second) complain({left});
         }
     }
 
@@ -232,7 +232,7 @@ class Story {
     }
 
     Clock clock_;
-    Chance chance_;
+    Random chance_;
     bool srvr_only_;
     World world_;
     Agent agent_;
@@ -247,7 +247,7 @@ class Story {
     std::optional<Time> last_end_;
     Time now_{0};
     std::set<std::string> firing_;
-    std::set<std::string> told_left_;
+    std::set<std::string> reported_left_;
     Notifications notifications_{start.wall};
     std::string notified_;  ///< the last notification about warnings
     std::string page_;      ///< the first alert that paged somebody

@@ -23,7 +23,7 @@ milliseconds time_to_start(const Server& server) {
 
 }  // namespace
 
-World::World(Clock& its_clock, Chance& chance, milliseconds timeout)
+World::World(Clock& its_clock, Random& chance, milliseconds timeout)
     : clock(its_clock),
       ensemble(3, clock, chance),
       databases(clock),

@@ -10,7 +10,7 @@ namespace druidwatch::simulation {
 /// A whole cluster, as `test::small_cluster()` describes it.
 class World {
   public:
-    World(Clock& clock, Chance& chance, milliseconds session_timeout);
+    World(Clock& clock, Random& chance, milliseconds session_timeout);
     World(const World&) = delete;
     World& operator=(const World&) = delete;
 

@@ -4,12 +4,13 @@
 
 #include <fmt/format.h>
 
-#include "cli/told/agent_view.hpp"
+#include "cli/api_client/agent_view.hpp"
 
 // Answers of an agent's API, as JSON, and the view that the commands read from them.
 namespace druidwatch::test {
 
-inline constexpr WallTime told_at{std::chrono::sys_days{std::chrono::year{2026} / 11 / 24} + 3h};
+inline constexpr WallTime reported_at{std::chrono::sys_days{std::chrono::year{2026} / 11 / 24} +
+                                      3h};
 
 inline std::string clusters_answer(std::string_view stands = "true") {
     return fmt::format(R"({{"agent": "watch1:19105", "version": "0.1.0",

@@ -114,14 +114,14 @@ class Scene {
   private:
     std::size_t index_of(const std::string& member) const;
     cluster::ZooKeeperMember& member(const std::string& name);
-    cluster::Track<cluster::QueryResult>& query_through(const std::string& name);
+    cluster::ObservationHistory<cluster::QueryResult>& query_through(const std::string& name);
     void pings_again();
     void druid_again();
     /// The same answer, at the current time.
     template <class T>
     cluster::Observation<T> renewed(const cluster::Observation<T>& before) const;
     template <class T>
-    void renew(cluster::Track<T>& track) const;
+    void renew(cluster::ObservationHistory<T>& track) const;
 
     Instant start_;
     Instant now_;
@@ -151,7 +151,7 @@ cluster::Observation<T> Scene::renewed(const cluster::Observation<T>& before) co
 }
 
 template <class T>
-void Scene::renew(cluster::Track<T>& track) const {
+void Scene::renew(cluster::ObservationHistory<T>& track) const {
     if (const auto* newest = track.newest()) track.record(renewed(*newest));
 }
 

@@ -72,12 +72,12 @@ Scene& Scene::fails_query(const std::string& name, Reason reason) {
 }
 
 Scene& Scene::passes_balancer() {
-    view_.druid->balancers.front().record_passage(answer(true));
+    view_.druid->balancers.front().record_request(answer(true));
     return *this;
 }
 
 Scene& Scene::fails_balancer(Reason reason) {
-    view_.druid->balancers.front().record_passage(failure<bool>("lb", reason));
+    view_.druid->balancers.front().record_request(failure<bool>("lb", reason));
     return *this;
 }
 
@@ -137,11 +137,11 @@ Scene& Scene::sees_servers(std::vector<std::string> historicals) {
 }
 
 Scene& Scene::answers_through_balancer(const std::string& name) {
-    view_.druid->balancers.front().record_answerer(answer(AnsweredBy{node(name)}));
+    view_.druid->balancers.front().record_backend(answer(AnsweredBy{node(name)}));
     return *this;
 }
 
-Track<QueryResult>& Scene::query_through(const std::string& name) {
+ObservationHistory<QueryResult>& Scene::query_through(const std::string& name) {
     return name == "lb" ? view_.druid->balancers.front().query : router(name).query;
 }
 
@@ -206,7 +206,7 @@ void Scene::druid_again() {
         renew(one.settings);
     }
     for (auto& one : view_.druid->balancers) {
-        if (const auto* newest = one.ready.newest()) one.record_passage(renewed(*newest));
+        if (const auto* newest = one.ready.newest()) one.record_request(renewed(*newest));
         renew(one.query);
     }
     for (auto& one : view_.druid->routers) {

@@ -49,7 +49,7 @@ void quorum_goes(Scene& scene, seconds at) {
 }
 
 template <class T>
-void fall_silent(cluster::Track<T>& track, const Scene& scene) {
+void fall_silent(cluster::ObservationHistory<T>& track, const Scene& scene) {
     const Failure silence{Reason::timed_out, "question", "", "timed_out"};
     track.record({.asked = scene.instant(),
                   .answered = scene.instant(),
@@ -136,11 +136,11 @@ watch::ClusterCounters counted() {
 }  // namespace
 
 Story& Story::until(seconds at) {
-    while (told_ < at) {
-        ++told_;
-        plot_(scene_.at(told_), told_);
+    while (reported_ < at) {
+        ++reported_;
+        plot_(scene_.at(reported_), reported_);
         const auto verdicts = alerting::judge(scene_.view(), scene_.now());
-        lifecycle_.step(alerting::make_judgements(scene_.view().name, verdicts, {}),
+        lifecycle_.step(alerting::make_alert_inputs(scene_.view().name, verdicts, {}),
                         scene_.instant());
     }
     return *this;

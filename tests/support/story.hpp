@@ -13,7 +13,7 @@
 
 namespace druidwatch::test {
 
-/// Makes snapshots as the conductor publishes them, without servers. It lets a scene go on second
+/// Makes snapshots as the agent publishes them, without servers. It lets a scene go on second
 /// by second, judges it by the catalog, and gives the verdicts to the lifecycle of alerts.
 class Story {
   public:
@@ -40,7 +40,7 @@ class Story {
     std::vector<std::string> healthy_;
     std::vector<config::Maintenance> maintenance_;
     alerting::Lifecycle lifecycle_;
-    seconds told_{-1};
+    seconds reported_{-1};
 };
 
 /// Returns the story with this name: "healthy", "two-leaders", "quorum-lost", "unreachable",

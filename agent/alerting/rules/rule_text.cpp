@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "alerting/alertmanager_payload.hpp"
+#include "alerting/delivery/alertmanager_payload.hpp"
 #include "config/values.hpp"
 #include "invariants/catalog.hpp"
 

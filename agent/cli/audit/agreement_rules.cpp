@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "cli/audit/rules.hpp"
-#include "cluster/connect_string.hpp"
-#include "invariants/witness.hpp"
+#include "cluster/zookeeper/connect_string.hpp"
+#include "invariants/evidence_lines.hpp"
 
 // The rules about what all processes must have in common.
 
@@ -21,12 +21,12 @@ using invariants::said;
 /// What each process says about one property.
 struct Said {
     std::map<std::string, std::vector<std::string>> by_value;  ///< the processes, by what they say
-    std::vector<std::string> untold;
+    std::vector<std::string> unreported;
     EvidenceList evidence;
 
     void add(const std::string& node, const std::string& value, cluster::Evidence line) {
         if (value.empty()) {
-            untold.push_back(node);
+            unreported.push_back(node);
         } else {
             by_value[value].push_back(node);
         }
@@ -46,8 +46,8 @@ Outcome agree(Said all, std::string_view what) {
     if (all.by_value.empty()) {
         return unknown(fmt::format("No process reports its {}.", what), std::move(all.evidence));
     }
-    if (!all.untold.empty()) {
-        return unknown(fmt::format("{} does not report its {}.", enumerate(all.untold), what),
+    if (!all.unreported.empty()) {
+        return unknown(fmt::format("{} does not report its {}.", enumerate(all.unreported), what),
                        std::move(all.evidence));
     }
     return kept(
@@ -65,8 +65,8 @@ Said time_zones(const AuditInput& input) {
 }
 
 /// The ZooKeeper of a process as text: its members in a fixed order, and the base path.
-std::string zookeeper_of(const DruidProperties& told) {
-    return fmt::format("{} at {}", cluster::hosts_in_order(told.zookeeper), told.base_path);
+std::string zookeeper_of(const DruidProperties& reported) {
+    return fmt::format("{} at {}", cluster::hosts_in_order(reported.zookeeper), reported.base_path);
 }
 
 /// Checks that all processes use one ZooKeeper. A process that is announced in the watched
@@ -122,17 +122,18 @@ Outcome time_zone_is_utc(const AuditInput& input) {
         return broken(fmt::format("{} runs in another time zone.", enumerate(others)),
                       std::move(all.evidence));
     }
-    auto told = agree(std::move(all), "time zone");
+    auto reported = agree(std::move(all), "time zone");
     // Several names of UTC are one time zone here.
-    return told.compliance == Compliance::unknown ? std::move(told)
-                                                  : kept("It is UTC.", std::move(told.evidence));
+    return reported.compliance == Compliance::unknown
+               ? std::move(reported)
+               : kept("It is UTC.", std::move(reported.evidence));
 }
 
 Outcome one_version(const AuditInput& input) {
     Said all;
     for (const auto& [process, version, properties] : input.answers.processes) {
-        const auto told = version.answer ? *version.answer : std::string{};
-        all.add(process.node, told, said(process.node, version, "version " + told));
+        const auto reported = version.answer ? *version.answer : std::string{};
+        all.add(process.node, reported, said(process.node, version, "version " + reported));
     }
     return agree(std::move(all), "version");
 }

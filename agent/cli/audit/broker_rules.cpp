@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "cli/audit/rules.hpp"
-#include "invariants/balancer.hpp"
-#include "invariants/broker.hpp"
-#include "invariants/witness.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/queries/balancer.hpp"
+#include "invariants/queries/broker.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {
@@ -19,7 +19,7 @@ bool has_brokers(const AuditInput& input) {
     return input.druid() && !input.druid()->brokers.empty();
 }
 
-EvidenceList words_of_brokers(const AuditInput& input) {
+EvidenceList describe_brokers(const AuditInput& input) {
     EvidenceList evidence;
     for (const auto& broker : input.druid()->brokers) {
         invariants::add_evidence(evidence, broker.node, broker.ready, [](bool ready) {
@@ -57,9 +57,10 @@ Reached through(const BalancerAnswers& balancer, const std::list<cluster::Broker
         reached.evidence.push_back(
             invariants::said(balancer.node, seen, "reaches " + seen.answer->broker));
     }
-    const Names answerers(reached.by.begin(), reached.by.end());
+    const Names recent_backends(reached.by.begin(), reached.by.end());
     for (const auto& broker : brokers) {
-        if (!has_answered(broker, answerers) && may_be_behind(broker, brokers, answerers)) {
+        if (!has_answered(broker, recent_backends) &&
+            may_be_behind(broker, brokers, recent_backends)) {
             reached.left_out.push_back(broker.node);
         }
     }
@@ -72,7 +73,7 @@ Outcome several_brokers(const AuditInput& input) {
     if (!has_brokers(input)) return no_broker_known();
     return by_catalog(input, {{Tier::broker, "NoneServing"}, {Tier::broker, "NoRedundancy"}},
                       kept(fmt::format("There are {} of them.", input.druid()->brokers.size()),
-                           words_of_brokers(input)));
+                           describe_brokers(input)));
 }
 
 Outcome every_broker_answers(const AuditInput& input) {
@@ -83,7 +84,7 @@ Outcome every_broker_answers(const AuditInput& input) {
     return by_catalog(
         input,
         {{Tier::broker, "NodeDown"}, {Tier::broker, "NotReady"}, {Tier::broker, "QueryFails"}},
-        kept(text, words_of_brokers(input)));
+        kept(text, describe_brokers(input)));
 }
 
 Outcome balancer_in_front(const AuditInput& input) {
@@ -104,10 +105,10 @@ Outcome balancer_reaches_all(const AuditInput& input) {
     if (!has_brokers(input)) return no_broker_known();
     if (input.answers.balancers.empty()) return unknown("No load balancer is configured.");
     Outcome outcome = kept("Every Broker answered requests through the load balancer.", {});
-    Names answerers;
+    Names recent_backends;
     for (const auto& balancer : input.answers.balancers) {
         auto reached = through(balancer, input.druid()->brokers);
-        std::ranges::copy(reached.by, std::back_inserter(answerers));
+        std::ranges::copy(reached.by, std::back_inserter(recent_backends));
         std::ranges::move(reached.evidence, std::back_inserter(outcome.evidence));
         if (reached.left_out.empty() || outcome.compliance == Compliance::broken) continue;
         outcome.text =
@@ -125,7 +126,7 @@ Outcome balancer_reaches_all(const AuditInput& input) {
     }
     std::vector<std::string> without_balancer;
     for (const auto& broker : input.druid()->brokers) {
-        if (!has_answered(broker, answerers)) without_balancer.push_back(broker.node);
+        if (!has_answered(broker, recent_backends)) without_balancer.push_back(broker.node);
     }
     if (outcome.compliance == Compliance::kept && !without_balancer.empty()) {
         return unknown(fmt::format("No load balancer in the configuration leads to {}.",

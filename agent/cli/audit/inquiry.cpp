@@ -6,9 +6,9 @@
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/balancer.hpp"
 #include "cluster/druid/properties.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 #include "probes/http_exchange.hpp"
-#include "watch/credentials.hpp"
+#include "watch/reload/credentials.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <boost/json.hpp>
 
-#include "exporters/web/json_parts.hpp"
+#include "exporters/web/api/json_parts.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "cli/audit/rules.hpp"
-#include "cluster/connect_uri.hpp"
-#include "invariants/role_words.hpp"
-#include "invariants/witness.hpp"
+#include "cluster/metadata/connect_uri.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/masters/role_evidence.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {
@@ -28,9 +28,9 @@ Outcome nobody_known(Role role) {
 }
 
 /// Names the database and its tables, without the rest of the URI.
-std::string store_of(const cluster::DruidProperties& told) {
-    return fmt::format("{} {}, tables {}", told.storage_type,
-                       cluster::database_of(told.connect_uri), told.tables_base);
+std::string store_of(const cluster::DruidProperties& reported) {
+    return fmt::format("{} {}, tables {}", reported.storage_type,
+                       cluster::database_of(reported.connect_uri), reported.tables_base);
 }
 
 std::string_view words_of(const cluster::LeaderRequest& request) {
@@ -60,14 +60,14 @@ Outcome several_masters(const AuditInput& input, Role role) {
 
 Outcome one_store_of_masters(const AuditInput& input) {
     std::set<std::string> stores;
-    std::vector<std::string> untold;
+    std::vector<std::string> unreported;
     cluster::EvidenceList evidence;
     for (const auto& [process, version, properties] : input.answers.processes) {
         if (!process.is_master()) continue;
         const auto store = properties.answer ? store_of(*properties.answer) : std::string{};
         evidence.push_back(invariants::said(process.node, properties, store));
         if (store.empty()) {
-            untold.push_back(process.node);
+            unreported.push_back(process.node);
         } else {
             stores.insert(store);
         }
@@ -77,10 +77,10 @@ Outcome one_store_of_masters(const AuditInput& input) {
             "Masters use different metadata stores, so they belong to different clusters.",
             std::move(evidence));
     }
-    if (!untold.empty() || stores.empty()) {
+    if (!unreported.empty() || stores.empty()) {
         return unknown(stores.empty() ? "No master reports its metadata store."
                                       : fmt::format("{} does not report its metadata store.",
-                                                    invariants::enumerate(untold)),
+                                                    invariants::enumerate(unreported)),
                        std::move(evidence));
     }
     return kept(fmt::format("All use {}.", *stores.begin()), std::move(evidence));
@@ -108,7 +108,7 @@ Outcome one_active(const AuditInput& input, Role role) {
 
 Outcome others_redirect(const AuditInput& input, Role role) {
     cluster::EvidenceList evidence;
-    std::vector<std::string> untold;
+    std::vector<std::string> unreported;
     int others = 0;
     for (const auto* master : masters_of(input, role)) {
         const auto* leads = master->role(role)->leads.current(input.now);
@@ -116,7 +116,7 @@ Outcome others_redirect(const AuditInput& input, Role role) {
         ++others;
         const auto* request = master->role(role)->request.current(input.now);
         if (!request || request->fate != cluster::LeaderRequest::Fate::redirected) {
-            untold.push_back(master->node);
+            unreported.push_back(master->node);
         }
         invariants::add_evidence(
             evidence, master->node, master->role(role)->request,
@@ -127,10 +127,10 @@ Outcome others_redirect(const AuditInput& input, Role role) {
                        std::move(evidence));
     }
     auto outcome =
-        untold.empty()
+        unreported.empty()
             ? kept("Requests for the active one are redirected to it.", std::move(evidence))
             : unknown(fmt::format("It is not known whether {} redirects requests.",
-                                  invariants::enumerate(untold)),
+                                  invariants::enumerate(unreported)),
                       std::move(evidence));
     return by_catalog(input, {{tier_of(role), "RedirectBroken"}}, std::move(outcome));
 }

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include "cli/audit/rules.hpp"
-#include "invariants/database_nodes.hpp"
-#include "invariants/witness.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/metadata/database_nodes.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include "cli/audit/rules.hpp"
-#include "invariants/role_words.hpp"
-#include "invariants/witness.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/masters/role_evidence.hpp"
 
 namespace druidwatch::cli::auditing {
 
@@ -13,7 +13,7 @@ bool has_routers(const AuditInput& input) {
 Outcome routers_forward(const AuditInput& input) {
     cluster::EvidenceList evidence;
     std::vector<std::string> closed;
-    std::vector<std::string> untold;
+    std::vector<std::string> unreported;
     for (const auto& router : input.druid()->routers) {
         bool tells = true;
         bool refuses = false;
@@ -30,7 +30,7 @@ Outcome routers_forward(const AuditInput& input) {
         if (refuses) {
             closed.push_back(router.node);
         } else if (!tells) {
-            untold.push_back(router.node);
+            unreported.push_back(router.node);
         }
     }
     if (!closed.empty()) {
@@ -38,10 +38,10 @@ Outcome routers_forward(const AuditInput& input) {
             fmt::format("{} forwards no requests to masters.", invariants::enumerate(closed)),
             std::move(evidence));
     }
-    auto outcome = untold.empty()
+    auto outcome = unreported.empty()
                        ? kept("Every Router forwards requests to both.", std::move(evidence))
                        : unknown(fmt::format("It is not known whether {} forwards requests.",
-                                             invariants::enumerate(untold)),
+                                             invariants::enumerate(unreported)),
                                  std::move(evidence));
     return by_catalog(input, {{Tier::router, "NodeDown"}, {Tier::router, "NoLeaderRoute"}},
                       std::move(outcome));

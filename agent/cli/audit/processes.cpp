@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cluster/discovery.hpp"
+#include "cluster/discovery/discovery.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {

@@ -1,10 +1,10 @@
 #include <fmt/format.h>
 
 #include "cli/audit/rules.hpp"
-#include "cluster/memberships.hpp"
-#include "invariants/ensemble.hpp"
-#include "invariants/witness.hpp"
-#include "invariants/zookeeper_words.hpp"
+#include "cluster/zookeeper/memberships.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
+#include "invariants/zookeeper/zookeeper_evidence.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {
@@ -16,7 +16,7 @@ constexpr std::string_view none_watched =
 
 /// Whether ZooKeeper itself tells how many members vote. The number of configured members does not
 /// prove it.
-bool size_is_told(const cluster::ZooKeeperView& view, Monotonic now) {
+bool size_is_reported(const cluster::ZooKeeperView& view, Monotonic now) {
     if (compare_memberships(view, now).of_the_ensemble) return true;
     return std::ranges::any_of(view.members, [now](const auto& member) {
         const auto* state = member.state.current(now);
@@ -29,8 +29,8 @@ bool size_is_told(const cluster::ZooKeeperView& view, Monotonic now) {
 bool druid_uses_zookeeper(const AuditInput& input) {
     if (input.view().zookeeper) return true;
     return std::ranges::none_of(input.answers.processes, [](const auto& one) {
-        const auto& told = one.properties.answer;
-        return told && !told->discovery.empty() && told->discovery != "curator";
+        const auto& reported = one.properties.answer;
+        return reported && !reported->discovery.empty() && reported->discovery != "curator";
     });
 }
 
@@ -39,7 +39,7 @@ Outcome ensemble_of_three_or_five(const AuditInput& input) {
     if (!view) return unknown(std::string(none_watched));
     cluster::EvidenceList evidence;
     for (const auto& member : view->members) zookeeper::add_membership(evidence, member);
-    if (!size_is_told(*view, input.now)) {
+    if (!size_is_reported(*view, input.now)) {
         return unknown("No member reports the number of voters.", std::move(evidence));
     }
     const auto ensemble = invariants::assess(*view, input.now);

@@ -6,7 +6,7 @@
 
 #include "base/endpoint.hpp"
 #include "cluster/druid/process.hpp"
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 
 namespace druidwatch::cli::discovering {
 

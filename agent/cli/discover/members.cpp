@@ -43,17 +43,17 @@ std::vector<Endpoint> by_usual_port(const cluster::Membership& membership, const
 
 }  // namespace
 
-Endpoint as_seen_from_here(Endpoint told, const std::string& teller) {
+Endpoint as_seen_from_here(Endpoint reported, const std::string& teller) {
     const auto at = parse_endpoint(teller);
-    if (at && is_loopback(told.host)) told.host = at->host;
-    return told;
+    if (at && is_loopback(reported.host)) reported.host = at->host;
+    return reported;
 }
 
 Members members_of(const Found& found) {
-    const bool told = found.membership && !found.membership->servers.empty();
-    const std::size_t voters = told ? found.membership->servers.size() : 0;
+    const bool reported = found.membership && !found.membership->servers.empty();
+    const std::size_t voters = reported ? found.membership->servers.size() : 0;
     const auto& asked = found.asked_members;
-    if (told && !asked.empty()) {
+    if (reported && !asked.empty()) {
         auto members = by_client_address(*found.membership, asked.front());
         if (!members.empty()) return {std::move(members), to_string(asked.front()), voters};
     }
@@ -68,7 +68,7 @@ Members members_of(const Found& found) {
             }
         }
     }
-    if (told && !asked.empty()) {
+    if (reported && !asked.empty()) {
         auto members = by_usual_port(*found.membership, asked.front());
         if (members.size() > 1) {
             return {std::move(members),

@@ -17,6 +17,6 @@ Members members_of(const Found& found);
 
 /// Replaces localhost by the host of `teller` (host:port): what a process calls localhost is its
 /// own host.
-Endpoint as_seen_from_here(Endpoint told, const std::string& teller);
+Endpoint as_seen_from_here(Endpoint reported, const std::string& teller);
 
 }  // namespace druidwatch::cli::discovering

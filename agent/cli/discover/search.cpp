@@ -6,7 +6,7 @@
 
 #include "cli/discover/members.hpp"
 #include "cli/discover/tree.hpp"
-#include "cluster/discovery.hpp"
+#include "cluster/discovery/discovery.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/properties.hpp"
 #include "probes/http_exchange.hpp"
@@ -48,13 +48,13 @@ class Search {
 
   private:
     net::Task<void> from_process(std::string url) {
-        auto told = co_await ask<cluster::DruidProperties>(
+        auto reported = co_await ask<cluster::DruidProperties>(
             url, cluster::properties_path, cluster::properties_limit, cluster::parse_properties);
-        if (!told) {
-            gap(to_string(told.error()),
+        if (!reported) {
+            gap(to_string(reported.error()),
                 "start with a ZooKeeper member, or allow READ on the resource CONFIG");
         } else {
-            found_.properties_from = ProcessProperties{address_of_url(url), *std::move(told)};
+            found_.properties_from = ProcessProperties{address_of_url(url), *std::move(reported)};
             co_await search_its_zookeeper(found_.properties_from->properties);
         }
         if (found_.processes.empty()) co_await ask_listing(url);
@@ -104,8 +104,8 @@ class Search {
         std::vector<Gap> why;
         for (const auto& endpoint : members) {
             const probes::zookeeper::Member member{.endpoint = endpoint};
-            auto said = co_await probes::zookeeper::ask_word(loop_, member, "conf",
-                                                             loop_.in(question), conf_limit);
+            auto said = co_await probes::zookeeper::send_command(loop_, member, "conf",
+                                                                 loop_.in(question), conf_limit);
             auto seen = probes::zookeeper::observe(std::move(said), probes::zookeeper::parse_conf);
             if (seen.answer) {
                 found_.asked_members = {endpoint};
@@ -165,16 +165,16 @@ class Search {
         }
         std::vector<Gap> why;
         for (const auto& process : masters) {
-            auto told = co_await ask<cluster::DruidProperties>(
+            auto reported = co_await ask<cluster::DruidProperties>(
                 process.url, cluster::properties_path, cluster::properties_limit,
                 cluster::parse_properties);
-            if (told) {
+            if (reported) {
                 found_.properties_from =
-                    ProcessProperties{address_of_url(process.url), *std::move(told)};
+                    ProcessProperties{address_of_url(process.url), *std::move(reported)};
                 co_return;
             }
             why.push_back(
-                {to_string(told.error()),
+                {to_string(reported.error()),
                  "copy the metadata store from druid.metadata.storage.connector.* of a master"});
         }
         std::ranges::move(why, std::back_inserter(found_.gaps));

@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "cluster/zookeeper_answers.hpp"
-#include "net/loop.hpp"
-#include "net/zookeeper_session.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
+#include "net/loop/loop.hpp"
+#include "net/zookeeper/zookeeper_session.hpp"
 
 namespace druidwatch::cli::discovering {
 

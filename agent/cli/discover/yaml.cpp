@@ -6,8 +6,8 @@
 #include <fmt/ranges.h>
 
 #include "cli/discover/members.hpp"
-#include "cluster/connect_uri.hpp"
-#include "cluster/discovery.hpp"
+#include "cluster/discovery/discovery.hpp"
+#include "cluster/metadata/connect_uri.hpp"
 #include "config/conninfo.hpp"
 #include "config/ensemble.hpp"
 
@@ -69,9 +69,10 @@ std::vector<std::string> urls_of(const Found& found, std::string_view role) {
 /// Druid's base path as the announcements showed it, or else as a master tells it.
 std::string base_path_of(const Found& found) {
     if (!found.base_path.empty() || !found.properties_from) return found.base_path;
-    const auto& told = found.properties_from->properties;
-    const auto ensemble = config::parse_ensemble(told.zookeeper);
-    return ensemble && !told.base_path.empty() ? ensemble->chroot + told.base_path : std::string{};
+    const auto& reported = found.properties_from->properties;
+    const auto ensemble = config::parse_ensemble(reported.zookeeper);
+    return ensemble && !reported.base_path.empty() ? ensemble->chroot + reported.base_path
+                                                   : std::string{};
 }
 
 void write_zookeeper(Writer& out, const Found& found) {
@@ -111,12 +112,12 @@ void write_store(Writer& out, const Found& found) {
         out.comment(2, "metadata_store: no master reported it (see above).");
         return;
     }
-    const auto& told = found.properties_from->properties;
-    const auto uri = cluster::parse_connect_uri(told.connect_uri);
+    const auto& reported = found.properties_from->properties;
+    const auto uri = cluster::parse_connect_uri(reported.connect_uri);
     if (!uri) {
-        out.comment(2,
-                    fmt::format("metadata_store: {} says {} {}, which can't be watched.",
-                                found.properties_from->node, told.storage_type, told.connect_uri));
+        out.comment(2, fmt::format("metadata_store: {} says {} {}, which can't be watched.",
+                                   found.properties_from->node, reported.storage_type,
+                                   reported.connect_uri));
         return;
     }
     std::vector<std::string> nodes;
@@ -126,7 +127,8 @@ void write_store(Writer& out, const Found& found) {
             {endpoint, {{"dbname", uri->database}, {"user", "druidwatch"}}}));
     }
     out.line(2, "metadata_store:");
-    out.comment(3, fmt::format("{} connects to {}", found.properties_from->node, told.connect_uri));
+    out.comment(
+        3, fmt::format("{} connects to {}", found.properties_from->node, reported.connect_uri));
     out.line(3, fmt::format("kind: {}", uri->driver == ConnectUri::Driver::postgresql ? "postgresql"
                                                                                       : "mysql"));
     out.comment(

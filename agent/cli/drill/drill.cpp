@@ -7,7 +7,7 @@ namespace druidwatch::cli {
 namespace {
 
 /// Leaves out alerts about events, because the history tells the same events.
-bool is_a_fault(const ToldAlert& alert) {
+bool is_a_fault(const ApiAlert& alert) {
     return alert.severity == "critical" || alert.severity == "warning";
 }
 
@@ -17,12 +17,12 @@ std::string without_age(const std::string& sentence) {
     return sentence.substr(0, sentence.rfind(", for "));
 }
 
-bool is_leader_event(const ToldEvent& event) {
+bool is_leader_event(const ApiEvent& event) {
     return event.kind == "leader_change" || event.kind == "overlap";
 }
 
-std::string alert_id(const ToldEvent& event) {
-    return alert_id(ToldAlert{
+std::string alert_id(const ApiEvent& event) {
+    return alert_id(ApiAlert{
         .name = event.alert, .cluster = event.cluster, .tier = event.tier, .node = event.node});
 }
 
@@ -68,21 +68,22 @@ void Drill::take_view(const AgentView& view) {
 }
 
 void Drill::open_or_close(const AgentView& view) {
-    std::map<std::string, const ToldAlert*> told;
+    std::map<std::string, const ApiAlert*> reported;
     for (const auto& alert : view.alerts) {
         if (is_a_fault(alert) && alert.name != watchdog_alert)
-            told.emplace(alert_id(alert), &alert);
+            reported.emplace(alert_id(alert), &alert);
     }
     for (auto& known : report_.alerts) {
         if (known.over_at) continue;
-        const auto found = told.find(known.id);
-        if (found != told.end() && found->second->is_open()) continue;
+        const auto found = reported.find(known.id);
+        if (found != reported.end() && found->second->is_open()) continue;
         known.over_at = view.taken;
-        if (found != told.end()) known.over_at = found->second->resolved_at.value_or(view.taken);
+        if (found != reported.end())
+            known.over_at = found->second->resolved_at.value_or(view.taken);
         last_change_ = view.taken;
         news_.push_back("ends: " + known.id);
     }
-    for (const auto& [id, alert] : told) {
+    for (const auto& [id, alert] : reported) {
         const auto old = before_.find(id);
         if (!alert->is_open() || (old != before_.end() && old->second == alert->since)) continue;
         auto* opening = opening_of(id);
@@ -102,7 +103,7 @@ void Drill::open_or_close(const AgentView& view) {
     }
 }
 
-void Drill::judge(const ToldCluster& cluster, WallTime now) {
+void Drill::judge(const ApiCluster& cluster, WallTime now) {
     const auto known = verdict_.find(cluster.name);
     if (known == verdict_.end()) return;
     const auto sentence = without_age(cluster.sentence);
@@ -114,7 +115,7 @@ void Drill::judge(const ToldCluster& cluster, WallTime now) {
     news_.push_back(sentence);
 }
 
-void Drill::take_events(const std::vector<ToldEvent>& events) {
+void Drill::take_events(const std::vector<ApiEvent>& events) {
     for (const auto& event : events) {
         if (event.at < report_.began) continue;
         if (event.kind == "alert_fired") {
@@ -154,7 +155,7 @@ DrillReport Drill::report() const {
     auto report = report_;
     report.calm = is_quiet();
     std::ranges::sort(report.alerts, {}, &DrillAlert::since);
-    std::ranges::sort(report.leader_events, {}, &ToldEvent::at);
+    std::ranges::sort(report.leader_events, {}, &ApiEvent::at);
     return report;
 }
 

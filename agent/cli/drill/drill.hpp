@@ -2,8 +2,8 @@
 
 #include <map>
 
+#include "cli/api_client/agent_view.hpp"
 #include "cli/drill/drill_report.hpp"
-#include "cli/told/agent_view.hpp"
 
 namespace druidwatch::cli {
 
@@ -18,7 +18,7 @@ class Drill {
 
     /// Takes the events that the agent's history has since the drill began. They may be told
     /// several times.
-    void take_events(const std::vector<ToldEvent>& events);
+    void take_events(const std::vector<ApiEvent>& events);
 
     /// Counts that the agent was asked and did not answer.
     void count_missing_answer() {
@@ -39,7 +39,7 @@ class Drill {
 
   private:
     void open_or_close(const AgentView& view);
-    void judge(const ToldCluster& cluster, WallTime now);
+    void judge(const ApiCluster& cluster, WallTime now);
     void begin_at(WallTime at);
     DrillAlert* opening_of(const std::string& id);
     bool is_quiet() const;

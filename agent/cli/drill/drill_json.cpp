@@ -37,7 +37,7 @@ json::object json_of(const DrillReport& report, const DrillVerdict& verdict) {
             {"sentence", verdict.sentence}};
 }
 
-json::object json_of(const DrillReport& report, const ToldEvent& event) {
+json::object json_of(const DrillReport& report, const ApiEvent& event) {
     return {
         {"after_seconds", after(report, event.at)},
         {"kind", event.kind},

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/told/told_event.hpp"
+#include "cli/api_client/api_event.hpp"
 
 namespace druidwatch::cli {
 
@@ -37,11 +37,11 @@ struct DrillOutage {
 struct DrillReport {
     WallTime began;
     WallTime ended;
-    std::optional<WallTime> first_sign;    ///< nullopt if nothing was detected
-    std::vector<DrillAlert> alerts;        ///< ordered by their beginning
-    std::vector<DrillVerdict> verdicts;    ///< each change
-    std::vector<ToldEvent> leader_events;  ///< changes of leaders, and times with two leaders
-    std::vector<DrillOutage> outages;      ///< one for each cluster
+    std::optional<WallTime> first_sign;   ///< nullopt if nothing was detected
+    std::vector<DrillAlert> alerts;       ///< ordered by their beginning
+    std::vector<DrillVerdict> verdicts;   ///< each change
+    std::vector<ApiEvent> leader_events;  ///< changes of leaders, and times with two leaders
+    std::vector<DrillOutage> outages;     ///< one for each cluster
     /// What was already wrong before the drill; it does not count.
     std::vector<std::string> before;
     bool calm = false;             ///< at the end, only what was wrong before is wrong

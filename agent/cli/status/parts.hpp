@@ -3,19 +3,19 @@
 #include <string>
 #include <string_view>
 
+#include "cli/api_client/agent_view.hpp"
 #include "cli/terminal.hpp"
-#include "cli/told/agent_view.hpp"
 
 /// The parts of a status screen. Each has whole lines.
 namespace druidwatch::cli {
 
 /// The tiers of a cluster and their nodes as a table.
-std::string tier_table(const ToldCluster& cluster, WallTime now, const Look& look);
+std::string tier_table(const ApiCluster& cluster, WallTime now, const Look& look);
 
 /// What is wrong in a cluster, causes before their consequences; empty if nothing is.
 std::string alert_list(const AgentView& view, std::string_view cluster, const Look& look);
 
 /// What could not be checked, with each reason only once; empty if everything could be.
-std::string unknown_list(const ToldCluster& cluster, const Look& look);
+std::string unknown_list(const ApiCluster& cluster, const Look& look);
 
 }  // namespace druidwatch::cli

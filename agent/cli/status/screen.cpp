@@ -9,10 +9,10 @@
 namespace druidwatch::cli {
 namespace {
 
-Colour colour_of(const ToldCluster& cluster, const AgentView& view) {
+Colour colour_of(const ApiCluster& cluster, const AgentView& view) {
     if (!cluster.healthy) return Colour::yellow;
     if (!*cluster.healthy) return Colour::red;
-    const bool troubled = std::ranges::any_of(view.alerts, [&](const ToldAlert& alert) {
+    const bool troubled = std::ranges::any_of(view.alerts, [&](const ApiAlert& alert) {
         return alert.cluster == cluster.name && alert.is_firing() &&
                (alert.severity == "critical" || alert.severity == "warning");
     });

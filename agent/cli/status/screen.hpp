@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "cli/api_client/agent_view.hpp"
 #include "cli/terminal.hpp"
-#include "cli/told/agent_view.hpp"
 
 namespace druidwatch::cli {
 

@@ -13,7 +13,7 @@ json::value or_null(const std::optional<T>& value) {
     return value ? json::value(*value) : json::value(nullptr);
 }
 
-json::array json_of(const std::vector<ToldWitness>& evidence) {
+json::array json_of(const std::vector<ApiWitness>& evidence) {
     json::array array;
     for (const auto& [who, said, at] : evidence) {
         array.push_back(json::object{{"who", who}, {"said", said}, {"at", rfc3339(at)}});
@@ -21,7 +21,7 @@ json::array json_of(const std::vector<ToldWitness>& evidence) {
     return array;
 }
 
-json::object json_of(const ToldAlert& alert) {
+json::object json_of(const ApiAlert& alert) {
     return {{"alert", alert.name},
             {"severity", alert.severity},
             {"druid_cluster", alert.cluster},
@@ -36,7 +36,7 @@ json::object json_of(const ToldAlert& alert) {
             {"evidence", json_of(alert.evidence)}};
 }
 
-json::object json_of(const ToldNode& node) {
+json::object json_of(const ApiNode& node) {
     return {{"node", node.node},
             {"state", node.state},
             {"note", node.note},
@@ -45,13 +45,13 @@ json::object json_of(const ToldNode& node) {
             {"lag_bytes", or_null(node.lag_bytes)}};
 }
 
-json::object json_of(const ToldTier& tier) {
+json::object json_of(const ApiTier& tier) {
     json::array nodes;
     for (const auto& node : tier.nodes) nodes.push_back(json_of(node));
     return {{"tier", tier.tier}, {"headroom", or_null(tier.headroom)}, {"nodes", std::move(nodes)}};
 }
 
-json::object json_of(const ToldCluster& cluster) {
+json::object json_of(const ApiCluster& cluster) {
     json::array tiers;
     for (const auto& tier : cluster.tiers) tiers.push_back(json_of(tier));
     json::array unknown;

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "cli/told/agent_view.hpp"
+#include "cli/api_client/agent_view.hpp"
 
 namespace druidwatch::cli {
 

@@ -40,7 +40,7 @@ std::string headroom_words(const std::optional<std::int64_t>& headroom) {
     return std::to_string(*headroom);
 }
 
-std::string state_words(const ToldNode& node) {
+std::string state_words(const ApiNode& node) {
     auto words = without_control_characters(node.state);
     std::ranges::replace(words, '_', ' ');
     return fmt::format("{} {}", shape_of(node.state).mark, words);
@@ -50,7 +50,7 @@ std::string age_of(const std::optional<WallTime>& answer, WallTime now) {
     return answer ? human(std::max(now - *answer, WallTime::duration::zero())) + " ago" : "never";
 }
 
-Row row_of(const ToldNode& node, WallTime now) {
+Row row_of(const ApiNode& node, WallTime now) {
     return {"",
             "",
             without_control_characters(node.node),
@@ -59,7 +59,7 @@ Row row_of(const ToldNode& node, WallTime now) {
             age_of(node.last_answer, now)};
 }
 
-std::vector<Row> rows_of(const ToldCluster& cluster, WallTime now) {
+std::vector<Row> rows_of(const ApiCluster& cluster, WallTime now) {
     std::vector<Row> rows{{"TIER", "SPARE", "NODE", "STATE", "NOTE", "LAST ANSWER"}};
     for (const auto& tier : cluster.tiers) {
         const auto first = rows.size();
@@ -104,7 +104,7 @@ std::string line_of(const Row& row, const std::array<std::size_t, 6>& widths, Co
 
 }  // namespace
 
-std::string tier_table(const ToldCluster& cluster, WallTime now, const Look& look) {
+std::string tier_table(const ApiCluster& cluster, WallTime now, const Look& look) {
     const auto rows = rows_of(cluster, now);
     const auto widths = widths_of(rows, look.columns);
     auto text =

@@ -10,13 +10,13 @@
 namespace druidwatch::cli {
 namespace {
 
-std::string_view mark_of(const ToldAlert& alert) {
+std::string_view mark_of(const ApiAlert& alert) {
     if (alert.in_maintenance) return "⏸";
     return alert.severity == "critical" || alert.severity == "warning" ? "✕" : "·";
 }
 
 /// "✕ critical DruidHaNoLeader, overlord, firing since 2026-..., for 14 s"
-std::string headline(const ToldAlert& alert, WallTime now) {
+std::string headline(const ApiAlert& alert, WallTime now) {
     auto place = alert.tier;
     if (!alert.node.empty()) place += " " + alert.node;
     const auto end = alert.resolved_at.value_or(now);
@@ -27,7 +27,7 @@ std::string headline(const ToldAlert& alert, WallTime now) {
         alert.state, rfc3339(alert.since), for_how_long, maintenance));
 }
 
-std::string told_of(const ToldAlert& alert, WallTime now, const Look& look) {
+std::string reported_of(const ApiAlert& alert, WallTime now, const Look& look) {
     auto text = painted(wrapped(headline(alert, now), 0, look.columns),
                         colour_of_severity(alert.severity), look) +
                 "\n";
@@ -49,7 +49,7 @@ struct Concern {
     std::vector<std::string> nodes;
 };
 
-void add(std::vector<Concern>& concerns, const ToldUnknown& unknown) {
+void add(std::vector<Concern>& concerns, const ApiUnknown& unknown) {
     const auto invariant = unknown.tier + " " + unknown.name;
     auto found = std::ranges::find(concerns, invariant, &Concern::invariant);
     if (found == concerns.end()) found = concerns.insert(found, {.invariant = invariant});
@@ -67,10 +67,10 @@ std::string words_of(const std::vector<Concern>& concerns) {
 }
 
 /// Joins refusals that differ only in their question: a host without an address refuses every one.
-std::vector<ToldRefusal> with_joined_questions(const std::vector<ToldRefusal>& refusals) {
-    std::vector<ToldRefusal> joined;
+std::vector<ApiRefusal> with_joined_questions(const std::vector<ApiRefusal>& refusals) {
+    std::vector<ApiRefusal> joined;
     for (const auto& refusal : refusals) {
-        const auto same = std::ranges::find_if(joined, [&](const ToldRefusal& other) {
+        const auto same = std::ranges::find_if(joined, [&](const ApiRefusal& other) {
             return other.node == refusal.node && other.said == refusal.said &&
                    other.remedy == refusal.remedy;
         });
@@ -90,13 +90,13 @@ std::string alert_list(const AgentView& view, std::string_view cluster, const Lo
     std::string consequences;
     for (const auto& alert : view.alerts) {
         if (alert.cluster != cluster || !alert.is_open() || alert.name == watchdog_alert) continue;
-        (alert.cause.empty() ? causes : consequences) += told_of(alert, view.taken, look);
+        (alert.cause.empty() ? causes : consequences) += reported_of(alert, view.taken, look);
     }
     const auto text = causes + consequences;
     return text.empty() ? text : painted("What is wrong", Colour::bold, look) + "\n" + text;
 }
 
-std::string unknown_list(const ToldCluster& cluster, const Look& look) {
+std::string unknown_list(const ApiCluster& cluster, const Look& look) {
     // One missing answer may concern many invariants. So its text is printed once, with all of
     // them.
     std::vector<std::string> order;

@@ -181,8 +181,8 @@ Result<std::string> parse_version(int status, std::string_view body) {
         return std::unexpected(failure_of_answer(status, body, Permission::state_read));
     }
     const auto document = parse_json(body);
-    const auto* told = document.if_object();
-    auto version = told ? text_of(*told, "version") : std::string{};
+    const auto* reported = document.if_object();
+    auto version = reported ? text_of(*reported, "version") : std::string{};
     if (version.empty()) return std::unexpected(unreadable(body));
     return version;
 }

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 
 // The answers that several kinds of Druid's processes give, and their parsers. A status that is no
 // answer becomes the failure that `failure_of_answer` makes.

@@ -35,22 +35,22 @@ struct Balancer : Process {
     static constexpr NodeKind kind{
         .tier = Tier::balancer, .urls = &config::Druid::load_balancers, .is_proxy = true};
 
-    static constexpr std::size_t passages_kept = 20;
+    static constexpr std::size_t requests_kept = 20;
 
-    Track<bool> ready{};
-    Track<AnsweredBy> answered_by{};
-    Track<QueryResult> query{};
-    std::deque<BalancerRequest> passages{};  ///< newest first
-    std::deque<std::string> answerers{};     ///< the Brokers of the last answers, newest first
-    Boxed<PeerWord> peer_word{};
+    ObservationHistory<bool> ready{};
+    ObservationHistory<AnsweredBy> answered_by{};
+    ObservationHistory<QueryResult> query{};
+    std::deque<BalancerRequest> recent_requests{};  ///< newest first
+    std::deque<std::string> recent_backends{};  ///< the Brokers of the last answers, newest first
+    Boxed<PeerObservation> peer_observation{};
 
-    const PeerWord* reached_by(Monotonic now) const {
-        return Unreached().add(ready).but_reached_by(peer_word, now);
+    const PeerObservation* reached_by(Monotonic now) const {
+        return Unreached().add(ready).but_reached_by(peer_observation, now);
     }
 
     // Each records an answer, and is true if it means something else than the one before.
-    bool record_passage(Observation<bool> observation);
-    bool record_answerer(Observation<AnsweredBy> observation);
+    bool record_request(Observation<bool> observation);
+    bool record_backend(Observation<AnsweredBy> observation);
 };
 
 namespace checks {

@@ -3,8 +3,8 @@
 namespace druidwatch::cluster {
 
 const std::string& Broker::service_name() const {
-    const auto* told = settings.last_answer();
-    return service.empty() && told ? told->answer->service : service;
+    const auto* reported = settings.last_answer();
+    return service.empty() && reported ? reported->answer->service : service;
 }
 
 }  // namespace druidwatch::cluster

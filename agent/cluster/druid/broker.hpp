@@ -11,17 +11,17 @@ struct Broker : Process {
         .tier = Tier::broker, .urls = &config::Druid::brokers, .announced_as = {"BROKER"}};
 
     /// Its readiness. Once true, it stays true, even without ZooKeeper (BrokerServerView.java).
-    Track<bool> ready{};
-    Track<QueryResult> query{};
-    Track<ServersSeen> servers{};
-    Track<BrokerSettings> settings{};
-    Boxed<PeerWord> peer_word{};
+    ObservationHistory<bool> ready{};
+    ObservationHistory<QueryResult> query{};
+    ObservationHistory<ServersSeen> servers{};
+    ObservationHistory<BrokerSettings> settings{};
+    Boxed<PeerObservation> peer_observation{};
 
     /// druid.service, as it announces it or as its properties have it; empty if not known.
     const std::string& service_name() const;
 
-    const PeerWord* reached_by(Monotonic now) const {
-        return Unreached().add(ready).but_reached_by(peer_word, now);
+    const PeerObservation* reached_by(Monotonic now) const {
+        return Unreached().add(ready).but_reached_by(peer_observation, now);
     }
 };
 

@@ -16,12 +16,12 @@ bool Master::claims(Role which, Monotonic now) const {
     return leads && *leads;
 }
 
-const PeerWord* Master::reached_by(Monotonic now) const {
+const PeerObservation* Master::reached_by(Monotonic now) const {
     Unreached unreached;
     for (const auto& answers : roles) {
         if (answers) unreached.add(answers->leads);
     }
-    return unreached.but_reached_by(peer_word, now);
+    return unreached.but_reached_by(peer_observation, now);
 }
 
 bool Master::is_several_processes(Monotonic now) const {

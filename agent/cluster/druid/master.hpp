@@ -19,9 +19,9 @@ struct TimeWithoutLead {
 
 /// What a master answers about one of its roles.
 struct RoleAnswers {
-    Track<bool> leads;          ///< isLeader
-    Track<NamedLeader> leader;  ///< /leader
-    Track<LeaderRequest> request;
+    ObservationHistory<bool> leads;          ///< isLeader
+    ObservationHistory<NamedLeader> leader;  ///< /leader
+    ObservationHistory<LeaderRequest> request;
     std::optional<Instant> leads_since{};  ///< when the first claim after its last denial was asked
     std::optional<TimeWithoutLead> did_not_lead{};  ///< since its last claim
 
@@ -40,14 +40,14 @@ struct Master : Process {
                                    .announced_as = {"COORDINATOR", "OVERLORD"}};
 
     std::array<Boxed<RoleAnswers>, 2> roles{};  ///< by Role; a combined master has both
-    Track<DruidProperties> properties{};
-    Track<Duties> duties{};        ///< of the leading Coordinator
-    Track<ServersSeen> servers{};  ///< of the leading Coordinator
+    ObservationHistory<DruidProperties> properties{};
+    ObservationHistory<Duties> duties{};        ///< of the leading Coordinator
+    ObservationHistory<ServersSeen> servers{};  ///< of the leading Coordinator
     /// All processes that the leading Coordinator knows; asked only if nodes are discovered that
     /// way.
-    Track<Announcements> cluster{};
+    ObservationHistory<Announcements> cluster{};
     std::vector<DutyProgress> duty_progress{};
-    Boxed<PeerWord> peer_word{};
+    Boxed<PeerObservation> peer_observation{};
 
     const RoleAnswers* role(Role which) const {
         return roles[static_cast<std::size_t>(which)].get();
@@ -60,7 +60,7 @@ struct Master : Process {
     bool claims(Role which, Monotonic now) const;
 
     /// What a peer says that reaches this master while we don't; nullptr if there is no such peer.
-    const PeerWord* reached_by(Monotonic now) const;
+    const PeerObservation* reached_by(Monotonic now) const;
 
     /// Whether its address leads to several processes, as a Service of Kubernetes does: it says
     /// that it leads, but redirects a request for the leader. One process decides both by the same

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "cluster/check.hpp"
-#include "cluster/peer_word.hpp"
+#include "cluster/peer_observation.hpp"
 
 namespace druidwatch::cluster {
 
@@ -80,7 +80,7 @@ BOOST_DESCRIBE_STRUCT(Process, (),
 /// The answers to the node's liveness checks. A combined master has two.
 template <class Node>
 auto liveness_checks(const Node& node) {
-    boost::container::static_vector<const Track<bool>*, 2> all;
+    boost::container::static_vector<const ObservationHistory<bool>*, 2> all;
     for_each_check(checks_of<Node>, [&]<class T>(const Check<Node, T>& check) {
         if constexpr (std::same_as<T, bool>) {
             if (check.is_liveness && check.of(node)) all.push_back(check.of(node));

@@ -184,65 +184,65 @@ Result<DruidProperties> parse_properties(int status, std::string_view body) {
         return value_of(*properties, key, otherwise);
     };
     // Masters are compared by these. Druid's default is no answer where only Druid knows the value.
-    const auto value_if_told = [&](std::string_view key, std::string_view otherwise) {
+    const auto value_if_reported = [&](std::string_view key, std::string_view otherwise) {
         return is_reference(*properties, key) ? std::string() : value(key, otherwise);
     };
-    const auto base_path = value_if_told("druid.zk.paths.base", "druid");
-    DruidProperties told{
+    const auto base_path = value_if_reported("druid.zk.paths.base", "druid");
+    DruidProperties reported{
         .session_timeout = 30s,
-        .zookeeper = value_if_told("druid.zk.service.host", "localhost"),
+        .zookeeper = value_if_reported("druid.zk.service.host", "localhost"),
         .base_path = base_path.empty() ? std::string() : normalised_path(base_path),
         .connect_uri =
             without_credentials(value("druid.metadata.storage.connector.connectURI", "")),
-        .storage_type = excerpt(value_if_told("druid.metadata.storage.type", "derby")),
-        .tables_base = excerpt(value_if_told("druid.metadata.storage.tables.base", "druid")),
-        .discovery = excerpt(value_if_told("druid.discovery.type", "curator")),
+        .storage_type = excerpt(value_if_reported("druid.metadata.storage.type", "derby")),
+        .tables_base = excerpt(value_if_reported("druid.metadata.storage.tables.base", "druid")),
+        .discovery = excerpt(value_if_reported("druid.discovery.type", "curator")),
         .time_zone = excerpt(value("user.timezone", "")),
         .host = host_of(value("druid.host", "")),
         .database_user = excerpt(value("druid.metadata.storage.connector.user", "")),
     };
-    if (value("druid.zk.service.enabled", "true") == "false") told.zookeeper.clear();
+    if (value("druid.zk.service.enabled", "true") == "false") reported.zookeeper.clear();
     const auto timeout = to_integer<std::uint32_t>(value("druid.zk.service.sessionTimeoutMs", ""));
-    if (timeout && *timeout > 0) told.session_timeout = milliseconds{*timeout};
+    if (timeout && *timeout > 0) reported.session_timeout = milliseconds{*timeout};
     const auto duration = [&](std::string_view key, milliseconds otherwise) {
         return parse_iso_duration(value(key, "")).value_or(otherwise);
     };
     // If the type is a reference such as ${env:NAME}, it may be k8s.
-    if (told.discovery == "k8s" || told.discovery.empty()) {
+    if (reported.discovery == "k8s" || reported.discovery.empty()) {
         // Another master can take the lock when it has seen no renewal for the lease duration. It
         // looks every 1 to 2.2 retry periods, and waits for up to one more before it leads
         // (LeaderElector.java of the Kubernetes client). With the defaults of Druid, the longest of
         // 200,000 simulated failovers took 84 s.
-        told.session_timeout = duration("druid.discovery.k8s.leaseDuration", 60s) +
-                               5 * duration("druid.discovery.k8s.retryPeriod", 5s);
+        reported.session_timeout = duration("druid.discovery.k8s.leaseDuration", 60s) +
+                                   5 * duration("druid.discovery.k8s.retryPeriod", 5s);
     }
-    if (told.discovery == "consul") {
+    if (reported.discovery == "consul") {
         // Consul may take twice the TTL to end the leader's session. Then come its lock delay, and
         // one interval until the standby looks (ConsulLeaderSelector.java).
         constexpr milliseconds lock_delay = 5s;
         const auto interval = duration("druid.discovery.consul.service.healthCheckInterval", 10s);
         const auto ttl = duration("druid.discovery.consul.leader.leaderSessionTtl",
                                   std::max<milliseconds>(45s, 3 * interval));
-        told.session_timeout = 2 * ttl + lock_delay + interval;
+        reported.session_timeout = 2 * ttl + lock_delay + interval;
     }
-    told.start_delay = duration("druid.coordinator.startDelay", told.start_delay);
+    reported.start_delay = duration("druid.coordinator.startDelay", reported.start_delay);
     constexpr std::string_view coordinator_path = "druid.zk.paths.coordinatorPath";
     if (is_reference(*properties, coordinator_path)) {
-        told.coordinator_path.reset();
+        reported.coordinator_path.reset();
     } else if (const auto path = value(coordinator_path, ""); !path.empty()) {
-        told.coordinator_path = normalised_path(path);
+        reported.coordinator_path = normalised_path(path);
     }
     if (value("druid.enablePlaintextPort", "true") != "false") {
         // The old name of this property is druid.port. DruidNode.java still reads it.
-        told.plaintext_port = port(value("druid.plaintextPort", value("druid.port", "")));
+        reported.plaintext_port = port(value("druid.plaintextPort", value("druid.port", "")));
     }
-    told.has_tls = value("druid.enableTlsPort", "false") == "true";
+    reported.has_tls = value("druid.enableTlsPort", "false") == "true";
     // Others know the process by its host and port together.
     const bool is_port_hidden = std::ranges::any_of(
         settings_of_ports, [&](auto key) { return is_reference(*properties, key); });
-    if (is_port_hidden) told.host.clear();
-    if (told.has_tls) told.tls_port = port(value("druid.tlsPort", ""));
-    return told;
+    if (is_port_hidden) reported.host.clear();
+    if (reported.has_tls) reported.tls_port = port(value("druid.tlsPort", ""));
+    return reported;
 }
 
 std::string describe(const DruidProperties& properties) {

@@ -35,13 +35,14 @@ struct Router : Process {
 
     /// Always true, except in recordings without `brokers`: there, false means that a druid.service
     /// has no Broker.
-    Track<bool> healthy{};
-    std::array<Track<bool>, 2> routed_leader{};  ///< by Role: isLeader, asked through this Router
-    Track<QueryResult> query{};
-    Track<RouterBrokers> brokers{};
+    ObservationHistory<bool> healthy{};
+    std::array<ObservationHistory<bool>, 2>
+        routed_leader{};  ///< by Role: isLeader, asked through this Router
+    ObservationHistory<QueryResult> query{};
+    ObservationHistory<RouterBrokers> brokers{};
     /// The masters and Brokers, asked through this Router; only with `discovery: router`.
-    Track<Announcements> cluster{};
-    Boxed<PeerWord> peer_word{};
+    ObservationHistory<Announcements> cluster{};
+    Boxed<PeerObservation> peer_observation{};
 
     /// The values of druid.service to which it sends queries, and of which it knows no Broker.
     std::vector<std::string> services_without_broker(Monotonic now) const;
@@ -49,8 +50,8 @@ struct Router : Process {
     /// Whether it says that it knows no Broker of any service.
     bool knows_no_broker(Monotonic now) const;
 
-    const PeerWord* reached_by(Monotonic now) const {
-        return Unreached().add(healthy).but_reached_by(peer_word, now);
+    const PeerObservation* reached_by(Monotonic now) const {
+        return Unreached().add(healthy).but_reached_by(peer_observation, now);
     }
 };
 

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
-#include "config/codecs.hpp"
-#include "config/section.hpp"
 #include "config/sections/sections.hpp"
+#include "config/yaml/codecs.hpp"
+#include "config/yaml/section.hpp"
 
 namespace druidwatch::config {
 

@@ -1,11 +1,11 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
-#include "config/codecs.hpp"
 #include "config/conninfo.hpp"
-#include "config/nearest.hpp"
-#include "config/section.hpp"
 #include "config/sections/sections.hpp"
+#include "config/yaml/codecs.hpp"
+#include "config/yaml/nearest.hpp"
+#include "config/yaml/section.hpp"
 
 namespace druidwatch::config {
 namespace {

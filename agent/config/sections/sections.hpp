@@ -1,7 +1,7 @@
 #pragma once
 
 #include "config/config.hpp"
-#include "config/section.hpp"
+#include "config/yaml/section.hpp"
 
 namespace druidwatch::config {
 

@@ -1,6 +1,6 @@
-#include "config/codecs.hpp"
-#include "config/section.hpp"
 #include "config/sections/sections.hpp"
+#include "config/yaml/codecs.hpp"
+#include "config/yaml/section.hpp"
 
 namespace druidwatch::config {
 

@@ -1,10 +1,10 @@
 #include <fmt/format.h>
 
 #include "config/admin_of_members.hpp"
-#include "config/codecs.hpp"
 #include "config/ensemble.hpp"
-#include "config/section.hpp"
 #include "config/sections/sections.hpp"
+#include "config/yaml/codecs.hpp"
+#include "config/yaml/section.hpp"
 
 namespace druidwatch::config {
 namespace {

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "cluster/druid/process.hpp"
+#include "probes/blocking_request_limiter.hpp"
 #include "probes/druid/sql.hpp"
 #include "probes/druid/url_scheme.hpp"
 #include "probes/probe.hpp"
-#include "probes/slow_gate.hpp"
 
 namespace druidwatch::probes::druid {
 
@@ -75,7 +75,7 @@ class HttpProbe : public Probe {
     std::shared_ptr<Dependencies> dependencies_;
     bool is_proxy_;
     UrlScheme scheme_;
-    std::optional<SlowGate> slow_;
+    std::optional<BlockingRequestLimiter> slow_;
     std::unique_ptr<QueryGate> queries_;  ///< made for the first query
     std::vector<Poller*> liveness_pollers_;
     std::vector<Poller*> slow_pollers_;

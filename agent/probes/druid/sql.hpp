@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "cluster/check.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
+#include "probes/blocking_request_limiter.hpp"
 #include "probes/http_exchange.hpp"
-#include "probes/slow_gate.hpp"
 
 namespace druidwatch::probes::druid {
 
@@ -28,7 +28,8 @@ class SqlEngine {
     /// native engine if Druid answers:
     ///
     ///     400 {"errorMessage":"Cannot query table(s) [sys.servers] with SQL engine [msq-dart]"}
-    net::Task<std::optional<HttpExchange>> ask_system_table(SlowGate& gate, const HttpTarget& http,
+    net::Task<std::optional<HttpExchange>> ask_system_table(BlockingRequestLimiter& gate,
+                                                            const HttpTarget& http,
                                                             cluster::CheckRequest query,
                                                             milliseconds timeout);
 
@@ -39,8 +40,9 @@ class SqlEngine {
 /// Sends the queries to one address, and keeps them from piling up in a Druid that hangs. Such a
 /// query holds a thread of a Broker or a connection of a Router, even if the agent hangs up.
 ///
-/// The caller gets "timed out" at its deadline, but the query stays open, as in `SlowGate`. Two may
-/// be open: the first one may have gone to the only Broker that hangs, while others serve.
+/// The caller gets "timed out" at its deadline, but the query stays open, as in
+/// `BlockingRequestLimiter`. Two may be open: the first one may have gone to the only Broker that
+/// hangs, while others serve.
 class QueryGate {
   public:
     static constexpr std::size_t most_open = 2;

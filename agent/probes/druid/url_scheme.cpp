@@ -3,9 +3,9 @@
 #include <array>
 
 #include "base/endpoint.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 #include "net/stream.hpp"
-#include "net/tls_hello.hpp"
+#include "net/tls/tls_hello.hpp"
 
 namespace druidwatch::probes::druid {
 namespace {

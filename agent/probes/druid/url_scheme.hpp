@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "net/task.hpp"
+#include "net/loop/task.hpp"
 #include "probes/http_exchange.hpp"
 
 namespace druidwatch::probes::druid {

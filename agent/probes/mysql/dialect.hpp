@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "cluster/database_state.hpp"
+#include "cluster/metadata/database_state.hpp"
 
 namespace druidwatch::probes::mysql {
 

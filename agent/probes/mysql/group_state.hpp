@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/database_state.hpp"
+#include "cluster/metadata/database_state.hpp"
 #include "net/rows.hpp"
 #include "probes/mysql/figures.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/gtid_set.hpp"
+#include "cluster/metadata/gtid_set.hpp"
 #include "probes/mysql/figures.hpp"
 #include "probes/mysql/replica_channels.hpp"
 

@@ -15,14 +15,14 @@ constexpr std::string_view application_name = "druidwatch";
 /// agent logs in again after this time.
 constexpr milliseconds logs_in_again_after = 20s;
 
-bool lacks_a_grant(const NodeAnswers& told) {
-    return std::ranges::any_of(told.missing,
+bool lacks_a_grant(const NodeAnswers& reported) {
+    return std::ranges::any_of(reported.missing,
                                [](const auto& part) { return part.second.starts_with("GRANT "); });
 }
 
-std::string text_of(const NodeAnswers& told, const char* name) {
-    const auto identity = told.rows.find(Part::identity);
-    if (identity == told.rows.end()) return {};
+std::string text_of(const NodeAnswers& reported, const char* name) {
+    const auto identity = reported.rows.find(Part::identity);
+    if (identity == reported.rows.end()) return {};
     return std::string(Figures(identity->second).text(name));
 }
 
@@ -80,16 +80,16 @@ LoginTrace NodeProbe::trace_of_login() const {
 
 net::Task<Result<cluster::DatabaseState>> NodeProbe::read_state(Instant& asked, Monotonic until) {
     const bool held = session_.connected();
-    auto told = co_await read_on_session(asked, until);
+    auto reported = co_await read_on_session(asked, until);
     // A session that was kept for long may have ended unnoticed, so a new one is worth a try.
-    if (!told && held && is_disconnect(told.error().reason)) {
-        told = co_await read_on_session(asked, until);
+    if (!reported && held && is_disconnect(reported.error().reason)) {
+        reported = co_await read_on_session(asked, until);
     }
     if (is_endpoint() && session_.connected()) (void)co_await query("COMMIT", until);
-    if (!told) co_return std::unexpected(std::move(told.error()));
+    if (!reported) co_return std::unexpected(std::move(reported.error()));
     const bool is_old = loop().now().mono >= logged_in_at_ + logs_in_again_after;
-    if (!is_endpoint() && is_old && lacks_a_grant(*told)) session_.close();
-    co_return parse_node_state(*told);
+    if (!is_endpoint() && is_old && lacks_a_grant(*reported)) session_.close();
+    co_return parse_node_state(*reported);
 }
 
 net::Task<Result<void>> NodeProbe::connect(Monotonic until) {
@@ -133,31 +133,32 @@ net::Task<Result<NodeAnswers>> NodeProbe::read_on_session(Instant& asked, Monoto
         if (!connected) co_return std::unexpected(std::move(connected.error()));
     }
     asked = loop().now();
-    NodeAnswers told;
-    auto answered = co_await ask_all(told, until);
-    if (session_.connected() && co_await switch_dialect_if_wrong(told, until)) {
-        told = {};
-        answered = co_await ask_all(told, until);
+    NodeAnswers reported;
+    auto answered = co_await ask_all(reported, until);
+    if (session_.connected() && co_await switch_dialect_if_wrong(reported, until)) {
+        reported = {};
+        answered = co_await ask_all(reported, until);
     }
     if (!answered) co_return std::unexpected(std::move(answered.error()));
     for (auto& [part, why] : usable_.left_out(loop().now().mono)) {
-        told.missing.try_emplace(part, std::move(why));
+        reported.missing.try_emplace(part, std::move(why));
     }
-    co_return told;
+    co_return reported;
 }
 
-std::vector<Part> NodeProbe::open_parts(const NodeAnswers& told) const {
+std::vector<Part> NodeProbe::open_parts(const NodeAnswers& reported) const {
     auto parts = usable_.wanted(loop().now().mono);
-    std::erase_if(
-        parts, [&](Part part) { return told.rows.contains(part) || told.missing.contains(part); });
+    std::erase_if(parts, [&](Part part) {
+        return reported.rows.contains(part) || reported.missing.contains(part);
+    });
     return parts;
 }
 
 // Usually sends one batch. Sends another one if the answers showed that more is worth asking, as in
 // the first round, and for the statements after one that the server refused.
-net::Task<Result<void>> NodeProbe::ask_all(NodeAnswers& told, Monotonic until) {
+net::Task<Result<void>> NodeProbe::ask_all(NodeAnswers& reported, Monotonic until) {
     const auto user = settings_.druid_user;  // a copy, because it may change during the round
-    for (auto parts = open_parts(told); !parts.empty(); parts = open_parts(told)) {
+    for (auto parts = open_parts(reported); !parts.empty(); parts = open_parts(reported)) {
         const auto statements = statements_of(usable_, parts, user);
         auto answers = co_await query(fmt::format("{}", fmt::join(statements, ";")), until);
         const auto count = std::min(answers.results.size(), parts.size());
@@ -165,15 +166,15 @@ net::Task<Result<void>> NodeProbe::ask_all(NodeAnswers& told, Monotonic until) {
             if (parts[i] == Part::settings) usable_.learn(Figures(answers.results[i]));
             // After what was learned, another statement is right. The next batch has it.
             if (usable_.statement(parts[i], user) != statements[i]) continue;
-            told.rows[parts[i]] = std::move(answers.results[i]);
+            reported.rows[parts[i]] = std::move(answers.results[i]);
         }
         if (answers.stopped) {
             const bool goes_on = session_.connected() && answers.error != 0 &&
                                  count < parts.size() && parts[count] != Part::identity;
             if (!goes_on) co_return std::unexpected(std::move(*answers.stopped));
             auto why = usable_.refused(parts[count], answers.error, *answers.stopped,
-                                       text_of(told, "account"), loop().now().mono);
-            if (!why.empty()) told.missing[parts[count]] = std::move(why);
+                                       text_of(reported, "account"), loop().now().mono);
+            if (!why.empty()) reported.missing[parts[count]] = std::move(why);
         } else if (count < parts.size()) {
             co_return std::unexpected(unreadable("fewer answers than statements"));
         }
@@ -183,8 +184,8 @@ net::Task<Result<void>> NodeProbe::ask_all(NodeAnswers& told, Monotonic until) {
 
 // Returns true if the dialect was wrong. A proxy greets with a version of its own, and the server
 // behind it speaks another dialect.
-net::Task<bool> NodeProbe::switch_dialect_if_wrong(const NodeAnswers& told, Monotonic until) {
-    auto version = text_of(told, "version");
+net::Task<bool> NodeProbe::switch_dialect_if_wrong(const NodeAnswers& reported, Monotonic until) {
+    auto version = text_of(reported, "version");
     if (version.empty()) {
         const auto answers = co_await query("SELECT VERSION() AS version", until);
         if (answers.results.size() == 1) version = answers.results[0].at(0, "version").value_or("");

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "net/mariadb.hpp"
+#include "net/mariadb/mariadb.hpp"
 #include "probes/database_probe.hpp"
 #include "probes/mysql/node_state.hpp"
 #include "probes/mysql/usable_statements.hpp"
@@ -29,10 +29,10 @@ class NodeProbe final : public DatabaseProbe {
 
     net::Task<Result<NodeAnswers>> read_on_session(Instant& asked, Monotonic until);
     net::Task<Result<void>> connect(Monotonic until);
-    net::Task<Result<void>> ask_all(NodeAnswers& told, Monotonic until);
-    net::Task<bool> switch_dialect_if_wrong(const NodeAnswers& told, Monotonic until);
+    net::Task<Result<void>> ask_all(NodeAnswers& reported, Monotonic until);
+    net::Task<bool> switch_dialect_if_wrong(const NodeAnswers& reported, Monotonic until);
     net::Task<net::MariadbAnswers> query(std::string batch, Monotonic until);
-    std::vector<Part> open_parts(const NodeAnswers& told) const;
+    std::vector<Part> open_parts(const NodeAnswers& reported) const;
     UsableStatements statements_for(const Dialect& dialect) const;
 
     Settings settings_;

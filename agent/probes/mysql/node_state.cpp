@@ -17,19 +17,19 @@ namespace {
 using cluster::DatabaseState;
 using cluster::Product;
 
-const net::Rows* rows_of(const NodeAnswers& told, Part part) {
-    const auto found = told.rows.find(part);
-    return found == told.rows.end() ? nullptr : &found->second;
+const net::Rows* rows_of(const NodeAnswers& reported, Part part) {
+    const auto found = reported.rows.find(part);
+    return found == reported.rows.end() ? nullptr : &found->second;
 }
 
-Figures figures_of(const NodeAnswers& told, Part part) {
-    const auto* rows = rows_of(told, part);
+Figures figures_of(const NodeAnswers& reported, Part part) {
+    const auto* rows = rows_of(reported, part);
     return rows ? Figures(*rows) : Figures{};
 }
 
-std::string why_missing(const NodeAnswers& told, Part part) {
-    const auto found = told.missing.find(part);
-    return found == told.missing.end() ? std::string{} : found->second;
+std::string why_missing(const NodeAnswers& reported, Part part) {
+    const auto found = reported.missing.find(part);
+    return found == reported.missing.end() ? std::string{} : found->second;
 }
 
 /// Whether read_only is off. In later versions it is a word: OFF, ON, NO_LOCK, NO_LOCK_NO_ADMIN.
@@ -137,14 +137,14 @@ void take_synchronous(DatabaseState& state, const Figures& settings, const Figur
         .degraded = status.text(figure("status")) == "OFF"};
 }
 
-void take_sessions(DatabaseState& state, const NodeAnswers& told, const Figures& sessions) {
-    state.hidden_sessions = why_missing(told, Part::sessions);
-    if (!rows_of(told, Part::sessions)) return;
+void take_sessions(DatabaseState& state, const NodeAnswers& reported, const Figures& sessions) {
+    state.hidden_sessions = why_missing(reported, Part::sessions);
+    if (!rows_of(reported, Part::sessions)) return;
     if (sessions.is_on("is_ours")) {
         state.hidden_sessions = "the agent needs a database user of its own, not Druid's";
     } else if (sessions.number("process").value_or(0) == 0 &&
                sessions.number("others").value_or(0) == 0) {
-        const auto identity = figures_of(told, Part::identity);
+        const auto identity = figures_of(reported, Part::identity);
         state.hidden_sessions = grant_for(dialect_of(identity.text("version")), Part::sessions,
                                           excerpt(identity.text("account")));
     } else {
@@ -155,42 +155,42 @@ void take_sessions(DatabaseState& state, const NodeAnswers& told, const Figures&
 
 }  // namespace
 
-Result<DatabaseState> parse_node_state(const NodeAnswers& told) {
-    const auto identity = figures_of(told, Part::identity);
-    const auto settings = figures_of(told, Part::settings);
-    const auto status = figures_of(told, Part::status);
+Result<DatabaseState> parse_node_state(const NodeAnswers& reported) {
+    const auto identity = figures_of(reported, Part::identity);
+    const auto settings = figures_of(reported, Part::settings);
+    const auto status = figures_of(reported, Part::status);
     DatabaseState state;
     take_identity(state, identity);
     if (!is_complete(state, identity)) {
         return std::unexpected(unreadable("a row without the values that every node has"));
     }
     std::vector<ReplicaChannel> channels;
-    if (const auto* rows = rows_of(told, Part::replicas)) {
+    if (const auto* rows = rows_of(reported, Part::replicas)) {
         auto read = parse_replicas(*rows);
         if (!read) return std::unexpected(std::move(read.error()));
         channels = std::move(*read);
     }
-    state.hidden = why_missing(told, Part::replicas);
-    if (state.hidden.empty()) state.hidden = why_missing(told, Part::group);
+    state.hidden = why_missing(reported, Part::replicas);
+    if (state.hidden.empty()) state.hidden = why_missing(reported, Part::group);
     state.writable = !is_fenced(identity);
     take_transactions(state, identity, channels);
     take_channels(state, channels);
-    take_shared_storage(state, settings, figures_of(told, Part::storage));
-    const auto* members = rows_of(told, Part::group);
+    take_shared_storage(state, settings, figures_of(reported, Part::storage));
+    const auto* members = rows_of(reported, Part::group);
     if (members && settings.is_in_group()) {
         take_group(state,
-                   group_replication(settings, status, *members, rows_of(told, Part::applier),
+                   group_replication(settings, status, *members, rows_of(reported, Part::applier),
                                      identity.text("server_uuid")));
-    } else if (rows_of(told, Part::status) && is_in_galera(settings, status)) {
+    } else if (rows_of(reported, Part::status) && is_in_galera(settings, status)) {
         take_group(state, galera(status));
         state.flow_paused = flow_paused(status);
-    } else if (settings.is_in_group() && !told.missing.contains(Part::group)) {
+    } else if (settings.is_in_group() && !reported.missing.contains(Part::group)) {
         state.lineage = excerpt(settings.text("group_replication_group_name"));  // an endpoint
     }
     // A node that can't be written and has no channel has lost its source, or a person left it so.
     state.standby = !state.channels.empty() || !state.writable;
     take_synchronous(state, settings, status);
-    take_sessions(state, told, figures_of(told, Part::sessions));
+    take_sessions(state, reported, figures_of(reported, Part::sessions));
     return state;
 }
 

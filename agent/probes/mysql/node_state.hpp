@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "cluster/database_state.hpp"
+#include "cluster/metadata/database_state.hpp"
 #include "net/rows.hpp"
 #include "probes/mysql/dialect.hpp"
 
@@ -21,6 +21,6 @@ struct NodeAnswers {
 /// Makes the state of a MySQL or MariaDB node. It is a failure if the identity is missing, or a
 /// value that every server has. What we were not allowed to see is named in `hidden`. It never
 /// means "replicates from nobody".
-Result<cluster::DatabaseState> parse_node_state(const NodeAnswers& told);
+Result<cluster::DatabaseState> parse_node_state(const NodeAnswers& reported);
 
 }  // namespace druidwatch::probes::mysql

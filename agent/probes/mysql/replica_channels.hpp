@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "cluster/database_state.hpp"
+#include "cluster/metadata/database_state.hpp"
 #include "net/rows.hpp"
 
 namespace druidwatch::probes::mysql {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "net/postgres.hpp"
+#include "net/postgres/postgres.hpp"
 #include "probes/database_probe.hpp"
 #include "probes/postgresql/node_statement.hpp"
 

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "cluster/database_state.hpp"
+#include "cluster/metadata/database_state.hpp"
 #include "net/rows.hpp"
 
 namespace druidwatch::probes::postgresql {

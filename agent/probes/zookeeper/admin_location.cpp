@@ -37,10 +37,11 @@ net::Task<bool> AdminLocation::look() {
 
 /// Whether the AdminServer's own entry in the list of servers has the member's client port.
 net::Task<bool> AdminLocation::names_port_in_list() const {
-    const auto told = co_await ask_admin_for_membership(loop_, *places_.usual, timeout_);
-    if (!told.answer) co_return false;
-    const auto& servers = told.answer->servers;
-    const auto own = std::ranges::find(servers, told.answer->server_id, &cluster::ListedServer::id);
+    const auto reported = co_await ask_admin_for_membership(loop_, *places_.usual, timeout_);
+    if (!reported.answer) co_return false;
+    const auto& servers = reported.answer->servers;
+    const auto own =
+        std::ranges::find(servers, reported.answer->server_id, &cluster::ListedServer::id);
     const auto client = own == servers.end() ? std::nullopt : parse_endpoint(own->client);
     co_return client && client->port == member_.port;
 }

@@ -4,7 +4,7 @@
 
 #include "base/endpoint.hpp"
 #include "net/backoff.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 #include "probes/http_exchange.hpp"
 
 namespace druidwatch::probes::zookeeper {

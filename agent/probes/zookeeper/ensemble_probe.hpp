@@ -2,10 +2,10 @@
 
 #include <map>
 
-#include "cluster/druid_view.hpp"
-#include "cluster/zookeeper_answers.hpp"
-#include "cluster/zookeeper_view.hpp"
-#include "net/zookeeper_session.hpp"
+#include "cluster/druid/druid_view.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_view.hpp"
+#include "net/zookeeper/zookeeper_session.hpp"
 #include "probes/probe.hpp"
 #include "probes/zookeeper/member.hpp"
 

@@ -31,7 +31,7 @@ void HandshakeProbe::ask_now(std::size_t member, cluster::Trigger trigger) {
 void HandshakeProbe::ask_all_soon() {
     if (postponed_) return;
     if (loop().now().mono < next_round_) {
-        postponed_ = std::make_unique<net::Alarm>(loop().wheel(), next_round_, [this] {
+        postponed_ = std::make_unique<net::Timer>(loop().wheel(), next_round_, [this] {
             const auto due = std::move(postponed_);
             ask_all_soon();
         });

@@ -4,8 +4,8 @@
 #include <memory>
 #include <vector>
 
-#include "cluster/zookeeper_answers.hpp"
-#include "cluster/zookeeper_view.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_view.hpp"
 #include "probes/probe.hpp"
 #include "probes/zookeeper/session.hpp"
 
@@ -62,7 +62,7 @@ class HandshakeProbe final : public Probe {
     std::deque<Asked> asked_;
     bool demands_commits_ = false;
     Monotonic next_round_{};
-    std::unique_ptr<net::Alarm> postponed_;  ///< set if a round of all members came too soon
+    std::unique_ptr<net::Timer> postponed_;  ///< set if a round of all members came too soon
 };
 
 }  // namespace druidwatch::probes::zookeeper

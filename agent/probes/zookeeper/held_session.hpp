@@ -22,7 +22,7 @@ class HeldSession {
         /// An answer did not come within `overdue_after`. Called once for each request.
         std::function<void()> on_overdue;
         /// The member's last zxid, at every ping. Of the four-letter words only `srvr` tells it.
-        std::function<void(std::uint64_t, Instant asked, Instant told)> on_zxid;
+        std::function<void(std::uint64_t, Instant asked, Instant reported)> on_zxid;
         /// When the node at the base path was created. Told once for each session.
         std::function<void(cluster::Observation<cluster::NodeCreation>)> on_base_node;
     };

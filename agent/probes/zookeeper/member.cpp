@@ -42,9 +42,9 @@ void record_answer(const Member& member, const Failure* failure) {
     }
 }
 
-net::Task<WordAnswer> ask_word(net::Loop& loop, const Member& member, std::string_view word,
-                               Monotonic deadline, std::size_t byte_limit) {
-    WordAnswer said{.asked = loop.now()};
+net::Task<CommandAnswer> send_command(net::Loop& loop, const Member& member, std::string_view word,
+                                      Monotonic deadline, std::size_t byte_limit) {
+    CommandAnswer said{.asked = loop.now()};
     said.bytes = co_await converse(loop, member, word, deadline, byte_limit);
     said.answered = loop.now();
     // An empty answer does not say what the port speaks: a member without free connections closes

@@ -7,10 +7,10 @@
 
 #include "base/endpoint.hpp"
 #include "cluster/observation.hpp"
-#include "net/digest.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 #include "net/stream.hpp"
-#include "net/tls_files.hpp"
+#include "net/tls/tls_files.hpp"
+#include "net/zookeeper/digest.hpp"
 #include "probes/zookeeper/port_protocol.hpp"
 
 namespace druidwatch::probes::zookeeper {
@@ -36,7 +36,7 @@ net::Task<Result<net::Stream>> connect(net::Loop& loop, const Member& member, Mo
 void record_answer(const Member& member, const Failure* failure);
 
 /// The answer to a four-letter word. It was true at some time between `asked` and `answered`.
-struct WordAnswer {
+struct CommandAnswer {
     Instant asked;
     Instant answered;
     Result<std::string> bytes;
@@ -44,12 +44,12 @@ struct WordAnswer {
 
 /// Opens a connection, sends one word, and reads until the member closes. Sends only the four bytes
 /// of the word, because a line end after them can cause a reset.
-net::Task<WordAnswer> ask_word(net::Loop& loop, const Member& member, std::string_view word,
-                               Monotonic deadline, std::size_t byte_limit);
+net::Task<CommandAnswer> send_command(net::Loop& loop, const Member& member, std::string_view word,
+                                      Monotonic deadline, std::size_t byte_limit);
 
 /// Makes an observation of an answer. `read` gets the bytes.
 template <class T>
-cluster::Observation<T> observe(WordAnswer said, Result<T> (*read)(std::string_view)) {
+cluster::Observation<T> observe(CommandAnswer said, Result<T> (*read)(std::string_view)) {
     cluster::Observation<T> seen{.asked = said.asked, .answered = said.answered};
     if (said.bytes) {
         seen.answer = read(*said.bytes);

@@ -163,12 +163,13 @@ bool is_wildcard(std::string_view host) {
     return host.empty() || host == "0.0.0.0" || is_same_host(host, "::");
 }
 
-/// Returns host:port for clients. `told` may be only a port, or its host may be a wildcard. Then
-/// the host is taken from the member's own `address`. Empty if neither names a host.
-std::string client_of(std::string_view told, std::string_view address) {
-    const auto colon = told.rfind(':');
-    const auto named = colon == std::string_view::npos ? std::string_view{} : told.substr(0, colon);
-    const auto port = colon == std::string_view::npos ? told : told.substr(colon + 1);
+/// Returns host:port for clients. `reported` may be only a port, or its host may be a wildcard.
+/// Then the host is taken from the member's own `address`. Empty if neither names a host.
+std::string client_of(std::string_view reported, std::string_view address) {
+    const auto colon = reported.rfind(':');
+    const auto named =
+        colon == std::string_view::npos ? std::string_view{} : reported.substr(0, colon);
+    const auto port = colon == std::string_view::npos ? reported : reported.substr(colon + 1);
     const auto host = is_wildcard(named) ? cluster::host_of_server(address) : named;
     if (is_wildcard(host)) return {};
     const auto client = parse_endpoint(fmt::format("{}:{}", host, port));
@@ -336,13 +337,13 @@ std::string joined(const std::vector<std::string>& quorum,
     return address;
 }
 
-ListedServer voter_of(int id, const json::object& told) {
-    const auto address =
-        joined(addresses_of(told, "server_addresses"), addresses_of(told, "election_addresses"));
+ListedServer voter_of(int id, const json::object& reported) {
+    const auto address = joined(addresses_of(reported, "server_addresses"),
+                                addresses_of(reported, "election_addresses"));
     return {.id = id,
             .address = excerpt(address),
-            .client = client_of(text_field(told, "client_address"), address),
-            .participant = text_field(told, "learner_type") != "observer"};
+            .client = client_of(text_field(reported, "client_address"), address),
+            .participant = text_field(reported, "learner_type") != "observer"};
 }
 
 }  // namespace
@@ -383,8 +384,8 @@ Result<Membership> parse_admin_configuration(int status, std::string_view body) 
 Result<int> parse_admin_client_port(int status, std::string_view body) {
     const auto answer = answer_of(status, body);
     if (!answer) return std::unexpected(answer.error());
-    const auto* told = answer->if_contains("client_port");
-    const auto port = told ? to_integer<int>(mntr_text(*told)) : std::nullopt;
+    const auto* reported = answer->if_contains("client_port");
+    const auto port = reported ? to_integer<int>(mntr_text(*reported)) : std::nullopt;
     if (!port) return std::unexpected(unreadable(body));
     return *port;
 }
@@ -398,8 +399,8 @@ Result<std::vector<ListedServer>> parse_admin_voting_view(int status, std::strin
     std::vector<ListedServer> voters;
     for (const auto& [key, value] : *members) {
         const auto id = to_integer<int>(key);
-        const auto* told = value.if_object();
-        if (id && told) voters.push_back(voter_of(*id, *told));
+        const auto* reported = value.if_object();
+        if (id && reported) voters.push_back(voter_of(*id, *reported));
     }
     return voters;
 }

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 
 // What a member answers: to four-letter words, and through its AdminServer.
 

@@ -40,13 +40,13 @@ MemberProbe::MemberProbe(ProbeContext context, Member member, AdminLocation::Pla
                         if (!stopped() && listener_.on_overdue) listener_.on_overdue();
                     },
                 .on_zxid = [this](std::uint64_t zxid, Instant asked,
-                                  Instant told) { emit_zxid(zxid, asked, told); },
+                                  Instant reported) { emit_zxid(zxid, asked, reported); },
                 .on_base_node =
                     [this](Observation<cluster::NodeCreation> seen) {
                         emit({checks::base_node, target(), std::move(seen)});
                     }}),
       state_(loop(), member_, timeout()),
-      words_(ask_every(checks::mntr, [this](Round& round) { return ask_words(round); })),
+      commands_(ask_every(checks::mntr, [this](Round& round) { return send_commands(round); })),
       admin_retries_(std::min<milliseconds>(1s, interval_of(checks::mntr).interval),
                      10 * interval_of(checks::mntr).interval),
       conf_(ask_every(checks::conf, [this](Round& round) { return ask_conf(round); })),
@@ -64,12 +64,12 @@ void MemberProbe::session_lost(const Failure& failure) {
     membership_known_ = false;
     admin_.forget();
     wants_admin_ = false;
-    words_.ask_now(Trigger::connection_closed);
+    commands_.ask_now(Trigger::connection_closed);
     if (listener_.on_lost) listener_.on_lost(failure);
 }
 
-net::Task<void> MemberProbe::ask_words(Round& round) {
-    auto said = co_await ask_word(loop(), member_, "ruok", deadline(), short_answer);
+net::Task<void> MemberProbe::send_commands(Round& round) {
+    auto said = co_await send_command(loop(), member_, "ruok", deadline(), short_answer);
     auto ruok = observe(std::move(said), parse_ruok);
     if (!was_reached(ruok.answer)) {
         report(checks::mntr, round,
@@ -120,7 +120,7 @@ void MemberProbe::want_admin() {
 
 net::Task<void> MemberProbe::find_admin() {
     if (!wants_admin_ || !admin_.may_look() || !co_await admin_.look()) co_return;
-    words_.ask_now();
+    commands_.ask_now();
     conf_.ask_now();
 }
 

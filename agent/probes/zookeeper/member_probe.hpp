@@ -1,7 +1,7 @@
 #pragma once
 
-#include "cluster/zookeeper_answers.hpp"
-#include "cluster/zookeeper_view.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_view.hpp"
 #include "probes/probe.hpp"
 #include "probes/zookeeper/admin_location.hpp"
 #include "probes/zookeeper/held_session.hpp"
@@ -30,7 +30,7 @@ class MemberProbe final : public Probe {
 
   private:
     /// Asks all words in one rhythm, because each word is a line in the member's log.
-    net::Task<void> ask_words(Round& round);
+    net::Task<void> send_commands(Round& round);
     net::Task<void> ask_conf(Round& round);
     /// Call it when a word is not whitelisted. Looks for the AdminServer if it is not known.
     void want_admin();
@@ -45,7 +45,7 @@ class MemberProbe final : public Probe {
     Listener listener_;
     HeldSession session_;
     StateQuestion state_;
-    Poller& words_;
+    Poller& commands_;
     net::Backoff admin_retries_;  ///< for an AdminServer that did not tell its ensemble
     Poller& conf_;
     Poller& admin_search_;

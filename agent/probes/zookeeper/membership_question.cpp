@@ -26,16 +26,16 @@ net::Task<Seen> ask_admin_for_membership(net::Loop& loop, const HttpTarget& admi
 
 net::Task<Seen> ask_membership_of(net::Loop& loop, const Member& member, const HttpTarget* admin,
                                   milliseconds timeout) {
-    auto said = co_await ask_word(loop, member, "conf", loop.in(timeout), conf_limit);
+    auto said = co_await send_command(loop, member, "conf", loop.in(timeout), conf_limit);
     auto seen = observe(std::move(said), parse_conf);
     // A leader with leaderServes=no says that it does not serve. Its AdminServer tells the list.
     const bool admin_may_tell =
         !seen.answer && (seen.answer.error().reason == Reason::not_allowed ||
                          seen.answer.error().reason == Reason::unavailable);
     if (!admin_may_tell || !admin) co_return seen;
-    auto told = co_await ask_admin_for_membership(loop, *admin, timeout);
+    auto reported = co_await ask_admin_for_membership(loop, *admin, timeout);
     // If both failed, this failure is more useful: it says how to correct the whitelist.
-    co_return told.answer ? std::move(told) : std::move(seen);
+    co_return reported.answer ? std::move(reported) : std::move(seen);
 }
 
 }  // namespace druidwatch::probes::zookeeper

@@ -1,7 +1,7 @@
 #include "probes/zookeeper/port_protocol.hpp"
 
 #include "net/stream.hpp"
-#include "net/tls_hello.hpp"
+#include "net/tls/tls_hello.hpp"
 
 namespace druidwatch::probes::zookeeper {
 namespace {

@@ -6,7 +6,7 @@
 #include "base/endpoint.hpp"
 #include "base/result.hpp"
 #include "net/backoff.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 
 namespace druidwatch::probes::zookeeper {
 

@@ -1,6 +1,6 @@
 #include "probes/zookeeper/session.hpp"
 
-#include "net/zookeeper_code.hpp"
+#include "net/zookeeper/zookeeper_code.hpp"
 
 namespace druidwatch::probes::zookeeper {
 
@@ -53,7 +53,7 @@ net::Task<Result<SessionEvent>> Session::next(Monotonic deadline) {
             const auto* digest = digest_ ? &*digest_ : nullptr;
             co_return std::unexpected(Failure{net::reason_of_zookeeper(refused->code), "session",
                                               target_,
-                                              net::words_of_zookeeper(refused->code, digest, {})});
+                                              net::describe_zookeeper(refused->code, digest, {})});
         }
     }
     co_return std::move(event);

@@ -2,7 +2,7 @@
 
 #include <limits>
 
-#include "net/jute.hpp"
+#include "net/zookeeper/jute.hpp"
 
 namespace druidwatch::probes::zookeeper {
 

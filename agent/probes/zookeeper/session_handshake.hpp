@@ -8,8 +8,8 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "cluster/zookeeper_answers.hpp"
-#include "net/digest.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
+#include "net/zookeeper/digest.hpp"
 
 namespace druidwatch::probes::zookeeper {
 

@@ -30,23 +30,23 @@ net::Task<StateQuestion::Seen> StateQuestion::ask(const HttpTarget* admin) {
     }
     // `forget_whitelist` may be called while the AdminServer is asked.
     const bool is_mntr_forbidden = !mntr_allowed_;
-    auto told = co_await ask_admin(admin);
+    auto reported = co_await ask_admin(admin);
     if (is_mntr_forbidden) {
-        if (told && told->answer) co_return std::move(*told);
-        auto word = co_await ask_word(loop_, member_, "srvr", loop_.in(timeout_), mntr_limit);
+        if (reported && reported->answer) co_return std::move(*reported);
+        auto word = co_await send_command(loop_, member_, "srvr", loop_.in(timeout_), mntr_limit);
         co_return observe(std::move(word), parse_srvr);
     }
-    if (told && serves(told->answer)) co_return std::move(*told);
+    if (reported && serves(reported->answer)) co_return std::move(*reported);
     co_return std::move(*said);
 }
 
 net::Task<StateQuestion::Seen> StateQuestion::ask_mntr() {
     const auto until = loop_.in(timeout_);
-    auto said = co_await ask_word(loop_, member_, "mntr", until, mntr_limit);
+    auto said = co_await send_command(loop_, member_, "mntr", until, mntr_limit);
     auto seen = observe(std::move(said), parse_mntr);
     if (!failed_with(seen.answer, Reason::closed)) co_return seen;
     // While a member changes its state, it may close the connection once without an answer.
-    said = co_await ask_word(loop_, member_, "mntr", until, mntr_limit);
+    said = co_await send_command(loop_, member_, "mntr", until, mntr_limit);
     co_return observe(std::move(said), parse_mntr);
 }
 

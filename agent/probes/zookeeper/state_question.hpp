@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 #include "net/backoff.hpp"
 #include "probes/http_exchange.hpp"
 #include "probes/zookeeper/member.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 
 // What Druid writes into ZooKeeper: latches and announcements.
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "config/document.hpp"
+#include "config/yaml/document.hpp"
 #include "exporters/web/access/tls_server.hpp"
 #include "exporters/web/access/web_config.hpp"
 

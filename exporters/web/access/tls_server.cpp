@@ -13,8 +13,8 @@
 #include <openssl/x509v3.h>
 
 #include "config/pem.hpp"
-#include "net/system_authorities.hpp"
-#include "net/tls_certificate.hpp"
+#include "net/tls/system_authorities.hpp"
+#include "net/tls/tls_certificate.hpp"
 
 namespace druidwatch::exporters {
 namespace asio = boost::asio;

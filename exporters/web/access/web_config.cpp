@@ -6,9 +6,9 @@
 
 #include <fmt/format.h>
 
-#include "config/codecs.hpp"
-#include "config/nearest.hpp"
-#include "config/section.hpp"
+#include "config/yaml/codecs.hpp"
+#include "config/yaml/nearest.hpp"
+#include "config/yaml/section.hpp"
 #include "exporters/web/access/bcrypt.hpp"
 #include "exporters/web/access/web_config_tls.hpp"
 

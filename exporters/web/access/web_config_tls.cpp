@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <openssl/ssl.h>
 
-#include "config/codecs.hpp"
-#include "config/section.hpp"
+#include "config/yaml/codecs.hpp"
+#include "config/yaml/section.hpp"
 
 namespace druidwatch::exporters {
 namespace {

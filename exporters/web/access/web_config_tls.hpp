@@ -1,6 +1,6 @@
 #pragma once
 
-#include "config/codec.hpp"
+#include "config/yaml/codec.hpp"
 #include "exporters/web/access/web_config.hpp"
 
 namespace druidwatch::exporters {

@@ -77,7 +77,7 @@ void hear(Scene& scene, const Heard& heard) {
     if (node.starts_with("m")) hear_master(scene, heard);
     if (node == "router") hear_router(scene, heard);
     if (node.starts_with("lb")) {
-        scene.view().druid->balancers.front().record_passage(seen(scene, "lb", heard.said, true));
+        scene.view().druid->balancers.front().record_request(seen(scene, "lb", heard.said, true));
     }
     if (node.starts_with("b")) {
         auto& broker = scene.broker(node);

@@ -21,7 +21,7 @@ inline Between soon_after(milliseconds at) { return {at, at + 1s + 350ms}; }
 inline void check_firing(const DruidReplay& replay, const std::string& name, Between fires,
                          std::optional<Between> resolves = {}, const std::string& cause = {}) {
     const auto& firing = replay.firing(name);
-    CAPTURE(name, replay.told());
+    CAPTURE(name, replay.reported());
     CHECK(fires.contains(firing.fired));
     CHECK(firing.resolved.has_value() == resolves.has_value());
     if (resolves && firing.resolved) CHECK(resolves->contains(*firing.resolved));

@@ -36,9 +36,9 @@ Latch latch_in(const std::string& said) {
 }
 
 /// The newest captured answer; nullptr while the capturing program had no session.
-const Told* newest(const std::vector<Told>& told, milliseconds now) {
-    const auto next = std::ranges::upper_bound(told, now, {}, &Told::at);
-    if (next == told.begin() || std::prev(next)->said.contains("LOST")) return nullptr;
+const Told* newest(const std::vector<Told>& reported, milliseconds now) {
+    const auto next = std::ranges::upper_bound(reported, now, {}, &Told::at);
+    if (next == reported.begin() || std::prev(next)->said.contains("LOST")) return nullptr;
     return &*std::prev(next);
 }
 
@@ -80,8 +80,8 @@ void OtherServers::end(const std::string& node, milliseconds at) {
 }
 
 milliseconds OtherServers::latch_readable_after(milliseconds at) const {
-    for (const auto& told : timeline_.answers.at(target_of(Role::coordinator))) {
-        if (told.at > at && is_readable(told.said)) return told.at;
+    for (const auto& reported : timeline_.answers.at(target_of(Role::coordinator))) {
+        if (reported.at > at && is_readable(reported.said)) return reported.at;
     }
     return timeline_.end;
 }
@@ -104,9 +104,9 @@ std::set<std::string> OtherServers::announced(milliseconds now) const {
         }
     }
     for (const auto role : cluster::both_roles) {
-        const auto* told = newest(timeline_.answers.at(target_of(role)), now);
+        const auto* reported = newest(timeline_.answers.at(target_of(role)), now);
         for (const auto* master : {"m1", "m2"}) {
-            if (told && told->said.contains(Scene::node(master))) nodes.insert(master);
+            if (reported && reported->said.contains(Scene::node(master))) nodes.insert(master);
         }
     }
     return nodes;
@@ -155,8 +155,8 @@ void OtherServers::say_databases(Scene& scene, milliseconds now) const {
 
 void OtherServers::show_latches(Scene& scene, milliseconds before, milliseconds now) const {
     for (const auto role : cluster::both_roles) {
-        const auto& told = timeline_.answers.at(target_of(role));
-        const auto* latest = newest(told, now);
+        const auto& reported = timeline_.answers.at(target_of(role));
+        const auto* latest = newest(reported, now);
         if (!latest || latest->at <= before) continue;
         if (is_readable(latest->said)) {
             scene.view().zookeeper->latch_of(role).record(scene.answer(latch_in(latest->said)));

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "alerting/judge.hpp"
-#include "invariants/ensemble.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
 
 namespace druidwatch::test {
 namespace {
@@ -15,7 +15,7 @@ constexpr milliseconds step_length = 50ms;
 constexpr milliseconds begin = -4s;
 constexpr milliseconds judged_every = 250ms;
 constexpr milliseconds others_asked_every = 500ms;
-/// For how long the agent asks more often after a change (agent/watch/suspicion.hpp).
+/// For how long the agent asks more often after a change (agent/watch/fast_polling.hpp).
 constexpr milliseconds suspicion_lasts = 10s;
 
 /// A master and its two roles are asked together.
@@ -116,7 +116,7 @@ void DruidReplay::settle_claims() {
 
 void DruidReplay::judge(milliseconds now) {
     const auto judged = alerting::judge(scene_.view(), scene_.now());
-    const auto judgements = alerting::make_judgements(scene_.view().name, judged, {});
+    const auto judgements = alerting::make_alert_inputs(scene_.view().name, judged, {});
     for (const auto& judgement : judgements) {
         const bool violated = judgement.state == invariants::State::violated;
         if (violated && is_of_druid(druidwatch::name_of(judgement.key.tier))) {
@@ -162,7 +162,7 @@ Names DruidReplay::fired() const {
 }
 
 const Firing& DruidReplay::firing(const std::string& name) const {
-    CAPTURE(name, told());
+    CAPTURE(name, reported());
     REQUIRE(std::ranges::count(firings_, name, &Firing::name) == 1);
     return *std::ranges::find(firings_, name, &Firing::name);
 }
@@ -171,7 +171,7 @@ const std::vector<cluster::Failover>& DruidReplay::failovers(Role role) const {
     return scene_.view().druid->history_of(role).failovers;
 }
 
-std::string DruidReplay::told() const {
+std::string DruidReplay::reported() const {
     std::string all;
     for (const auto& firing : firings_) {
         all += fmt::format(

@@ -46,7 +46,7 @@ class DruidReplay {
     const std::vector<cluster::Failover>& failovers(cluster::Role role) const;
     const DruidTimeline& timeline() const { return timeline_; }
     /// A text with a line for each firing.
-    std::string told() const;
+    std::string reported() const;
 
   private:
     void remove_missing_nodes();

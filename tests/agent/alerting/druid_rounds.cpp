@@ -39,9 +39,10 @@ Rounds::Rounds(const DruidTimeline& timeline, milliseconds phase)
 }
 
 void Rounds::add(const std::string& target, config::Pace pace, bool slow) {
-    const auto told = timeline_.answers.find(target);
-    if (told == timeline_.answers.end()) return;
-    questions_.insert({target, Question{.told = &told->second, .pace = pace, .slow = slow}});
+    const auto reported = timeline_.answers.find(target);
+    if (reported == timeline_.answers.end()) return;
+    questions_.insert(
+        {target, Question{.reported = &reported->second, .pace = pace, .slow = slow}});
     question_limits_.try_emplace(node_of(target), config::Poll{}.master_slow.interval);
 }
 
@@ -53,25 +54,26 @@ bool Rounds::is_due(const Question& question, milliseconds now, bool suspicious)
     return now >= *question.asked - into_interval + interval;
 }
 
-std::optional<Rounds::Answer> Rounds::answer_to(const std::vector<Told>& told, milliseconds asked) {
-    const auto next = std::ranges::upper_bound(told, asked, {}, &Told::at);
-    if (next == told.begin()) return {};
+std::optional<Rounds::Answer> Rounds::answer_to(const std::vector<Told>& reported,
+                                                milliseconds asked) {
+    const auto next = std::ranges::upper_bound(reported, asked, {}, &Told::at);
+    if (next == reported.begin()) return {};
     const auto& newest = *std::prev(next);
-    const bool waits = next != told.end() && next->asked() <= asked;
+    const bool waits = next != reported.end() && next->asked() <= asked;
     if (!waits && !newest.is_silence()) return Answer{asked, asked, newest.said};
     // When a silent node is back, it answers all questions that wait.
     const auto back =
-        next == told.end() ? asked + probes::SlowQuestionLimit::longest_pause : next->at;
-    if (next != told.end() && !next->is_silence() && back <= asked + timeout) {
+        next == reported.end() ? asked + probes::BlockingRequestPolicy::longest_pause : next->at;
+    if (next != reported.end() && !next->is_silence() && back <= asked + timeout) {
         return Answer{back, back, next->said};
     }
     return Answer{asked + timeout, std::max(back, asked + timeout), "TIMEOUT"};
 }
 
-std::optional<Rounds::Answer> Rounds::answer_of_another(const std::vector<Told>& told,
+std::optional<Rounds::Answer> Rounds::answer_of_another(const std::vector<Told>& reported,
                                                         milliseconds asked) {
     constexpr milliseconds one_round = timeout + 500ms;
-    for (const auto& line : told) {
+    for (const auto& line : reported) {
         const bool near = line.at > asked - one_round && line.at < asked + one_round;
         if (near && !line.is_silence()) return Answer{asked, asked, line.said};
     }
@@ -79,10 +81,10 @@ std::optional<Rounds::Answer> Rounds::answer_of_another(const std::vector<Told>&
 }
 
 void Rounds::ask(const std::string& node, Question& question, milliseconds now) {
-    auto answer = answer_to(*question.told, now);
+    auto answer = answer_to(*question.reported, now);
     if (!answer) return;
     if (node.starts_with("lb") && question.was_silent && answer->said == "TIMEOUT") {
-        if (const auto another = answer_of_another(*question.told, now)) answer = another;
+        if (const auto another = answer_of_another(*question.reported, now)) answer = another;
     }
     question.was_silent = answer->said == "TIMEOUT";
     question.asked = now;
@@ -97,11 +99,11 @@ void Rounds::ask(const std::string& node, Question& question, milliseconds now) 
 /// The agent keeps a connection to every node. When it closes, the agent asks at once.
 void Rounds::connections_that_ended(milliseconds now) {
     static const std::set<std::string> ends{"ConnectionResetError", "EOF", "REFUSED"};
-    for (const auto& [target, told] : timeline_.answers) {
-        for (std::size_t i = 1; i < told.size(); ++i) {
-            const bool in_this_step = told[i].at > last_step_ && told[i].at <= now;
-            if (!in_this_step || told[i - 1].said == "TIMEOUT") continue;
-            if (ends.contains(told[i].said) && !ends.contains(told[i - 1].said)) {
+    for (const auto& [target, reported] : timeline_.answers) {
+        for (std::size_t i = 1; i < reported.size(); ++i) {
+            const bool in_this_step = reported[i].at > last_step_ && reported[i].at <= now;
+            if (!in_this_step || reported[i - 1].said == "TIMEOUT") continue;
+            if (ends.contains(reported[i].said) && !ends.contains(reported[i - 1].said)) {
                 ask_now(node_of(target), false);
             }
         }

@@ -8,7 +8,7 @@
 
 #include "config/config.hpp"
 #include "druid_timeline.hpp"
-#include "probes/slow_question_limit.hpp"
+#include "probes/blocking_request_policy.hpp"
 
 namespace druidwatch::test {
 
@@ -46,7 +46,7 @@ class Rounds {
         std::string said;
     };
     struct Question {
-        const std::vector<Told>* told;
+        const std::vector<Told>* reported;
         config::Pace pace;
         bool slow = false;
         std::optional<milliseconds> asked{};  ///< when it was last asked
@@ -59,16 +59,16 @@ class Rounds {
     bool is_due(const Question& question, milliseconds now, bool suspicious) const;
     void ask(const std::string& node, Question& question, milliseconds now);
     void connections_that_ended(milliseconds now);
-    static std::optional<Answer> answer_to(const std::vector<Told>& told, milliseconds asked);
+    static std::optional<Answer> answer_to(const std::vector<Told>& reported, milliseconds asked);
     /// A balancer sends every second request to the other Broker. The agent asks at other times
     /// than the capturing program. So after a silence it gets an answer of the other Broker.
-    static std::optional<Answer> answer_of_another(const std::vector<Told>& told,
+    static std::optional<Answer> answer_of_another(const std::vector<Told>& reported,
                                                    milliseconds asked);
 
     const DruidTimeline& timeline_;
     milliseconds phase_;
     std::map<std::string, Question> questions_;
-    std::map<std::string, probes::SlowQuestionLimit> question_limits_;
+    std::map<std::string, probes::BlockingRequestPolicy> question_limits_;
     /// For each node, when its slow question that is on its way will be settled.
     std::map<std::string, milliseconds> settled_;
     milliseconds last_step_;

@@ -2,8 +2,8 @@
 
 #include <functional>
 
-#include "net/http.hpp"
-#include "net/loop.hpp"
+#include "net/http/http.hpp"
+#include "net/loop/loop.hpp"
 
 namespace druidwatch::test {
 
@@ -15,7 +15,7 @@ struct Stage {
     /// Runs the loop until `happened`; false if it has not within ten seconds.
     bool until(const std::function<bool()>& happened) {
         bool over = false;
-        const net::Alarm alarm(loop.wheel(), loop.in(10s), [&over] { over = true; });
+        const net::Timer alarm(loop.wheel(), loop.in(10s), [&over] { over = true; });
         while (!happened() && !over) loop.context().run_one();
         return !over;
     }

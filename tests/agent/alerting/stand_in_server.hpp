@@ -7,7 +7,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/json.hpp>
 
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 
 namespace druidwatch::test {
 

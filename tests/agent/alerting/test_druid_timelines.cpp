@@ -113,21 +113,21 @@ std::vector<Period> periods_of(const DruidTimeline& timeline, Role role) {
     const auto question = fmt::format(" {} isLeader", cluster::name_of(role));
     std::vector<std::pair<Told, std::string>> words;
     for (const std::string master : {"m1", "m2"}) {
-        for (const auto& told : timeline.answers.at(master + question)) {
-            words.emplace_back(told, master);
+        for (const auto& reported : timeline.answers.at(master + question)) {
+            words.emplace_back(reported, master);
         }
     }
     std::ranges::sort(words, {}, [](const auto& word) { return word.first.at; });
     std::vector<Period> periods;
     Names leaders;
-    for (const auto& [told, master] : words) {
+    for (const auto& [reported, master] : words) {
         auto next = leaders;
-        told.said.starts_with("200") ? (void)next.insert(master) : (void)next.erase(master);
+        reported.said.starts_with("200") ? (void)next.insert(master) : (void)next.erase(master);
         if (next == leaders) continue;
         if (!leaders.empty())
-            periods.back().last = next.size() < leaders.size() ? told.asked() : told.at;
+            periods.back().last = next.size() < leaders.size() ? reported.asked() : reported.at;
         leaders = std::move(next);
-        if (!leaders.empty()) periods.push_back({leaders, told.at, timeline.end});
+        if (!leaders.empty()) periods.push_back({leaders, reported.at, timeline.end});
     }
     return periods;
 }
@@ -150,12 +150,12 @@ TEST_CASE("every failover is noticed, with a gap that is at most half an interva
             const auto& failovers = replay.failovers(role);
             REQUIRE(failovers.size() == gaps.size());
             for (std::size_t i = 0; i < gaps.size(); ++i) {
-                const auto told = gap_of(failovers[gaps.size() - 1 - i]);
-                CAPTURE(gaps[i].count(), told.count());
+                const auto reported = gap_of(failovers[gaps.size() - 1 - i]);
+                CAPTURE(gaps[i].count(), reported.count());
                 // Here the capturing program used all threads of Druid, so answers took seconds.
                 const bool careless = name == "d-zk-quorum-lost.v33";
                 const auto off = careless ? 1500ms : 600ms;
-                CHECK(Between{gaps[i] - off, gaps[i] + off}.contains(told));
+                CHECK(Between{gaps[i] - off, gaps[i] + off}.contains(reported));
             }
         }
     }
@@ -167,7 +167,7 @@ TEST_CASE("two leaders fire an alert within two seconds, and nothing else does")
         for (const auto role : cluster::both_roles) {
             const auto alert = fmt::format("{} MultipleLeaders", cluster::name_of(role));
             const auto& replay = replayed(name);
-            CAPTURE(alert, replay.told());
+            CAPTURE(alert, replay.reported());
             const auto periods = periods_of(replay.timeline(), role);
             const auto two = std::ranges::find(
                 periods, 2U, [](const Period& period) { return period.leaders.size(); });
@@ -204,7 +204,7 @@ TEST_CASE("a thawed leader claims to lead for 0.15 s, which fires no alert") {
             scene.at(now).leads("m1");
             now <= milliseconds{std::stoi(part[1])} ? scene.leads("m2") : scene.denies("m2");
             const auto judged = alerting::judge(scene.view(), scene.now());
-            lifecycle.step(alerting::make_judgements("production", judged, {}), scene.instant());
+            lifecycle.step(alerting::make_alert_inputs("production", judged, {}), scene.instant());
             for (const auto& alert : lifecycle.alerts()) {
                 if (alert.key.name != "MultipleLeaders") continue;
                 violated = true;
@@ -233,7 +233,7 @@ TEST_CASE("a balancer may need ten seconds to find out that a Broker is frozen")
                 scene.passes_balancer();
             }
             const auto judged = alerting::judge(scene.view(), scene.now());
-            lifecycle.step(alerting::make_judgements("production", judged, {}), scene.instant());
+            lifecycle.step(alerting::make_alert_inputs("production", judged, {}), scene.instant());
             fired |= std::ranges::any_of(lifecycle.alerts(), [](const alerting::Alert& alert) {
                 return alert.key.name == "RoutesToDead" &&
                        alert.state == alerting::AlertState::firing;

@@ -12,12 +12,12 @@ namespace {
 constexpr config::FlapDamping third_time{.fires = 3, .within = 10min, .calm = 2min};
 
 struct Flapper {
-    Lifecycle life{third_time};
-    Judgement judgement{.key = {"production", Tier::broker, "NodeDown", "b1:8082"}};
+    Lifecycle liveness{third_time};
+    AlertInput judgement{.key = {"production", Tier::broker, "NodeDown", "b1:8082"}};
 
     bool is(State state, milliseconds at) {
         judgement.state = state;
-        return life.step(std::array{judgement}, Instant{} + at);
+        return liveness.step(std::array{judgement}, Instant{} + at);
     }
     void comes_and_goes(milliseconds at) {
         REQUIRE(is(State::violated, at));
@@ -36,7 +36,7 @@ TEST_CASE("an alert that fires too often fires on until nothing was wrong for a 
     CHECK(!flapper.is(State::violated, 3min));
     CHECK(!flapper.is(State::holds, 4min + 59s));
     CHECK(flapper.is(State::holds, 5min));
-    CHECK(flapper.life.alerts().at(0).state == AlertState::resolved);
+    CHECK(flapper.liveness.alerts().at(0).state == AlertState::resolved);
 }
 
 TEST_CASE("a fault that comes and goes for an hour does not fire a new alert each time") {
@@ -48,7 +48,7 @@ TEST_CASE("a fault that comes and goes for an hour does not fire a new alert eac
         changes += flapper.is(State::holds, at + 20s) + flapper.is(State::unknown, at + 55s);
     }
     CHECK(changes == 5);  // it fired three times, and resolved twice
-    CHECK(flapper.life.alerts().at(0).state == AlertState::firing);
+    CHECK(flapper.liveness.alerts().at(0).state == AlertState::firing);
     CHECK(flapper.is(State::holds, 59min + 2min));
 }
 
@@ -56,10 +56,10 @@ TEST_CASE("the description of a flapping alert says so") {
     Flapper flapper;
     flapper.judgement.text = "b1:8082 is down.";
     flapper.comes_and_goes(0s);
-    CHECK(flapper.life.alerts().at(0).description == "b1:8082 is down.");
+    CHECK(flapper.liveness.alerts().at(0).description == "b1:8082 is down.");
     flapper.comes_and_goes(1min);
     flapper.is(State::violated, 2min);
-    CHECK(flapper.life.alerts().at(0).description ==
+    CHECK(flapper.liveness.alerts().at(0).description ==
           "b1:8082 is down. This happened 3 times within 10 min, so the alert stays until all was "
           "well for 2 min.");
 }
@@ -77,15 +77,15 @@ TEST_CASE("an agent remembers flapping alerts after a restart") {
     Flapper flapper;
     flapper.comes_and_goes(0s);
     flapper.comes_and_goes(1min);
-    const auto remembered = flapper.life.remember(Instant{} + 90s);
-    flapper.life = Lifecycle{third_time};
-    flapper.life.restore(remembered, Instant{} + 100s);
+    const auto remembered = flapper.liveness.remember(Instant{} + 90s);
+    flapper.liveness = Lifecycle{third_time};
+    flapper.liveness.restore(remembered, Instant{} + 100s);
     CHECK(flapper.is(State::violated, 2min));
     CHECK(!flapper.is(State::holds, 3min));
 }
 
 TEST_CASE("no alert is damped if `calm` is zero") {
-    Flapper flapper{.life = Lifecycle{{.fires = 2, .within = 1h, .calm = 0s}}};
+    Flapper flapper{.liveness = Lifecycle{{.fires = 2, .within = 1h, .calm = 0s}}};
     for (int i = 0; i < 5; ++i) flapper.comes_and_goes(i * 1min);
 }
 
@@ -94,11 +94,11 @@ TEST_CASE("an alert is kept while all is well and it still fires") {
     flapper.comes_and_goes(0s);
     flapper.comes_and_goes(1min);
     flapper.is(State::violated, 2min);
-    CHECK(!flapper.life.alerts().at(0).kept);
+    CHECK(!flapper.liveness.alerts().at(0).kept);
     flapper.is(State::holds, 2min + 5s);
-    CHECK(flapper.life.alerts().at(0).kept);
+    CHECK(flapper.liveness.alerts().at(0).kept);
     flapper.is(State::holds, 4min + 1s);
-    CHECK(!flapper.life.alerts().at(0).kept);
+    CHECK(!flapper.liveness.alerts().at(0).kept);
 }
 
 }  // namespace test_flapping

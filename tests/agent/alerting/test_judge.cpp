@@ -13,8 +13,8 @@ using invariants::State;
 
 namespace {
 
-Judgement find(const std::vector<Judgement>& all, Tier tier, const std::string& name,
-               const std::string& node = {}) {
+AlertInput find(const std::vector<AlertInput>& all, Tier tier, const std::string& name,
+                const std::string& node = {}) {
     for (const auto& one : all) {
         if (one.key.tier == tier && one.key.name == name &&
             one.key.node == (node.empty() ? "" : Scene::node(node)))
@@ -31,9 +31,9 @@ Scene both_masters_killed() {
     return scene;
 }
 
-std::vector<Judgement> judged(const Scene& scene,
-                              const std::vector<config::Override>& overrides = {}) {
-    return make_judgements("production", judge(scene.view(), scene.now()), overrides);
+std::vector<AlertInput> judged(const Scene& scene,
+                               const std::vector<config::Override>& overrides = {}) {
+    return make_alert_inputs("production", judge(scene.view(), scene.now()), overrides);
 }
 
 }  // namespace
@@ -62,9 +62,9 @@ TEST_CASE("a fault of one node is not the cause of another node's fault") {
     const auto& lag = *invariants::find({Tier::metadata, "ReplicationLag"});
     const auto& broken = *invariants::find({Tier::metadata, "ReplicationBroken"});
     const auto on = [](const std::string& node) { return invariants::violated("", {}).of(node); };
-    const std::vector<JudgedInvariant> all{{&broken, {on("pg2:5432")}},
-                                           {&lag, {on("pg2:5432"), on("pg3:5432")}}};
-    const auto causes = make_judgements("production", all, {});
+    const std::vector<EvaluatedInvariant> all{{&broken, {on("pg2:5432")}},
+                                              {&lag, {on("pg2:5432"), on("pg3:5432")}}};
+    const auto causes = make_alert_inputs("production", all, {});
     REQUIRE(causes.size() == 3);
     CHECK(causes[1].cause == "metadata ReplicationBroken");
     CHECK(causes[2].cause.empty());
@@ -76,12 +76,13 @@ TEST_CASE("a lost host is the cause of what is missing with it, and of nothing e
     const auto& member = *invariants::find({Tier::zookeeper, "MemberDown"});
     const auto& broker = *invariants::find({Tier::broker, "NodeDown"});
     const auto down = [](const std::string& node) { return invariants::violated("", {}).of(node); };
-    const std::vector<JudgedInvariant> judged{{&host, {down("druid2:2181")}},
-                                              {&at_risk, {down("")}},
-                                              {&member, {down("druid2:2181"), down("druid3:2181")}},
-                                              {&broker, {down("druid4:8082")}}};
+    const std::vector<EvaluatedInvariant> judged{
+        {&host, {down("druid2:2181")}},
+        {&at_risk, {down("")}},
+        {&member, {down("druid2:2181"), down("druid3:2181")}},
+        {&broker, {down("druid4:8082")}}};
     std::vector<std::string> causes;
-    for (const auto& judgement : make_judgements("production", judged, {})) {
+    for (const auto& judgement : make_alert_inputs("production", judged, {})) {
         causes.push_back(judgement.cause);
     }
     CHECK(causes ==
@@ -91,19 +92,19 @@ TEST_CASE("a lost host is the cause of what is missing with it, and of nothing e
 TEST_CASE("`holds` is left out where there is no alert that it could end") {
     const auto& member = *invariants::find({Tier::zookeeper, "MemberDown"});
     const auto& master = *invariants::find({Tier::master, "NodeDown"});
-    const std::vector<JudgedInvariant> judged{
+    const std::vector<EvaluatedInvariant> judged{
         {&member, {invariants::holds().of("zk1:2181")}},
         {&master, {invariants::violated("", {}).of("m1:8081"), invariants::holds().of("m2:8081")}}};
     Lifecycle alerts;
     const auto nodes = [&] {
         std::vector<std::string> all;
-        for (const auto& one : make_judgements("production", judged, {}, &alerts)) {
+        for (const auto& one : make_alert_inputs("production", judged, {}, &alerts)) {
             all.push_back(one.key.node);
         }
         return all;
     };
     CHECK(nodes() == std::vector<std::string>{"m1:8081"});
-    alerts.step(make_judgements("production", judged, {}, &alerts), {Monotonic{1s}, {}});
+    alerts.step(make_alert_inputs("production", judged, {}, &alerts), {Monotonic{1s}, {}});
     CHECK(nodes() == std::vector<std::string>{"m1:8081", "m2:8081"});
 }
 
@@ -150,13 +151,13 @@ TEST_CASE("if another agent reaches the cluster, only TargetUnknown is violated"
         scene.fails_session(zk, Reason::timed_out).fails_session(zk, Reason::timed_out);
     scene.at(2s);
     record_peer_report(scene.view(), "watch2:19105", {{Scene::node("zk3"), 10ms}}, scene.instant());
-    int told = 0;
+    int reported = 0;
     for (const auto& judgement : judged(scene)) {
         CAPTURE(judgement.key.tier, judgement.key.name, judgement.key.node);
         if (judgement.key.name != "TargetUnknown") CHECK(judgement.state == State::unknown);
-        if (judgement.state == State::violated) ++told;
+        if (judgement.state == State::violated) ++reported;
     }
-    CHECK(told == 1);
+    CHECK(reported == 1);
 }
 
 TEST_CASE("a login that waits for its next try does not count as an answer of the cluster") {
@@ -200,7 +201,8 @@ TEST_CASE("rows share their verdicts only if these are the same") {
     scene.at(0s).all_is_well();
     const auto rows = judge(scene.view(), scene.now());
     const auto verdicts_of = [&](invariants::InvariantId id) {
-        const auto row = std::ranges::find(rows, invariants::find(id), &JudgedInvariant::invariant);
+        const auto row =
+            std::ranges::find(rows, invariants::find(id), &EvaluatedInvariant::invariant);
         REQUIRE(row != rows.end());
         return row->verdicts.begin();
     };

@@ -30,7 +30,7 @@ class Watched {
     /// What another agent proves from now on.
     void peer_proves(State state) { judgement.peers = {state, "watch2:19105"}; }
 
-    Judgement judgement{.key = {"production", Tier::master, "NodeDown", "m1:8081"}, .hold = 10s};
+    AlertInput judgement{.key = {"production", Tier::master, "NodeDown", "m1:8081"}, .hold = 10s};
     Lifecycle lifecycle;
 
   private:
@@ -224,8 +224,8 @@ TEST_CASE("an alert whose target is gone resolves") {
 
 TEST_CASE("a cause that fired stays the cause after it has ended") {
     Lifecycle lifecycle;
-    Judgement lost{.key = {"production", Tier::zookeeper, "QuorumLost", ""}, .hold = 3s};
-    Judgement down{.key = {"production", Tier::zookeeper, "MemberDown", "zk1:2181"}, .hold = 10s};
+    AlertInput lost{.key = {"production", Tier::zookeeper, "QuorumLost", ""}, .hold = 3s};
+    AlertInput down{.key = {"production", Tier::zookeeper, "MemberDown", "zk1:2181"}, .hold = 10s};
     const auto step = [&](State quorum_lost, milliseconds at) {
         lost.state = quorum_lost;
         down.state = State::violated;
@@ -249,13 +249,13 @@ TEST_CASE("an alert about the past names the cause that fired at that time") {
     constexpr invariants::InvariantId lost{Tier::zookeeper, "QuorumLost"};
     const auto moment = [](milliseconds at) { return Instant{} + at + 1h; };
     const auto quorum = [&](State state) {
-        return Judgement{.key = {"production", Tier::zookeeper, "QuorumLost", ""}, .state = state};
+        return AlertInput{.key = {"production", Tier::zookeeper, "QuorumLost", ""}, .state = state};
     };
     const auto slow_since = [&](milliseconds at) {
-        return Judgement{.key = {"production", Tier::coordinator, "FailoverSlow", ""},
-                         .state = State::violated,
-                         .possible_causes = {&lost, 1},
-                         .since = moment(at)};
+        return AlertInput{.key = {"production", Tier::coordinator, "FailoverSlow", ""},
+                          .state = State::violated,
+                          .possible_causes = {&lost, 1},
+                          .since = moment(at)};
     };
     const auto cause = [&](milliseconds began) {
         Lifecycle lifecycle;

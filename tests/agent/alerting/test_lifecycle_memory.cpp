@@ -12,7 +12,7 @@ namespace {
 /// One invariant with a hold of 10 s, watched by an agent that can be killed.
 class Agent {
   public:
-    explicit Agent(Judgement judgement) : judgement_(std::move(judgement)) {}
+    explicit Agent(AlertInput judgement) : judgement_(std::move(judgement)) {}
 
     bool sees(State state, milliseconds at) {
         judgement_.state = state;
@@ -33,11 +33,11 @@ class Agent {
     Monotonic next_deadline() const { return life_.next_deadline().value_or(Monotonic::max()); }
 
   private:
-    Judgement judgement_;
+    AlertInput judgement_;
     Lifecycle life_;
 };
 
-Judgement node_down() {
+AlertInput node_down() {
     return {.key = {"production", Tier::master, "NodeDown", "m1:8081"}, .hold = 10s};
 }
 
@@ -154,28 +154,29 @@ TEST_CASE("an alert that resolved before a restart is still sent as resolved for
 
 TEST_CASE("an alert does not stay for years because the wall clock was wrong") {
     Alert alert{.key = node_down().key, .state = AlertState::firing};
-    Lifecycle life;
-    life.restore(std::vector{RememberedAlert{.alert = alert, .keep_until = WallTime{} + 24h * 999}},
-                 Instant{});
+    Lifecycle liveness;
+    liveness.restore(
+        std::vector{RememberedAlert{.alert = alert, .keep_until = WallTime{} + 24h * 999}},
+        Instant{});
     auto judgement = node_down();
     judgement.state = State::holds;
-    CHECK(life.step(std::array{judgement}, Instant{} + Lifecycle::resolved_stays));
-    CHECK(life.alerts().at(0).state == AlertState::resolved);
+    CHECK(liveness.step(std::array{judgement}, Instant{} + Lifecycle::resolved_stays));
+    CHECK(liveness.alerts().at(0).state == AlertState::resolved);
 }
 
 TEST_CASE("alerts are written again if their state changes, not for newer evidence") {
     Agent agent(node_down());
     const auto now = Instant{} + 1s;
-    Lifecycle life;
+    Lifecycle liveness;
     auto judgement = node_down();
     judgement.state = State::violated;
-    life.step(std::array{judgement}, Instant{});
-    const auto before = life.remember(Instant{});
+    liveness.step(std::array{judgement}, Instant{});
+    const auto before = liveness.remember(Instant{});
     judgement.evidence = {{"m1:8081", "refused", now.wall}};
-    life.step(std::array{judgement}, now);
-    CHECK(!worth_remembering(life.remember(now), before));
-    life.step(std::array{judgement}, Instant{} + 10s);
-    CHECK(worth_remembering(life.remember(Instant{} + 10s), before));
+    liveness.step(std::array{judgement}, now);
+    CHECK(!worth_remembering(liveness.remember(now), before));
+    liveness.step(std::array{judgement}, Instant{} + 10s);
+    CHECK(worth_remembering(liveness.remember(Instant{} + 10s), before));
     CHECK(worth_remembering({}, before));
 }
 
@@ -197,22 +198,22 @@ TEST_CASE("after a restart, an alert needs a new proof, or a minute in which it 
 }
 
 TEST_CASE("after a long stop, an alert is not sent without new proof") {
-    const auto judged = [](Lifecycle& life, State state, milliseconds at) {
+    const auto judged = [](Lifecycle& liveness, State state, milliseconds at) {
         auto judgement = node_down();
         judgement.state = state;
-        life.step(std::array{judgement}, Instant{} + at);
-        return life.alerts().at(0).unproved;
+        liveness.step(std::array{judgement}, Instant{} + at);
+        return liveness.alerts().at(0).unproved;
     };
-    Lifecycle life;
-    life.restore(
+    Lifecycle liveness;
+    liveness.restore(
         std::vector{RememberedAlert{.alert = {.key = node_down().key, .state = AlertState::firing},
                                     .needs_proof = true}},
         Instant{});
-    CHECK(judged(life, State::unknown, 1h));
-    CHECK(life.remember(Instant{} + 1h).front().needs_proof);
-    CHECK(!judged(life, State::violated, 2h));
-    CHECK(!judged(life, State::unknown, 3h));
-    CHECK(!life.remember(Instant{} + 3h).front().needs_proof);
+    CHECK(judged(liveness, State::unknown, 1h));
+    CHECK(liveness.remember(Instant{} + 1h).front().needs_proof);
+    CHECK(!judged(liveness, State::violated, 2h));
+    CHECK(!judged(liveness, State::unknown, 3h));
+    CHECK(!liveness.remember(Instant{} + 3h).front().needs_proof);
 }
 
 TEST_CASE("two restarts within a hold do not reset it") {

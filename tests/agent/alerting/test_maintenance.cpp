@@ -1,6 +1,6 @@
+#include "alerting/delivery/outbox.hpp"
 #include "alerting/lifecycle.hpp"
 #include "alerting/maintenance.hpp"
-#include "alerting/outbox.hpp"
 #include "support/catch.hpp"
 
 namespace test_maintenance {
@@ -43,36 +43,36 @@ TEST_CASE("a window without labels covers every alert except the Watchdog") {
 }
 
 TEST_CASE("after a window, faults that last are sent, and faults that are over are not") {
-    const auto is_muted = [](const Lifecycle& life, WallTime at) {
-        return in_maintenance(of_brokers, life.alerts().at(0), at);
+    const auto is_muted = [](const Lifecycle& liveness, WallTime at) {
+        return in_maintenance(of_brokers, liveness.alerts().at(0), at);
     };
     const Instant start{};
-    Judgement judgement{.key = broker_down.key, .keep_firing = 15min, .state = State::violated};
-    Lifecycle life;
+    AlertInput judgement{.key = broker_down.key, .keep_firing = 15min, .state = State::violated};
+    Lifecycle liveness;
 
     SECTION("a fault") {
-        life.step(std::array{judgement}, start + 110min);
-        CHECK(is_muted(life, WallTime{} + 110min));
-        life.step(std::array{judgement}, start + 2h);
-        CHECK(!is_muted(life, WallTime{} + 2h));
+        liveness.step(std::array{judgement}, start + 110min);
+        CHECK(is_muted(liveness, WallTime{} + 110min));
+        liveness.step(std::array{judgement}, start + 2h);
+        CHECK(!is_muted(liveness, WallTime{} + 2h));
     }
     SECTION("an alert that is kept after its fault") {
-        life.step(std::array{judgement}, start + 110min);
+        liveness.step(std::array{judgement}, start + 110min);
         judgement.state = State::holds;
-        life.step(std::array{judgement}, start + 111min);
-        life.step(std::array{judgement}, start + 2h);
-        CHECK(life.alerts().at(0).state == AlertState::firing);
-        CHECK(is_muted(life, WallTime{} + 2h));
+        liveness.step(std::array{judgement}, start + 111min);
+        liveness.step(std::array{judgement}, start + 2h);
+        CHECK(liveness.alerts().at(0).state == AlertState::firing);
+        CHECK(is_muted(liveness, WallTime{} + 2h));
     }
     SECTION("an event, and the next one after the window") {
         judgement.looks_back = 15min;
         judgement.since = start + 110min;
-        life.step(std::array{judgement}, start + 110min);
-        life.step(std::array{judgement}, start + 2h);
-        CHECK(is_muted(life, WallTime{} + 2h));
+        liveness.step(std::array{judgement}, start + 110min);
+        liveness.step(std::array{judgement}, start + 2h);
+        CHECK(is_muted(liveness, WallTime{} + 2h));
         judgement.since = start + 121min;
-        life.step(std::array{judgement}, start + 121min);
-        CHECK(!is_muted(life, WallTime{} + 121min));
+        liveness.step(std::array{judgement}, start + 121min);
+        CHECK(!is_muted(liveness, WallTime{} + 121min));
     }
 }
 

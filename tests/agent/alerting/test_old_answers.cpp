@@ -19,7 +19,7 @@ std::optional<seconds> fires_at(milliseconds hold, const std::set<seconds>& fail
         scene.at(at).leads_both("m1");
         if (failures.contains(at)) scene.fails_work("m1", Role::coordinator, Reason::unavailable);
         lifecycle.step(
-            alerting::make_judgements("c", alerting::judge(scene.view(), scene.now()), {}),
+            alerting::make_alert_inputs("c", alerting::judge(scene.view(), scene.now()), {}),
             scene.instant());
         CHECK(lifecycle.next_deadline().value_or(Monotonic::max()) > scene.now());
         for (const auto& alert : lifecycle.alerts()) {

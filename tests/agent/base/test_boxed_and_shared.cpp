@@ -1,7 +1,7 @@
 #include <string>
 
 #include "base/boxed.hpp"
-#include "base/shared.hpp"
+#include "base/copy_on_write.hpp"
 #include "support/catch.hpp"
 
 namespace test_boxed_and_shared {
@@ -21,7 +21,7 @@ TEST_CASE("a copy of a boxed value is a value of its own") {
 }
 
 TEST_CASE("copies share a value until one of them edits it") {
-    Shared<std::string> first;
+    CopyOnWrite<std::string> first;
     CHECK(first.get() == nullptr);
     first.edit() = "old";
     const auto copy = first;
@@ -32,7 +32,7 @@ TEST_CASE("copies share a value until one of them edits it") {
 }
 
 TEST_CASE("a value that no copy shares is edited in its place") {
-    Shared<std::string> only(std::string("old"));
+    CopyOnWrite<std::string> only(std::string("old"));
     const auto* place = only.get();
     CHECK(&only.edit() == place);
 }

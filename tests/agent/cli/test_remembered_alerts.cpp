@@ -9,13 +9,13 @@ using namespace druidwatch;
 TEST_CASE(
     "alerts need new proof if the agent did not run for longer than Alertmanager keeps them") {
     const test::TemporaryFolder folder;
-    const history::ArchiveSettings settings{.storage = config::Storage{.path = folder.path()},
+    const history::HistorySettings settings{.storage = config::Storage{.path = folder.path()},
                                             .agent = "watch1:19105",
                                             .version = "0.1.0"};
     const auto start = system_now();
     const auto run = [&](milliseconds after) {
         const auto now = start + after;
-        history::Archive archive(settings, [now] { return now; });
+        history::HistoryWriter archive(settings, [now] { return now; });
         const auto alerts = cli::remembered_alerts(archive, now.wall);
         archive.remember(
             cli::documents_of(alerts.empty() ? std::vector{alerting::RememberedAlert{}} : alerts));

@@ -1,4 +1,4 @@
-#include "cluster/track.hpp"
+#include "cluster/observation_history.hpp"
 #include "support/catch.hpp"
 
 namespace test_failure_log {
@@ -18,13 +18,13 @@ TEST_CASE("failures of an hour are told by reason, the newest first") {
     log.note(Reason::timed_out, Instant{} + 20min);
     log.note(Reason::refused, Instant{} + 40min);
 
-    const auto told = log.last_hour(after(41min));
-    REQUIRE(told.size() == 2);
-    CHECK(told[0].reason == Reason::refused);
-    CHECK(told[0].times == 2);
-    CHECK(told[0].first == Instant{} + 1min);
-    CHECK(told[0].last == Instant{} + 40min);
-    CHECK(told[1].reason == Reason::timed_out);
+    const auto reported = log.last_hour(after(41min));
+    REQUIRE(reported.size() == 2);
+    CHECK(reported[0].reason == Reason::refused);
+    CHECK(reported[0].times == 2);
+    CHECK(reported[0].first == Instant{} + 1min);
+    CHECK(reported[0].last == Instant{} + 40min);
+    CHECK(reported[1].reason == Reason::timed_out);
 }
 
 TEST_CASE("a failure is forgotten after an hour") {
@@ -47,15 +47,15 @@ TEST_CASE("however much fails, its log does not grow") {
 }
 
 TEST_CASE("a track logs how asking failed, beyond its last observations") {
-    Track<bool> track(2s);
+    ObservationHistory<bool> track(2s);
     const auto record = [&](seconds at, Result<bool> answer) {
         track.record({.asked = Instant{} + at, .answered = Instant{} + at, .answer = answer});
     };
     record(0s, std::unexpected(Failure{Reason::reset, "ask", "n:1", ""}));
-    for (std::size_t i = 1; i <= Track<bool>::depth; ++i) record(seconds(i), true);
-    const auto told = track.timeline().failures().last_hour(after(10s));
-    REQUIRE(told.size() == 1);
-    CHECK(told[0].reason == Reason::reset);
+    for (std::size_t i = 1; i <= ObservationHistory<bool>::depth; ++i) record(seconds(i), true);
+    const auto reported = track.timeline().failures().last_hour(after(10s));
+    REQUIRE(reported.size() == 1);
+    CHECK(reported[0].reason == Reason::reset);
 }
 
 }  // namespace test_failure_log

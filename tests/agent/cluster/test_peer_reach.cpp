@@ -17,7 +17,7 @@ bool hears(Scene& scene, milliseconds ago, const std::string& peer = watch2) {
     return record_peer_report(scene.view(), peer, {{Scene::node("zk2"), ago}}, scene.instant());
 }
 
-const PeerWord* reached_by(Scene& scene) {
+const PeerObservation* reached_by(Scene& scene) {
     return scene.view().zookeeper->members[1].reached_by(scene.now());
 }
 
@@ -69,11 +69,11 @@ TEST_CASE(
     auto scene = cut_off_at_10s();
     scene.at(14s);
     hears(scene, 1s);
-    const auto ends = next_word_ends(scene.view(), scene.now());
-    CHECK(ends == scene.now() + PeerWord::fresh_for + 1ms);
-    scene.at(14s + PeerWord::fresh_for + 1ms);
+    const auto ends = next_peer_observation_ends(scene.view(), scene.now());
+    CHECK(ends == scene.now() + PeerObservation::fresh_for + 1ms);
+    scene.at(14s + PeerObservation::fresh_for + 1ms);
     CHECK(!reached_by(scene));
-    CHECK(!next_word_ends(scene.view(), scene.now()));
+    CHECK(!next_peer_observation_ends(scene.view(), scene.now()));
 
     scene.at(20s);
     hears(scene, 1s);

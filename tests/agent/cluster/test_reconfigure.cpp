@@ -1,5 +1,5 @@
 #include "cluster/cluster_view.hpp"
-#include "cluster/node_list.hpp"
+#include "cluster/discovery/node_list.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 
@@ -58,7 +58,7 @@ TEST_CASE("of nodes that stay everything is known, in every tier") {
     CHECK(reloaded.view.druid->claimants(Role::coordinator, now).size() == 1);
     CHECK(reloaded.view.druid->history_of(Role::coordinator).leader == "m1:8081");
     CHECK(reloaded.view.druid->brokers.front().ready.current(now));
-    CHECK(!reloaded.view.druid->balancers.front().passages.empty());
+    CHECK(!reloaded.view.druid->balancers.front().recent_requests.empty());
     CHECK(reloaded.view.druid->routers.front().healthy.current(now));
     CHECK(reloaded.view.started == reloaded.before.started);
 }

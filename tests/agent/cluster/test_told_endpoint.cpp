@@ -10,7 +10,7 @@ using druidwatch::test::Scene;
 namespace {
 
 /// A cluster without a configured endpoint, whose masters tell these URIs.
-Scene told(const std::string& by_m1, const std::string& by_m2) {
+Scene reported(const std::string& by_m1, const std::string& by_m2) {
     Scene scene;
     scene.at(0s).all_is_well();
     scene.view().metadata->endpoint.reset();
@@ -36,7 +36,7 @@ using Names = std::vector<std::string>;
 
 TEST_CASE("where none is configured, Druid's own address is the endpoint") {
     const auto uri = "jdbc:postgresql://vip:6432/druid";
-    auto scene = told(uri, uri);
+    auto scene = reported(uri, uri);
 
     const auto follow = [&] { return follow_connect_uri(scene.view(), {}); };
     CHECK(follow());
@@ -46,7 +46,7 @@ TEST_CASE("where none is configured, Druid's own address is the endpoint") {
 
 TEST_CASE("an address that Druid does not use any more is no endpoint any more") {
     const auto uri = "jdbc:postgresql://vip/druid";
-    auto scene = told(uri, uri);
+    auto scene = reported(uri, uri);
     REQUIRE(followed(scene) == Names{"vip:5432"});
     auto& masters = scene.view().druid->masters;
     const auto tell = [&](Master& master, const std::string& now) {
@@ -77,33 +77,33 @@ TEST_CASE("an address that Druid does not use any more is no endpoint any more")
 
 TEST_CASE("localhost is the master's own host, and never asked from another one") {
     const auto uri = "jdbc:postgresql://localhost:5432/druid";
-    auto scene = told(uri, uri);
+    auto scene = reported(uri, uri);
     CHECK(followed(scene).empty());
     for (auto& master : scene.view().druid->masters) master.url = "http://127.0.0.1:8081";
     CHECK(followed(scene) == Names{"localhost:5432"});
 }
 
 TEST_CASE("masters that disagree about it tell none") {
-    auto scene = told("jdbc:postgresql://vip/druid", "jdbc:postgresql://other/druid");
+    auto scene = reported("jdbc:postgresql://vip/druid", "jdbc:postgresql://other/druid");
     CHECK(followed(scene).empty());
 }
 
 TEST_CASE("several hosts are kept in the driver's order, and what it seeks among them") {
     const auto uri = "jdbc:postgresql://pg1,pg2/druid?targetServerType=primary";
-    auto scene = told(uri, "");
+    auto scene = reported(uri, "");
     CHECK(followed(scene) == Names{"pg1:5432", "pg2:5432"});
     CHECK(scene.view().metadata->endpoint->choice == HostChoice::primary);
 }
 
 TEST_CASE("a configured endpoint goes before what Druid tells") {
-    auto scene = told("jdbc:postgresql://vip/druid", "jdbc:postgresql://vip/druid");
+    auto scene = reported("jdbc:postgresql://vip/druid", "jdbc:postgresql://vip/druid");
     scene.view().metadata->endpoint = DatabaseEndpoint{.hosts = {{.node = "pg-vip:5432"}}};
     CHECK(followed(scene) == Names{"pg-vip:5432"});
 }
 
 TEST_CASE("Derby is no metadata store that could be watched") {
     const auto uri = "jdbc:derby://localhost:1527/var/druid/metadata.db;create=true";
-    auto scene = told(uri, uri);
+    auto scene = reported(uri, uri);
     CHECK(followed(scene).empty());
 }
 

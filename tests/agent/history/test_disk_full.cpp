@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "history/keeper.hpp"
+#include "history/history_database.hpp"
 #include "samples.hpp"
 #include "support/catch.hpp"
 #include "support/child.hpp"
@@ -13,7 +13,7 @@ using namespace druidwatch::test;
 
 namespace {
 
-Keeper keeper_of(const std::string& path) {
+HistoryDatabase keeper_of(const std::string& path) {
     return {{.path = path, .retention = 24h * 90}, {"watch1:19105", "0.1.0", day(0)}, {}};
 }
 
@@ -25,16 +25,16 @@ std::string on_small_disk(const std::function<void(const std::string& folder, in
         if (!mount_small_disk(folder.path(), "8m")) return tell(output, "no disk");
         work(folder.path(), output);
     });
-    const auto told = child.read_all();
-    if (told == "no disk") {
+    const auto reported = child.read_all();
+    if (reported == "no disk") {
         WARN("no small disk can be mounted here");
         return {};
     }
-    return told;
+    return reported;
 }
 
 /// Writes `count` events, one after the other, but stops if one fails. Returns how many it wrote.
-int write_changes(Keeper& keeper, int from, int count) {
+int write_changes(HistoryDatabase& keeper, int from, int count) {
     for (int i = 0; i < count; ++i) {
         if (!keeper.write({{alert(day(1) + (from + i) * 1s)}, {}}, day(1))) return i;
     }
@@ -44,7 +44,7 @@ int write_changes(Keeper& keeper, int from, int count) {
 }  // namespace
 
 TEST_CASE("on a full disk, the oldest events are deleted to make room for new ones") {
-    const auto told = on_small_disk([](const std::string& folder, int output) {
+    const auto reported = on_small_disk([](const std::string& folder, int output) {
         auto keeper = keeper_of(folder);
         const int before = write_changes(keeper, 0, 500);
         fill_disk(folder);
@@ -58,13 +58,13 @@ TEST_CASE("on a full disk, the oldest events are deleted to make room for new on
                                  newest && newest->events.front() == alert(day(1) + 3499s),
                                  all && all->events.size() < 3000));
     });
-    if (!told.empty()) CHECK(told == "500 3000 true true");
+    if (!reported.empty()) CHECK(reported == "500 3000 true true");
 }
 
 TEST_CASE(
     "if the disk is full at the start, the error says so, and events are written when there is "
     "room") {
-    const auto told = on_small_disk([](const std::string& folder, int output) {
+    const auto reported = on_small_disk([](const std::string& folder, int output) {
         fill_disk(folder);
         auto keeper = keeper_of(folder);
         const auto recalled = keeper.read_documents(day(1));
@@ -75,14 +75,14 @@ TEST_CASE(
         tell(output, fmt::format("{} {} {} {} {}", recalled.has_value(), written, then,
                                  keeper.status().ok, error));
     });
-    if (!told.empty()) {
-        CHECK(told.starts_with("false false true true "));
-        CHECK(told.contains("full"));
+    if (!reported.empty()) {
+        CHECK(reported.starts_with("false false true true "));
+        CHECK(reported.contains("full"));
     }
 }
 
 TEST_CASE("after a restart on a full disk, new events are still written") {
-    const auto told = on_small_disk([](const std::string& folder, int output) {
+    const auto reported = on_small_disk([](const std::string& folder, int output) {
         {
             auto keeper = keeper_of(folder);
             write_changes(keeper, 0, 500);
@@ -92,7 +92,7 @@ TEST_CASE("after a restart on a full disk, new events are still written") {
         tell(output, fmt::format("{} {}", keeper.read_documents(day(1)).has_value(),
                                  write_changes(keeper, 500, 100)));
     });
-    if (!told.empty()) CHECK(told == "true 100");
+    if (!reported.empty()) CHECK(reported == "true 100");
 }
 
 }  // namespace test_disk_full

@@ -1,4 +1,4 @@
-#include "history/archive.hpp"
+#include "history/history_writer.hpp"
 #include "history/sqlite.hpp"
 #include "samples.hpp"
 #include "support/catch.hpp"
@@ -17,14 +17,15 @@ constexpr int documents_of_a_set = 5;
 /// Five documents with the same number. If only a part of a set was written, the numbers differ.
 Documents set_of(int number) { return {documents_of_a_set, std::to_string(number)}; }
 
-Archive archive_at(const std::string& folder) {
-    return Archive({.storage = config::Storage{.path = folder}, .agent = "a", .version = "v"});
+HistoryWriter archive_at(const std::string& folder) {
+    return HistoryWriter(
+        {.storage = config::Storage{.path = folder}, .agent = "a", .version = "v"});
 }
 
 /// Writes one set after the other until it is killed. Sends a byte for each.
 void write_for_ever(const std::string& folder, int first, int output) {
-    const auto archive = std::make_unique<Archive>(
-        ArchiveSettings{.storage = config::Storage{.path = folder}, .agent = "a", .version = "v"});
+    const auto archive = std::make_unique<HistoryWriter>(
+        HistorySettings{.storage = config::Storage{.path = folder}, .agent = "a", .version = "v"});
     for (int number = first;; ++number) {
         archive->record({alert(system_now().wall)});
         archive->remember(set_of(number));
@@ -41,8 +42,8 @@ TEST_CASE(
     "one") {
     const TemporaryFolder folder;
     int newest = 0;
-    for (int life = 0; life < 20; ++life) {
-        const auto written = static_cast<std::size_t>(life * 7 % 23 + 1);
+    for (int liveness = 0; liveness < 20; ++liveness) {
+        const auto written = static_cast<std::size_t>(liveness * 7 % 23 + 1);
         Child child([&](int output) { write_for_ever(folder.path(), newest + 1, output); });
         REQUIRE(child.read(written).size() == written);
         child.kill();

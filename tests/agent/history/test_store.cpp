@@ -49,9 +49,9 @@ void put(const std::string& file, const std::string& text) { std::ofstream(file)
 TEST_CASE("text in another encoding is stored as UTF-8") {
     const TemporaryFolder folder;
     auto store = opened(folder.path());
-    auto told = alert(day(1));
-    std::get<AlertChange>(told.what).description = "Ger\xe4t";
-    write(store, {told});
+    auto reported = alert(day(1));
+    std::get<AlertChange>(reported.what).description = "Ger\xe4t";
+    write(store, {reported});
     CHECK(std::get<AlertChange>(found(store).front().what).description == "Ger\ufffdt");
 }
 

@@ -52,14 +52,14 @@ inline cluster::ServerState state_in(const Spoken& spoken) {
 
 /// How a verdict went over a capture: "holds, 2.0 s violated".
 struct Course {
-    std::string told;
+    std::string reported;
     bool ever_violated = false;
     bool fired = false;  ///< it was violated for as long as its hold
     milliseconds began{0};
 
     void note(invariants::State state, milliseconds now, milliseconds hold) {
-        if (const auto word = std::string(name_of(state)); !told.ends_with(word)) {
-            told += told.empty() ? word : fmt::format(", {} {}", in_seconds(now), word);
+        if (const auto word = std::string(name_of(state)); !reported.ends_with(word)) {
+            reported += reported.empty() ? word : fmt::format(", {} {}", in_seconds(now), word);
             began = now;
         }
         ever_violated |= state == invariants::State::violated;
@@ -89,7 +89,7 @@ class Replay {
         }
     }
 
-    const std::string& course(const std::string& name) const { return courses_.at(name).told; }
+    const std::string& course(const std::string& name) const { return courses_.at(name).reported; }
     Names ever_violated() const { return names_where(&Course::ever_violated); }
     Names fired() const { return names_where(&Course::fired); }
     /// How many members said at once that they lead.

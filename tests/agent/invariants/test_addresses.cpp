@@ -1,4 +1,4 @@
-#include "cluster/own_names.hpp"
+#include "cluster/discovery/own_names.hpp"
 #include "judged.hpp"
 
 namespace test_addresses {
@@ -10,9 +10,9 @@ using invariants::State;
 TEST_CASE("masters on several hosts must not tell each other to come to localhost") {
     auto scene = healthy();
     CHECK(state(scene, Tier::master, "HostIsLocalhost") == State::holds);
-    auto told = Scene::properties();
-    told.host = GENERATE("localhost", "localhost.localdomain");
-    scene.tells("m1", told).tells("m2", told);
+    auto reported = Scene::properties();
+    reported.host = GENERATE("localhost", "localhost.localdomain");
+    scene.tells("m1", reported).tells("m2", reported);
     const auto verdict = judged(scene, Tier::master, "HostIsLocalhost");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("m1:8081 and m2:8081"));
@@ -21,9 +21,9 @@ TEST_CASE("masters on several hosts must not tell each other to come to localhos
 
 TEST_CASE("masters that announce localhost violate nothing else") {
     auto scene = healthy();
-    auto told = Scene::properties();
-    told.host = "localhost";
-    scene.at(1s).again().tells("m1", told).tells("m2", told);
+    auto reported = Scene::properties();
+    reported.host = "localhost";
+    scene.at(1s).again().tells("m1", reported).tells("m2", reported);
     const std::string url = "http://localhost:8081";
     for (const auto role : cluster::both_roles) {
         auto& latch = scene.view().zookeeper->latch_of(role);
@@ -47,9 +47,9 @@ TEST_CASE("masters that announce localhost violate nothing else") {
 
 TEST_CASE("on a single host localhost is right") {
     auto scene = healthy();
-    auto told = Scene::properties();
-    told.host = "localhost";
-    scene.tells("m1", told).tells("m2", told);
+    auto reported = Scene::properties();
+    reported.host = "localhost";
+    scene.tells("m1", reported).tells("m2", reported);
     for (auto& master : scene.view().druid->masters) master.url = "http://server:8081";
     for (auto& broker : scene.view().druid->brokers) broker.url = "http://server:8082";
     CHECK(state(scene, Tier::master, "HostIsLocalhost") == State::holds);

@@ -1,5 +1,5 @@
-#include "invariants/broker.hpp"
-#include "invariants/life.hpp"
+#include "invariants/liveness.hpp"
+#include "invariants/queries/broker.hpp"
 #include "judged.hpp"
 
 namespace test_brokers_and_routers {
@@ -299,10 +299,10 @@ TEST_CASE("Brokers that answer by names that nobody knows tell nothing about the
     CHECK(is_judged());
     auto nameless = scene.failure<cluster::AnsweredBy>("lb", Reason::protocol);
     nameless.answer.error().http_status = 200;
-    balancer.record_answerer(nameless);
+    balancer.record_backend(nameless);
     CHECK(!is_judged());  // they do not tell their druid.host
     for (int i = 0; i < 20; ++i) {
-        balancer.record_answerer(scene.answer(cluster::AnsweredBy{"10.0.0.1:8082"}));
+        balancer.record_backend(scene.answer(cluster::AnsweredBy{"10.0.0.1:8082"}));
     }
     CHECK(!is_judged());
 }
@@ -361,7 +361,7 @@ TEST_CASE("a balancer is not down because the Brokers behind it are") {
     auto scene = healthy();
     scene.broker("b1").service = "hot";
     scene.broker("b2").service = "cold";
-    scene.view().druid->balancers.front().answerers.clear();
+    scene.view().druid->balancers.front().recent_backends.clear();
     scene.answers_through_balancer("b2");
     scene.at(1s).fails_broker("b2", Reason::refused).fails_balancer(Reason::unavailable);
     CHECK(state(scene, Tier::balancer, "Down", "lb") == State::unknown);
@@ -375,7 +375,7 @@ TEST_CASE("a balancer that keeps the agent on a Broker that hangs is not down fo
         scene.fails_balancer(Reason::timed_out);
         return state(scene, Tier::balancer, "Down", "lb");
     };
-    balancer.answerers.clear();
+    balancer.recent_backends.clear();
     scene.answers_through_balancer("b1").answers_through_balancer("b1");
     CHECK(lose_b1_at(30s) == State::unknown);
     CHECK(lose_b1_at(59s) == State::unknown);

@@ -1,6 +1,6 @@
 #include <set>
 
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 #include "invariants/catalog.hpp"
 #include "judged.hpp"
 
@@ -38,7 +38,7 @@ TEST_CASE("one answer to each question is enough, also without ZooKeeper") {
     Scene scene;
     scene.at(1s).all_is_well();
     auto& balancer = scene.view().druid->balancers.front();
-    balancer.answerers.clear();
+    balancer.recent_backends.clear();
     scene.answers_through_balancer("b1");
     if (GENERATE(false, true)) scene.view().zookeeper.reset();
     for (const auto& row : invariants::catalog()) {
@@ -63,10 +63,12 @@ TEST_CASE("no row holds or vanishes without an answer that the agent can use") {
     Scene scene;
     const auto reason = GENERATE(as<std::optional<Reason>>(), std::nullopt, Reason::authentication,
                                  Reason::protocol, Reason::timed_out);
-    for_each_track(
-        scene.at(1s).view(), [&]<class T>(const cluster::Asked&, const cluster::Track<T>& track) {
+    for_each_history(
+        scene.at(1s).view(),
+        [&]<class T>(const cluster::CheckId&, const cluster::ObservationHistory<T>& track) {
             if (reason)
-                const_cast<cluster::Track<T>&>(track).record(scene.failure<T>("m1", *reason));
+                const_cast<cluster::ObservationHistory<T>&>(track).record(
+                    scene.failure<T>("m1", *reason));
         });
     Scene well;
     well.all_is_well();

@@ -32,8 +32,8 @@ State diverges(const Scene& scene) { return state(scene, Tier::master, "Configur
 }  // namespace
 
 TEST_CASE("masters on different metadata stores are named with the property") {
-    const auto scene =
-        with_m2([](auto& told) { told.connect_uri = "jdbc:postgresql://pg-other:5432/druid"; });
+    const auto scene = with_m2(
+        [](auto& reported) { reported.connect_uri = "jdbc:postgresql://pg-other:5432/druid"; });
     const auto verdict = judged(scene, Tier::master, "ConfigurationDiverges");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text ==
@@ -45,7 +45,7 @@ TEST_CASE("masters on different metadata stores are named with the property") {
 }
 
 TEST_CASE("different configurations are reported within seconds if both masters lead") {
-    auto scene = with_m2([](auto& told) { told.base_path = "/apart"; });
+    auto scene = with_m2([](auto& reported) { reported.base_path = "/apart"; });
     leave_latch(scene);
     CHECK(diverges(scene) == State::violated);
     CHECK(!judged(scene, Tier::master, "ConfigurationDiverges").hold);
@@ -55,7 +55,7 @@ TEST_CASE("different configurations are reported within seconds if both masters 
 }
 
 TEST_CASE("two leaders that name the same master use one ZooKeeper, whatever they call it") {
-    auto scene = with_m2([](auto& told) { told.zookeeper = "proxy:2181"; });
+    auto scene = with_m2([](auto& reported) { reported.zookeeper = "proxy:2181"; });
     leave_latch(scene);
     scene.at(2s).leads_both("m2");
     CHECK(diverges(scene) == State::unknown);
@@ -66,8 +66,8 @@ TEST_CASE("two leaders that name the same master use one ZooKeeper, whatever the
 }
 
 TEST_CASE("what only concerns the way to the same database does not diverge") {
-    CHECK(diverges(with_m2([](auto& told) {
-              told.connect_uri = "jdbc:postgresql://pg-vip/druid?ssl=true";
+    CHECK(diverges(with_m2([](auto& reported) {
+              reported.connect_uri = "jdbc:postgresql://pg-vip/druid?ssl=true";
           })) == State::holds);
 }
 
@@ -87,22 +87,24 @@ TEST_CASE("each master may name the nearest database first if the driver looks f
 }
 
 TEST_CASE("other tables, another kind of store or another base path diverge") {
-    CHECK(diverges(with_m2([](auto& told) { told.tables_base = "druid2"; })) == State::violated);
-    CHECK(diverges(with_m2([](auto& told) { told.storage_type = "mysql"; })) == State::violated);
-    auto scene = with_m2([](auto& told) { told.base_path = "/other"; });
+    CHECK(diverges(with_m2([](auto& reported) { reported.tables_base = "druid2"; })) ==
+          State::violated);
+    CHECK(diverges(with_m2([](auto& reported) { reported.storage_type = "mysql"; })) ==
+          State::violated);
+    auto scene = with_m2([](auto& reported) { reported.base_path = "/other"; });
     leave_latch(scene);
     CHECK(diverges(scene) == State::violated);
 }
 
 TEST_CASE("masters in one latch use one ZooKeeper, by whatever names they reach it") {
-    auto scene = with_m2([](auto& told) { told.zookeeper = "zookeeper.internal:2181"; });
+    auto scene = with_m2([](auto& reported) { reported.zookeeper = "zookeeper.internal:2181"; });
     CHECK(diverges(scene) == State::holds);
     leave_latch(scene);
     CHECK(diverges(scene) == State::violated);
 }
 
 TEST_CASE("masters that name one leader use one ZooKeeper, where the latch is out of sight") {
-    auto scene = with_m2([](auto& told) { told.zookeeper = "zookeeper.internal:2181"; });
+    auto scene = with_m2([](auto& reported) { reported.zookeeper = "zookeeper.internal:2181"; });
     scene.view().zookeeper.reset();
     CHECK(diverges(scene) == State::holds);
     scene.names_leader("m2", "m2");
@@ -110,7 +112,7 @@ TEST_CASE("masters that name one leader use one ZooKeeper, where the latch is ou
 }
 
 TEST_CASE("a leader that is asked by http and named by https shows one ZooKeeper") {
-    auto scene = with_m2([](auto& told) { told.zookeeper = "zookeeper.internal:2181"; });
+    auto scene = with_m2([](auto& reported) { reported.zookeeper = "zookeeper.internal:2181"; });
     scene.view().zookeeper.reset();
     scene.master("m1").also = {"m1:8281"};
     for (const auto role : cluster::both_roles) {
@@ -120,7 +122,7 @@ TEST_CASE("a leader that is asked by http and named by https shows one ZooKeeper
 }
 
 TEST_CASE("whom an ex-leader named before another led does not show another ZooKeeper") {
-    auto scene = with_m2([](auto& told) { told.zookeeper = "zookeeper.internal:2181"; });
+    auto scene = with_m2([](auto& reported) { reported.zookeeper = "zookeeper.internal:2181"; });
     scene.at(3s).denies_both("m1").leads_both("m2");
     for (const auto role : cluster::both_roles) scene.shows_latch(role, {"m2"});
     CHECK(diverges(scene) == State::unknown);
@@ -129,7 +131,7 @@ TEST_CASE("whom an ex-leader named before another led does not show another ZooK
 }
 
 TEST_CASE("a master that is cut off, or dead, does not show that its ZooKeeper is another") {
-    auto scene = with_m2([](auto& told) { told.zookeeper = "zookeeper.internal:2181"; });
+    auto scene = with_m2([](auto& reported) { reported.zookeeper = "zookeeper.internal:2181"; });
     scene.shows_latch(Role::coordinator, {"m1"}).shows_latch(Role::overlord, {"m1"});
     scene.fails_master("m2", Reason::timed_out);
     CHECK(diverges(scene) == State::unknown);
@@ -138,7 +140,8 @@ TEST_CASE("a master that is cut off, or dead, does not show that its ZooKeeper i
 }
 
 TEST_CASE("the order of ZooKeeper's hosts is nobody's business") {
-    auto scene = with_m2([](auto& told) { told.zookeeper = "zk3:2181, zk1:2181,zk2:2181"; });
+    auto scene =
+        with_m2([](auto& reported) { reported.zookeeper = "zk3:2181, zk1:2181,zk2:2181"; });
     leave_latch(scene);
     CHECK(diverges(scene) == State::holds);
 }

@@ -12,7 +12,7 @@ namespace {
 constexpr auto observer = "zk4";
 
 /// As `srvr` tells it, the only word that ZooKeeper's default whitelist allows.
-cluster::ServerState told_by_srvr(ServerMode mode) {
+cluster::ServerState reported_by_srvr(ServerMode mode) {
     auto state = state_of(mode);
     state.told_by = "srvr";
     return state;
@@ -24,9 +24,9 @@ Scene silent_observer_first() {
     Scene scene;
     auto& members = scene.view().zookeeper->members;
     members.insert(members.begin(), {.node = Scene::node(observer)});
-    scene.at(0s).says_state("zk1", told_by_srvr(ServerMode::leader));
+    scene.at(0s).says_state("zk1", reported_by_srvr(ServerMode::leader));
     for (const auto* voter : {"zk2", "zk3"}) {
-        scene.says_state(voter, told_by_srvr(ServerMode::follower));
+        scene.says_state(voter, reported_by_srvr(ServerMode::follower));
     }
     for (const auto* voter : {"zk1", "zk2", "zk3"}) scene.grants_session(voter);
     return scene;
@@ -34,7 +34,7 @@ Scene silent_observer_first() {
 
 Scene observer_first() {
     auto scene = silent_observer_first();
-    scene.says_state(observer, told_by_srvr(ServerMode::observer)).grants_session(observer);
+    scene.says_state(observer, reported_by_srvr(ServerMode::observer)).grants_session(observer);
     return scene;
 }
 

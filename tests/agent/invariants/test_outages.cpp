@@ -1,6 +1,6 @@
 // Who is blamed when users get no answer, and what shows that only the agent is blind.
 #include "agent/invariants/judged.hpp"
-#include "invariants/life.hpp"
+#include "invariants/liveness.hpp"
 #include "invariants/standbys.hpp"
 
 namespace test_outages {
@@ -49,8 +49,8 @@ TEST_CASE("silent Brokers are an outage if their hosts have accepted connections
     fail_brokers(scene.at(2s), Reason::timed_out);  // their backlogs are full
     CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
     SECTION("unless a peer reaches one") {
-        scene.broker("b1").peer_word =
-            cluster::PeerWord{"watch2:19105", scene.instant(), scene.now()};
+        scene.broker("b1").peer_observation =
+            cluster::PeerObservation{"watch2:19105", scene.instant(), scene.now()};
     }
     SECTION("but not in a later silence") {
         fail_brokers(scene.broker_serves("b1"), Reason::timed_out);

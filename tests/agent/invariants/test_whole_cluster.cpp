@@ -1,5 +1,5 @@
 #include "agent/invariants/judged.hpp"
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 
 namespace test_whole_cluster {
 

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "net/http.hpp"
+#include "net/http/http.hpp"
 #include "on_loop.hpp"
 
 namespace druidwatch::net {

@@ -12,7 +12,7 @@
 #include <linux/filter.h>
 
 #include "base/endpoint.hpp"
-#include "net/loop.hpp"
+#include "net/loop/loop.hpp"
 #include "support/catch.hpp"
 
 namespace druidwatch::net {

@@ -1,4 +1,4 @@
-#include "net/http.hpp"
+#include "net/http/http.hpp"
 #include "on_loop.hpp"
 
 namespace test_http_idle_connections {
@@ -240,15 +240,15 @@ TEST_CASE("a callback may call `forget`, and a client may be destroyed with idle
     Loop loop;
     auto client = std::make_unique<HttpClient>(loop);
     EndableServer endable(loop);
-    Waiter told;
+    Waiter reported;
     run(loop, [&]() -> Task<void> {
         client->watch_connection(endable.server.url(""), [&](Loss) {
             client->forget(endable.server.url(""));
-            told.wake();
+            reported.wake();
         });
         co_await client->send({.url = endable.server.url("/")});
         endable.end.wake();
-        co_await told.wait();
+        co_await reported.wait();
         co_await client->send({.url = endable.server.url("/")});
         client.reset();
         endable.end.wake();

@@ -1,5 +1,5 @@
-#include "net/http_answer.hpp"
-#include "net/http_request.hpp"
+#include "net/http/http_answer.hpp"
+#include "net/http/http_request.hpp"
 #include "support/catch.hpp"
 
 namespace test_http_messages {

@@ -1,10 +1,10 @@
-#include "net/log.hpp"
+#include "os/log.hpp"
 #include "support/catch.hpp"
 
 namespace test_log {
 
 using namespace druidwatch;
-using namespace druidwatch::net;
+using namespace druidwatch::os;
 
 namespace {
 constexpr WallTime at{std::chrono::milliseconds(1795508102123)};

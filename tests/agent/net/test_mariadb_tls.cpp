@@ -5,7 +5,7 @@
 #include <openssl/sslerr.h>
 
 #include "mariadb_stand_in.hpp"
-#include "net/mariadb.hpp"
+#include "net/mariadb/mariadb.hpp"
 #include "on_loop.hpp"
 
 namespace test_mariadb_tls {

@@ -2,9 +2,9 @@
 #include <latch>
 #include <mutex>
 
-#include "net/background.hpp"
-#include "net/http.hpp"
-#include "net/postgres.hpp"
+#include "net/http/http.hpp"
+#include "net/loop/background.hpp"
+#include "net/postgres/postgres.hpp"
 #include "net/resolver.hpp"
 #include "net/stream.hpp"
 #include "on_loop.hpp"

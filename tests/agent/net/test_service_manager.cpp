@@ -4,7 +4,7 @@
 #include <boost/asio/local/datagram_protocol.hpp>
 #include <unistd.h>
 
-#include "net/service_manager.hpp"
+#include "net/loop/keep_alive.hpp"
 #include "on_loop.hpp"
 #include "support/catch.hpp"
 
@@ -12,6 +12,7 @@ namespace test_service_manager {
 
 using namespace druidwatch;
 using namespace druidwatch::net;
+using namespace druidwatch::os;
 
 namespace {
 
@@ -53,14 +54,14 @@ class StandInManager {
 TEST_CASE("systemd is told when the agent serves, when it reloads and when it stops") {
     Loop loop;
     StandInManager manager(loop.context());
-    const ServiceManager told;
+    const ServiceManager reported;
     run(loop, [&]() -> Task<void> {
-        told.ready("watching 2 clusters");
+        reported.ready("watching 2 clusters");
         CHECK(co_await manager.heard() == "READY=1\nSTATUS=watching 2 clusters");
-        told.reloading();
+        reported.reloading();
         const auto reloading = co_await manager.heard();
         CHECK(reloading.starts_with("RELOADING=1\nMONOTONIC_USEC="));
-        told.stopping();
+        reported.stopping();
         CHECK(co_await manager.heard() == "STOPPING=1");
     });
 }
@@ -69,11 +70,11 @@ TEST_CASE("while the loop runs, systemd is told so twice within its time limit")
     Loop loop;
     StandInManager manager(loop.context());
     manager.watch(200ms);
-    const ServiceManager told;
-    CHECK(told.patience() == 200ms);
+    const ServiceManager reported;
+    CHECK(reported.patience() == 200ms);
     run(loop, [&]() -> Task<void> {
         const auto began = loop.now().mono;
-        const auto beating = loop.start(told.keep_alive(loop.wheel()));
+        const auto beating = loop.start(keep_alive(reported, loop.wheel()));
         CHECK(co_await manager.heard() == "WATCHDOG=1");
         CHECK(co_await manager.heard() == "WATCHDOG=1");
         CHECK(loop.now().mono - began >= 100ms);
@@ -87,17 +88,17 @@ TEST_CASE("systemd is told nothing if it does not watch the loop of this process
     StandInManager manager(loop.context());
     SECTION("it watches no process") {}
     SECTION("it watches another process") { manager.watch(200ms, getpid() + 1); }
-    const ServiceManager told;
-    CHECK_FALSE(told.patience());
-    run(loop, [&]() -> Task<void> { co_await told.keep_alive(loop.wheel()); });
+    const ServiceManager reported;
+    CHECK_FALSE(reported.patience());
+    run(loop, [&]() -> Task<void> { co_await keep_alive(reported, loop.wheel()); });
 }
 
 TEST_CASE("without a service manager, every call does nothing") {
     unsetenv("NOTIFY_SOCKET");
-    const ServiceManager told;
-    told.ready("watching 1 cluster");
-    told.stopping();
-    CHECK_FALSE(told.patience());
+    const ServiceManager reported;
+    reported.ready("watching 1 cluster");
+    reported.stopping();
+    CHECK_FALSE(reported.patience());
 }
 
 }  // namespace

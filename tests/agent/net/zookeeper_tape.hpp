@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/zookeeper_frames.hpp"
+#include "net/zookeeper/zookeeper_frames.hpp"
 
 namespace druidwatch::net {
 

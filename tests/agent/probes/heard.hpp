@@ -3,9 +3,9 @@
 #include <deque>
 #include <memory>
 
-#include "cluster/every_track.hpp"
+#include "cluster/all_checks.hpp"
 #include "cluster/observation.hpp"
-#include "net/waiter.hpp"
+#include "net/loop/waiter.hpp"
 #include "probes/probe.hpp"
 
 namespace druidwatch::probes {

@@ -63,7 +63,7 @@ struct Stage {
 
 /// The loop can't run what is due meanwhile.
 void hold_up(net::Loop& loop) {
-    const net::Alarm due(loop.wheel(), loop.in(10ms), [] {});
+    const net::Timer due(loop.wheel(), loop.in(10ms), [] {});
     const auto since = loop.now().mono;
     while (loop.now().mono < since + 400ms) continue;
 }

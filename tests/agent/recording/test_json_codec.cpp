@@ -1,7 +1,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/pfr/tuple_size.hpp>
 
-#include "cluster/node_list.hpp"
+#include "cluster/discovery/node_list.hpp"
 #include "recording/json_codec.hpp"
 #include "support/catch.hpp"
 

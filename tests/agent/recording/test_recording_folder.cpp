@@ -76,11 +76,11 @@ TEST_CASE("on a small disk the oldest files go before it is full") {
         const auto left = recorded_files(place.path()).value();
         test::tell(output, fmt::format("{} {}", is_written, left.size()));
     });
-    const auto told = child.read_all();
-    if (told == "no disk") {
+    const auto reported = child.read_all();
+    if (reported == "no disk") {
         WARN("no small disk can be mounted here");
     } else {
-        CHECK(told == "true 3");
+        CHECK(reported == "true 3");
     }
 }
 

@@ -43,12 +43,12 @@ std::string all_texts(RecordingQueue& queue) {
 }  // namespace
 
 TEST_CASE("while the disk is slow, no answer is lost") {
-    Told told("quorum-lost");
+    Told reported("quorum-lost");
     RecordingQueue slow;
     RecordingQueue quick;
     std::string at_once;
     for (seconds at{0}; at <= 90s; ++at) {
-        const auto snapshot = told.at(at);
+        const auto snapshot = reported.at(at);
         CHECK(look(slow, snapshot, at == 90s));
         CHECK(look(quick, snapshot, at == 90s));
         if (at % 10s == 0s) at_once += quick.next()->text;
@@ -59,16 +59,16 @@ TEST_CASE("while the disk is slow, no answer is lost") {
 }
 
 TEST_CASE("if the disk is slow for too long, the recording goes on later in a new file") {
-    Told told("healthy");
+    Told reported("healthy");
     RecordingQueue queue(30'000);
     seconds at{0};
-    while (look(queue, told.at(at))) {
+    while (look(queue, reported.at(at))) {
         REQUIRE(at < 1h);
         ++at;
     }
     for (auto waiting = at / 10s; waiting > 0; --waiting) CHECK(queue.next()->file == 1);
     const auto again = at + RecordingQueue::retry_after + 1s;
-    for (++at; at <= again; ++at) CHECK(look(queue, told.at(at)));
+    for (++at; at <= again; ++at) CHECK(look(queue, reported.at(at)));
     const auto next = queue.next();
     CHECK(next->file == 2);
     CHECK(next->begins_file);
@@ -77,9 +77,9 @@ TEST_CASE("if the disk is slow for too long, the recording goes on later in a ne
 TEST_CASE("what was told last is on the disk when the agent ends") {
     const test::TemporaryFolder place;
     const auto folder = place / "recording";
-    Told told("quorum-lost");
+    Told reported("quorum-lost");
 
-    const auto last = told.at(80s);
+    const auto last = reported.at(80s);
     {
         recording::RecordingThread thread({folder, 1 << 24}, {});
         thread.add(last, test::answers_since(*last, {}));

@@ -1,4 +1,4 @@
-#include "cluster/node_list.hpp"
+#include "cluster/discovery/node_list.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 #include "watch/event_detector.hpp"

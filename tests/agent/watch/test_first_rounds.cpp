@@ -1,7 +1,7 @@
 #include "agent/net/on_loop.hpp"
 #include "agent/probes/http_stand_in.hpp"
-#include "cluster/every_track.hpp"
-#include "watch/conductor.hpp"
+#include "cluster/all_checks.hpp"
+#include "watch/agent.hpp"
 
 namespace test_first_rounds {
 
@@ -58,8 +58,8 @@ struct TwoClusters {
     std::vector<std::string> unasked() const {
         std::vector<std::string> questions;
         for (const auto& cluster : board.latest()->clusters) {
-            cluster::for_each_track(
-                cluster.view, [&](const cluster::Asked& asked, const auto& track) {
+            cluster::for_each_history(
+                cluster.view, [&](const cluster::CheckId& asked, const auto& track) {
                     const bool needs_discovery =
                         asked.check.tier == Tier::router && asked.check.title == "cluster";
                     if (track.newest() || needs_discovery) return;
@@ -84,10 +84,10 @@ struct TwoClusters {
 
 TEST_CASE("every question is asked soon after the start, even if its interval is an hour") {
     TwoClusters stage;
-    Conductor conductor(stage.loop, stage.http, stage.settings, {"agent:9095", "1"}, stage.board);
+    Agent agent(stage.loop, stage.http, stage.settings, {"agent:9095", "1"}, stage.board);
     net::run(stage.loop, [&]() -> net::Task<void> {
-        conductor.start();
-        const net::Alarm enough(stage.loop.wheel(), stage.loop.in(10s),
+        agent.start();
+        const net::Timer enough(stage.loop.wheel(), stage.loop.in(10s),
                                 [&] { stage.published.wake(); });
         const auto until = stage.loop.in(10s);
         while (!stage.unasked().empty() && stage.loop.now().mono < until) {

@@ -1,6 +1,6 @@
 #include "support/catch.hpp"
 #include "support/scene.hpp"
-#include "watch/known_cluster.hpp"
+#include "watch/cluster_state.hpp"
 
 namespace test_inputs {
 
@@ -9,7 +9,7 @@ using namespace druidwatch::watch;
 
 TEST_CASE("Druid's address is asked again when there is a primary, the same one or another") {
     const Instant start{.mono = Monotonic{1h}};
-    KnownCluster known(test::small_cluster(), {}, {}, start);
+    ClusterState known(test::small_cluster(), {}, {}, start);
     int found = 0;
     const auto says = [&](std::size_t node, seconds when, Result<cluster::DatabaseState> answer) {
         const Instant at{.mono = start.mono + when};

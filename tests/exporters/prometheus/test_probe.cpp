@@ -1,7 +1,7 @@
 #include <boost/asio/co_spawn.hpp>
 
 #include "agent/net/on_loop.hpp"
-#include "exporters/prometheus/probe_runner.hpp"
+#include "exporters/prometheus/probe/probe_runner.hpp"
 #include "exporters/prometheus/routes.hpp"
 #include "support/catch.hpp"
 

@@ -4,9 +4,9 @@
 #include <boost/json/parse.hpp>
 
 #include "exporters/routes.hpp"
-#include "exporters/web/history_json.hpp"
+#include "exporters/web/api/history_json.hpp"
+#include "exporters/web/api/history_query.hpp"
 #include "exporters/web/history_lookup.hpp"
-#include "exporters/web/history_query.hpp"
 #include "support/catch.hpp"
 
 namespace test_history {
@@ -140,8 +140,8 @@ TEST_CASE("the document has its source, whether there is more, and the status of
 }
 
 TEST_CASE("/api/v1/history returns the events of the archive, and compresses long answers") {
-    const auto archive = std::make_shared<history::Archive>(
-        history::ArchiveSettings{.storage = {}, .agent = "watch1:19105", .version = "1"},
+    const auto archive = std::make_shared<history::HistoryWriter>(
+        history::HistorySettings{.storage = {}, .agent = "watch1:19105", .version = "1"},
         [] { return Instant{{}, noon}; });
     for (int i = 0; i < 20; ++i) {
         archive->record({{.at = noon,

@@ -21,9 +21,9 @@ Found asked(std::vector<std::pair<std::string, std::string>> servers) {
 }
 
 ProcessProperties master_says(std::string zookeeper) {
-    ProcessProperties told{.node = "m1:8081", .properties = {}};
-    told.properties.zookeeper = std::move(zookeeper);
-    return told;
+    ProcessProperties reported{.node = "m1:8081", .properties = {}};
+    reported.properties.zookeeper = std::move(zookeeper);
+    return reported;
 }
 
 }  // namespace

@@ -51,7 +51,7 @@ class Telling {
     }
 
     Telling& forget(const std::string& name) {
-        std::erase_if(view_.alerts, [&](const ToldAlert& alert) { return alert.name == name; });
+        std::erase_if(view_.alerts, [&](const ApiAlert& alert) { return alert.name == name; });
         return *this;
     }
 
@@ -61,7 +61,7 @@ class Telling {
     AgentView view_;
 };
 
-ToldEvent leader_change(milliseconds after) {
+ApiEvent leader_change(milliseconds after) {
     return {.at = began + after,
             .kind = "leader_change",
             .cluster = "lab",

@@ -183,7 +183,7 @@ TEST_CASE("queries name the native engine only after Dart has refused a system t
     Stage stage;
     net::run(stage.loop, [&]() -> net::Task<void> {
         SqlEngine engine;
-        SlowGate gate(stage.loop, stage.slow_client, 1s, [] { return true; }, [] {});
+        BlockingRequestLimiter gate(stage.loop, stage.slow_client, 1s, [] { return true; }, [] {});
         gate.node_answered();
         const auto target = stage.target();
         stage.process.answer("/druid/v2/sql", 400, "another mistake");

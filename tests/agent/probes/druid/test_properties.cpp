@@ -10,21 +10,21 @@ using namespace druidwatch::cluster;
 
 TEST_CASE("the properties of a master have its ZooKeeper, session timeout and metadata store") {
     const auto answer = captured_http("druid/healthy33.leader.status-properties.txt");
-    const auto told = parse_properties(answer.status, answer.body);
-    REQUIRE(told);
-    CHECK(told->session_timeout == 6s);
-    CHECK(told->base_path == "/druid");
-    CHECK(told->zookeeper == "127.0.0.1:21921,127.0.0.1:21922,127.0.0.1:21923");
-    CHECK(told->connect_uri == "jdbc:postgresql://127.0.0.1:25432/druid");
+    const auto reported = parse_properties(answer.status, answer.body);
+    REQUIRE(reported);
+    CHECK(reported->session_timeout == 6s);
+    CHECK(reported->base_path == "/druid");
+    CHECK(reported->zookeeper == "127.0.0.1:21921,127.0.0.1:21922,127.0.0.1:21923");
+    CHECK(reported->connect_uri == "jdbc:postgresql://127.0.0.1:25432/druid");
 }
 
 TEST_CASE("a property that is not set has Druid's default") {
-    const auto told = parse_properties(200, "{}");
-    REQUIRE(told);
-    CHECK(told->session_timeout == 30s);
-    CHECK(told->base_path == "/druid");
-    CHECK(told->zookeeper == "localhost");
-    CHECK(told->connect_uri.empty());
+    const auto reported = parse_properties(200, "{}");
+    REQUIRE(reported);
+    CHECK(reported->session_timeout == 30s);
+    CHECK(reported->base_path == "/druid");
+    CHECK(reported->zookeeper == "localhost");
+    CHECK(reported->connect_uri.empty());
     CHECK(parse_properties(200, R"({"druid.zk.paths.base":"druid/a/"})")->base_path == "/druid/a");
     CHECK(parse_properties(200, R"({"druid.zk.service.enabled":"false"})")->zookeeper.empty());
     CHECK(parse_properties(200, R"({"druid.zk.service.sessionTimeoutMs":"-1"})")->session_timeout ==
@@ -53,15 +53,15 @@ TEST_CASE("the properties of Druid 37 are read like those of 33, and need a perm
 
 TEST_CASE("the properties of a master have its storage, discovery, time zone and host") {
     const auto answer = captured_http("druid/healthy33.leader.status-properties.txt");
-    const auto told = parse_properties(answer.status, answer.body);
-    REQUIRE(told);
-    CHECK(told->storage_type == "postgresql");
-    CHECK(told->tables_base == "druid");
-    CHECK(told->discovery == "curator");
-    CHECK(told->time_zone == "UTC");
-    CHECK(told->host == "127.0.0.1");
-    CHECK(told->plaintext_port == 18281);
-    CHECK(!told->tls_port);
+    const auto reported = parse_properties(answer.status, answer.body);
+    REQUIRE(reported);
+    CHECK(reported->storage_type == "postgresql");
+    CHECK(reported->tables_base == "druid");
+    CHECK(reported->discovery == "curator");
+    CHECK(reported->time_zone == "UTC");
+    CHECK(reported->host == "127.0.0.1");
+    CHECK(reported->plaintext_port == 18281);
+    CHECK(!reported->tls_port);
     CHECK(parse_properties(200, "{}")->storage_type == "derby");
     const auto other = parse_properties(
         200, R"({"druid.metadata.storage.tables.base":"prod","druid.discovery.type":"k8s"})");
@@ -71,8 +71,8 @@ TEST_CASE("the properties of a master have its storage, discovery, time zone and
 
 TEST_CASE("only open ports are read, and no port that is not set") {
     const auto ports = [](const std::string& properties) {
-        const auto told = parse_properties(200, "{" + properties + "}");
-        return std::pair(told->plaintext_port, told->tls_port);
+        const auto reported = parse_properties(200, "{" + properties + "}");
+        return std::pair(reported->plaintext_port, reported->tls_port);
     };
     using Ports = std::pair<std::optional<int>, std::optional<int>>;
     CHECK(ports("") == Ports{});
@@ -85,29 +85,29 @@ TEST_CASE("only open ports are read, and no port that is not set") {
 }
 
 TEST_CASE("a reference to an environment variable is not taken for the value of a property") {
-    const auto told = parse_properties(200, R"({"druid.host":"${env:POD_IP}",
+    const auto reported = parse_properties(200, R"({"druid.host":"${env:POD_IP}",
         "druid.zk.service.sessionTimeoutMs":"${env:ZK_TIMEOUT}",
         "druid.metadata.storage.connector.connectURI":"${env:JDBC_URI}",
         "druid.zk.service.host":"${env:ZK}", "druid.zk.paths.base":"${env:BASE}",
         "druid.metadata.storage.type":"${env:TYPE}",
         "druid.metadata.storage.tables.base":"${env:TABLES}"})");
-    REQUIRE(told);
-    CHECK(told->host.empty());
-    CHECK(told->connect_uri.empty());
-    CHECK(told->session_timeout == 30s);
-    CHECK(told->zookeeper.empty());
-    CHECK(told->base_path.empty());
-    CHECK(told->storage_type.empty());
-    CHECK(told->tables_base.empty());
+    REQUIRE(reported);
+    CHECK(reported->host.empty());
+    CHECK(reported->connect_uri.empty());
+    CHECK(reported->session_timeout == 30s);
+    CHECK(reported->zookeeper.empty());
+    CHECK(reported->base_path.empty());
+    CHECK(reported->storage_type.empty());
+    CHECK(reported->tables_base.empty());
 }
 
 TEST_CASE("if the port is a reference to a variable, the host is not used, either") {
     for (const auto* port :
          {"druid.plaintextPort", "druid.port", "druid.enableTlsPort", "druid.tlsPort"}) {
         CAPTURE(port);
-        const auto told =
+        const auto reported =
             parse_properties(200, fmt::format(R"({{"druid.host":"m1","{}":"${{env:P}}"}})", port));
-        CHECK(told->host.empty());
+        CHECK(reported->host.empty());
     }
     CHECK(parse_properties(200, R"({"druid.host":"m1","druid.port":"8081"})")->host == "m1");
 }
@@ -124,10 +124,10 @@ TEST_CASE("on Kubernetes, the lease decides when another master can lead") {
 TEST_CASE(
     "the properties of a Coordinator have the start of its duties and the path of its latch") {
     CHECK(parse_properties(200, "{}")->start_delay == 5min);
-    const auto told = parse_properties(200, R"({"druid.coordinator.startDelay":"PT10S",
+    const auto reported = parse_properties(200, R"({"druid.coordinator.startDelay":"PT10S",
         "druid.zk.paths.coordinatorPath":"druid/leaders/"})");
-    CHECK(told->start_delay == 10s);
-    CHECK(told->coordinator_path == "/druid/leaders");
+    CHECK(reported->start_delay == 10s);
+    CHECK(reported->coordinator_path == "/druid/leaders");
     CHECK(parse_properties(200, "{}")->coordinator_path == "");
     CHECK(!parse_properties(200, R"({"druid.zk.paths.coordinatorPath":"${env:LATCH}"})")
                ->coordinator_path);

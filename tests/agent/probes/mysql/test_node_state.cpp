@@ -14,17 +14,17 @@ using cluster::Product;
 namespace {
 
 NodeAnswers told_by(const std::string& node) {
-    return told_in(capture("databases/" + node + ".told.txt"));
+    return reported_in(capture("databases/" + node + ".told.txt"));
 }
 
-DatabaseState state_of(const NodeAnswers& told) {
-    const auto state = parse_node_state(told);
+DatabaseState state_of(const NodeAnswers& reported) {
+    const auto state = parse_node_state(reported);
     REQUIRE(state);
     return *state;
 }
 
-void set(NodeAnswers& told, Part part, std::string_view column, std::string value) {
-    auto& rows = told.rows.at(part);
+void set(NodeAnswers& reported, Part part, std::string_view column, std::string value) {
+    auto& rows = reported.rows.at(part);
     const auto at = std::ranges::find(rows.columns, column);
     REQUIRE(at != rows.columns.end());
     rows.cells[0][static_cast<std::size_t>(at - rows.columns.begin())] = std::move(value);
@@ -32,23 +32,23 @@ void set(NodeAnswers& told, Part part, std::string_view column, std::string valu
 
 /// A replica of MariaDB 10.11 whose status is another that was captured.
 NodeAnswers replica_with(const std::string& status) {
-    auto told = told_by("my1011-replica");
-    told.rows[Part::replicas] = rows_of(capture("databases/" + status + ".replica.txt"));
-    return told;
+    auto reported = told_by("my1011-replica");
+    reported.rows[Part::replicas] = rows_of(capture("databases/" + status + ".replica.txt"));
+    return reported;
 }
 
 /// A node of MySQL 9.7, as it was captured before its group was started.
 NodeAnswers mysql97(std::string read_only = "0") {
-    NodeAnswers told;
-    told.rows[Part::identity] = rows_of(
+    NodeAnswers reported;
+    reported.rows[Part::identity] = rows_of(
         "version: 9.7.4-2|account: mon@%|server_uuid: "
         "87c56cc1-e7af-11f1-8821-02fc00000001|hostname: vm|port: 33411|read_only: " +
         read_only + "|super_read_only: " + read_only +
         "|offline_mode: 0|gtid_mode: ON|executed: "
         "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa:1-6");
     // A set holds colons: the field above ended at its first.
-    set(told, Part::identity, "executed", "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa:1-6");
-    return told;
+    set(reported, Part::identity, "executed", "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa:1-6");
+    return reported;
 }
 
 }  // namespace
@@ -88,9 +88,9 @@ TEST_CASE("a replica of MariaDB streams, and with the grant it shows Druid's ses
 }
 
 TEST_CASE("without a grant, replication is unknown, not broken, and the grant is named") {
-    auto told = told_by("my1011-replica-without-grant");
-    told.missing[Part::replicas] = "GRANT SLAVE MONITOR ON *.* TO 'bare'@'127.0.0.1'";
-    const auto state = state_of(told);
+    auto reported = told_by("my1011-replica-without-grant");
+    reported.missing[Part::replicas] = "GRANT SLAVE MONITOR ON *.* TO 'bare'@'127.0.0.1'";
+    const auto state = state_of(reported);
     CHECK(state.standby);
     CHECK(state.channels.empty());
     CHECK(state.hidden == "GRANT SLAVE MONITOR ON *.* TO 'bare'@'127.0.0.1'");
@@ -99,9 +99,9 @@ TEST_CASE("without a grant, replication is unknown, not broken, and the grant is
 }
 
 TEST_CASE("if the agent uses Druid's user, Druid's sessions are unknown") {
-    auto told = told_by("my1011-replica");
-    set(told, Part::sessions, "is_ours", "1");
-    const auto state = state_of(told);
+    auto reported = told_by("my1011-replica");
+    set(reported, Part::sessions, "is_ours", "1");
+    const auto state = state_of(reported);
     CHECK(!state.druid_sessions);
     CHECK(state.hidden_sessions == "the agent needs a database user of its own, not Druid's");
 }
@@ -155,55 +155,55 @@ TEST_CASE("a stopped thread is named, with its error if the server reports one")
 
 TEST_CASE(
     "transactions that a replica wrote itself are errant, but not those of a former primary") {
-    auto told = replica_with("my1011-errant");
-    set(told, Part::identity, "binlog_pos", "0-2-39");
-    set(told, Part::identity, "slave_pos", "0-1-38");
-    set(told, Part::identity, "current_pos", "0-2-39");
-    CHECK(state_of(told).errant == "0-2-39");
-    CHECK(state_of(told).applied == cluster::GtidPosition::parse("0-2-39"));
-    auto& identity = told.rows.at(Part::identity);
+    auto reported = replica_with("my1011-errant");
+    set(reported, Part::identity, "binlog_pos", "0-2-39");
+    set(reported, Part::identity, "slave_pos", "0-1-38");
+    set(reported, Part::identity, "current_pos", "0-2-39");
+    CHECK(state_of(reported).errant == "0-2-39");
+    CHECK(state_of(reported).applied == cluster::GtidPosition::parse("0-2-39"));
+    auto& identity = reported.rows.at(Part::identity);
     identity.columns.emplace_back("binlog_state");
     identity.cells[0].emplace_back("0-1-38,0-2-39,7-1-5,7-2-4");
-    CHECK(state_of(told).written == cluster::GtidPosition::parse("0-2-39,7-2-4"));
+    CHECK(state_of(reported).written == cluster::GtidPosition::parse("0-2-39,7-2-4"));
 
     // Its new source took the transaction for the place to read on from.
-    set(told, Part::replicas, "Gtid_IO_Pos", "0-2-39");
-    CHECK(state_of(told).errant.empty());
+    set(reported, Part::replicas, "Gtid_IO_Pos", "0-2-39");
+    CHECK(state_of(reported).errant.empty());
     // Not while the source refuses it.
-    set(told, Part::replicas, "Slave_IO_Running", "No");
-    CHECK(state_of(told).errant == "0-2-39");
+    set(reported, Part::replicas, "Slave_IO_Running", "No");
+    CHECK(state_of(reported).errant == "0-2-39");
 
     // Applied from the source later on, in the same domain.
-    set(told, Part::identity, "slave_pos", "0-1-40");
-    CHECK(state_of(told).errant.empty());
+    set(reported, Part::identity, "slave_pos", "0-1-40");
+    CHECK(state_of(reported).errant.empty());
 }
 
 TEST_CASE("a promoted replica whose threads were only stopped is not a standby") {
-    auto told = told_by("my1011-replica");
-    set(told, Part::identity, "read_only", "0");
-    set(told, Part::replicas, "Slave_IO_Running", "No");
-    set(told, Part::replicas, "Slave_SQL_Running", "No");
-    CHECK(!state_of(told).standby);
-    CHECK(state_of(told).writable);
-    set(told, Part::identity, "read_only", "1");
-    CHECK(state_of(told).standby);
-    CHECK(state_of(told).channels.size() == 1);
+    auto reported = told_by("my1011-replica");
+    set(reported, Part::identity, "read_only", "0");
+    set(reported, Part::replicas, "Slave_IO_Running", "No");
+    set(reported, Part::replicas, "Slave_SQL_Running", "No");
+    CHECK(!state_of(reported).standby);
+    CHECK(state_of(reported).writable);
+    set(reported, Part::identity, "read_only", "1");
+    CHECK(state_of(reported).standby);
+    CHECK(state_of(reported).channels.size() == 1);
 }
 
 TEST_CASE("later versions write read_only as a word, and only OFF means writable") {
-    auto told = told_by("my1011-primary");
+    auto reported = told_by("my1011-primary");
     for (const auto* word : {"1", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN"}) {
-        set(told, Part::identity, "read_only", word);
-        CHECK(!state_of(told).writable);
-        CHECK(state_of(told).standby);
+        set(reported, Part::identity, "read_only", word);
+        CHECK(!state_of(reported).writable);
+        CHECK(state_of(reported).standby);
     }
-    set(told, Part::identity, "read_only", "OFF");
-    CHECK(state_of(told).writable);
+    set(reported, Part::identity, "read_only", "OFF");
+    CHECK(state_of(reported).writable);
 }
 
 TEST_CASE("MySQL reports its uuid and its transactions, and three settings make it not writable") {
-    auto told = mysql97();
-    const auto state = state_of(told);
+    auto reported = mysql97();
+    const auto state = state_of(reported);
     CHECK(state.product == Product::mysql);
     CHECK(state.version == "9.7.4");
     CHECK(state.identity == "87c56cc1-e7af-11f1-8821-02fc00000001");
@@ -211,25 +211,25 @@ TEST_CASE("MySQL reports its uuid and its transactions, and three settings make 
     REQUIRE(state.executed);
     CHECK(state.executed->size() == 6);
     for (const auto* fence : {"read_only", "super_read_only", "offline_mode"}) {
-        auto fenced = told;
+        auto fenced = reported;
         set(fenced, Part::identity, fence, "1");
         CHECK(!state_of(fenced).writable);
     }
-    set(told, Part::identity, "gtid_mode", "OFF");
-    CHECK(!state_of(told).executed);
+    set(reported, Part::identity, "gtid_mode", "OFF");
+    CHECK(!state_of(reported).executed);
 }
 
 TEST_CASE("a delay on purpose is told") {
-    auto told = mysql97("1");
-    told.rows[Part::replicas] = rows_of(capture("databases/my97-replica.replicas.txt"));
-    set(told, Part::replicas, "SQL_Delay", "3600");
-    CHECK(state_of(told).delay == 3600s);
+    auto reported = mysql97("1");
+    reported.rows[Part::replicas] = rows_of(capture("databases/my97-replica.replicas.txt"));
+    set(reported, Part::replicas, "SQL_Delay", "3600");
+    CHECK(state_of(reported).delay == 3600s);
 }
 
 TEST_CASE("semi-synchronous replication can wait for a replica, or go on without one") {
     const auto commits = [](const std::string& status) {
-        auto told = told_by("my1011-primary");
-        set(told, Part::settings, "rpl_semi_sync_master_enabled", "1");
+        auto reported = told_by("my1011-primary");
+        set(reported, Part::settings, "rpl_semi_sync_master_enabled", "1");
         net::Rows rows{.columns = {"Variable_name", "Value"}};
         auto text = capture("databases/my1011-semi-sync-" + status + ".status.txt");
         std::string_view rest = text;
@@ -239,8 +239,8 @@ TEST_CASE("semi-synchronous replication can wait for a replica, or go on without
             rows.cells.push_back({std::string(figure->before), std::string(figure->after)});
             line = split ? split->after : std::string_view{};
         }
-        told.rows[Part::status] = rows;
-        const auto state = state_of(told);
+        reported.rows[Part::status] = rows;
+        const auto state = state_of(reported);
         REQUIRE(state.synchronous);
         return *state.synchronous;
     };
@@ -259,9 +259,9 @@ TEST_CASE("a member of Galera can write as long as it has a quorum") {
     CHECK(synced.lineage == synced.group->id);
     CHECK(synced.lineage.size() == 36);
     CHECK(!synced.flow_paused);
-    auto told = told_by("my1011-galera");
-    told.rows.at(Part::status).cells.push_back({"wsrep_flow_control_paused_ns", "2500"});
-    CHECK(state_of(told).flow_paused == 2500ns);
+    auto reported = told_by("my1011-galera");
+    reported.rows.at(Part::status).cells.push_back({"wsrep_flow_control_paused_ns", "2500"});
+    CHECK(state_of(reported).flow_paused == 2500ns);
     const auto alone = state_of(told_by("my1011-galera-no-quorum"));
     CHECK(!alone.writable);
     CHECK(alone.standby);
@@ -272,73 +272,73 @@ TEST_CASE("a member of Galera can write as long as it has a quorum") {
 }
 
 TEST_CASE("a replica that still has the settings of a removed group is an ordinary replica") {
-    auto told = mysql97("1");
-    told.rows[Part::replicas] = rows_of(capture("databases/my97-replica.replicas.txt"));
-    told.rows[Part::settings] = rows_of("group_replication_group_name: aaaa");
-    told.rows[Part::group] = rows_of("MEMBER_ID: |MEMBER_STATE: OFFLINE|MEMBER_ROLE: ");
-    const auto state = state_of(told);
+    auto reported = mysql97("1");
+    reported.rows[Part::replicas] = rows_of(capture("databases/my97-replica.replicas.txt"));
+    reported.rows[Part::settings] = rows_of("group_replication_group_name: aaaa");
+    reported.rows[Part::group] = rows_of("MEMBER_ID: |MEMBER_STATE: OFFLINE|MEMBER_ROLE: ");
+    const auto state = state_of(reported);
     CHECK(state.standby);
     CHECK(!state.group);
     CHECK(state.channels.size() == 1);
     CHECK(state.channels[0].receives);
     CHECK(state.lineage.empty());
-    set(told, Part::replicas, "Replica_IO_Running", "No");
-    CHECK(!state_of(told).group);
+    set(reported, Part::replicas, "Replica_IO_Running", "No");
+    CHECK(!state_of(reported).group);
 }
 
 TEST_CASE("a member of Galera is recognised even if wsrep_on is off for new sessions") {
-    auto told = told_by("my1011-galera");
-    set(told, Part::settings, "wsrep_on", "0");
-    CHECK(state_of(told).group);
+    auto reported = told_by("my1011-galera");
+    set(reported, Part::settings, "wsrep_on", "0");
+    CHECK(state_of(reported).group);
     // A server that was started with wsrep_on=OFF is not connected to a cluster.
-    auto& status = told.rows[Part::status];
+    auto& status = reported.rows[Part::status];
     std::erase_if(status.cells, [](const auto& row) { return row[0] == "wsrep_connected"; });
-    CHECK(!state_of(told).group);
+    CHECK(!state_of(reported).group);
 }
 
 TEST_CASE("a member of Percona XtraDB Cluster is recognised even after the others removed it") {
-    auto told = mysql97();
-    set(told, Part::identity, "version", "8.0.36-28.1");
+    auto reported = mysql97();
+    set(reported, Part::identity, "version", "8.0.36-28.1");
     // There is no global wsrep_on.
-    told.rows[Part::settings] = rows_of("wsrep_provider: /usr/lib/galera4/libgalera_smm.so");
-    told.rows[Part::status] = rows_of(
+    reported.rows[Part::settings] = rows_of("wsrep_provider: /usr/lib/galera4/libgalera_smm.so");
+    reported.rows[Part::status] = rows_of(
         "wsrep_connected: ON|wsrep_ready: ON|wsrep_cluster_status: Primary|wsrep_local_state: 4");
-    const auto member = state_of(told);
+    const auto member = state_of(reported);
     REQUIRE(member.group);
     CHECK(member.group->quorum);
     CHECK(member.writable);
-    told.rows[Part::status] = rows_of(
+    reported.rows[Part::status] = rows_of(
         "wsrep_connected: OFF|wsrep_ready: OFF|wsrep_cluster_status: Disconnected|"
         "wsrep_local_state: 5");
-    const auto voted_out = state_of(told);
+    const auto voted_out = state_of(reported);
     REQUIRE(voted_out.group);
     CHECK(!voted_out.group->quorum);
     CHECK(!voted_out.writable);
 }
 
 TEST_CASE("a reader of Aurora has no channel, but all data of the writer") {
-    auto told = mysql97();
-    told.rows[Part::identity].columns.emplace_back("innodb_read_only");
-    told.rows[Part::identity].cells[0].emplace_back("1");
-    told.rows[Part::settings] = rows_of("aurora_version: 3.04.0");
-    const auto reader = state_of(told);
+    auto reported = mysql97();
+    reported.rows[Part::identity].columns.emplace_back("innodb_read_only");
+    reported.rows[Part::identity].cells[0].emplace_back("1");
+    reported.rows[Part::settings] = rows_of("aurora_version: 3.04.0");
+    const auto reader = state_of(reported);
     CHECK(!reader.writable);
     CHECK(reader.channels.at(0).receives);
     CHECK(!reader.channels.at(0).behind);
     CHECK(!reader.executed);
-    told.rows[Part::storage] = rows_of("behind: 2018.5");
-    CHECK(state_of(told).channels.at(0).behind == 2s);
+    reported.rows[Part::storage] = rows_of("behind: 2018.5");
+    CHECK(state_of(reported).channels.at(0).behind == 2s);
     CHECK(state_of(mysql97("1")).channels.empty());
 }
 
 TEST_CASE("a writer of Aurora is a primary without a channel") {
-    auto told = mysql97();
-    told.rows[Part::identity].columns.emplace_back("innodb_read_only");
-    told.rows[Part::identity].cells[0].emplace_back("0");
-    told.rows[Part::settings] = rows_of("aurora_version: 3.04.0");
+    auto reported = mysql97();
+    reported.rows[Part::identity].columns.emplace_back("innodb_read_only");
+    reported.rows[Part::identity].cells[0].emplace_back("0");
+    reported.rows[Part::settings] = rows_of("aurora_version: 3.04.0");
     // The row of the writer in information_schema.replica_host_status.
-    told.rows[Part::storage] = rows_of("behind: 0");
-    const auto writer = state_of(told);
+    reported.rows[Part::storage] = rows_of("behind: 0");
+    const auto writer = state_of(reported);
     CHECK(writer.writable);
     CHECK(!writer.standby);
     CHECK(writer.channels.empty());
@@ -346,25 +346,25 @@ TEST_CASE("a writer of Aurora is a primary without a channel") {
 }
 
 TEST_CASE("a replica without GTIDs reports its lag in seconds") {
-    auto told = mysql97("1");
-    told.rows[Part::replicas] = rows_of(capture("databases/my97-replica.replicas.txt"));
-    set(told, Part::identity, "gtid_mode", "OFF");
-    set(told, Part::replicas, "Seconds_Behind_Source", "85");
-    CHECK(!state_of(told).executed);
-    CHECK(state_of(told).channels.at(0).behind == 85s);
-    set(told, Part::replicas, "Seconds_Behind_Source", "");
-    CHECK(!state_of(told).channels.at(0).behind);
+    auto reported = mysql97("1");
+    reported.rows[Part::replicas] = rows_of(capture("databases/my97-replica.replicas.txt"));
+    set(reported, Part::identity, "gtid_mode", "OFF");
+    set(reported, Part::replicas, "Seconds_Behind_Source", "85");
+    CHECK(!state_of(reported).executed);
+    CHECK(state_of(reported).channels.at(0).behind == 85s);
+    set(reported, Part::replicas, "Seconds_Behind_Source", "");
+    CHECK(!state_of(reported).channels.at(0).behind);
 }
 
 TEST_CASE("a restarted member of Group Replication is not read-only, but can't write") {
-    auto told = mysql97();
-    told.rows[Part::settings] = rows_of(
+    auto reported = mysql97();
+    reported.rows[Part::settings] = rows_of(
         "group_replication_group_name: aaaa|"
         "group_replication_single_primary_mode: ON");
-    told.rows[Part::group] = rows_of(
+    reported.rows[Part::group] = rows_of(
         "MEMBER_ID: 87c56cc1-e7af-11f1-8821-02fc00000001|"
         "MEMBER_STATE: OFFLINE|MEMBER_ROLE: ");
-    const auto state = state_of(told);
+    const auto state = state_of(reported);
     CHECK(!state.writable);
     CHECK(state.standby);
     CHECK(state.lineage == "aaaa");
@@ -374,37 +374,37 @@ TEST_CASE("a restarted member of Group Replication is not read-only, but can't w
 }
 
 TEST_CASE("an endpoint tells the name of its group, and only the node what the group says") {
-    auto told = mysql97();
-    told.rows[Part::settings] = rows_of("group_replication_group_name: aaaa");
-    CHECK(state_of(told).lineage == "aaaa");
-    CHECK(!state_of(told).group);
+    auto reported = mysql97();
+    reported.rows[Part::settings] = rows_of("group_replication_group_name: aaaa");
+    CHECK(state_of(reported).lineage == "aaaa");
+    CHECK(!state_of(reported).group);
     // The same answers from a node that may not show its group.
-    told.missing[Part::group] = "GRANT SELECT ON performance_schema.* TO 'mon'@'%'";
-    CHECK(state_of(told).lineage.empty());
-    CHECK(state_of(told).hidden == told.missing[Part::group]);
+    reported.missing[Part::group] = "GRANT SELECT ON performance_schema.* TO 'mon'@'%'";
+    CHECK(state_of(reported).lineage.empty());
+    CHECK(state_of(reported).hidden == reported.missing[Part::group]);
 }
 
 TEST_CASE("a node without an identity is a failure") {
     CHECK(!parse_node_state({}));
     for (const auto* column : {"version", "hostname", "port", "read_only"}) {
-        auto told = told_by("my1011-primary");
-        set(told, Part::identity, column, "");
+        auto reported = told_by("my1011-primary");
+        set(reported, Part::identity, column, "");
         CAPTURE(column);
-        const auto state = parse_node_state(told);
+        const auto state = parse_node_state(reported);
         REQUIRE(!state);
         CHECK(state.error().reason == Reason::protocol);
     }
-    auto told = told_by("my1011-replica");
-    told.rows[Part::replicas].columns[0] = "Connection";
-    std::ranges::replace(told.rows[Part::replicas].columns, "Slave_IO_Running", "X");
-    CHECK(!parse_node_state(told));
+    auto reported = told_by("my1011-replica");
+    reported.rows[Part::replicas].columns[0] = "Connection";
+    std::ranges::replace(reported.rows[Part::replicas].columns, "Slave_IO_Running", "X");
+    CHECK(!parse_node_state(reported));
 }
 
 TEST_CASE("random rows do not break the reader of MySQL node states") {
     survive_mutations(
         {capture("databases/my1011-replica.told.txt"), capture("databases/my1011-primary.told.txt"),
          capture("databases/my1011-replica-without-grant.told.txt")},
-        [](const std::string& text) { (void)parse_node_state(told_in(text)); });
+        [](const std::string& text) { (void)parse_node_state(reported_in(text)); });
 }
 
 }  // namespace test_mysql_node_state

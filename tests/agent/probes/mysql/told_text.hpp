@@ -56,20 +56,20 @@ inline net::Rows rows_of(std::string_view text) {
 }
 
 /// Sections that begin with "[part]".
-inline NodeAnswers told_in(std::string_view text) {
-    NodeAnswers told;
+inline NodeAnswers reported_in(std::string_view text) {
+    NodeAnswers reported;
     net::Rows* rows = nullptr;
     while (!text.empty()) {
         const auto line = take_line(text);
         if (line.starts_with('[') && line.ends_with(']')) {
             const auto part = part_named(line.substr(1, line.size() - 2));
-            rows = part ? &told.rows[*part] : nullptr;
+            rows = part ? &reported.rows[*part] : nullptr;
         } else if (rows) {
             add_line(*rows, line);
         }
     }
-    for (auto& [part, of_part] : told.rows) even_out(of_part);
-    return told;
+    for (auto& [part, of_part] : reported.rows) even_out(of_part);
+    return reported;
 }
 
 }  // namespace druidwatch::probes::mysql

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "agent/probes/captures.hpp"
-#include "cluster/zookeeper_answers.hpp"
+#include "cluster/zookeeper/zookeeper_answers.hpp"
 
 namespace druidwatch::probes::zookeeper {
 

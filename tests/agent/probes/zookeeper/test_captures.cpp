@@ -47,12 +47,12 @@ class Reader {
 };
 
 /// The member's state as `mntr` has it.
-ServerState expected_state(const Ensemble& ensemble, const Told& told) {
-    const bool in_ensemble = told.mode == leader || told.mode == follower;
-    ServerState state{.mode = told.mode,
-                      .synced_followers = told.synced_followers,
-                      .synced_non_voting_followers = told.synced_non_voting};
-    if (told.mode != not_serving) state.version = ensemble.version;
+ServerState expected_state(const Ensemble& ensemble, const Told& reported) {
+    const bool in_ensemble = reported.mode == leader || reported.mode == follower;
+    ServerState state{.mode = reported.mode,
+                      .synced_followers = reported.synced_followers,
+                      .synced_non_voting_followers = reported.synced_non_voting};
+    if (reported.mode != not_serving) state.version = ensemble.version;
     if (in_ensemble) state.quorum_size = static_cast<int>(ensemble.voters.size());
     return state;
 }
@@ -65,25 +65,27 @@ void check_state(const ServerState& state, const ServerState& expected) {
     CHECK(state.synced_non_voting_followers == expected.synced_non_voting_followers);
 }
 
-void check_words(const Reader& reader, const Ensemble& ensemble, const Told& told) {
+void check_words(const Reader& reader, const Ensemble& ensemble, const Told& reported) {
     CHECK(parse_ruok(reader.word("ruok")) == true);  // also where it does not serve
 
     const auto mntr = parse_mntr(reader.word("mntr"));
     REQUIRE(mntr);
-    check_state(*mntr, expected_state(ensemble, told));
+    check_state(*mntr, expected_state(ensemble, reported));
 
     const auto srvr = parse_srvr(reader.word("srvr"));
     REQUIRE(srvr);
     CHECK(srvr->told_by == "srvr");
-    CHECK(srvr->mode == told.mode);
+    CHECK(srvr->mode == reported.mode);
     CHECK(srvr->version == mntr->version);
     CHECK(srvr->outstanding_requests == mntr->outstanding_requests);
-    const auto zxid = told.mode == not_serving ? std::nullopt : std::optional(told.zxid);
+    const auto zxid = reported.mode == not_serving ? std::nullopt : std::optional(reported.zxid);
     CHECK(srvr->zxid == zxid);
 
     // Nobody asks isro: it says no more than the mode does.
     const auto isro = reader.word("isro");
-    CHECK(isro == (told.mode == not_serving ? "null" : told.mode == read_only ? "ro" : "rw"));
+    CHECK(isro == (reported.mode == not_serving ? "null"
+                   : reported.mode == read_only ? "ro"
+                                                : "rw"));
 }
 
 void check_voters(const std::vector<ListedServer>& voters, const Ensemble& ensemble) {
@@ -96,15 +98,15 @@ void check_voters(const std::vector<ListedServer>& voters, const Ensemble& ensem
     }
 }
 
-void check_conf(const Reader& reader, const Ensemble& ensemble, const Told& told) {
+void check_conf(const Reader& reader, const Ensemble& ensemble, const Told& reported) {
     const auto conf = parse_conf(reader.word("conf"));
-    if (told.mode == not_serving) {
+    if (reported.mode == not_serving) {
         REQUIRE(!conf);
         CHECK(conf.error().reason == Reason::unavailable);
         return;
     }
     REQUIRE(conf);
-    CHECK(conf->server_id == (told.mode == standalone ? 0 : told.number));
+    CHECK(conf->server_id == (reported.mode == standalone ? 0 : reported.number));
     CHECK(conf->tick_time == 2s);
     CHECK(conf->sync_limit == 5);
     CHECK(conf->version == ensemble.config_version);
@@ -126,12 +128,12 @@ boost::json::object unasked(const Reader& reader, const std::string& command) {
     return boost::json::parse(body).as_object();
 }
 
-void check_admin(const Reader& reader, const Ensemble& ensemble, const Told& told) {
-    auto expected = expected_state(ensemble, told);
-    const bool leads = ensemble.leader == told.number;
-    if (leads && told.mode == not_serving) {
+void check_admin(const Reader& reader, const Ensemble& ensemble, const Told& reported) {
+    auto expected = expected_state(ensemble, reported);
+    const bool leads = ensemble.leader == reported.number;
+    if (leads && reported.mode == not_serving) {
         // With leaderServes=no, only the AdminServer says that it leads.
-        expected = expected_state(ensemble, {told.number, leader, told.zxid, 2, 0});
+        expected = expected_state(ensemble, {reported.number, leader, reported.zxid, 2, 0});
     }
     const auto monitor = reader.admin("monitor");
     const auto state = parse_admin_monitor(monitor.status, monitor.body);
@@ -176,12 +178,12 @@ void check_gone(const Reader& reader) {
 }
 
 void check(Captures& captures, const Ensemble& ensemble) {
-    for (const auto& told : ensemble.members) {
-        CAPTURE(ensemble.name, told.number);
-        const Reader reader(captures, ensemble, told.number);
-        check_words(reader, ensemble, told);
-        check_conf(reader, ensemble, told);
-        check_admin(reader, ensemble, told);
+    for (const auto& reported : ensemble.members) {
+        CAPTURE(ensemble.name, reported.number);
+        const Reader reader(captures, ensemble, reported.number);
+        check_words(reader, ensemble, reported);
+        check_conf(reader, ensemble, reported);
+        check_admin(reader, ensemble, reported);
     }
     for (const int number : ensemble.gone) {
         CAPTURE(ensemble.name, number);

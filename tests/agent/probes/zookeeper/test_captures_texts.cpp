@@ -2,7 +2,7 @@
 
 #include "agent/probes/zookeeper/captured_texts.hpp"
 #include "base/answer_text.hpp"
-#include "cluster/reach.hpp"
+#include "cluster/probe_status.hpp"
 #include "probes/zookeeper/member_answers.hpp"
 #include "probes/zookeeper/session_handshake.hpp"
 #include "support/timeline.hpp"
@@ -99,7 +99,8 @@ void check_exhausted(Captures& captures) {
         const auto failure = parse_serving(word, unquoted(std::string_view(text).substr(at)));
         REQUIRE(!failure);
         CHECK(failure.error().reason == Reason::closed);
-        CHECK(cluster::reach_of(failure.error().reason) == cluster::Reach::rejected);  // not down
+        CHECK(cluster::probe_status_of(failure.error().reason) ==
+              cluster::ProbeStatus::rejected);  // not down
     }
     const auto after = text.find("after closing them:");
     CHECK(parse_ruok(unquoted(std::string_view(text).substr(after))) == true);

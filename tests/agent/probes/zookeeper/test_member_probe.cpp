@@ -410,9 +410,9 @@ TEST_CASE("if only conf is not whitelisted, the AdminServer is found and tells t
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = stage.start();
         CHECK(!(co_await stage.membership.next()).answer);
-        const auto told = co_await stage.membership.next();
-        REQUIRE(told.answer);
-        CHECK(told.answer->server_id == 3);
+        const auto reported = co_await stage.membership.next();
+        REQUIRE(reported.answer);
+        CHECK(reported.answer->server_id == 3);
         CHECK((co_await stage.state.next()).answer->told_by == "mntr");
     });
 }

@@ -60,7 +60,7 @@ Member member(net::Loop& loop, const Endpoint& endpoint, bool tls) {
 }
 
 Task<Result<std::string>> ask(net::Loop& loop, const Member& member, milliseconds patience = 5s) {
-    auto said = co_await ask_word(loop, member, "ruok", loop.in(patience), 1000);
+    auto said = co_await send_command(loop, member, "ruok", loop.in(patience), 1000);
     co_return said.bytes;
 }
 

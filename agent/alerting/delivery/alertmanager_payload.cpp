@@ -1,0 +1,89 @@
+#include "alerting/delivery/alertmanager_payload.hpp"
+
+#include <algorithm>
+
+#include <boost/json.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+#include <fmt/format.h>
+
+#include "base/utf8.hpp"
+
+namespace druidwatch::alerting {
+namespace {
+
+namespace json = boost::json;
+
+json::object object_of(const std::map<std::string, std::string>& values) {
+    json::object object;
+    for (const auto& [name, value] : values) object.emplace(name, value);
+    return object;
+}
+
+/// One line per witness: "m1:8081 at 2026-11-24T08:15:02.123Z: says that it leads".
+std::string lines_of(const cluster::EvidenceList& evidence) {
+    std::string lines;
+    for (const auto& [who, said, at] : evidence) {
+        lines += fmt::format("{}{} at {}: {}", lines.empty() ? "" : "\n", who, rfc3339(at), said);
+    }
+    return lines;
+}
+
+/// The page shows the cluster that stands after the "#".
+std::string link_to_cluster(const std::string& page, const std::string& cluster) {
+    if (cluster.empty()) return page;
+    return fmt::format("{}/#{}", page, boost::urls::encode(cluster, boost::urls::unreserved_chars));
+}
+
+json::object object_of(const Alert& alert, const AgentLinks& links, WallTime now) {
+    const bool resolved = alert.state == AlertState::resolved;
+    // If the clock was set back since, an end in the future would let the alert fire on.
+    const auto ends = resolved ? std::min(alert.resolved_at, now) : now + ends_ahead;
+    // Alertmanager refuses an alert that ends before it starts. That could happen if the clock was
+    // set back.
+    const auto starts = std::min(alert.firing_since, ends);
+    json::object object{{"labels", object_of(labels_of(alert))},
+                        {"annotations", object_of(annotations_of(alert, links))},
+                        {"startsAt", rfc3339(starts)},
+                        {"endsAt", rfc3339(ends)}};
+    if (!links.external_url.empty()) {
+        object.emplace("generatorURL", link_to_cluster(links.external_url, alert.key.cluster));
+    }
+    return object;
+}
+
+}  // namespace
+
+std::string link_to_runbook(std::string_view runbooks, std::string_view runbook) {
+    const auto star = runbooks.find('*');
+    if (star == std::string_view::npos) return fmt::format("{}/{}", runbooks, runbook);
+    return fmt::format("{}{}{}", runbooks.substr(0, star), runbook, runbooks.substr(star + 1));
+}
+
+std::map<std::string, std::string> annotations_of(const Alert& alert, const AgentLinks& links) {
+    std::map<std::string, std::string> annotations{
+        {"summary", alert.summary},
+        {"description", alert.description},
+        {"evidence", lines_of(alert.evidence)},
+        {"probable_cause", alert.probable_cause},
+        {"probable_cause_text", invariants::describe_cause(alert.probable_cause)},
+        {"agent", links.agent}};
+    if (!is_watchdog(alert)) {
+        annotations.emplace("violated_since", rfc3339(alert.violated_since));
+    }
+    if (!links.runbooks.empty()) {
+        const auto runbook = invariants::runbook_of({alert.key.tier, alert.key.name});
+        annotations.emplace("runbook_url", link_to_runbook(links.runbooks, runbook));
+    }
+    std::erase_if(annotations, [](const auto& annotation) { return annotation.second.empty(); });
+    return annotations;
+}
+
+std::string alertmanager_payload(std::span<const Alert> alerts, const AgentLinks& links,
+                                 WallTime now) {
+    json::array array;
+    for (const auto& alert : alerts) array.push_back(object_of(alert, links, now));
+    return as_utf8(json::serialize(array));
+}
+
+}  // namespace druidwatch::alerting

@@ -1,0 +1,121 @@
+#include "cli/api_client/agent_api.hpp"
+
+#include <csignal>
+#include <fstream>
+#include <iterator>
+
+#include <boost/asio/signal_set.hpp>
+#include <fmt/format.h>
+
+#include "cli/api_client/reading.hpp"
+#include "cli/terminal.hpp"
+#include "config/http_client.hpp"
+#include "config/named_file.hpp"
+#include "config/secret.hpp"
+#include "watch/reload/credentials.hpp"
+
+namespace druidwatch::cli {
+namespace {
+
+constexpr std::size_t max_document = 64UL << 20;
+
+/// Explains an answer other than 200.
+std::string refusal(const net::HttpResponse& response) {
+    constexpr std::size_t enough = 300;
+    if (response.status == 401)
+        return "the agent needs a login: write it in the file of --http.config.file";
+    if (!response.location.empty()) {
+        return fmt::format("it answers {} and redirects to {}", response.status,
+                           without_control_characters(response.location));
+    }
+    return fmt::format("it answers {}: {}", response.status,
+                       without_control_characters(error_in(response.body).substr(0, enough)));
+}
+
+/// Reads the file again, to find the place of an error in it.
+config::Value yaml_of_file(const std::string& path) {
+    std::ifstream file(path, std::ios::binary);
+    const std::string text(std::istreambuf_iterator<char>(file), {});
+    return config::parse_yaml(text).value_or(config::Value{});
+}
+
+}  // namespace
+
+std::expected<std::shared_ptr<const net::HttpCredentials>, std::string> credentials_for(
+    const Options& options) {
+    if (options.http_config_file.empty()) return nullptr;
+    const auto config = config::load_http_client(options.http_config_file);
+    if (!config) return std::unexpected(to_string(config.error().front()));
+    watch::Secrets secrets;
+    for (const auto& file : watch::secret_files(*config)) {
+        auto read = config::read_secret(file);
+        if (!read) {
+            return std::unexpected(to_string(config::error_of_named_file(
+                options.http_config_file, yaml_of_file(options.http_config_file), file,
+                read.error())));
+        }
+        secrets.emplace(file, std::move(read->value));
+    }
+    return watch::credentials_of(*config, secrets);
+}
+
+AgentApi::AgentApi(net::HttpClient& client, std::string url,
+                   std::shared_ptr<const net::HttpCredentials> credentials)
+    : client_(client), url_(std::move(url)), credentials_(std::move(credentials)) {}
+
+net::Task<std::expected<std::string, std::string>> AgentApi::get(std::string path,
+                                                                 milliseconds patience) {
+    net::HttpRequest request{.url = url_ + path,
+                             .deadline = patience,
+                             .max_body = max_document,
+                             .credentials = credentials_};
+    auto response = co_await client_.send(std::move(request));
+    if (!response) {
+        co_return std::unexpected(fmt::format(
+            "{}: is an agent running there? Give its URL with --url", to_string(response.error())));
+    }
+    if (response->status != 200) {
+        co_return std::unexpected(fmt::format("{}{}: {}", url_, path, refusal(*response)));
+    }
+    co_return std::move(response->body);
+}
+
+net::Task<std::expected<AgentView, std::string>> AgentApi::view(std::optional<WallTime> at) {
+    if (!at) {
+        const auto healthy = co_await get("/-/healthy");
+        if (!healthy) co_return std::unexpected(healthy.error());
+    }
+    const auto when = at ? "?at=" + rfc3339(*at) : std::string();
+    const milliseconds patience = at ? 1min : 5s;  // the agent judges its recording again
+    const auto clusters = co_await get("/api/v1/clusters" + when, patience);
+    if (!clusters) co_return std::unexpected(clusters.error());
+    const auto alerts = co_await get("/api/v1/alerts" + when, patience);
+    if (!alerts) co_return std::unexpected(alerts.error());
+    auto read = read_agent_view(*clusters, *alerts);
+    if (!read) co_return std::unexpected(fmt::format("{}: {}", url_, read.error()));
+    if (at) read->config_file.reset();  // a recording does not have its name
+    // Without --web.external-url, the agent tells only the path, which a terminal can't open.
+    for (auto& alert : read->alerts) {
+        if (alert.runbook_url.starts_with('/')) {
+            alert.runbook_url.insert(0, net::origin_of_url(url_));
+        }
+    }
+    co_return *std::move(read);
+}
+
+void ask_agent(const Options& options,
+               const std::function<net::Task<void>(net::Loop& loop, AgentApi& agent)>& work) {
+    const auto credentials = credentials_for(options);
+    if (!credentials) return print_message(credentials.error());
+    net::Loop loop;
+    net::HttpClient http(loop);
+    AgentApi agent(http, options.url, *credentials);
+    boost::asio::signal_set signals(loop.context(), SIGTERM, SIGINT);
+    signals.async_wait([&loop](const boost::system::error_code& error, int) {
+        if (!error) loop.stop();
+    });
+    loop.spawn(work(loop, agent));
+    loop.run();
+}
+
+}  // namespace druidwatch::cli

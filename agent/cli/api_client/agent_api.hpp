@@ -1,0 +1,46 @@
+#pragma once
+
+#include <expected>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "cli/api_client/agent_view.hpp"
+#include "cli/arguments/options.hpp"
+#include "net/http/http.hpp"
+#include "net/loop/loop.hpp"
+
+namespace druidwatch::cli {
+
+/// How the agent is asked, as the options say: certificate authorities, our certificate, and our
+/// login. The error is one line for a person.
+std::expected<std::shared_ptr<const net::HttpCredentials>, std::string> credentials_for(
+    const Options& options);
+
+/// Asks the API of a running agent. Every error is one line for a person and names the URL.
+class AgentApi {
+  public:
+    AgentApi(net::HttpClient& client, std::string url,
+             std::shared_ptr<const net::HttpCredentials> credentials);
+
+    /// Returns the body of an answer 200.
+    net::Task<std::expected<std::string, std::string>> get(std::string path,
+                                                           milliseconds patience = 5s);
+
+    /// Returns what the agent knows now. Fails if the agent answers but does not watch any more.
+    /// With `at`, returns what the agent knew at that time, by its recording.
+    net::Task<std::expected<AgentView, std::string>> view(std::optional<WallTime> at = {});
+
+  private:
+    net::HttpClient& client_;
+    std::string url_;
+    std::shared_ptr<const net::HttpCredentials> credentials_;
+};
+
+/// Runs `work` on a loop of its own, until it stops the loop or an interrupt comes. If a file that
+/// the options name can't be read, prints the error and runs nothing.
+void ask_agent(const Options& options,
+               const std::function<net::Task<void>(net::Loop& loop, AgentApi& agent)>& work);
+
+}  // namespace druidwatch::cli

@@ -1,0 +1,160 @@
+#include "cli/arguments/flags.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace druidwatch::cli {
+namespace {
+
+constexpr std::uint32_t on() { return 0; }
+
+template <class... More>
+constexpr std::uint32_t on(Command command, More... more) {
+    return (1U << static_cast<int>(command)) | on(more...);
+}
+
+constexpr auto every = ~0U;
+constexpr auto watching = on(Command::run, Command::check);
+constexpr auto serving = on(Command::run);
+constexpr auto asking = on(Command::status, Command::drill);
+constexpr auto configured = watching | on(Command::audit, Command::rules);
+
+constexpr std::array commands{
+    NamedCommand{
+        "run", Command::run,
+        "Watches the clusters, sends alerts and serves the status page. The default.", "[FLAGS]",
+        "Asks every node of the configured clusters, raises alerts in Alertmanager, and serves the "
+        "page, metrics and API. Exit status: 0 if you stopped it, 1 if it could not start."},
+    NamedCommand{"check", Command::check,
+                 "Checks everything once, and ends with an exit status for Nagios.", "[FLAGS]",
+                 "Exit status: 0 every cluster is healthy, 1 warning, 2 critical, 3 something "
+                 "could not be checked. A fault counts at once: `check` does not wait for the hold "
+                 "of an alert. It uses the severities in `overrides`. A fault in a maintenance "
+                 "window is printed, but does not change the exit status.",
+                 3},
+    NamedCommand{"status", Command::status, "Shows what a running agent knows, as a table.",
+                 "[FLAGS]",
+                 "Exit status: 0 every cluster is healthy, 1 warning, 2 critical, 3 the agent does "
+                 "not answer or does not know.",
+                 3},
+    NamedCommand{"audit", Command::audit,
+                 "Compares a cluster with Druid's documentation of high availability.", "[FLAGS]",
+                 "Exit status: 0 the cluster has everything, 1 something is broken, 3 something "
+                 "could not be checked.",
+                 3},
+    NamedCommand{"discover", Command::discover,
+                 "Asks one address, and prints a configuration for its cluster.", "ADDRESS [FLAGS]",
+                 "ADDRESS is a ZooKeeper member, such as zk1:2181, or a process of Druid, such as "
+                 "http://master1:8081. Exit status: 0, or 1 if nothing was found."},
+    NamedCommand{"drill", Command::drill,
+                 "Reports what a running agent detects while you break something.", "[FLAGS]",
+                 "It ends when everything is healthy again, at --timeout, or on Ctrl-C. Exit "
+                 "status: 0 everything is healthy again, 1 nothing was detected, 2 something is "
+                 "still wrong, 3 the agent does not answer.",
+                 3},
+    NamedCommand{
+        "replay", Command::replay, "Shows what happened, by what an agent has recorded.",
+        "SOURCE [FLAGS]",
+        "SOURCE is a running agent, such as http://localhost:19105, a file that `record` has "
+        "saved, or the folder `recording` in storage.path. With --config.file, it shows which "
+        "alerts would have been different with that configuration. Exit status: 0, or 1 if "
+        "the recording can't be read."},
+    NamedCommand{"record", Command::record,
+                 "Saves what a running agent was told, for example for a bug report.", "[FLAGS]",
+                 "Exit status: 0, or 1 if the agent has no recording of that time."},
+    NamedCommand{"rules", Command::rules,
+                 "Prints rules for Prometheus, or a configuration for Alertmanager.", "[FLAGS]",
+                 "The rules follow the overrides and the failover_budget of the configuration. "
+                 "Exit status: 0, or 1 if the configuration has an error."},
+    NamedCommand{"version", Command::version, "Prints the version.", "[FLAGS]"},
+};
+
+constexpr std::array known_flags{
+    Flag{"config.file", "FILE",
+         "The configuration file. Default /etc/druidwatch/druidwatch.yml. If that file does not "
+         "exist, druidwatch watches a Druid quickstart on localhost. For `replay`, there is no "
+         "default.",
+         configured | on(Command::replay)},
+    Flag{"config.check", "",
+         "Reads the configuration, prints every error in it, and ends with 0 "
+         "or 1.",
+         configured},
+    Flag{"web.listen-address", "HOST:PORT",
+         "The address of the page, metrics and API. You can give this flag several times. Default "
+         ":19105, which is port 19105 of every address.",
+         watching, true, serving},
+    Flag{"web.systemd-socket", "",
+         "Uses the sockets of a systemd socket unit instead of --web.listen-address.", watching,
+         false, serving},
+    Flag{"web.config.file", "FILE",
+         "TLS and users of the page, metrics and API, in the format of Prometheus's "
+         "exporter-toolkit.",
+         watching, false, serving},
+    Flag{"web.external-url", "URL", "The URL at which people open this agent. Alerts link to it.",
+         watching, false, serving},
+    Flag{"web.route-prefix", "PATH",
+         "Serves everything below this path. Default: the path of --web.external-url.", watching,
+         false, serving},
+    Flag{"url", "URL", "The agent to ask. Default http://localhost:19105.",
+         asking | on(Command::record)},
+    Flag{"http.config.file", "FILE",
+         "TLS and login for the agent, in the format of Prometheus's HTTP clients.",
+         asking | on(Command::replay, Command::record)},
+    Flag{"watch", "", "Updates the table every second, until Ctrl-C.", on(Command::status)},
+    Flag{"at", "TIME",
+         "Shows what the agent knew at that time, such as 2026-12-23T03:12:00Z, or 30m for half an "
+         "hour ago.",
+         on(Command::status)},
+    Flag{"from", "TIME",
+         "The beginning, as for --at of `status`. Default: an hour before the end, or the "
+         "beginning of a saved recording.",
+         on(Command::replay, Command::record)},
+    Flag{"to", "TIME", "The end. Default: now.", on(Command::replay, Command::record)},
+    Flag{"out", "FILE", "The file to write. Default druidwatch.recording.", on(Command::record)},
+    Flag{"anonymous", "",
+         "Replaces the names and addresses of all hosts, each by the same one everywhere.",
+         on(Command::record)},
+    Flag{"timeout", "DURATION",
+         "The longest time until the report. Default for drill: 10m. Default for check: 2 times "
+         "global.poll_timeout, plus 2s.",
+         on(Command::drill, Command::check)},
+    Flag{"cluster.name", "NAME", "The name of the cluster in the configuration. Default druid.",
+         on(Command::discover)},
+    Flag{"format", "FORMAT", "text or json. Default text.",
+         asking | on(Command::audit, Command::replay)},
+    Flag{"rules.format", "FORMAT",
+         "What `rules` prints: prometheus, alertmanager or kubernetes. Default prometheus.",
+         on(Command::rules)},
+    Flag{"rules.runbooks", "URL",
+         "The URL of your runbooks, such as https://wiki.example/druid. A * in it stands for the "
+         "runbook's name. Alerts link to them. Default: the runbooks that the agents serve.",
+         on(Command::run, Command::rules)},
+    Flag{"log.level", "LEVEL", "debug, info, warn or error. Default info.", every},
+    Flag{"log.format", "FORMAT", "logfmt or json. Default logfmt.", every},
+    Flag{"version", "", "Prints the version.", every},
+    Flag{"help", "", "Prints this help.", every},
+};
+
+}  // namespace
+
+std::span<const NamedCommand> named_commands() { return commands; }
+
+std::span<const Flag> all_flags() { return known_flags; }
+
+std::optional<Command> find_command(std::string_view name) {
+    const auto found = std::ranges::find(commands, name, &NamedCommand::name);
+    return found == commands.end() ? std::nullopt : std::optional(found->command);
+}
+
+const NamedCommand& named(Command command) {
+    return *std::ranges::find(commands, command, &NamedCommand::command);
+}
+
+std::vector<Flag> flags_of(Command command) {
+    std::vector<Flag> of_it;
+    std::ranges::copy_if(known_flags, std::back_inserter(of_it),
+                         [command](const Flag& flag) { return flag.is_shown_for(command); });
+    return of_it;
+}
+
+}  // namespace druidwatch::cli

@@ -1,0 +1,394 @@
+#include "cli/arguments/options.hpp"
+
+#include <algorithm>
+#include <array>
+#include <expected>
+#include <optional>
+
+#include <arpa/inet.h>
+#include <boost/program_options.hpp>
+#include <fmt/format.h>
+
+#include "base/url.hpp"
+#include "config/values.hpp"
+#include "config/yaml/nearest.hpp"
+
+namespace druidwatch::cli {
+namespace {
+
+namespace po = boost::program_options;
+using Usage = std::unexpected<UsageError>;
+
+po::options_description described_flags() {
+    po::options_description known;
+    auto add = known.add_options();
+    for (const auto& flag : all_flags()) {
+        // Boost takes a letter after a comma for the short form of the flag.
+        const auto name = std::string(flag.name) + (flag.name == "help" ? ",h" : "");
+        if (flag.placeholder.empty()) {
+            add(name.c_str(), po::bool_switch());
+        } else if (flag.repeated) {
+            add(name.c_str(), po::value<std::vector<std::string>>());
+        } else {
+            add(name.c_str(), po::value<std::string>());
+        }
+    }
+    return known;
+}
+
+bool is_yaml(std::string_view name) { return name.ends_with(".yml") || name.ends_with(".yaml"); }
+
+std::string unknown_command(std::string_view name) {
+    if (is_yaml(name)) {
+        return fmt::format("`{}` is not a command: write --config.file={}", name, name);
+    }
+    std::vector<std::string_view> names;
+    for (const auto& known : named_commands()) names.push_back(known.name);
+    return fmt::format("unknown command `{}`: {}", name, config::did_you_mean(name, names));
+}
+
+/// The text after `flag` and `=`, or the next argument.
+std::string value_of(const std::string& flag, const std::vector<std::string>& arguments) {
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+        const auto equals = arguments[i].find('=');
+        const auto name = arguments[i].substr(0, equals);
+        if (name != "-" + flag && name != "--" + flag) continue;
+        if (equals != name.npos) return arguments[i].substr(equals + 1);
+        return i + 1 < arguments.size() ? arguments[i + 1] : "";
+    }
+    return {};
+}
+
+std::string unknown_flag(std::string flag, Command command,
+                         const std::vector<std::string>& arguments) {
+    flag.erase(0, flag.find_first_not_of('-'));
+    flag.resize(std::min(flag.find('='), flag.size()));
+    std::vector<std::string_view> names;
+    std::vector<std::string_view> longer;
+    for (const auto& known : flags_of(command)) {
+        names.push_back(known.name);
+        if (known.name.starts_with(flag)) longer.push_back(known.name);
+    }
+    // Other programs have -t for --timeout.
+    const auto meant = longer.size() == 1 ? longer.front() : config::nearest(flag, names);
+    // Many programs have --config or -c for their file.
+    const auto file = value_of(flag, arguments);
+    if (!meant && is_yaml(file) && std::ranges::count(names, "config.file") > 0) {
+        return fmt::format("unknown flag --{}: write --config.file={}", flag, file);
+    }
+    return fmt::format(
+        "unknown flag --{}: {}", flag,
+        meant ? fmt::format("did you mean --{}?", *meant) : std::string("see --help"));
+}
+
+/// The flags that were given, and the other words in their order.
+struct Parsed {
+    po::variables_map flags;
+    std::vector<std::string> words;
+};
+
+/// Changes -config.file to --config.file, because all programs written in Go accept both. Some
+/// editors and web pages change `--` to a longer dash.
+std::vector<std::string> with_two_dashes(std::vector<std::string> arguments) {
+    for (auto& argument : arguments) {
+        for (const std::string_view dash : {"\xe2\x80\x93", "\xe2\x80\x94"}) {
+            if (argument.starts_with(dash)) argument.replace(0, dash.size(), "-");
+        }
+        if (!argument.starts_with('-') || argument.starts_with("--")) continue;
+        const auto name = std::string_view(argument).substr(1, argument.find('=') - 1);
+        if (std::ranges::find(all_flags(), name, &Flag::name) != all_flags().end()) {
+            argument.insert(argument.begin(), '-');
+        }
+    }
+    return arguments;
+}
+
+/// Guesses the command of arguments that can't be parsed. `check` must report that mistake, too,
+/// with an exit status of Nagios.
+Command probable_command(const std::vector<std::string>& arguments) {
+    for (const auto& argument : arguments) {
+        if (const auto found = find_command(argument)) return *found;
+    }
+    return Command::run;
+}
+
+std::string without_value(std::string_view flag) { return fmt::format("{} has no value", flag); }
+
+std::expected<Parsed, std::string> parse(const std::vector<std::string>& arguments) {
+    const auto known = described_flags();
+    po::options_description all;
+    all.add(known).add_options()("word", po::value<std::vector<std::string>>());
+    po::positional_options_description positions;
+    positions.add("word", -1);
+    try {
+        Parsed parsed;
+        // By default Boost takes --log for --log.level. Then a flag that is added later could
+        // change what --log means.
+        const auto style =
+            po::command_line_style::unix_style & ~po::command_line_style::allow_guessing;
+        const auto given = po::command_line_parser(with_two_dashes(arguments))
+                               .options(all)
+                               .positional(positions)
+                               .style(style)
+                               .run();
+        // A shell gives an empty value if a variable is not set: --web.config.file "$WEB". To
+        // ignore the flag would turn off login and TLS.
+        for (const auto& option : given.options) {
+            const bool is_empty = std::ranges::count(option.value, "") > 0;
+            if (is_empty && option.string_key != "word") {
+                return std::unexpected(without_value("--" + option.string_key));
+            }
+        }
+        po::store(given, parsed.flags);
+        if (parsed.flags.contains("word")) {
+            parsed.words = parsed.flags["word"].as<std::vector<std::string>>();
+        }
+        return parsed;
+    } catch (const po::unknown_option& error) {
+        return std::unexpected(
+            unknown_flag(error.get_option_name(), probable_command(arguments), arguments));
+    } catch (const po::multiple_occurrences& error) {
+        return std::unexpected(fmt::format("{} is there twice", error.get_option_name()));
+    } catch (const po::invalid_command_line_syntax& error) {
+        const bool lacks_value = error.kind() == error.empty_adjacent_parameter ||
+                                 error.kind() == error.missing_parameter;
+        return std::unexpected(lacks_value ? without_value(error.get_option_name()) : error.what());
+    } catch (const po::error& error) {
+        return std::unexpected(std::string(error.what()));
+    }
+}
+
+std::string given(const po::variables_map& flags, const char* name) {
+    return flags.contains(name) ? flags[name].as<std::string>() : std::string{};
+}
+
+/// Reads the value of a flag, if it was given. Returns what is wrong with it.
+template <class T, class Into>
+std::optional<std::string> read_value(const po::variables_map& flags, const char* name,
+                                      config::Parsed<T> (*parse)(std::string_view), Into& into) {
+    if (!flags.contains(name)) return {};
+    const auto value = parse(given(flags, name));
+    if (!value) {
+        return fmt::format("--{}: {}: {}", name, value.error().message, value.error().remedy);
+    }
+    into = *value;
+    return {};
+}
+
+/// Whether the host is an IPv6 address, with or without a zone: fe80::1%eth0.
+bool is_ipv6(const std::string& host) {
+    in6_addr address{};
+    return inet_pton(AF_INET6, host.substr(0, host.find('%')).c_str(), &address) == 1;
+}
+
+/// Reads an address to listen on. ":19105" and "0.0.0.0:19105" mean every address, IPv6 and IPv4.
+/// Programs written in Go, such as Prometheus and its exporters, do the same. An IPv6 address may
+/// lack its brackets, because the first release accepted that: fd00::5:19105 is [fd00::5]:19105.
+std::optional<Endpoint> parse_listen(const std::string& text) {
+    const bool port_only = text.starts_with(':') && text.rfind(':') == 0;
+    auto endpoint = parse_endpoint(port_only ? "0.0.0.0" + text : text);
+    if (!endpoint || (endpoint->host.contains(':') && !is_ipv6(endpoint->host))) return {};
+    if (endpoint->host == "0.0.0.0") endpoint->host.clear();
+    return endpoint;
+}
+
+std::optional<std::string> read_listen(const po::variables_map& flags, Options& options) {
+    if (!flags.contains("web.listen-address")) return {};
+    options.listen.clear();
+    for (const auto& text : flags["web.listen-address"].as<std::vector<std::string>>()) {
+        const auto endpoint = parse_listen(text);
+        if (!endpoint) {
+            return fmt::format("--web.listen-address {}: write HOST:PORT, such as :19105", text);
+        }
+        options.listen.push_back(*endpoint);
+    }
+    return {};
+}
+
+std::optional<std::string> read_web(const po::variables_map& flags, Options& options) {
+    options.web_config_file = given(flags, "web.config.file");
+    options.systemd_socket = flags["web.systemd-socket"].as<bool>();
+    if (auto wrong =
+            read_value(flags, "web.external-url", config::parse_url, options.external_url)) {
+        return wrong;
+    }
+    options.route_prefix = path_of_url(options.external_url);
+    if (!flags.contains("web.route-prefix")) return {};
+    auto prefix = given(flags, "web.route-prefix");
+    if (!prefix.starts_with('/')) return "--web.route-prefix: write a path, such as /druidwatch";
+    prefix.resize(prefix.find_last_not_of('/') + 1);
+    options.route_prefix = std::move(prefix);
+    return {};
+}
+
+std::optional<std::string> read_log(const po::variables_map& flags, Options& options) {
+    if (flags.contains("log.level")) {
+        const auto level = os::parse_log_level(given(flags, "log.level"));
+        if (!level) return "--log.level: write debug, info, warn or error";
+        options.log_level = *level;
+    }
+    if (flags.contains("log.format")) {
+        const auto format = os::parse_log_format(given(flags, "log.format"));
+        if (!format) return "--log.format: write logfmt or json";
+        options.log_format = *format;
+    }
+    return {};
+}
+
+std::optional<std::string> read_rules(const po::variables_map& flags, Options& options) {
+    if (auto wrong = read_value(flags, "rules.runbooks", config::parse_url, options.runbooks)) {
+        return wrong;
+    }
+    // `parse_url` leaves out what stands after #, but the name of the alert may belong there.
+    if (auto text = given(flags, "rules.runbooks"); text.contains('*')) options.runbooks = text;
+    if (!flags.contains("rules.format")) return {};
+    const auto format = given(flags, "rules.format");
+    if (format == "prometheus") {
+        options.rules_format = RulesFormat::prometheus;
+    } else if (format == "alertmanager") {
+        options.rules_format = RulesFormat::alertmanager;
+    } else if (format == "kubernetes") {
+        options.rules_format = RulesFormat::kubernetes;
+    } else {
+        return "--rules.format: write prometheus, alertmanager or kubernetes";
+    }
+    return {};
+}
+
+/// Reads a time, or a duration: so long ago.
+std::optional<std::string> read_time(const po::variables_map& flags, const char* name,
+                                     std::optional<WallTime>& into) {
+    if (!flags.contains(name)) return {};
+    const auto text = given(flags, name);
+    const auto time = config::parse_wall_time(text);
+    const auto ago = config::parse_duration(text);
+    if (!time && !ago) {
+        return fmt::format(
+            "--{}: write a time, such as 2026-12-23T03:12:00Z, or 30m for half an "
+            "hour ago",
+            name);
+    }
+    into = time ? *time : system_now().wall - *ago;
+    return {};
+}
+
+std::optional<std::string> read_recording(const po::variables_map& flags, Options& options) {
+    options.anonymous = flags["anonymous"].as<bool>();
+    if (flags.contains("out")) options.out = given(flags, "out");
+    for (const auto& [name, into] :
+         {std::pair{"at", &options.at}, {"from", &options.from}, {"to", &options.to}}) {
+        if (auto wrong = read_time(flags, name, *into)) return wrong;
+    }
+    if (options.from && options.to && *options.from > *options.to) {
+        return "--from is later than --to: write the earlier time in --from, such as --from=10m "
+               "--to=1m";
+    }
+    return {};
+}
+
+std::optional<std::string> read_asking(const po::variables_map& flags, Options& options) {
+    options.http_config_file = given(flags, "http.config.file");
+    options.watch = flags["watch"].as<bool>();
+    if (auto wrong = read_value(flags, "url", config::parse_agent_url, options.url)) return wrong;
+    if (auto wrong = read_value(flags, "timeout", config::parse_duration, options.timeout)) {
+        return wrong;
+    }
+    if (options.timeout == 0ms) return "--timeout: write a time of more than 0, such as 10s";
+    if (auto wrong =
+            read_value(flags, "cluster.name", config::parse_cluster_name, options.cluster_name)) {
+        return wrong;
+    }
+    if (!flags.contains("format")) return {};
+    const auto format = given(flags, "format");
+    if (format != "text" && format != "json") return "--format: write text or json";
+    options.format = format == "text" ? OutputFormat::text : OutputFormat::json;
+    return {};
+}
+
+/// Complains about a flag that belongs to another command. To ignore it would mean to do something
+/// else than the user asked for.
+std::optional<std::string> not_its_own(const po::variables_map& flags, Command command) {
+    for (const auto& flag : all_flags()) {
+        const auto& value = flags[std::string(flag.name)];
+        if (value.empty() || value.defaulted() || flag.is_of(command)) continue;
+        return fmt::format("--{} is not a flag of `{}`: see `druidwatch {} --help`", flag.name,
+                           named(command).name, named(command).name);
+    }
+    return {};
+}
+
+/// Says what to do with a word that the command does not take. A file or an address lacks its flag:
+/// without it, the command would use another file, or ask another agent.
+std::string remedy_for(const std::string& word, Command command) {
+    const auto flags = flags_of(command);
+    const auto has = [&](std::string_view flag) {
+        return std::ranges::count(flags, flag, &Flag::name) > 0;
+    };
+    if (has("config.file") && is_yaml(word)) return "write --config.file=" + word;
+    if (has("url") && word.contains("://")) return "write --url=" + word;
+    if (has("url") && config::parse_host_port(word)) return "write --url=http://" + word;
+    return "remove it";
+}
+
+/// Reads the words after the command's name.
+std::optional<std::string> read_words(std::span<const std::string> words, Command command,
+                                      Options& options) {
+    const bool is_empty = words.empty() || words.front().empty();
+    if (command == Command::discover && is_empty) {
+        return "discover needs an ADDRESS, such as zk1:2181 or http://master1:8081";
+    }
+    if (command == Command::replay && is_empty) {
+        return "replay needs a SOURCE, such as http://localhost:19105 or a file";
+    }
+    if (command == Command::discover || command == Command::replay) {
+        options.address = words.front();
+        // A replay can ask a running agent. Any other source is a path.
+        const auto agent = config::parse_agent_url(options.address);
+        if (command == Command::replay && agent) options.address = *agent;
+        words = words.subspan(1);
+    }
+    if (words.empty()) return {};
+    return fmt::format("unexpected word `{}` after the command: {}", words.front(),
+                       remedy_for(words.front(), command));
+}
+
+}  // namespace
+
+std::expected<Options, UsageError> parse_options(const std::vector<std::string>& arguments) {
+    if (!arguments.empty() && arguments.front() == "help") {
+        auto asked = std::vector(std::next(arguments.begin()), arguments.end());
+        asked.emplace_back("--help");
+        return parse_options(asked);
+    }
+    auto parsed = parse(arguments);
+    if (!parsed) return Usage({std::move(parsed.error()), probable_command(arguments)});
+    const auto& [flags, words] = *parsed;
+    auto command = Command::run;
+    if (!words.empty()) {
+        const auto found = find_command(words.front());
+        if (!found) return Usage({unknown_command(words.front()), probable_command(arguments)});
+        command = *found;
+    }
+    Options options;
+    const bool helped = flags["help"].as<bool>();
+    if (!helped) {
+        const auto behind = std::span(words).subspan(std::min<std::size_t>(words.size(), 1));
+        if (auto wrong = read_words(behind, command, options)) {
+            return Usage({*std::move(wrong), command});
+        }
+        if (auto wrong = not_its_own(flags, command)) return Usage({*std::move(wrong), command});
+    }
+    for (const auto& read :
+         {read_listen, read_web, read_rules, read_log, read_asking, read_recording}) {
+        if (auto wrong = read(flags, options)) return Usage({*std::move(wrong), command});
+    }
+    if (helped && !words.empty()) options.help_of = command;
+    options.config_file = given(flags, "config.file");
+    options.command = helped                             ? Command::help
+                      : flags["version"].as<bool>()      ? Command::version
+                      : flags["config.check"].as<bool>() ? Command::config_check
+                                                         : command;
+    return options;
+}
+
+}  // namespace druidwatch::cli

@@ -1,0 +1,65 @@
+#pragma once
+
+#include <expected>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/endpoint.hpp"
+#include "base/time.hpp"
+#include "cli/arguments/flags.hpp"
+#include "os/log.hpp"
+
+namespace druidwatch::cli {
+
+enum class RulesFormat { prometheus, alertmanager, kubernetes };
+enum class OutputFormat { text, json };
+
+/// The values of the command line. Flags are named as in Prometheus's own tools. No flag takes a
+/// secret.
+struct Options {
+    Command command = Command::run;
+    /// The command whose help is asked for; nullopt: all commands.
+    std::optional<Command> help_of{};
+    std::string config_file;  ///< empty: a quickstart on localhost is watched
+    /// The user named no file, and the packaged one was found.
+    bool config_file_is_default = false;
+    std::vector<Endpoint> listen{{"", 19105}};  ///< at least one; without a host: every address
+    bool systemd_socket = false;                ///< serve on the sockets of systemd instead
+    std::vector<int> sockets{};                 ///< those of systemd; `listen` has their addresses
+    std::string web_config_file;                ///< empty: plain HTTP, no users
+    std::string external_url;                   ///< without a slash at the end; empty: not given
+    /// The URL of the page as seen from this host. `run` sets it.
+    std::string page_url;
+    /// "" or "/prefix". By default, the path of the external URL.
+    std::string route_prefix;
+    RulesFormat rules_format = RulesFormat::prometheus;
+    std::string runbooks;  ///< where the links in rules lead; empty: to an agent
+    OutputFormat format = OutputFormat::text;
+    std::string url = "http://localhost:19105";  ///< the agent to ask; without a slash at the end
+    /// How to ask it; empty: without login, and with the system's certificate authorities.
+    std::string http_config_file;
+    bool watch = false;
+    std::optional<milliseconds> timeout{};  ///< for `drill` and `check`; nullopt: their default
+    /// For `discover`, the address to begin with; for `replay`, where the recording is. Never empty
+    /// there.
+    std::string address;
+    std::optional<WallTime> at{};  ///< for `status`; nullopt: now
+    std::optional<WallTime> from{};
+    std::optional<WallTime> to{};
+    std::string out = "druidwatch.recording";
+    bool anonymous = false;
+    std::string cluster_name = "druid";
+    os::LogLevel log_level = os::LogLevel::info;
+    os::LogFormat log_format = os::LogFormat::logfmt;
+};
+
+struct UsageError {
+    std::string message;             ///< "unknown command `chekc`: did you mean `check`?"
+    Command command = Command::run;  ///< the command, as far as it was understood
+};
+
+/// Reads the command line. `arguments` does not have the program's name.
+std::expected<Options, UsageError> parse_options(const std::vector<std::string>& arguments);
+
+}  // namespace druidwatch::cli

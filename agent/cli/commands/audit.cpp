@@ -1,0 +1,36 @@
+#include <cstdio>
+
+#include <fmt/format.h>
+
+#include "base/utf8.hpp"
+#include "cli/audit/inquiry.hpp"
+#include "cli/audit/json.hpp"
+#include "cli/audit/requirements.hpp"
+#include "cli/audit/text.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/default_config.hpp"
+#include "cli/look_once.hpp"
+
+namespace druidwatch::cli {
+
+int audit(const Options& options) {
+    tell_default_config(options);
+    const auto startup = prepare(options);
+    if (!startup) {
+        for (const auto& line : startup.error()) fmt::print(stderr, "{}\n", line);
+        return 3;
+    }
+    const auto snapshot = look_once(*startup, options);
+    const auto answers = auditing::inquire(*startup, *snapshot);
+    std::vector<auditing::ClusterAudit> audits;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        audits.push_back(
+            auditing::audit_cluster(snapshot->clusters[i], answers[i], snapshot->taken.mono));
+    }
+    fmt::print("{}", as_utf8(options.format == OutputFormat::json
+                                 ? auditing::json_of(audits, snapshot->taken.wall)
+                                 : auditing::text_of(audits)));
+    return auditing::exit_status(audits);
+}
+
+}  // namespace druidwatch::cli

@@ -1,0 +1,31 @@
+#include <cstdio>
+
+#include <fmt/format.h>
+
+#include "base/utf8.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/default_config.hpp"
+#include "cli/look_once.hpp"
+#include "cli/nagios.hpp"
+
+namespace druidwatch::cli {
+
+namespace {
+
+/// Prints to standard output, because Nagios does not show standard error.
+int tell(const NagiosResult& result) {
+    fmt::print("{}", as_utf8(result.text));
+    return result.status;
+}
+
+}  // namespace
+
+int check(const Options& options) {
+    const auto startup = prepare(options);
+    if (!startup) return tell(nagios_unknown(startup.error()));
+    auto result = nagios_result(*look_once(*startup, options));
+    result.text += describe_config(options) + "\n";
+    return tell(result);
+}
+
+}  // namespace druidwatch::cli

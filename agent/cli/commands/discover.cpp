@@ -1,0 +1,32 @@
+#include <cstdio>
+
+#include <fmt/format.h>
+
+#include "base/utf8.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/discover/search.hpp"
+#include "cli/discover/yaml.hpp"
+#include "cli/terminal.hpp"
+#include "config/load.hpp"
+
+namespace druidwatch::cli {
+
+int discover(const Options& options) {
+    const auto address = discovering::parse_address(options.address);
+    if (!address) {
+        print_message(fmt::format("{}: {}", address.error().message, address.error().remedy));
+        return 2;
+    }
+    const auto found = discovering::search(*address, options.address);
+    for (const auto& gap : found.gaps) print_message(fmt::format("{}; {}", gap.what, gap.remedy));
+    if (found.asked_members.empty() && !found.properties_from && found.processes.empty()) return 1;
+    const auto text = as_utf8(discovering::yaml_of(found, options.cluster_name));
+    fmt::print("{}", text);
+    // This fails if a name from the network is not valid, for example.
+    const auto loaded = config::parse_config(text, "the configuration");
+    if (loaded) return 0;
+    for (const auto& error : loaded.error()) fmt::print(stderr, "{}\n", to_string(error));
+    return 1;
+}
+
+}  // namespace druidwatch::cli

@@ -1,0 +1,83 @@
+#include <algorithm>
+#include <stdexcept>
+
+#include <fmt/format.h>
+
+#include "cli/commands/commands.hpp"
+#include "cli/running_agent.hpp"
+#include "cli/terminal.hpp"
+#include "os/service_manager.hpp"
+
+namespace druidwatch::cli {
+namespace {
+
+bool listens_on_loopback_only(const Options& options) {
+    return std::ranges::all_of(options.listen,
+                               [](const Endpoint& address) { return is_loopback(address.host); });
+}
+
+/// Makes the URLs of an agent for which the user gave none, by its host name, as Prometheus does.
+/// If the agent listens on loopback only, its page is reached by that address. But the agent is
+/// still named by its host name, so that two agents do not have the same name.
+void name_urls(Options& options, bool https) {
+    const auto url_at = [&](const std::string& address) {
+        return fmt::format("{}://{}{}", https ? "https" : "http", address, options.route_prefix);
+    };
+    const auto name = agent_name(options);
+    options.page_url =
+        url_at(listens_on_loopback_only(options) ? to_string(options.listen.front()) : name);
+    options.external_url = url_at(name);
+}
+
+/// Whether another machine may not open the URL that `name_urls` has made. A short host name such
+/// as "watch1" opens only where the domain of this host is searched, too.
+bool may_not_open_elsewhere(const Options& options) {
+    const auto address = endpoint_of_url(options.external_url);
+    return listens_on_loopback_only(options) || !address || !address->host.contains('.');
+}
+
+/// Takes over the sockets of systemd, so that the agent's URLs have their port.
+bool take_sockets(Options& options) {
+    options.sockets = os::sockets_of_systemd();
+    if (auto addresses = os::addresses_of(options.sockets); !addresses.empty()) {
+        options.listen = std::move(addresses);
+    }
+    return !options.sockets.empty();
+}
+
+int report_errors(const std::vector<std::string>& errors) {
+    for (const auto& error : errors) print_message(error);
+    return 1;
+}
+
+}  // namespace
+
+int run(const Options& given) {
+    auto startup = prepare(given);
+    if (!startup) return report_errors(startup.error());
+    auto options = given;
+    if (options.systemd_socket && !take_sockets(options)) {
+        return report_errors(
+            {"--web.systemd-socket: the agent got no socket from systemd: start the socket unit, "
+             "or remove this flag"});
+    }
+    options.page_url = options.external_url;
+    const bool is_url_guessed = options.external_url.empty();
+    if (is_url_guessed) name_urls(options, startup->https);
+    use_all_descriptors();
+    const os::Log log(options.log_format, options.log_level);
+    for (const auto& warning : startup->warnings) log.warn(warning);
+    if (is_url_guessed && !startup->config.alerting.alertmanagers.empty() &&
+        may_not_open_elsewhere(options)) {
+        log.info("the links in alerts may not open on other machines: set --web.external-url",
+                 {{"link", options.external_url}});
+    }
+    try {
+        run_agent(options, *std::move(startup), log);
+    } catch (const std::runtime_error& error) {
+        return report_errors({error.what()});
+    }
+    return 0;
+}
+
+}  // namespace druidwatch::cli

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "cluster/druid/druid_view.hpp"
+
+namespace druidwatch::cluster {
+
+/// Notes the host:port by which each master calls itself. It is druid.host and its port, or the
+/// leader that the master names while it leads alone. Masters use that name in latches and
+/// redirects, whatever address the configuration has.
+void learn_own_names(DruidView& view, Monotonic now);
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,206 @@
+#include "cluster/druid/druid_view.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/endpoint.hpp"
+
+namespace druidwatch::cluster {
+
+namespace {
+
+/// Masters are asked every second, and need time to answer.
+constexpr milliseconds one_round{1100};
+
+Instant between(Instant earlier, Instant later) {
+    return earlier + std::chrono::round<milliseconds>((later.mono - earlier.mono) / 2);
+}
+
+/// Estimates when a leader stopped. If its next answer came by polling, that was at some time
+/// between the two answers, so the middle is taken. If it was asked because a connection ended or
+/// the latch changed, the leader stopped at that moment.
+Instant end_of_lead(const Claim& last_proof, const Observation<bool>& contrary) {
+    return contrary.trigger == Trigger::poll ? between(last_proof.answered, contrary.asked)
+                                             : contrary.asked;
+}
+
+/// Estimates when a leader began. If it denied shortly before its first claim, the middle is taken.
+/// After a longer time, answers are missing in between, so the time of the claim is taken.
+Instant begin_of_lead(const Claims& claims, const Claim& first) {
+    const auto earlier = std::ranges::find_if(claims.rbegin(), claims.rend(), [&](const Claim& c) {
+        return c.node == first.node && !c.made;
+    });
+    const bool close =
+        earlier != claims.rend() && first.asked.mono - earlier->answered.mono <= one_round;
+    return close ? between(earlier->answered, first.asked) : first.asked;
+}
+
+bool is_silent(const Observation<bool>& observation) {
+    return !observation.answer &&
+           probe_status_of(observation.answer.error().reason) != ProbeStatus::down;
+}
+
+/// Call it before the observation is recorded.
+void note_whether_it_leads(RoleAnswers& answers, const Observation<bool>& observation) {
+    if (is_silent(observation)) return;
+    auto& did_not_lead = answers.did_not_lead;
+    if (observation.answer && *observation.answer) {
+        did_not_lead.reset();
+        return;
+    }
+    const TimeWithoutLead::Period begun{observation.asked.mono, observation.asked.mono};
+    if (!did_not_lead) {
+        did_not_lead = {.last = begun};
+    } else if (answers.leads.newest() && is_silent(*answers.leads.newest())) {
+        did_not_lead = {.last = begun, .before_silence = did_not_lead->last};
+    }
+    did_not_lead->last.to = observation.answered.mono;
+}
+
+}  // namespace
+
+Monotonic::duration Failover::gap() const {
+    return std::max(began.mono - ended.mono, Monotonic::duration{0});
+}
+
+bool DruidView::record_claim(Master& master, Role role, Observation<bool> observation) {
+    auto& track = master.role(role)->leads;
+    const auto did_not_lead = master.role(role)->did_not_lead;
+    note_whether_it_leads(*master.role(role), observation);
+    auto& past = history[static_cast<std::size_t>(role)];
+    const auto now = observation.answered;
+    std::optional<Claim> claim;
+    if (observation.answer) {
+        claim = Claim{master.node, *observation.answer, observation.asked, observation.answered};
+        remember(past.claims, *claim);
+        auto& since = master.role(role)->leads_since;
+        if (!claim->made) since.reset();
+        if (claim->made && !since) since = claim->asked;
+    }
+    if (past.leader == master.node) {
+        const bool leads = claim && claim->made;
+        if (leads) past.ended.reset();
+        if (!leads && !past.ended && past.last_proof) {
+            past.ended = end_of_lead(*past.last_proof, observation);
+        }
+    }
+    const bool changed = track.record(std::move(observation));
+
+    if (claim && claim->made && past.leader != master.node &&
+        claimants(role, now.mono).size() == 1) {
+        if (!past.leader.empty() && past.last_proof) {
+            past.failovers.insert(
+                past.failovers.begin(),
+                {past.leader, master.node, past.last_proof->answered, claim->answered,
+                 past.ended.value_or(past.last_proof->answered), begin_of_lead(past.claims, *claim),
+                 proved_gap(role, past.leader, did_not_lead)});
+            past.ended.reset();
+            if (past.failovers.size() > RoleHistory::failovers_kept) past.failovers.pop_back();
+        }
+        past.leader = master.node;
+    }
+    if (claim && claim->made && past.leader == master.node) past.last_proof = claim;
+    if (!past.complete_since && std::ranges::all_of(masters, [&](const Master& m) {
+            return !m.role(role) || m.role(role)->leads.newest();
+        })) {
+        past.complete_since = now;
+    }
+    return changed;
+}
+
+/// `next`: how long the new leader did not lead before its first claim.
+Monotonic::duration DruidView::proved_gap(Role role, std::string_view old_leader,
+                                          const std::optional<TimeWithoutLead>& next) const {
+    const auto old = std::ranges::find(masters, old_leader, &Master::node);
+    const auto* answers = old == masters.end() ? nullptr : old->role(role);
+    if (!answers || !answers->did_not_lead || !next) return {};
+    // If the old leader was alive and then fell silent, it may have led again.
+    const auto& of_old = answers->did_not_lead->last;
+    const auto* last = answers->leads.last_answer();
+    const bool was_alive = last && last->answered.mono == of_old.to;
+    const auto overlap = [&](const TimeWithoutLead::Period& of_new) {
+        const auto until = was_alive ? std::min(of_new.to, of_old.to) : of_new.to;
+        return until - std::max(of_old.from, of_new.from);
+    };
+    return std::max({overlap(next->last), overlap(next->before_silence), Monotonic::duration{0}});
+}
+
+bool DruidView::has(Role role) const {
+    return std::ranges::any_of(masters, [&](const Master& m) { return m.role(role) != nullptr; });
+}
+
+std::vector<const Master*> DruidView::claimants(Role role, Monotonic now) const {
+    std::vector<const Master*> found;
+    for (const auto& master : masters) {
+        if (master.claims(role, now)) found.push_back(&master);
+    }
+    return found;
+}
+
+bool DruidView::is_led(Role role, Monotonic now) const {
+    return std::ranges::any_of(masters, [&](const Master& one) { return one.claims(role, now); });
+}
+
+bool DruidView::has_several_claimants(Monotonic now) const {
+    return std::ranges::any_of(both_roles,
+                               [&](Role role) { return claimants(role, now).size() > 1; });
+}
+
+std::string DruidView::named_by(std::string_view url) const {
+    const auto master =
+        std::ranges::find_if(masters, [&](const Master& one) { return one.is_at(url); });
+    return master != masters.end() ? master->node : std::string(url);
+}
+
+Epoch DruidView::term(Role role) const {
+    // The new leader may have stopped again.
+    const auto& failovers = history_of(role).failovers;
+    auto epoch = failovers.empty() ? Epoch() : Epoch(failovers.front().began.mono);
+    for (const auto& master : masters) {
+        if (master.role(role)) epoch = epoch & master.role(role)->term();
+    }
+    return epoch;
+}
+
+std::string DruidView::coordinator_path(std::string_view base_path) const {
+    for (const auto& master : masters) {
+        const auto* seen = master.properties.last_answer();
+        if (!seen || seen->answer->coordinator_path.value_or("").empty()) continue;
+        const auto& reported = *seen->answer;
+        const auto chroot = !reported.base_path.empty() && base_path.ends_with(reported.base_path)
+                                ? base_path.substr(0, base_path.size() - reported.base_path.size())
+                                : std::string_view{};
+        return std::string(chroot) + *reported.coordinator_path;
+    }
+    return {};
+}
+
+bool DruidView::tells_coordinator_path() const {
+    return std::ranges::any_of(masters, [](const Master& master) {
+        const auto* seen = master.properties.last_answer();
+        return seen && seen->answer->coordinator_path;
+    });
+}
+
+std::string_view DruidView::discovery_type() const {
+    for (const auto& master : masters) {
+        if (const auto* seen = master.properties.last_answer()) return seen->answer->discovery;
+    }
+    return {};
+}
+
+std::optional<milliseconds> DruidView::session_timeout() const {
+    std::optional<milliseconds> longest;
+    for (const auto& master : masters) {
+        const auto* reported = master.properties.last_answer();
+        if (reported && reported->answer->session_timeout) {
+            longest =
+                std::max(longest.value_or(milliseconds{0}), *reported->answer->session_timeout);
+        }
+    }
+    return longest;
+}
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,168 @@
+#pragma once
+
+#include <deque>
+#include <list>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/boxed.hpp"
+#include "cluster/claims.hpp"
+#include "cluster/druid/balancer.hpp"
+#include "cluster/druid/broker.hpp"
+#include "cluster/druid/master.hpp"
+#include "cluster/druid/router.hpp"
+#include "cluster/probe_status.hpp"
+
+namespace druidwatch::cluster {
+
+/// One change of the leader.
+struct Failover {
+    std::string from;
+    std::string to;
+    Instant last_proof_of_old;
+    Instant first_proof_of_new;
+    Instant ended;  ///< when the old leader stopped, estimated from its answers
+    Instant began;  ///< when the new leader began, estimated from its answers
+    /// For how long it is proved that neither of the two led. This is less than `gap` if the agent
+    /// got no answer from one of them, because that one may have led meanwhile.
+    Monotonic::duration proved_gap{};
+
+    /// The time without a leader; 0 if there was none.
+    Monotonic::duration gap() const;
+};
+
+/// Remembers who led in one role, and when, by the answers of all masters that have the role.
+struct RoleHistory {
+    static constexpr std::size_t failovers_kept = 16;
+
+    Claims claims;                    ///< the last answers to isLeader, yes and no
+    std::optional<Claim> last_proof;  ///< the newest claim to lead of `leader`
+    std::string leader;  ///< the last node that was the only one to lead; empty: no node yet
+    std::optional<Instant> ended;  ///< when `leader` stopped; set when it denies or does not answer
+    std::vector<Failover> failovers;        ///< newest first
+    std::optional<Instant> complete_since;  ///< when every master had been asked for the first time
+
+    /// Forgets who led last, so that the next leader does not count as a failover.
+    void forget_leader() {
+        leader.clear();
+        last_proof.reset();
+        ended.reset();
+    }
+};
+
+/// A node without its answers.
+struct ListedNode : Process {
+    Tier tier{};                          ///< of its `NodeKind`
+    std::vector<Role> roles{};            ///< of a master
+    std::vector<std::string> leads_to{};  ///< of an alias: host:port of the processes, if known
+
+    bool has(Role role) const { return std::ranges::count(roles, role) > 0; }
+    bool operator==(const ListedNode&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(ListedNode, (Process), (tier, roles, leads_to))
+
+/// A name in a file with `discovery: dns` that has no address. A headless Service of Kubernetes has
+/// none while no pod is ready.
+struct UnresolvedName {
+    Tier tier{};
+    std::string node;         ///< name:port
+    std::string error;        ///< of the last look-up; empty until the first one has ended
+    bool is_certain = false;  ///< the name server has answered that there is no address
+
+    bool operator==(const UnresolvedName&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(UnresolvedName, (), (tier, node, error, is_certain))
+
+/// What discovery has found besides the nodes.
+struct DiscoveryState {
+    /// Configured addresses that only lead to processes which are nodes by another name.
+    std::vector<ListedNode> aliases;
+    /// host:port of announced processes that the agent reaches only by configured addresses. An
+    /// example is Druid in containers, with the agent outside of them.
+    std::vector<std::string> out_of_reach;
+    std::vector<UnresolvedName> unresolved;
+    /// False while it is not known yet which names belong to one process. Until then, one process
+    /// may be counted as two nodes.
+    bool names_compared = true;
+    /// False while the agent only knows the configured processes and the masters that others name
+    /// as leader, but was not told yet which masters and Brokers there are besides.
+    bool knows_all_masters = true;
+
+    bool operator==(const DiscoveryState&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(DiscoveryState, (),
+                      (aliases, out_of_reach, unresolved, names_compared, knows_all_masters))
+
+/// What is known of the Druid processes of a cluster.
+struct DruidView : DiscoveryState {
+    std::list<Master> masters;
+    std::list<Broker> brokers;
+    std::list<Balancer> balancers;
+    std::list<Router> routers;
+    std::array<RoleHistory, 2> history;
+    /// Whether the agent looks for masters or Brokers. If it finds none, their state is unknown.
+    bool looks_for_masters = false;
+    bool looks_for_brokers = false;
+
+    const RoleHistory& history_of(Role role) const {
+        return history[static_cast<std::size_t>(role)];
+    }
+
+    /// Records what `master` answered to isLeader, and updates the history of the role. `master`
+    /// must be a node of this view. True if the answer means something else than the one before.
+    bool record_claim(Master& master, Role role, Observation<bool> observation);
+
+    /// Whether any master has the role.
+    bool has(Role role) const;
+
+    /// The masters whose newest answer is that they lead, unless that answer is too old.
+    std::vector<const Master*> claimants(Role role, Monotonic now) const;
+    /// Whether the role has any of them.
+    bool is_led(Role role, Monotonic now) const;
+    /// Whether any role has more than one of them.
+    bool has_several_claimants(Monotonic now) const;
+
+    /// The label of the master that the URL leads to; the URL itself if it leads to no master here.
+    std::string named_by(std::string_view url) const;
+
+    /// Since the last leader began to lead, whether it still leads or not. An answer about the
+    /// leader must be of this epoch.
+    Epoch term(Role role) const;
+
+    /// The path that has the Coordinator's latch, if druid.zk.paths.coordinatorPath sets it; else
+    /// empty. `base_path` is Druid's base path as the agent sees it. If it begins with a chroot,
+    /// the result begins with that, too.
+    std::string coordinator_path(std::string_view base_path) const;
+    /// Whether any master told where the Coordinator's latch is.
+    bool tells_coordinator_path() const;
+
+    /// druid.discovery.type, as a master told it: "curator", "k8s" or "consul"; else empty.
+    std::string_view discovery_type() const;
+
+    /// The longest session timeout that a master told; nullopt if no master told one.
+    std::optional<milliseconds> session_timeout() const;
+
+  private:
+    Monotonic::duration proved_gap(Role role, std::string_view old_leader,
+                                   const std::optional<TimeWithoutLead>& next) const;
+};
+
+/// Calls `visit(nodes)` for each kind of node.
+template <class View, class Visit>
+void for_each_kind(View& view, Visit visit) {
+    visit(view.masters);
+    visit(view.brokers);
+    visit(view.balancers);
+    visit(view.routers);
+}
+
+/// The same for the kinds that are processes of Druid, which discovery finds.
+template <class View, class Visit>
+void for_each_process_kind(View& view, Visit visit) {
+    for_each_kind(view, [&]<class Nodes>(Nodes& nodes) {
+        if constexpr (!Nodes::value_type::kind.is_proxy) visit(nodes);
+    });
+}
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,201 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/copy_on_write.hpp"
+#include "cluster/check.hpp"
+#include "cluster/claims.hpp"
+#include "cluster/evidence.hpp"
+#include "cluster/metadata/connect_uri.hpp"
+#include "cluster/metadata/database_state.hpp"
+#include "cluster/peer_observation.hpp"
+#include "cluster/probe_status.hpp"
+
+namespace druidwatch::cluster {
+
+struct DatabaseNode {
+    std::string node;                             ///< host:port as configured
+    ObservationHistory<DatabaseState> answers{};  ///< as the server gave them
+
+    // What the agent concludes from the answers.
+
+    /// The answers with the node's role in the store, which one answer alone does not show: a
+    /// replica of MySQL says that it accepts writes.
+    ObservationHistory<DatabaseState> state;
+    Lag lag{};
+    Boxed<PeerObservation> peer_observation{};
+    /// While it is silent: what proves that its whole host is lost.
+    std::optional<Evidence> lost_host{};
+    std::optional<Monotonic> received_at{};  ///< when it last told that it receives changes
+    std::string source{};  ///< the node that streams to it, as that node or this one last told
+    /// MySQL: since when commits wait and none is acknowledged.
+    std::optional<Monotonic> commits_stand_since{};
+    /// Galera: how long flow control has stopped commits without a break, up to the last answer.
+    Monotonic::duration flow_stopped_for{};
+    /// MariaDB: the last transaction that it wrote itself while it was a replica, by domain.
+    GtidPosition::Domains written_as_replica{};
+    /// It was the primary, so its own transactions may be Druid's. Becomes false when it streams
+    /// and has no errant transactions.
+    bool led_before = false;
+    /// Druid's user has had a session here since a time when another node was the primary. So this
+    /// session does not show that the node was promoted. It may belong to a backup.
+    bool had_druid_beside_primary = false;
+    /// MySQL, MariaDB: it is a replica that somebody rebuilds. It accepts writes and has no source
+    /// yet.
+    bool is_rebuilt = false;
+
+    /// Whether flow control has stopped commits for so long that this is no normal load.
+    bool commits_are_stopped() const { return flow_stopped_for >= 5s; }
+
+    /// What a peer says that reaches the node while we don't; else nullptr.
+    const PeerObservation* reached_by(Monotonic now) const {
+        return Unreached().add(state).but_reached_by(peer_observation, now);
+    }
+};
+
+namespace checks {
+
+inline constexpr Check<DatabaseNode, DatabaseState> database_node{
+    {.tier = Tier::metadata,
+     .id = "node",
+     .title = "node statement",
+     .interval = &config::Poll::database},
+    stored_in<&DatabaseNode::answers>};
+/// For each host of the endpoint. It has no role, so its answers are its state.
+inline constexpr Check<DatabaseNode, DatabaseState> database_endpoint{
+    {.tier = Tier::metadata,
+     .id = "node",
+     .title = "endpoint",
+     .interval = &config::Poll::database_endpoint},
+    stored_in<&DatabaseNode::state>};
+
+}  // namespace checks
+
+template <>
+inline constexpr auto checks_of<DatabaseNode> = std::tie(checks::database_node);
+
+/// What Druid's JDBC driver connects to: one address, or several that it tries in their order.
+struct DatabaseEndpoint {
+    std::vector<DatabaseNode> hosts;  ///< not empty
+    HostChoice choice = HostChoice::in_order;
+    bool reported_by_druid = false;  ///< by its connectURI; false: by our configuration
+    std::string database{};          ///< the database that the connectURI names
+};
+
+/// Transactions that a node has executed and the primary has not.
+struct ErrantTransactions {
+    std::string of_others;  ///< as text; written neither by this node nor by the primary
+    std::string own;        ///< as text; written by this node
+
+    bool empty() const { return of_others.empty() && own.empty(); }
+    /// Both, as text.
+    std::string words() const {
+        return of_others.empty() || own.empty() ? of_others + own : of_others + "," + own;
+    }
+};
+
+/// One change of the primary from one node to another.
+struct DatabaseFailover {
+    std::string from;
+    std::string to;
+    Instant last_proof_of_old;
+    Instant first_proof_of_new;
+    /// What the old primary had written and the new one had not received; nullopt if that is not
+    /// known. PostgreSQL counts bytes, MySQL and MariaDB count transactions.
+    std::optional<std::int64_t> lost_bytes;
+    std::optional<std::int64_t> lost_transactions;
+
+    /// For how long no primary was seen.
+    Monotonic::duration gap() const { return first_proof_of_new.mono - last_proof_of_old.mono; }
+};
+
+/// The last answer of the primary, which tells where its log ended.
+struct LogHead {
+    std::string node;
+    Instant at;
+    DatabaseState state;
+    /// It may be a replica: one that somebody rebuilds, if not all nodes were asked yet, or one
+    /// that streams and that Druid does not use.
+    bool is_guess = false;
+};
+
+/// The database user whose sessions count as Druid's.
+struct DruidUser {
+    std::string name = "druid";
+    bool is_configured = false;
+    bool is_confirmed = false;  ///< a master has told it, or a node has had a session of it
+    Epoch epoch{};              ///< older answers have counted the sessions of another user
+};
+
+struct MetadataView {
+    static constexpr std::size_t failovers_kept = 16;
+
+    std::vector<DatabaseNode> nodes;
+    std::optional<DatabaseEndpoint> endpoint;
+    milliseconds max_lag_time{30s};
+    std::int64_t max_lag_bytes = 64LL << 20;
+    std::int64_t max_retained = 10LL << 30;
+    DruidUser druid_user;
+
+    LogPositions positions;                   ///< of the primary's log, in bytes or transactions
+    Claims writable;                          ///< each node's answers to whether it is writable
+    std::vector<DatabaseFailover> failovers;  ///< newest first
+    /// The nodes that have accepted writes since a time when another node did, too.
+    std::set<std::string> wrote_beside_another;
+
+    /// Records the answer of `nodes[index]`, and updates log positions, lag and failovers. True if
+    /// it means something new.
+    bool record(std::size_t index, Observation<DatabaseState> observation);
+
+    /// Whether a standby is behind by more than `factor` times the limit. If it is delayed on
+    /// purpose, it may be behind by that delay in addition, and by any number of bytes.
+    bool lags(const DatabaseNode& node, int factor) const;
+    static constexpr int severe_factor = 10;
+
+    /// How many bytes of log a slot of this server may keep.
+    std::int64_t retained_limit(const DatabaseState& state) const;
+
+    /// Whether a slot keeps more log than it may, or has lost log that it should keep.
+    bool exceeds_retention(const DatabaseState& state, const Slot& slot) const;
+
+    /// The only node that is writable now; nullptr if there is none or more than one. In a group
+    /// whose members all accept writes, this is the first of them.
+    const DatabaseNode* primary(Monotonic now) const;
+
+    /// nullopt if that is not known, for example without a primary.
+    std::optional<ErrantTransactions> errant_transactions(const DatabaseNode& node,
+                                                          Monotonic now) const;
+
+  private:
+    /// Whether this writable node is a replica, also if its replication is stopped. A replica of
+    /// MySQL or MariaDB accepts writes unless read_only is set, and by default it is not set. Such
+    /// a replica is no second primary.
+    bool is_replica(const DatabaseNode& node, const DatabaseState& state, Monotonic now) const;
+    bool leads(const DatabaseNode& other, const DatabaseNode& node, const DatabaseState& state,
+               Monotonic now) const;
+    bool was_promoted(const DatabaseNode& node, const DatabaseState& state, Monotonic now) const;
+    bool is_being_rebuilt(const DatabaseNode& node, const DatabaseState& state,
+                          Monotonic now) const;
+    void take_role(const DatabaseNode& node, DatabaseState& state, Monotonic now) const;
+    void treat_as_plain_server_if_group_is_gone(const DatabaseNode& node,
+                                                DatabaseState& state) const;
+    void note_own_writes(DatabaseNode& node, DatabaseState& state, Monotonic now) const;
+    void note_source(DatabaseNode& node, const DatabaseState& standby, Monotonic now) const;
+    void note_standbys(const DatabaseNode& source, const DatabaseState& state);
+    void note_writes_beside_another(const DatabaseNode& node, const DatabaseState& state,
+                                    Monotonic now);
+    void note_primary(const DatabaseNode& node, const Observation<DatabaseState>& observation);
+    void confirm_guessed_primary(Monotonic now);
+    void note_failover(const DatabaseNode& node, const Observation<DatabaseState>& observation);
+    Lag lag_of(const DatabaseState& standby, Monotonic now) const;
+    using CrossedLimits = std::vector<bool>;
+    CrossedLimits figures_of(const DatabaseNode& node) const;
+
+    CopyOnWrite<LogHead> head_;  ///< the node whose log `positions` holds samples of
+};
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "cluster/observation_history.hpp"
+
+namespace druidwatch::cluster {
+
+/// What one question tells about the node that was asked. The order matters: if a master has two
+/// roles, the first of the two results in this order counts.
+enum class ProbeStatus {
+    answers,
+    down,         ///< its host refuses the connection
+    rejected,     ///< it is alive, but gave no usable answer
+    no_response,  ///< nothing came back until the deadline
+    not_allowed,  ///< login, rights or TLS are wrong
+    unknown,      ///< never asked, or too long ago
+};
+
+std::string_view name_of(ProbeStatus reach);
+
+/// What a failed question tells.
+ProbeStatus probe_status_of(Reason reason);
+
+template <class T>
+ProbeStatus probe_status(const ObservationHistory<T>& track, Monotonic now) {
+    const auto* observation = track.evidence(now);
+    if (!observation) return ProbeStatus::unknown;
+    return observation->answer ? ProbeStatus::answers
+                               : probe_status_of(observation->answer.error().reason);
+}
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,163 @@
+#include "cluster/zookeeper/zookeeper_view.hpp"
+
+#include "cluster/zookeeper/memberships.hpp"
+
+namespace druidwatch::cluster {
+namespace {
+
+/// host:port in the same form, however the host was written.
+std::string one_name_of(const Endpoint& node) {
+    return to_string(Endpoint{one_name_of_host(node.host), node.port});
+}
+
+std::set<std::string> nodes_of(const Announcements& announcements) {
+    std::set<std::string> nodes;
+    for (const auto& process : announcements.processes) {
+        for (const auto port : {process.plaintext_port, process.tls_port}) {
+            if (port > 0) {
+                nodes.insert(one_name_of({process.host, static_cast<std::uint16_t>(port)}));
+            }
+        }
+    }
+    return nodes;
+}
+
+/// The mean latency of the requests between two answers; nullopt if the counters are not told, did
+/// not grow or started again.
+std::optional<double> mean_latency_between(const ServerState& before, const ServerState& after) {
+    if (!before.latency_sum || !before.latency_count || !after.latency_sum ||
+        !after.latency_count) {
+        return {};
+    }
+    const auto sum = *after.latency_sum - *before.latency_sum;
+    const auto count = *after.latency_count - *before.latency_count;
+    if (count <= 0 || sum < 0) return {};
+    return sum / count;
+}
+
+template <class Reported>
+milliseconds longest_reported(const std::vector<ZooKeeperMember>& members, milliseconds usual,
+                              Reported reported) {
+    std::optional<milliseconds> longest;
+    for (const auto& member : members) {
+        const auto* answer = member.membership.last_answer();
+        if (answer && (!longest || reported(*answer->answer) > *longest)) {
+            longest = reported(*answer->answer);
+        }
+    }
+    return longest.value_or(usual);
+}
+
+}  // namespace
+
+bool ZooKeeperView::record_announcements(Observation<Announcements> observation) {
+    if (observation.answer) announced_once.merge(nodes_of(*observation.answer));
+    return announcements.record(std::move(observation));
+}
+
+bool RoleLatch::record(Observation<Latch> observation) {
+    if (observation.answer && !observation.answer->contenders.empty()) {
+        const auto& child = observation.answer->contenders.front().znode;
+        if (!first.empty() && first != child) {
+            turns.push_front(observation.answered);
+            if (turns.size() > turns_kept) turns.pop_back();
+        }
+        first = child;
+    }
+    return track.record(std::move(observation));
+}
+
+const LogProgress* ZooKeeperMember::current_log(Monotonic now) const {
+    return log && now <= log->reported.mono + log_stale_after ? &*log : nullptr;
+}
+
+bool ZooKeeperView::record_state(std::size_t index, Observation<ServerState> observation) {
+    auto& member = members[index];
+    const auto now = observation.answered.mono;
+    const bool was_backlogged = backlogged(member, now);
+    const auto* before = member.state.last_answer();
+    member.mean_latency = before && observation.answer
+                              ? mean_latency_between(*before->answer, *observation.answer)
+                              : std::nullopt;
+    if (observation.answer && observation.answer->mode != ServerMode::not_serving) {
+        member.refuses_mntr = observation.answer->told_by == "srvr";
+    }
+    if (observation.answer && observation.answer->local_sessions) {
+        member.has_local_sessions = *observation.answer->local_sessions > 0;
+    }
+    const bool changed = member.state.record(std::move(observation));
+    if (member.state.current(now)) remember_server(*this, index, now);
+    return changed || backlogged(member, now) != was_backlogged;
+}
+
+bool ZooKeeperView::record_zxid(std::size_t index, const Observation<std::uint64_t>& ping) {
+    const auto& [asked, reported, trigger, answer] = ping;
+    if (!answer) return false;
+    const auto zxid = *answer;
+    auto& member = members[index];
+    member.ping.record(ping);
+    const auto* state = member.state.current(reported.mono);
+    // The first zxid of a new epoch ends in 0. Followers tell it only with the first transaction,
+    // so it is no sample.
+    const bool moved_in_epoch = (zxid & 0xffff'ffff) != 0;
+    if (state && state->mode == ServerMode::leader && moved_in_epoch) {
+        leaders_log.sample(reported.mono, zxid);
+    }
+    const auto fell_behind = [&] {
+        return member.log && member.log->behind && *member.log->behind > behind_beyond();
+    };
+    const bool was_known = member.current_log(reported.mono) != nullptr;
+    const bool before = fell_behind();
+    auto growth = member.log ? member.log->growth : std::nullopt;
+    if (member.log && zxid > member.log->zxid) growth = {member.log->asked.mono, reported};
+    member.log = {zxid, asked, reported, leaders_log.behind(asked.mono, zxid).time, growth};
+    return !was_known || fell_behind() != before;
+}
+
+milliseconds ZooKeeperView::tick_time() const {
+    return longest_reported(members, milliseconds{2s},
+                            [](const Membership& reported) { return reported.tick_time; });
+}
+
+milliseconds ZooKeeperView::sync_time() const {
+    return longest_reported(members, milliseconds{10s}, [](const Membership& reported) {
+        return reported.tick_time * reported.sync_limit;
+    });
+}
+
+bool ZooKeeperView::has_local_sessions() const {
+    return std::ranges::any_of(members, &ZooKeeperMember::has_local_sessions);
+}
+
+bool ZooKeeperView::backlogged(const ZooKeeperMember& member, Monotonic now) const {
+    const auto* state = member.state.current(now);
+    if (!state) return false;
+    return state->outstanding_requests.value_or(0) > max_outstanding ||
+           member.mean_latency.value_or(0) > static_cast<double>(max_latency.count());
+}
+
+bool ZooKeeperView::belongs(const std::string& name, Monotonic now) const {
+    const auto member = std::ranges::find(members, name, &ZooKeeperMember::node);
+    if (member == members.end()) return true;
+    const auto index = static_cast<std::size_t>(member - members.begin());
+    return has_the_ensembles_data(compare_memberships(*this, now).of[index]);
+}
+
+bool ZooKeeperView::is_without_druid(Monotonic now) const {
+    const auto* current = announcements.current(now);
+    return current && current->processes.empty() && announced_once.empty() &&
+           belongs(current->read_through, now);
+}
+
+std::optional<bool> ZooKeeperView::announced(const std::string& name, Monotonic now) const {
+    const auto* current = announcements.current(now);
+    const auto endpoint = parse_endpoint(name);
+    if (!current || !endpoint || !announced_once.contains(one_name_of(*endpoint))) return {};
+    if (!belongs(current->read_through, now)) return {};
+    return std::ranges::any_of(current->processes, [&](const Announcement& process) {
+        return (process.plaintext_port == endpoint->port || process.tls_port == endpoint->port) &&
+               is_same_host(process.host, endpoint->host);
+    });
+}
+
+}  // namespace druidwatch::cluster

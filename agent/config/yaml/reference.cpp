@@ -1,0 +1,203 @@
+#include "config/yaml/reference.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "config/sections/sections.hpp"
+
+namespace druidwatch::config {
+namespace {
+
+constexpr std::string_view preface = R"(# The configuration file
+
+`python3 tests/checks/configuration_reference.py --write` writes this page from the code that reads the file. Change the text there.
+
+The file is YAML. `--config.file` names it. Without that flag, druidwatch reads `/etc/druidwatch/druidwatch.yml`. If that file does not
+exist, it watches a Druid quickstart on localhost. Each command says which configuration it uses. An unknown key is an error, and the
+message names the most similar key. `/config` shows the configuration of a running agent, without secrets. `druidwatch --help` lists the
+commands and flags. TLS and users of the agent's own pages have their own file: [web.md](web.md).
+
+`druidwatch --config.check --config.file=FILE` lists every error with its line and column. It also checks what the file refers to: secrets,
+certificates and keys, and maintenance windows and overrides that match no alert. It prints "ok" only if the agent would start and could do
+everything that the file says. It asks no server. If a secret is missing, the agent does not start. For other problems it logs a warning,
+and uses the rest of the file.
+
+If root checks the file of the packaged service, `/etc/druidwatch/druidwatch.yml`, the check also finds what only this service can't use:
+files that its user can't read, environment variables that only the shell has, and wrong flags in `/etc/default/druidwatch`.
+
+- A **duration** is a number and a unit, as in Prometheus: `ms`, `s`, `m`, `h`, `d`, `w` or `y`. Examples: `250ms`, `1h30m`.
+- A relative **path** starts at the folder of the configuration file. The agent does not replace `~` or variables in a path.
+- **Anchors**, aliases and merge keys work: write `&name` at a map, and `<<: *name` in another map that needs the same entries.
+- A **secret** is never in this file. `password_file: druid.password` names a file with the secret, and `password_file: env:NAME` names an
+  environment variable. White space around the secret is ignored. If a file changes, the agent uses the new secret within 10 s.
+- You can copy a **URL** from a browser or a script: the agent removes Druid's `/unified-console.html#…`, paths of Druid's API such as
+  `/druid/v2/sql` and `/status/health`, an AdminServer's `/commands/monitor`, an Alertmanager's `/api/v2/alerts`, and a peer's `/metrics`.
+- A **database node** is a connection string of libpq, also for MySQL. `sslmode` can also have MySQL's values, such as `REQUIRED`.
+- A **ZooKeeper ensemble** can be the text of Druid's `druid.zk.service.host`, such as `zk1:2181,zk2:2181/chroot`.
+
+## Examples
+
+Druid uses ZooKeeper. The agent finds the masters, Brokers and Routers there:
+
+```yaml
+clusters:
+  - name: production
+    zookeeper:
+      ensemble: [zk1:2181, zk2:2181, zk3:2181]
+    metadata_store:
+      kind: postgresql
+      nodes: ["host=pg1 dbname=druid user=druidwatch", "host=pg2 dbname=druid user=druidwatch"]
+      password_file: metadata.password
+      endpoint: "host=pg-vip dbname=druid user=druidwatch"     # the address that Druid itself connects to
+    druid:
+      load_balancers: [http://brokers.example:8082]
+alerting:
+  alertmanagers: [http://alertmanager1:9093, http://alertmanager2:9093]
+storage:
+  path: /var/lib/druidwatch
+```
+
+The same with TLS and logins everywhere:
+
+```yaml
+clusters:
+  - name: production
+    zookeeper:
+      ensemble: [zk1:2281, zk2:2281, zk3:2281]
+      tls: {ca_file: ca.pem, cert_file: agent.pem, key_file: agent.key}
+      digest: {user: druidwatch, password_file: zookeeper.password}
+    metadata_store:
+      kind: postgresql
+      nodes:
+        - "host=pg1 dbname=druid user=druidwatch sslmode=verify-full sslrootcert=ca.pem"
+        - "host=pg2 dbname=druid user=druidwatch sslmode=verify-full sslrootcert=ca.pem"
+      password_file: metadata.password
+    druid:
+      load_balancers: [https://brokers.example:8282]
+      basic_auth: {username: druidwatch, password_file: druid.password}
+      tls: {ca_file: ca.pem}
+alerting:
+  alertmanagers: [https://alertmanager1:9093]
+  alertmanagers_client:
+    basic_auth: {username: druidwatch, password_file: alertmanager.password}
+    tls: {ca_file: ca.pem}
+```
+
+Druid on Kubernetes with ZooKeeper, for example from Druid's Helm chart. List every pod of ZooKeeper, because the headless service is one
+name for all of them:
+
+```yaml
+clusters:
+  - name: production
+    zookeeper:
+      ensemble:
+        - druid-zookeeper-0.druid-zookeeper-headless.druid.svc:2181
+        - druid-zookeeper-1.druid-zookeeper-headless.druid.svc:2181
+        - druid-zookeeper-2.druid-zookeeper-headless.druid.svc:2181
+    druid:
+      load_balancers: [http://druid-broker.druid.svc:8082]
+```
+
+Druid on Kubernetes, without ZooKeeper (`druid.discovery.type=k8s`). Each name is a headless service, which has the address of every pod:
+
+```yaml
+clusters:
+  - name: production
+    druid:
+      discovery: dns
+      coordinators: [http://druid-coordinators.druid.svc:8081]
+      overlords: [http://druid-overlords.druid.svc:8090]
+      brokers: [http://druid-brokers.druid.svc:8082]
+      routers: [http://druid-routers.druid.svc:8888]
+```
+
+Two clusters with the same login. One has a managed database, whose standby nobody can see. The other one is in maintenance for a night:
+
+```yaml
+clusters:
+  - name: eu
+    zookeeper: {ensemble: [zk1.eu:2181, zk2.eu:2181, zk3.eu:2181]}
+    druid: &druid
+      basic_auth: {username: druidwatch, password_file: druid.password}
+  - name: us
+    zookeeper: {ensemble: [zk1.us:2181, zk2.us:2181, zk3.us:2181]}
+    metadata_store:
+      kind: mysql
+      nodes: ["host=druid.us.example user=druidwatch sslmode=verify-full sslrootcert=global-bundle.pem"]
+      password_file: metadata.password
+    druid: *druid
+alerting:
+  alertmanagers: [http://alertmanager1:9093]
+  overrides:
+    - {alert: DruidHaNoFailoverCandidate, match: {druid_cluster: us}, severity: info}
+  maintenance:
+    - {match: {druid_cluster: eu}, from: 2026-11-24T22:00:00Z, to: 2026-11-25T04:00:00Z}
+```
+)";
+
+/// The place of the keys inside `key`, such as `clusters[].druid`. `[]` stands for each item of a
+/// list.
+std::string place_of(const std::string& parent, const KeyDescription& key) {
+    const bool list = key.expected.starts_with("a list");
+    return (parent.empty() ? "" : parent + ".") + key.name + (list ? "[]" : "");
+}
+
+/// The anchor that a Markdown viewer gives to a heading in code: `clusters[].druid` becomes
+/// "clustersdruid".
+std::string anchor_of(const std::string& place) {
+    std::string anchor;
+    for (const char letter : place) {
+        if (letter != '.' && letter != '[' && letter != ']') anchor += letter;
+    }
+    return anchor;
+}
+
+/// The keys of each map that has a table, and the place of that map. Maps with the same keys, such
+/// as every `tls`, have one table.
+using Tables = std::vector<std::pair<std::vector<KeyDescription>, std::string>>;
+
+/// `table` is the place of the map whose table has the keys of `key`.
+std::string value_of(const std::string& place, const KeyDescription& key,
+                     const std::string& table) {
+    // The page explains once how to write a duration.
+    if (key.keys.empty()) return key.expected.substr(0, key.expected.find(", such as 250ms"));
+    const auto* kind = key.expected.starts_with("a list") ? "a list of maps" : "a map";
+    return fmt::format("[{}](#{})", table == place ? kind : fmt::format("as `{}`", table),
+                       anchor_of(table));
+}
+
+std::string fallback_of(const KeyDescription& key) {
+    if (key.required) return "**must be given**";
+    return key.fallback.empty() ? "" : fmt::format("`{}`", key.fallback);
+}
+
+void describe(std::string& text, const std::string& place, const std::vector<KeyDescription>& keys,
+              Tables& tables) {
+    text += place.empty() ? "\n## The file\n\n" : fmt::format("\n### `{}`\n\n", place);
+    text += "| key | value | default | what for |\n| --- | --- | --- | --- |\n";
+    std::vector<const KeyDescription*> maps;
+    for (const auto& key : keys) {
+        const auto inside = place_of(place, key);
+        auto table = std::ranges::find(tables, key.keys, &Tables::value_type::first);
+        if (!key.keys.empty() && table == tables.end()) {
+            table = tables.insert(table, {key.keys, inside});
+            maps.push_back(&key);
+        }
+        text += fmt::format("| `{}` | {} | {} | {} |\n", key.name,
+                            value_of(inside, key, table == tables.end() ? "" : table->second),
+                            fallback_of(key), key.help);
+    }
+    for (const auto* map : maps) describe(text, place_of(place, *map), map->keys, tables);
+}
+
+}  // namespace
+
+std::string configuration_reference() {
+    std::string text(preface);
+    Tables tables;
+    describe(text, "", config_codec().keys, tables);
+    return text;
+}
+
+}  // namespace druidwatch::config

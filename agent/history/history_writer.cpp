@@ -1,0 +1,223 @@
+#include "history/history_writer.hpp"
+
+#include <condition_variable>
+#include <deque>
+#include <future>
+#include <mutex>
+
+#include "history/history_database.hpp"
+#include "history/ring.hpp"
+#include "net/backoff.hpp"
+
+namespace druidwatch::history {
+namespace {
+
+constexpr milliseconds tidy_every{30s};
+constexpr milliseconds first_retry{1s};
+constexpr milliseconds longest_retry{15s};
+/// If one call takes longer, the disk hangs.
+constexpr milliseconds hanging_after{10s};
+constexpr std::size_t questions_at_once = 16;
+
+net::Backoff new_backoff() { return {first_retry, longest_retry}; }
+
+}  // namespace
+
+/// The archive and its thread own this together. If the thread hangs at the disk, the archive
+/// leaves it behind.
+struct HistoryWriter::Shared {
+    using Answer = std::optional<Found>;
+    struct Question {
+        Query query;
+        std::promise<Answer> answer;
+    };
+
+    Shared(HistorySettings what, Clock time, os::Log journal)
+        : settings(std::move(what)), clock(std::move(time)), log(std::move(journal)) {}
+
+    const HistorySettings settings;
+    const Clock clock;
+    const os::Log log;
+
+    std::mutex mutex;  // for everything below
+    std::condition_variable work_to_do;
+    Ring ring;
+    Backlog backlog;
+    std::deque<Question> questions;
+    HistoryStatus status;
+    std::optional<Instant> busy_since;  ///< set while the thread uses the disk
+    bool reported_hanging = false;
+    bool stopping = false;
+
+    Event agent_changed(bool stopped) const {
+        return {.at = clock().wall,
+                .what = AgentChange{
+                    .stopped = stopped, .agent = settings.agent, .version = settings.version}};
+    }
+
+    void record(std::vector<Event> events) {
+        ring.add(events, clock().wall);
+        if (settings.storage) backlog.add(std::move(events));
+    }
+
+    void run(std::promise<Documents> recalled);
+
+  private:
+    /// Runs work that may block. Releases the lock for that time.
+    template <class Work>
+    auto run_without_lock(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper, Work work);
+    void write(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper);
+    void answer(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper);
+    /// Writes what is left and records the end of the run. Answers the open questions with nothing.
+    void write_rest(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper);
+
+    net::Backoff backoff_ = new_backoff();
+    Monotonic write_at_{};  ///< the disk failed: do not write before this time
+    Monotonic tidy_at_{};
+};
+
+template <class Work>
+auto HistoryWriter::Shared::run_without_lock(std::unique_lock<std::mutex>& lock,
+                                             HistoryDatabase& keeper, Work work) {
+    const auto now = clock();
+    busy_since = now;
+    lock.unlock();
+    auto result = work(now.wall);
+    lock.lock();
+    busy_since.reset();
+    reported_hanging = false;
+    status = keeper.status();
+    return result;
+}
+
+void HistoryWriter::Shared::run(std::promise<Documents> recalled) {
+    std::unique_lock lock(mutex);
+    HistoryDatabase keeper(*settings.storage, {settings.agent, settings.version, clock().wall},
+                           log);
+    auto found =
+        run_without_lock(lock, keeper, [&](WallTime now) { return keeper.read_documents(now); });
+    recalled.set_value(std::move(found).value_or(Documents{}));
+    while (!stopping) {
+        const auto now = std::chrono::steady_clock::now();
+        if (!backlog.empty() && now >= write_at_) {
+            write(lock, keeper);
+        } else if (!questions.empty()) {
+            answer(lock, keeper);
+        } else if (now >= std::max(tidy_at_, write_at_)) {
+            const bool more =
+                run_without_lock(lock, keeper, [&](WallTime at) { return keeper.tidy(at); });
+            if (!more) tidy_at_ = now + tidy_every;
+        } else {
+            const auto next = backlog.empty() ? std::max(tidy_at_, write_at_) : write_at_;
+            work_to_do.wait_until(lock, next);
+        }
+    }
+    write_rest(lock, keeper);
+}
+
+void HistoryWriter::Shared::write(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper) {
+    auto part = backlog.take();
+    if (run_without_lock(lock, keeper, [&](WallTime now) { return keeper.write(part, now); })) {
+        backoff_ = new_backoff();
+        return;
+    }
+    backlog.put_back(std::move(part));
+    write_at_ = std::chrono::steady_clock::now() + backoff_.next_pause();
+}
+
+void HistoryWriter::Shared::answer(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper) {
+    auto question = std::move(questions.front());
+    questions.pop_front();
+    question.answer.set_value(run_without_lock(
+        lock, keeper, [&](WallTime now) { return keeper.find(question.query, now); }));
+}
+
+void HistoryWriter::Shared::write_rest(std::unique_lock<std::mutex>& lock,
+                                       HistoryDatabase& keeper) {
+    while (true) {
+        const auto last = backlog.take();
+        const bool more = !backlog.empty();
+        const bool done = run_without_lock(lock, keeper, [&](WallTime now) {
+            return more ? keeper.write(last, now) : keeper.write_last(last, now);
+        });
+        if (!done || !more) break;
+    }
+    for (auto& question : questions) question.answer.set_value({});
+    questions.clear();
+}
+
+HistoryWriter::HistoryWriter(HistorySettings settings, Clock clock, os::Log log)
+    : shared_(std::make_shared<Shared>(std::move(settings), std::move(clock), std::move(log))) {
+    shared_->status.since = shared_->clock().wall;
+    shared_->record({shared_->agent_changed(false)});
+    if (!shared_->settings.storage) return;
+    std::promise<Documents> recalled;
+    auto documents = recalled.get_future();
+    thread_ = os::DiskThread(
+        [shared = shared_, at = std::move(recalled)]() mutable { shared->run(std::move(at)); });
+    if (documents.wait_for(patience) == std::future_status::ready) remembered_ = documents.get();
+}
+
+HistoryWriter::~HistoryWriter() {
+    if (!shared_->settings.storage) return;
+    {
+        const std::lock_guard lock(shared_->mutex);
+        shared_->record({shared_->agent_changed(true)});
+        shared_->stopping = true;
+        shared_->work_to_do.notify_all();
+    }
+    thread_.end_within(patience);
+}
+
+const Documents& HistoryWriter::remembered() const { return remembered_; }
+
+void HistoryWriter::record(std::vector<Event> events) {
+    if (events.empty()) return;
+    const std::lock_guard lock(shared_->mutex);
+    shared_->record(std::move(events));
+    shared_->work_to_do.notify_all();
+}
+
+void HistoryWriter::remember(Documents documents) {
+    if (!shared_->settings.storage) return;
+    const std::lock_guard lock(shared_->mutex);
+    shared_->backlog.replace(std::move(documents));
+    shared_->work_to_do.notify_all();
+}
+
+std::optional<HistoryStatus> HistoryWriter::status() const {
+    if (!shared_->settings.storage) return {};
+    const std::lock_guard lock(shared_->mutex);
+    auto status = shared_->status;
+    status.dropped = shared_->backlog.dropped();
+    if (shared_->busy_since && shared_->clock().mono - shared_->busy_since->mono > hanging_after) {
+        status.ok = false;
+        status.since = shared_->busy_since->wall;
+        status.last_error = shared_->settings.storage->path + ": the disk does not answer";
+        if (!std::exchange(shared_->reported_hanging, true)) {
+            shared_->log.warn("the history can't be written", {{"why", status.last_error}});
+        }
+    }
+    return status;
+}
+
+Found HistoryWriter::find(const Query& query) const {
+    std::future<Shared::Answer> answer;
+    {
+        const std::lock_guard lock(shared_->mutex);
+        const bool asked = shared_->settings.storage && shared_->status.ok &&
+                           shared_->questions.size() < questions_at_once;
+        if (asked) {
+            auto& question = shared_->questions.emplace_back(query);
+            answer = question.answer.get_future();
+            shared_->work_to_do.notify_all();
+        }
+    }
+    if (answer.valid() && answer.wait_for(patience) == std::future_status::ready) {
+        if (auto found = answer.get()) return *std::move(found);
+    }
+    const std::lock_guard lock(shared_->mutex);
+    return shared_->ring.find(query);
+}
+
+}  // namespace druidwatch::history

@@ -1,0 +1,59 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "config/config.hpp"
+#include "history/found.hpp"
+#include "history/status.hpp"
+#include "os/disk_thread.hpp"
+#include "os/log.hpp"
+
+namespace druidwatch::history {
+
+struct HistorySettings {
+    std::optional<config::Storage> storage;  ///< empty: events are kept in memory only, for a day
+    std::string agent;
+    std::string version;
+};
+
+/// Keeps the history of events in SQLite. A thread of its own writes, so that nobody who records an
+/// event waits for a disk. If the disk is full or broken, only the history stops. The archive tries
+/// again, and the log says so once. May be used from any thread.
+class HistoryWriter {
+  public:
+    /// Opens the database, and records that the agent has started. Waits at most `patience` for a
+    /// slow disk.
+    explicit HistoryWriter(HistorySettings settings, Clock clock = system_now, os::Log log = {});
+    /// Records that the agent has stopped. Waits at most `patience` for the disk.
+    ~HistoryWriter();
+    HistoryWriter(const HistoryWriter&) = delete;
+    HistoryWriter& operator=(const HistoryWriter&) = delete;
+
+    static constexpr milliseconds patience = 3s;
+
+    /// Returns the newest set of documents from before this run. Empty if none could be read.
+    const Documents& remembered() const;
+
+    void record(std::vector<Event> events);
+
+    /// Replaces the set of documents, either whole or not at all, even if the process is killed.
+    void remember(Documents documents);
+
+    /// Returns nothing if no storage is configured.
+    std::optional<HistoryStatus> status() const;
+
+    /// Blocks for at most `patience`. If the disk has not answered by then, the answer is from
+    /// memory. Do not call it on the loop's thread, or on a thread that serves clients.
+    Found find(const Query& query) const;
+
+  private:
+    struct Shared;
+    std::shared_ptr<Shared> shared_;
+    os::DiskThread thread_;
+    Documents remembered_;
+};
+
+}  // namespace druidwatch::history

@@ -1,0 +1,24 @@
+#include "invariants/evidence_lines.hpp"
+
+namespace druidwatch::invariants {
+
+std::string describe(const Failure& failure) {
+    return (failure.attempted + ": ")
+        .append(failure.answer.empty() ? name_of(failure.reason)
+                                       : std::string_view(failure.answer));
+}
+
+cluster::Evidence said_by(const cluster::PeerObservation& peer, const std::string& node) {
+    return {peer.peer, "reaches " + node, peer.answered.wall};
+}
+
+std::string enumerate(const std::vector<std::string>& names) {
+    if (names.empty()) return "nobody";
+    std::string text = names.front();
+    for (std::size_t i = 1; i < names.size(); ++i) {
+        text += (i + 1 == names.size() ? " and " : ", ") + names[i];
+    }
+    return text;
+}
+
+}  // namespace druidwatch::invariants

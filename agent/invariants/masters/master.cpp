@@ -1,0 +1,266 @@
+#include "invariants/masters/master.hpp"
+
+#include <set>
+
+#include <fmt/format.h>
+
+#include "cluster/metadata/connect_uri.hpp"
+#include "cluster/zookeeper/connect_string.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/liveness.hpp"
+#include "invariants/masters/latch_place.hpp"
+#include "invariants/queries/router.hpp"
+#include "invariants/reported_processes.hpp"
+
+namespace druidwatch::invariants::master {
+namespace {
+
+using cluster::ClusterView;
+using cluster::DruidProperties;
+using cluster::EvidenceList;
+using cluster::Master;
+
+struct Property {
+    std::string_view name;
+    std::string DruidProperties::* text;
+    bool of_zookeeper = false;
+    /// Makes texts equal that mean the same; nullptr if they are compared as they are.
+    std::string (*normal_form)(std::string_view text) = nullptr;
+
+    /// Returns the value to compare; empty if the master does not tell it.
+    std::string read(const DruidProperties& reported) const {
+        return normal_form ? normal_form(reported.*text) : reported.*text;
+    }
+};
+
+/// The hosts and the name of the database. If the driver looks for the primary among the hosts,
+/// their order does not matter: each master may name the nearest one first.
+std::string database(std::string_view connect_uri) {
+    auto text = cluster::database_of(connect_uri);
+    const auto uri = cluster::parse_connect_uri(connect_uri);
+    if (!uri || uri->choice != cluster::HostChoice::primary) return text;
+    return cluster::hosts_in_order(text.substr(0, text.find('/'))) + "/" + uri->database;
+}
+
+/// What all masters must have in common.
+constexpr Property common[] = {
+    {"druid.zk.service.host", &DruidProperties::zookeeper, true, cluster::hosts_in_order},
+    {"druid.zk.paths.base", &DruidProperties::base_path, true},
+    {"druid.discovery.type", &DruidProperties::discovery},
+    {"druid.metadata.storage.type", &DruidProperties::storage_type},
+    {"druid.metadata.storage.connector.connectURI", &DruidProperties::connect_uri, false, database},
+    {"druid.metadata.storage.tables.base", &DruidProperties::tables_base},
+};
+
+/// Whether the master stands in a latch that we read. All masters in one latch use one ZooKeeper,
+/// even if their configurations name it differently. So the latch counts more than names.
+bool stands_in_latch(const ClusterView& view, const Master& master, Monotonic now) {
+    return std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
+        const auto place = place_in_latch(view, role, master, now);
+        return master.role(role) && (place == LatchPlace::first || place == LatchPlace::waits);
+    });
+}
+
+/// The leader of a role by this master's answer: itself, or the master that it names. Empty if it
+/// does not answer now.
+std::string leader_by(const ClusterView& view, const Master& master, cluster::Role role,
+                      Monotonic now) {
+    const auto* answers = master.role(role);
+    const auto* leads = answers ? answers->leads.current(now) : nullptr;
+    if (!leads) return {};
+    // Two masters may lead with one ZooKeeper, after an outage of it. Then both name the same one.
+    if (*leads && view.druid->claimants(role, now).size() == 1) return master.node;
+    const auto* named = answers->leader.current(now, view.druid->term(role));
+    return named ? view.druid->named_by(named->url) : std::string{};
+}
+
+enum class OneZooKeeper { yes, no, unclear };
+
+/// Compares whom the masters call the leader, because they read that in their ZooKeeper. Masters
+/// that name the same leader use the same ZooKeeper. A master without ZooKeeper names nobody.
+OneZooKeeper by_leaders(const ClusterView& view, Monotonic now) {
+    bool all_say = true;
+    for (const auto role : cluster::both_roles) {
+        std::set<std::string> named;
+        for (const auto& master : view.druid->masters) {
+            if (!master.role(role)) continue;
+            auto name = leader_by(view, master, role, now);
+            all_say = all_say && !name.empty();
+            if (!name.empty()) named.insert(std::move(name));
+        }
+        if (named.size() > 1) return OneZooKeeper::no;
+    }
+    return all_say ? OneZooKeeper::yes : OneZooKeeper::unclear;
+}
+
+struct Reported {
+    const Master* master;
+    const cluster::Observation<DruidProperties>* seen;
+};
+
+bool differ(const std::vector<Reported>& all, const Property& property) {
+    std::set<std::string> values;
+    for (const auto& one : all) {
+        const auto value = property.read(*one.seen->answer);
+        if (!value.empty()) values.insert(value);
+    }
+    return values.size() > 1;
+}
+
+/// The verdict of NoneServing if the agent knows no master.
+Verdict none_is_known(const ClusterView& view, Monotonic now) {
+    EvidenceList evidence;
+    for (const auto role : cluster::both_roles) {
+        const auto proof = proof_of_no_master(view, role, now);
+        if (proof.empty())
+            return unknown(why_none_is_watched(view, Tier::coordinator, "master", now));
+        if (proof != evidence) append(evidence, proof);
+    }
+    auto text = fmt::format("No Coordinator and no Overlord runs. {}: {}.", evidence.front().who,
+                            evidence.front().said);
+    return violated(std::move(text), std::move(evidence));
+}
+
+std::string base_path_advice(const ClusterView& view) {
+    return fmt::format(
+        "ZooKeeper has no Druid process below {}. If druid.zk.service.host ends with a path (a "
+        "chroot), `base_path` must begin with that path",
+        view.zookeeper->base_path);
+}
+
+}  // namespace
+
+std::optional<cluster::Evidence> wrong_base_path(const ClusterView& view, Monotonic now) {
+    if (!view.zookeeper || !view.zookeeper->is_without_druid(now)) return std::nullopt;
+    const bool has_leader = std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
+        return !view.druid->claimants(role, now).empty();
+    });
+    if (!has_leader) return std::nullopt;
+    return cluster::Evidence{cluster::whole_ensemble, base_path_advice(view),
+                             view.zookeeper->announcements.newest()->answered.wall};
+}
+
+Verdict none_serving(const ClusterView& view, Monotonic now) {
+    const auto& masters = view.druid->masters;
+    cluster::Epoch all_fail;
+    for (const auto& master : masters) {
+        if (probe_status(master, now) == cluster::ProbeStatus::answers) return holds();
+        all_fail = all_fail &
+                   cluster::Epoch(liveness_checks(master).front()->failing_since().value_or(now));
+    }
+    EvidenceList of_routers;
+    for (const auto role : cluster::both_roles) {
+        if (auto witness = router::reached_leader_since(view, role, all_fail, now)) {
+            return holds_by_witness("This agent reaches no master, but a Router does.",
+                                    {*std::move(witness)});
+        }
+        append(of_routers, router::none_reaches_leader(view, role, now));
+    }
+    if (masters.empty()) return none_is_known(view, now);
+
+    EvidenceList evidence;
+    std::vector<std::string> unclear;
+    bool are_all_down = true;
+    for (const auto& master : masters) {
+        append(evidence, evidence_of(master));
+        if (liveness_of(view, master, now) == Liveness::down) continue;
+        are_all_down = false;
+        const auto witness =
+            witness_of_failure(view, master, *liveness_checks(master).front(), now);
+        if (witness) evidence.push_back(*witness);
+        if (!witness || master.reached_by(now)) unclear.push_back(master.node);
+    }
+    if (are_all_down)
+        return violated("Every master is down: no Coordinator, no Overlord.", std::move(evidence));
+    if (!unclear.empty()) {
+        return unknown(fmt::format("No answer from {}: this may be a fault of the network.",
+                                   enumerate(unclear)),
+                       std::move(evidence));
+    }
+    append(evidence, of_routers);
+    return violated("Every master hangs, fails or is down: no Coordinator and no Overlord answers.",
+                    std::move(evidence))
+        .after(hang_hold);
+}
+
+Verdict none_found(const ClusterView& view, Monotonic now) {
+    const auto& announcements = view.zookeeper->announcements;
+    if (view.zookeeper->is_without_druid(now)) {
+        auto text = base_path_advice(view) + ".";
+        EvidenceList evidence{{"announcements", "none", announcements.newest()->answered.wall}};
+        return wrong_base_path(view, now) ? unknown(std::move(text), std::move(evidence))
+                                          : violated(std::move(text), std::move(evidence));
+    }
+    if (!view.druid->masters.empty()) {
+        return announcements.last_answer()
+                   ? holds()
+                   : unknown("The announcements of Druid's processes can't be read.");
+    }
+    const auto* current = announcements.current(now);
+    if (!current) return unknown(why_none_is_watched(view, Tier::coordinator, "master", now));
+    if (current->processes.empty()) return unknown("No process of Druid is announced.");
+    return violated("Druid runs, but no Coordinator and no Overlord is announced.",
+                    {{"announcements", fmt::format("{} processes", current->processes.size()),
+                      announcements.newest()->answered.wall}});
+}
+
+Verdict configuration_diverges(const ClusterView& view, Monotonic now) {
+    std::vector<Reported> reported;
+    reported.reserve(view.druid->masters.size());
+    std::vector<std::string> unreported;
+    bool one_latch = true;
+    for (const auto& master : view.druid->masters) {
+        one_latch = one_latch && stands_in_latch(view, master, now);
+        const auto* seen = master.properties.evidence(now);
+        if (seen && seen->answer) {
+            reported.push_back({&master, seen});
+        } else {
+            unreported.push_back(master.node);
+        }
+    }
+    const auto one_zookeeper = one_latch ? OneZooKeeper::yes : by_leaders(view, now);
+    bool unclear = false;
+    std::vector<std::string> names;
+    EvidenceList evidence;
+    for (const auto& property : common) {
+        if (!differ(reported, property)) continue;
+        if (property.of_zookeeper && one_zookeeper != OneZooKeeper::no) {
+            unclear = unclear || one_zookeeper == OneZooKeeper::unclear;
+            continue;
+        }
+        names.emplace_back(property.name);
+        for (const auto& [master, seen] : reported) {
+            evidence.push_back(
+                said(master->node, *seen,
+                     fmt::format("{}={}", property.name, property.read(*seen->answer))));
+        }
+    }
+    if (!names.empty()) {
+        auto verdict = violated(
+            fmt::format(
+                "Masters have different values of {}, so they belong to different clusters.",
+                enumerate(names)),
+            evidence);
+        if (view.druid->has_several_claimants(now)) verdict.hold = diverging_leaders_hold;
+        return verdict;
+    }
+    if (unclear) {
+        return unknown(
+            "Masters have different addresses of ZooKeeper, and some do not say who leads. So it "
+            "is not known whether they use the same ZooKeeper.");
+    }
+    if (unreported.empty()) return holds();
+    return unknown(fmt::format("The properties of {} are not known.", enumerate(unreported)));
+}
+
+Verdicts node_down(const ClusterView& view, Monotonic now) {
+    return judge_each(view.druid->masters, [&](const Master& master) {
+        const auto liveness = liveness_of(view, master, now);
+        if (liveness == Liveness::up || (liveness == Liveness::down && was_removed(view, master)))
+            return holds();
+        return process_down(liveness, probe_status(master, now), "Master", master.node,
+                            master.reached_by(now), evidence_of(master));
+    });
+}
+
+}  // namespace druidwatch::invariants::master

@@ -1,0 +1,222 @@
+#include <fmt/format.h>
+
+#include "invariants/masters/role.hpp"
+#include "invariants/masters/role_evidence.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
+
+// The rows about a leader that says it leads but does not do a leader's work.
+
+namespace druidwatch::invariants::role {
+namespace {
+
+using cluster::ClusterView;
+using cluster::DruidProperties;
+using cluster::DutyProgress;
+using cluster::EvidenceList;
+using cluster::LeaderRequest;
+using cluster::Master;
+using cluster::ProbeStatus;
+
+constexpr int runs_tolerated = 3;
+constexpr milliseconds least_tolerated = 30s;
+// A first run may be long, and its usual time is not known yet.
+constexpr milliseconds first_run_tolerated = 5min;
+
+/// What a leader answers instead of doing its work; nullopt if it does it.
+std::optional<std::string> what_it_lacks(const cluster::ObservationHistory<LeaderRequest>& track,
+                                         Monotonic now) {
+    switch (cluster::probe_status(track, now)) {
+        case ProbeStatus::no_response:
+        case ProbeStatus::rejected:
+            return describe(*track.failure(now));
+        case ProbeStatus::answers:
+            break;
+        case ProbeStatus::down:
+        case ProbeStatus::not_allowed:
+        case ProbeStatus::unknown:
+            return {};
+    }
+    switch (track.current(now)->fate) {
+        case LeaderRequest::Fate::answered:
+            return {};
+        case LeaderRequest::Fate::nowhere:
+            return "answers 503";
+        case LeaderRequest::Fate::redirected:
+            return "redirects to " + track.current(now)->location;
+    }
+    return {};
+}
+
+milliseconds start_delay_of(const Master& master) {
+    const auto* reported = master.properties.last_answer();
+    return reported ? reported->answer->start_delay : DruidProperties{}.start_delay;
+}
+
+/// Whether this leader is new and may still read its segments. A new Coordinator answers
+/// `loadstatus` only after it has read all segments from the database, which can take minutes
+/// (SqlSegmentsMetadataManager.java). Druid itself begins the duties of a new leader only after
+/// druid.coordinator.startDelay. Without a primary there is nothing to read. A database that is not
+/// watched may work.
+bool may_still_read_segments(const ClusterView& view, Role role, const Master& master,
+                             Monotonic now) {
+    const auto& answers = *master.role(role);
+    const bool is_new =
+        answers.leads_since && now < answers.leads_since->mono + start_delay_of(master);
+    const bool may_read = !view.metadata || view.metadata->primary(now);
+    return role == Role::coordinator && is_new && may_read &&
+           cluster::probe_status(answers.request, now) == ProbeStatus::no_response;
+}
+
+/// Judges whether a master that says it leads also does the leader's work.
+Verdict work_of_leader(const ClusterView& view, Role role, const Master& master, Monotonic now) {
+    const auto& answers = *master.role(role);
+    const auto* request = answers.request.current(now);
+    const bool works = request && request->fate == LeaderRequest::Fate::answered;
+    // A failure while the master was frozen or out of sight may be over.
+    const auto& timeline = answers.leads.timeline();
+    const auto undisturbed =
+        works ? cluster::Epoch() : timeline.since_silence() & timeline.since_freeze();
+    const auto* seen = answers.request.evidence(now, answers.term() & undisturbed);
+    if (!seen) {
+        return unknown(
+            fmt::format("It was not checked yet whether {} does the leader's work.", master.node));
+    }
+    if (cluster::probe_status(answers.request, now) == ProbeStatus::not_allowed) {
+        return unknown(describe(seen->answer.error()));
+    }
+    if (master.is_several_processes(now)) {
+        return unknown(fmt::format("Several processes answer at {}.", master.node));
+    }
+    const auto lack = what_it_lacks(answers.request, now);
+    if (!lack) return holds();
+    if (may_still_read_segments(view, role, master, now)) {
+        return unknown(
+            fmt::format("{} is a new leader. It may still read its segments.", master.node),
+            {said(master.node, *seen, *lack)});
+    }
+    EvidenceList evidence{said(master.node, *seen, *lack)};
+    for (auto& line : evidence_of_all(view, role)) evidence.push_back(std::move(line));
+    return violated(fmt::format("{} {} says that it leads, but does not do its work: {}.",
+                                display_name(role), master.node, *lack),
+                    std::move(evidence))
+        .after(failover_budget(view))
+        .proved_by(answers.request);
+}
+
+/// Whether the master has several entries in the latch. A process that has started again joins the
+/// latch anew. The entry of its earlier session stays until that session has ended.
+bool has_older_entry(const ClusterView& view, Role role, const Master& master, Monotonic now) {
+    const auto* latch = latch_of(view, role)->current(now);
+    return latch && std::ranges::count_if(latch->contenders, [&](const auto& contender) {
+                        return master.is_at(contender.url);
+                    }) > 1;
+}
+
+Verdict initialized(const ClusterView& view, Role role, const Master& master, Monotonic now) {
+    const auto* leads = master.role(role)->leads.current(now);
+    // The process has ended. After its next start, the hold begins again.
+    if (cluster::probe_status(master.role(role)->leads, now) == ProbeStatus::down) return holds();
+    if (!leads) return unknown(fmt::format("{} did not say whether it leads.", master.node));
+    if (*leads) return work_of_leader(view, role, master, now);
+    const auto place = place_in_latch(view, role, master, now);
+    if (const auto unseen = unknown_if_unseen(place)) {
+        const bool another_leads = !view.druid->claimants(role, now).empty();
+        return another_leads ? holds() : *unseen;
+    }
+    if (place != LatchPlace::first) return holds();
+    // The first entry is of an earlier session, so this process still waits.
+    if (has_older_entry(view, role, master, now)) return holds();
+    auto evidence = evidence_of_all(view, role);
+    add_latch(evidence, view, role);
+    if (!assess(*view.zookeeper, now).proven) {
+        return unknown(fmt::format("While ZooKeeper can't write, the first entry of {} may be of a "
+                                   "session that has ended.",
+                                   master.node),
+                       std::move(evidence));
+    }
+    return violated(fmt::format("{} {} holds the latch but says that it does not lead: it does not "
+                                "become ready.",
+                                display_name(role), master.node),
+                    std::move(evidence))
+        .after(failover_budget(view));
+}
+
+milliseconds tolerated(const cluster::DutyGroup& group) {
+    const auto least = group.last_run_end.empty() ? first_run_tolerated : least_tolerated;
+    return std::max({runs_tolerated * group.period, runs_tolerated * group.usual_distance, least});
+}
+
+/// Whether a group of duties has not ended a run for too long. Only our own clock is used, so a
+/// wrong clock of Druid does no harm. Duties begin druid.coordinator.startDelay after the election,
+/// or after a start of the process. Then no run has ended yet.
+bool is_overdue(const DutyProgress& progress, const Master& master, const Instant& last_look) {
+    const auto& elected = master.role(Role::coordinator)->leads_since;
+    const auto delay = start_delay_of(master);
+    const bool is_first_run = progress.group.last_run_end.empty();
+    const auto since = std::max(progress.moved.mono + (is_first_run ? delay : 0ms),
+                                elected ? elected->mono + delay : Monotonic{});
+    return !progress.group.paused && last_look.mono - since > tolerated(progress.group);
+}
+
+Verdict duties_of(const Master& master, Monotonic now) {
+    const auto* leads = master.role(Role::coordinator)->leads.current(now);
+    if (leads && !*leads) return holds();
+    const auto* seen = master.duties.evidence(now);
+    if (!leads || !seen || !seen->answer) {
+        return unknown(seen && !seen->answer ? describe(seen->answer.error())
+                                             : "It did not report its duties.");
+    }
+    if (seen->answer->groups.empty()) {
+        return violated(fmt::format("{} is the leading Coordinator but has no duties: it does not "
+                                    "do its work. Restart it.",
+                                    master.node),
+                        {said(master.node, *seen, "no groups of duties")})
+            .after(no_duties_hold)
+            .proved_by(master.duties);
+    }
+    std::vector<std::string> late;
+    auto unfinished = milliseconds::max();
+    EvidenceList evidence;
+    for (const auto& progress : master.duty_progress) {
+        if (!is_overdue(progress, master, seen->answered)) continue;
+        late.push_back(progress.group.name);
+        unfinished = std::min(unfinished, tolerated(progress.group));
+        evidence.push_back(
+            {master.node,
+             fmt::format(
+                 "{}: every {}, last run ended {}", progress.group.name,
+                 human(progress.group.period),
+                 progress.group.last_run_end.empty() ? "never" : progress.group.last_run_end),
+             seen->answered.wall});
+    }
+    if (late.empty()) return holds();
+    return violated(
+               fmt::format(
+                   "Duties of the leading Coordinator {} have not finished for more than {}: {}.",
+                   master.node, human(unfinished), enumerate(late)),
+               std::move(evidence))
+        .proved_by(master.duties);
+}
+
+}  // namespace
+
+Verdicts leader_not_initialized(const ClusterView& view, Role role, Monotonic now) {
+    return judge_each_master(view, role, [&](const cluster::Master& master) {
+        return initialized(view, role, master, now);
+    });
+}
+
+bool lists_no_duties(const ClusterView& view, Monotonic now) {
+    return std::ranges::any_of(view.druid->masters, [&](const Master& master) {
+        const auto* duties = master.duties.current(now);
+        return duties && !duties->are_listed && master.claims(Role::coordinator, now);
+    });
+}
+
+Verdicts duties_stale(const ClusterView& view, Role role, Monotonic now) {
+    if (lists_no_duties(view, now)) return {};
+    return judge_each_master(view, role,
+                             [&](const cluster::Master& master) { return duties_of(master, now); });
+}
+
+}  // namespace druidwatch::invariants::role

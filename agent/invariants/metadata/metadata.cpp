@@ -1,0 +1,465 @@
+#include "invariants/metadata/metadata.hpp"
+
+#include <fmt/format.h>
+
+#include "base/endpoint.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/metadata/database_nodes.hpp"
+#include "invariants/standbys.hpp"
+
+// The rows about the metadata store as a whole. Those about one node are in metadata_nodes.cpp.
+
+namespace druidwatch::invariants::metadata {
+namespace {
+
+using cluster::Claims;
+using cluster::DatabaseNode;
+using cluster::DatabaseState;
+using cluster::EvidenceList;
+using cluster::MetadataView;
+using cluster::ProbeStatus;
+
+const DatabaseState* last_of(const MetadataView& view, const std::string& name) {
+    const auto node = std::ranges::find(view.nodes, name, &DatabaseNode::node);
+    const auto* answer = node == view.nodes.end() ? nullptr : node->state.last_answer();
+    return answer ? &*answer->answer : nullptr;
+}
+
+/// Whether two writable nodes are two primaries of one database. They are not if they are one
+/// server with two names, if they have different data, or if their group lets all members write.
+bool are_two(const DatabaseState& a, const DatabaseState& b) {
+    // MySQL has a lineage only in a group, but PostgreSQL always has one, and may not show it.
+    const bool is_untold =
+        a.product == cluster::Product::postgresql && (a.lineage.empty() || b.lineage.empty());
+    if (is_same_server(a, b) || (!is_untold && a.lineage != b.lineage)) return false;
+    return !a.group || !b.group || !a.group->multi_primary || a.group->view != b.group->view;
+}
+
+/// Why a writable node may be no primary of this store; empty if it is one. A server of MySQL or
+/// MariaDB that hides its replication may be a replica, because replicas accept writes by default.
+/// A server of PostgreSQL that hides the identity of its data may have another database.
+std::string why_no_primary(const DatabaseState& state) {
+    if (state.product != cluster::Product::postgresql) return state.hidden;
+    if (!state.lineage.empty()) return {};
+    return state.hidden.empty() ? "it does not tell its system identifier" : state.hidden;
+}
+
+/// Whether a writable node that hides its replication may be a replica of a node that does not
+/// answer now. It is no replica if it began to accept writes only after that node was gone.
+bool may_follow_a_lost_primary(const MetadataView& view, const DatabaseNode& node, Monotonic now) {
+    const auto& state = *node.state.current(now);
+    const bool tells_its_role = state.product == cluster::Product::postgresql;
+    if (tells_its_role || state.hidden.empty()) return false;
+    return std::ranges::any_of(view.nodes, [&](const DatabaseNode& other) {
+        if (&other == &node || other.state.current(now)) return false;
+        const auto* reported = other.state.last_answer();
+        return !reported ||
+               (reported->answer->writable && view.wrote_beside_another.contains(node.node));
+    });
+}
+
+/// The claims to be writable of `node`, and of the nodes that would be a second primary beside it.
+Claims claims_beside(const MetadataView& view, const DatabaseNode& node,
+                     const DatabaseState& state) {
+    Claims claims;
+    for (const auto& claim : view.writable) {
+        const auto* other = last_of(view, claim.node);
+        if (claim.node == node.node || (other && are_two(state, *other))) claims.push_back(claim);
+    }
+    return claims;
+}
+
+/// Whether the server behind the endpoint takes Druid's writes. A member that has left Group
+/// Replication may accept writes for itself alone. Only the node itself is asked for its group.
+bool takes_writes(const MetadataView& view, const DatabaseState& led_to, Monotonic now) {
+    return led_to.writable && std::ranges::none_of(view.nodes, [&](const DatabaseNode& node) {
+               const auto* state = node.state.current(now);
+               return state && state->group && !state->writable && is_same_server(led_to, *state);
+           });
+}
+
+/// Whether the server behind the endpoint is in the primary's group, and all members may write.
+bool is_one_of_several_primaries(const DatabaseState& led_to, const DatabaseState& primary) {
+    return primary.group && primary.group->multi_primary && led_to.lineage == primary.lineage;
+}
+
+/// "pg2 is the primary now. Before, it was pg1."
+std::string change_of_primary(const cluster::DatabaseFailover& failover) {
+    if (failover.from != failover.to) {
+        return fmt::format("{} is the primary now. Before, it was {}.", failover.to, failover.from);
+    }
+    return fmt::format("A standby was promoted, and is now the primary at {}.", failover.to);
+}
+
+std::string lost(const cluster::DatabaseFailover& failover) {
+    if (failover.lost_bytes) return fmt::format("; {} bytes were lost", *failover.lost_bytes);
+    if (failover.lost_transactions) {
+        return fmt::format("; {} transactions were lost", *failover.lost_transactions);
+    }
+    return "; it is not known whether data was lost";
+}
+
+std::optional<Verdict> commits_wait_at(const DatabaseNode& primary, const DatabaseState& state) {
+    const auto& synchronous = *state.synchronous;
+    const bool nobody = synchronous.acknowledging == 0;
+    if (synchronous.waiting == 0 || (!nobody && !synchronous.wait_is_long())) return {};
+    auto fact = fmt::format("{} commits wait", synchronous.waiting);
+    if (const auto wait = synchronous.longest_wait) {
+        fact += fmt::format(", the longest for {:.0f} s", *wait);
+    }
+    if (const auto standbys = synchronous.acknowledging) {
+        fact += fmt::format("; {} standbys could acknowledge", *standbys);
+    }
+    return violated(
+        fmt::format("{} commits wait at {} for a synchronous standby{}.", synchronous.waiting,
+                    primary.node, nobody ? ", but there is none" : ""),
+        evidence_from(primary, fact));
+}
+
+/// Whether the server itself says that nobody writes there now: it is starting up, shutting down,
+/// or closed to sessions.
+bool in_transition(const DatabaseNode& node, Monotonic now) {
+    const auto* failure = node.state.failure(now);
+    return failure && failure->reason == Reason::starting_up;
+}
+
+/// Whether Druid writes to a server that looks like a replica. After a failover of MySQL or
+/// MariaDB, the new primary may still be configured as a replica of the old one, which does not
+/// answer any more. So the agent takes it for a replica. But Druid's endpoint leads to it, and it
+/// takes writes there, which proves that it is a primary. The endpoint must have been asked after
+/// every node that fails now had begun to fail. Otherwise its answer may come from the old primary.
+bool druid_writes_to_a_replica(const MetadataView& view, Monotonic now) {
+    if (!view.endpoint) return false;
+    const auto is_a_replica = [&](const DatabaseState& led_to) {
+        return std::ranges::any_of(view.nodes, [&](const DatabaseNode& node) {
+            const auto* state = node.state.current(now);
+            return state && state->standby && !state->group &&
+                   state->product != cluster::Product::postgresql && is_same_server(led_to, *state);
+        });
+    };
+    return std::ranges::any_of(view.endpoint->hosts, [&](const DatabaseNode& host) {
+        const auto* led_to = host.state.current(now);
+        if (!led_to || !led_to->writable || !is_a_replica(*led_to)) return false;
+
+        return std::ranges::all_of(view.nodes, [&](const DatabaseNode& node) {
+            return host.state.current(now, node.state.since_failing()) != nullptr;
+        });
+    });
+}
+
+/// Whether the node does not answer now, and was neither a standby nor a member of a group before.
+bool was_no_standby(const DatabaseNode& node, Monotonic now) {
+    const auto* before = node.state.last_answer();
+    return node.state.failure(now) && before && !before->answer->standby && !before->answer->group;
+}
+
+/// Whether a node that the agent can't ask may have become a standby: it is not known to be down,
+/// and the primary streams to a client that the agent does not know.
+bool may_follow_unseen(const MetadataView& view, const DatabaseNode& node, Monotonic now) {
+    const auto* primary = view.primary(now);
+    return primary && liveness_of(view, node, now) != Liveness::down &&
+           !streams_only_to_known(view, *primary->state.current(now), now);
+}
+
+bool has_the_data_of(const DatabaseState& a, const DatabaseState& b) {
+    return is_same_server(a, b) || (!a.lineage.empty() && a.lineage == b.lineage);
+}
+
+/// Whether the name from Druid's connectURI may lead Druid to another server than the agent. Name
+/// servers may answer differently on the two hosts. So the agent trusts the name only if it is that
+/// of a watched node, or if it led to one when it last led anywhere.
+bool may_be_another_server_for_druid(const MetadataView& view, const DatabaseNode& endpoint) {
+    const auto host = parse_endpoint(endpoint.node);
+    if (!view.endpoint->reported_by_druid || !host || is_numeric(host->host)) return false;
+    if (is_loopback(host->host)) return false;  // Druid runs on the agent's host, too
+    const auto* last = endpoint.state.last_answer();
+    return std::ranges::none_of(view.nodes, [&](const DatabaseNode& node) {
+        const auto* reported = node.state.last_answer();
+        return node.node == endpoint.node ||
+               (last && reported && has_the_data_of(*last->answer, *reported->answer));
+    });
+}
+
+/// Whether Druid may still write through sessions that it has, although its address accepts no new
+/// ones from the agent. A full server keeps its sessions. PgBouncer refuses a user for a while
+/// after its own login for this user has failed, and says nothing about Druid's user.
+bool druid_may_keep_its_sessions(const MetadataView& view, const DatabaseNode& endpoint,
+                                 Monotonic now) {
+    const auto* refusal = endpoint.state.failure(now);
+    if (!refusal) return false;
+    const bool is_full = refusal->reason == Reason::exhausted;
+    if (!is_full && refusal->reason != Reason::starting_up) return false;
+    return std::ranges::any_of(view.nodes, [&](const DatabaseNode& node) {
+        const auto* failure = node.state.failure(now);
+        const bool runs =
+            node.state.current(now) || (failure && failure->reason == Reason::exhausted);
+        const auto* reported = node.state.last_answer();
+        return runs && reported && reported->answer->writable &&
+               reported->answer->druid_sessions != 0;
+    });
+}
+
+/// Which server answers at each host of the endpoint, and at each node.
+EvidenceList evidence_of_servers(const MetadataView& view, Monotonic now) {
+    EvidenceList evidence;
+    const auto add = [&](const DatabaseNode& node) {
+        const auto* state = node.state.current(now);
+        auto lines = state ? evidence_from(node, "server " + state->identity) : evidence_from(node);
+        std::ranges::move(lines, std::back_inserter(evidence));
+    };
+    std::ranges::for_each(view.endpoint->hosts, add);
+    std::ranges::for_each(view.nodes, add);
+    return evidence;
+}
+
+}  // namespace
+
+Verdict no_primary(const MetadataView& view, Monotonic now) {
+    if (druid_writes_to_a_replica(view, now)) return holds();
+    std::vector<std::string> unclear;
+    for (const auto& node : view.nodes) {
+        const auto* state = node.state.current(now);
+        const bool accepts_writes = state && state->writable;
+        if (accepts_writes && !may_follow_a_lost_primary(view, node, now)) return holds();
+        const bool is_known =
+            state ? !accepts_writes && !may_be_promoted(*state)
+                  : in_transition(node, now) || liveness_of(view, node, now) == Liveness::down;
+        if (!is_known) unclear.push_back(node.node);
+    }
+    if (!unclear.empty()) {
+        return unknown(fmt::format("The role of {} is not known.", enumerate(unclear)),
+                       evidence_from_all(view));
+    }
+    return violated("No node of the metadata store is writable.", evidence_from_all(view));
+}
+
+Verdict split_brain(const MetadataView& view, Monotonic now) {
+    std::vector<const DatabaseNode*> writable;
+    bool everyone_answered = true;
+    for (const auto& node : view.nodes) {
+        const auto* state = node.state.current(now);
+        if (state && state->writable) writable.push_back(&node);
+        if (!state && liveness_of(view, node, now) != Liveness::down) everyone_answered = false;
+    }
+    const auto still = [&](const std::string& name) {
+        return std::ranges::find(writable, name, &DatabaseNode::node) != writable.end();
+    };
+    bool in_doubt = false;
+    for (const auto* node : writable) {
+        const auto& state = *node->state.current(now);
+        for (const auto* other : writable) {
+            in_doubt |= other != node && are_two(state, *other->state.current(now));
+        }
+        const auto overlap =
+            writable.size() > 1 ? proven_overlap(claims_beside(view, *node, state)) : std::nullopt;
+        if (!overlap || !still(overlap->first.node) || !still(overlap->other.node)) continue;
+        for (const auto* one : writable) {
+            const auto& its = *one->state.current(now);
+            const bool claims =
+                one->node == overlap->first.node || one->node == overlap->other.node;
+            if (claims && is_streaming(its) && !its.group) {
+                return unknown(fmt::format("{} is writable and replicates from another server. It "
+                                           "is not known which server Druid uses: {}",
+                                           one->node, its.hidden_sessions),
+                               evidence_from_all(view));
+            }
+            const auto why = why_no_primary(its);
+            if (!claims || why.empty()) continue;
+            return unknown(fmt::format("{} is writable, but it does not show whether it is a "
+                                       "primary of this database: {}",
+                                       one->node, why),
+                           evidence_from_all(view));
+        }
+        EvidenceList evidence;
+        for (const auto& claim : {overlap->first, overlap->other, overlap->again}) {
+            evidence.push_back({claim.node, "writable", claim.answered.wall});
+        }
+        for (const auto* primary : writable) {
+            if (primary->node != overlap->first.node && primary->node != overlap->other.node) {
+                continue;
+            }
+            std::ranges::move(evidence_with_identity(*primary, now), std::back_inserter(evidence));
+        }
+        return violated(
+                   fmt::format("{} and {} are writable primaries of the same database at once.",
+                               overlap->first.node, overlap->other.node),
+                   evidence)
+            .after(state.group ? longest_disagreement : 0ms);
+    }
+    if (in_doubt) {
+        return unknown(
+            "Two nodes said that they are writable. The next answers will show whether both still "
+            "are.",
+            evidence_from_all(view));
+    }
+    const auto paused = std::ranges::find_if(view.nodes, [&](const DatabaseNode& node) {
+        const auto* state = node.state.current(now);
+        return state && may_be_promoted(*state);
+    });
+    if (!writable.empty() && paused != view.nodes.end()) {
+        return unknown(fmt::format("{} accepts writes, and its replication is stopped. It is not "
+                                   "known whether it was promoted.",
+                                   paused->node),
+                       evidence_from_all(view));
+    }
+    return everyone_answered ? holds()
+                             : unknown("Not every node answered.", evidence_from_all(view));
+}
+
+Verdict no_failover_candidate(const MetadataView& view, Monotonic now) {
+    std::vector<std::string> reasons;
+    std::vector<std::string> unclear;
+    std::vector<std::string> lost;
+    for (const auto& node : view.nodes) {
+        const auto readiness = readiness_of(view, node, now);
+        if (readiness == Readiness::ready) return holds();
+        if (readiness == Readiness::leads) continue;
+        if (was_no_standby(node, now) && !may_follow_unseen(view, node, now)) {
+            lost.push_back(node.node);
+            continue;
+        }
+        if (readiness == Readiness::unclear) {
+            unclear.push_back(node.node);
+            continue;
+        }
+        const auto obstacles = obstacles_to_promotion(view, node, now);
+        reasons.push_back(fmt::format("{} {}", node.node, enumerate(*obstacles)));
+    }
+    if (!unclear.empty()) {
+        return unknown(
+            fmt::format("It is not known whether {} can be promoted.", enumerate(unclear)),
+            evidence_from_all(view));
+    }
+    if (reasons.empty() && !lost.empty()) {
+        return violated(fmt::format("{} {} not answer, and no other node is a standby.",
+                                    enumerate(lost), lost.size() == 1 ? "does" : "do"),
+                        evidence_from_all(view));
+    }
+    if (reasons.empty()) {
+        std::string text = "No node is a standby, so the metadata store can't fail over.";
+        if (view.nodes.size() == 1) {
+            text +=
+                " If your provider does the failover behind one address, set `severity: info` for "
+                "this alert in `alerting.overrides`.";
+        }
+        return violated(std::move(text), evidence_from_all(view));
+    }
+    return violated(fmt::format("No standby can be promoted now without data loss: {}.",
+                                fmt::join(reasons, "; ")),
+                    evidence_from_all(view));
+}
+
+Verdict endpoint_not_primary(const MetadataView& view, Monotonic now) {
+    const auto& endpoint = host_of_druid(view, now);
+    if (may_be_another_server_for_druid(view, endpoint)) {
+        return unknown(
+            fmt::format("On the agent's host, {} does not lead to a node of the metadata "
+                        "store. Druid may reach another server by this name.",
+                        endpoint.node),
+            evidence_of_servers(view, now));
+    }
+    const auto* state = endpoint.state.current(now);
+    const auto* primary = view.primary(now);
+    const bool is_primary =
+        state && primary && is_same_server(*state, *primary->state.current(now));
+    if (state && !takes_writes(view, *state, now) && !is_primary) {
+        return violated(fmt::format("Druid connects to {}, which is not writable.", endpoint.node),
+                        evidence_of_servers(view, now));
+    }
+    const auto& first = view.endpoint->hosts.front();
+    if (state && &endpoint != &first &&
+        view.endpoint->choice == cluster::HostChoice::writes_only_on_first) {
+        return violated(
+            fmt::format("Druid's driver can't connect to {}. It uses {} instead, where it can only "
+                        "read. Set failOverReadOnly=false in its connectURI.",
+                        first.node, endpoint.node),
+            evidence_of_servers(view, now));
+    }
+    if (state && primary && !is_primary &&
+        !is_one_of_several_primaries(*state, *primary->state.current(now))) {
+        return violated(
+            fmt::format("Druid connects to {}, which is writable but is not the primary {}.",
+                        endpoint.node, primary->node),
+            evidence_of_servers(view, now));
+    }
+    if (state && (primary || view.nodes.empty())) return holds();
+    if (state) {
+        return unknown(
+            "Druid's database address is writable, but it is not known which node is the primary.",
+            evidence_of_servers(view, now));
+    }
+    if (druid_may_keep_its_sessions(view, endpoint, now)) {
+        return unknown(
+            fmt::format("{} accepts no new session of the agent, but Druid may still use "
+                        "those that it has.",
+                        endpoint.node),
+            evidence_of_servers(view, now));
+    }
+    const auto reached = probe_status(endpoint.state, now);
+    if (reached == ProbeStatus::down || reached == ProbeStatus::rejected) {
+        return violated(
+            fmt::format("Druid connects to {}, which accepts no connection.", endpoint.node),
+            evidence_of_servers(view, now));
+    }
+    // If there is no primary, the endpoint cannot lead to one. This must be said although the
+    // endpoint is silent: a proxy that looks for a dead server may not answer for a while (HAProxy
+    // retries for 3 s).
+    if (no_primary(view, now).state == State::violated) {
+        return violated(
+            fmt::format("Druid connects to {}, but there is no primary that it could lead to.",
+                        endpoint.node),
+            evidence_of_servers(view, now));
+    }
+    return unknown(fmt::format("The agent gets no answer from {}, but Druid may.", endpoint.node),
+                   evidence_of_servers(view, now));
+}
+
+Verdict commits_stalled(const MetadataView& view, Monotonic now) {
+    bool a_group_decides = false;
+    bool grouped = false;
+    const DatabaseNode* unseen = nullptr;
+    for (const auto& node : view.nodes) {
+        const auto* state = node.state.current(now);
+        if (!state) continue;
+        grouped |= state->group.has_value();
+        a_group_decides |= state->group && state->group->quorum;
+        if (node.commits_are_stopped()) {
+            const auto so_long = human(node.flow_stopped_for);
+            return violated(
+                fmt::format("Flow control has stopped all commits of the Galera cluster "
+                            "for {}: a member does not apply them.",
+                            so_long),
+                evidence_from(node, "commits stopped for " + so_long));
+        }
+        if (!state->writable || !state->synchronous) continue;
+        if (hides_commits(*state)) unseen = &node;
+        if (auto waiting = commits_wait_at(node, *state)) return std::move(*waiting);
+    }
+    if (grouped && !a_group_decides) {
+        return violated("The group of the metadata store has no quorum, so it can't commit.",
+                        evidence_from_all(view));
+    }
+    if (!view.primary(now))
+        return unknown("It is not known whether commits wait, because no primary answers.");
+    if (unseen) {
+        return unknown(fmt::format("It is not known whether commits wait at {}: {}.", unseen->node,
+                                   unseen->state.current(now)->hidden),
+                       evidence_from(*unseen));
+    }
+    return holds();
+}
+
+Verdict failed_over(const MetadataView& view, Monotonic now) {
+    if (view.failovers.empty() && view.writable.empty())
+        return unknown("No database node has answered yet.").ending_alert();
+    if (view.failovers.empty()) return holds();
+    const auto& last = view.failovers.front();
+    if (now - last.first_proof_of_new.mono > event_lasts) return holds();
+    return violated(fmt::format("{} No primary was seen for {}{}.", change_of_primary(last),
+                                human(last.gap()), lost(last)),
+                    {{last.from, "writable, for the last time", last.last_proof_of_old.wall},
+                     {last.to, "writable, for the first time", last.first_proof_of_new.wall}})
+        .from(last.first_proof_of_new);
+}
+
+}  // namespace druidwatch::invariants::metadata

@@ -1,0 +1,263 @@
+#include "invariants/queries/balancer.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "invariants/evidence_lines.hpp"
+#include "invariants/liveness.hpp"
+#include "invariants/queries/broker.hpp"
+#include "invariants/queries/entry_points.hpp"
+
+namespace druidwatch::invariants::balancer {
+
+using cluster::Balancer;
+using cluster::EvidenceList;
+using cluster::ProbeStatus;
+
+namespace {
+
+constexpr std::ptrdiff_t failures_that_count = 2;
+constexpr milliseconds newest_failure_within = 5s;
+constexpr milliseconds newest_pass_within = 7s;  // three requests in a row may time out
+constexpr milliseconds dead_broker_found_within = 1min;
+
+std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {
+    return fmt::format("{} of the last {} requests through it failed", failed,
+                       balancer.recent_requests.size());
+}
+
+Verdict routes_of(const Balancer& balancer, Monotonic now) {
+    const auto& recent_requests = balancer.recent_requests;
+    if (!balancer.ready.evidence(now)) return unknown("No request was sent through it lately.");
+    if (std::ranges::none_of(recent_requests, &cluster::BalancerRequest::passed)) {
+        return unknown(fmt::format("No request passes through {}.{}", balancer.node,
+                                   last_error(balancer.node, balancer.ready, now)))
+            .ending_alert();
+    }
+    const auto newest =
+        std::ranges::find(recent_requests, false, &cluster::BalancerRequest::passed);
+    if (newest == recent_requests.end()) return holds();
+    const auto failed =
+        std::ranges::count(recent_requests, false, &cluster::BalancerRequest::passed);
+    // Only failures before a request that passed count. If no request passes any more, the balancer
+    // itself is down, and that is another alert.
+    const auto newest_pass =
+        std::ranges::find(recent_requests, true, &cluster::BalancerRequest::passed);
+    const auto failed_between = std::count_if(newest_pass, recent_requests.end(),
+                                              [](const auto& passage) { return !passage.passed; });
+    if (failed_between < failures_that_count ||
+        now - newest->answered.mono >= newest_failure_within ||
+        now - newest_pass->answered.mono >= newest_pass_within) {
+        return holds();
+    }
+    return violated(fmt::format("{} still sends requests to a Broker that does not answer: {}.",
+                                balancer.node, counted(balancer, failed)),
+                    {{balancer.node, counted(balancer, failed), newest->answered.wall}});
+}
+
+/// Whether we know any of the Brokers that answered. Without that, we can't tell them apart.
+bool are_recognised(const std::list<cluster::Broker>& brokers, const Names& recent_backends) {
+    return std::ranges::any_of(
+        brokers, [&](const auto& broker) { return has_answered(broker, recent_backends); });
+}
+
+/// Whether the answers through this balancer do not tell who gave them. Druid's own configuration
+/// files do not set druid.host (200), and a balancer may forward only queries (404).
+bool hides_answerers(const Balancer& balancer, Monotonic now) {
+    const auto* failure = balancer.answered_by.failure(now);
+    return failure && (failure->http_status == 200 || failure->http_status == 404);
+}
+
+/// Whether a Broker serves to which this balancer may lead.
+bool has_a_serving_broker(const cluster::ClusterView& view, const Balancer& balancer,
+                          Monotonic now) {
+    const auto& brokers = view.druid->brokers;
+    const Names recent_backends(balancer.recent_backends.begin(), balancer.recent_backends.end());
+    return std::ranges::any_of(brokers, [&](const cluster::Broker& broker) {
+        return may_be_behind(broker, brokers, recent_backends) &&
+               broker::serves(view, broker, now) == true;
+    });
+}
+
+/// Whether the balancer may still send the agent to a Broker that does not serve, while others get
+/// another Broker. Some balancers keep each client on one Broker (`balance source` of HAProxy,
+/// `sessionAffinity: ClientIP` of Kubernetes). Their checks need some time to find a Broker that
+/// hangs.
+bool may_keep_us_on_a_dead_broker(const cluster::ClusterView& view, const Balancer& balancer,
+                                  Monotonic now) {
+    const auto& recent_backends = balancer.recent_backends;
+    const auto* last = balancer.answered_by.last_answer();
+    if (recent_backends.empty() || !last || now >= last->answered.mono + dead_broker_found_within) {
+        return false;
+    }
+    const bool is_one =
+        std::ranges::count(recent_backends, recent_backends.front()) == std::ssize(recent_backends);
+    return is_one && std::ranges::any_of(view.druid->brokers, [&](const cluster::Broker& broker) {
+               return broker.is_called(recent_backends.front()) &&
+                      broker::serves(view, broker, now) != true;
+           });
+}
+
+/// Judges a balancer through which a ready Broker answers. Queries may fail all the same.
+Verdict passes_queries(const cluster::ClusterView& view, const Balancer& balancer, Monotonic now) {
+    auto entry = entry_point(view, balancer, now);
+    if (entry.status == EntryPoint::Status::untested && balancer.query.failure(now)) {
+        return unknown(fmt::format("It is not known whether queries pass through {}.{}",
+                                   balancer.node, last_error(balancer.node, balancer.query, now)),
+                       std::move(entry.evidence))
+            .ending_alert();
+    }
+    if (entry.status != EntryPoint::Status::fails) return holds();
+    if (broker::is_any_serving(view, now) != true ||
+        broker::may_have_failed_query(view, entry.asked, now)) {
+        return unknown(
+                   fmt::format("A query through {} failed, perhaps at a Broker.", balancer.node),
+                   std::move(entry.evidence))
+            .ending_alert();
+    }
+    return violated(fmt::format("No query passes through {}, but Brokers serve.", balancer.node),
+                    std::move(entry.evidence))
+        .after(hang_hold)
+        .proved_by(balancer.query);
+}
+
+/// Judges a balancer that passes no request, while no Broker behind it serves the agent. If the
+/// Brokers' NoneServing does not tell of that, this rule must: users get no answer.
+Verdict without_serving_broker(const cluster::ClusterView& view, const Balancer& balancer,
+                               Monotonic now) {
+    auto entry = entry_point(view, balancer, now);
+    const bool fails =
+        entry.status == EntryPoint::Status::fails || entry.status == EntryPoint::Status::down;
+    if (!fails || broker::none_serving(view, now).state == State::violated) {
+        return unknown("No Broker is known to serve, so the load balancer can't be checked.",
+                       std::move(entry.evidence));
+    }
+    auto verdict = violated(
+        fmt::format(
+            "No request passes through {}. It is not known whether the Brokers behind it serve.",
+            balancer.node),
+        std::move(entry.evidence));
+    // If the Brokers have just failed, their alert needs this time.
+    const bool may_wait = entry.hangs || !view.druid->brokers.empty();
+    return may_wait ? std::move(verdict).after(hang_hold) : verdict;
+}
+
+/// For how long no answer may come from a ready Broker although the balancer uses it. A balancer
+/// may choose at random, or other clients may get the turns of this Broker. With n Brokers, the
+/// chance that one gives none of 16 n answers is one in ten million.
+milliseconds missed_by_chance(std::size_t brokers) {
+    const auto answers = 16 * static_cast<int>(brokers) - static_cast<int>(Balancer::requests_kept);
+    return std::clamp<milliseconds>(answers * config::Poll{}.answered_by.interval,
+                                    shortest_skewed_hold, longest_skewed_hold);
+}
+
+}  // namespace
+
+bool has_answered(const cluster::Broker& broker, const Names& recent_backends) {
+    return std::ranges::any_of(recent_backends,
+                               [&](const auto& name) { return broker.is_called(name); });
+}
+
+bool may_be_behind(const cluster::Broker& broker, const std::list<cluster::Broker>& brokers,
+                   const Names& recent_backends) {
+    return !are_recognised(brokers, recent_backends) ||
+           std::ranges::any_of(brokers, [&](const cluster::Broker& other) {
+               return other.service_name() == broker.service_name() &&
+                      has_answered(other, recent_backends);
+           });
+}
+
+Verdicts down(const cluster::ClusterView& view, Monotonic now) {
+    if (!view.druid) return {};
+    return judge_each(view.druid->balancers, [&](const Balancer& balancer) {
+        const auto reached = cluster::probe_status(balancer.ready, now);
+        if (reached == ProbeStatus::answers && *balancer.ready.current(now))
+            return passes_queries(view, balancer, now);
+        EvidenceList evidence;
+        add_evidence(evidence, balancer.node, balancer.ready, [](bool ready) {
+            return ready ? "readiness through it: 200" : "readiness through it: 503";
+        });
+        if (const auto* by_peer = balancer.reached_by(now)) {
+            return reached_by_peer(balancer.node, *by_peer, std::move(evidence));
+        }
+        if (reached == ProbeStatus::not_allowed) {
+            return unknown(balancer.node + " does not let the agent ask for readiness.",
+                           std::move(evidence));
+        }
+        if (!has_a_serving_broker(view, balancer, now) || reached == ProbeStatus::unknown) {
+            return without_serving_broker(view, balancer, now);
+        }
+        if (may_keep_us_on_a_dead_broker(view, balancer, now)) {
+            return unknown(fmt::format("{} may only send the agent to {}, which does not serve.",
+                                       balancer.node, balancer.recent_backends.front()),
+                           std::move(evidence));
+        }
+        return violated(
+            fmt::format("No request passes through {}, but Brokers serve.", balancer.node),
+            std::move(evidence));
+    });
+}
+
+Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now) {
+    if (!view.druid) return {};
+    return judge_each(view.druid->balancers,
+                      [&](const Balancer& balancer) { return routes_of(balancer, now); });
+}
+
+Verdicts skewed(const cluster::ClusterView& view, Monotonic now) {
+    if (!view.druid || view.druid->balancers.empty()) return {};
+    Names recent_backends;
+    bool all_answer = true;
+    bool all_answered_often = true;
+    for (const auto& balancer : view.druid->balancers) {
+        if (hides_answerers(balancer, now)) return {};
+        all_answer = all_answer && balancer.answered_by.current(now);
+        all_answered_often =
+            all_answered_often && balancer.recent_backends.size() == Balancer::requests_kept;
+        recent_backends.insert(recent_backends.end(), balancer.recent_backends.begin(),
+                               balancer.recent_backends.end());
+    }
+    const auto& brokers = view.druid->brokers;
+    // Routers are behind the balancer, or the Brokers have names that the agent does not know.
+    if (!recent_backends.empty() && !are_recognised(brokers, recent_backends)) return {};
+    return judge_each(brokers, [&](const cluster::Broker& broker) {
+        const auto serves = broker::serves(view, broker, now);
+        if (has_answered(broker, recent_backends) ||
+            !may_be_behind(broker, brokers, recent_backends) || serves == false) {
+            return holds();
+        }
+        EvidenceList evidence;
+        for (const auto& balancer : view.druid->balancers) {
+            add_evidence(evidence, balancer.node, balancer.answered_by,
+                         [](const auto& by) { return "answered by " + by.broker; });
+        }
+        if (!all_answer || !serves) {
+            return unknown("It is not known which Brokers answer through the load balancer.",
+                           std::move(evidence));
+        }
+        if (!all_answered_often) return holds();  // it may still get its turn
+        return violated(fmt::format("Broker {} is ready, but the last {} answers through the load "
+                                    "balancer came from other Brokers.",
+                                    broker.node, recent_backends.size()),
+                        std::move(evidence))
+            .after(missed_by_chance(brokers.size()));
+    });
+}
+
+Verdict single_point(const cluster::ClusterView& view, Monotonic) {
+    const auto& balancers = view.druid->balancers;
+    if (balancers.size() > 1) return holds();
+    const auto& only = balancers.front();
+    if (!only.addresses) {
+        return unknown(fmt::format("The name in {} was not looked up.", only.url));
+    }
+    if (*only.addresses > 1) return holds();
+    return violated(
+        fmt::format("{} is the only address of the load balancer. If this address can't move to "
+                    "another host, its host is a single point of failure.",
+                    only.node),
+        {});
+}
+
+}  // namespace druidwatch::invariants::balancer

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "invariants/verdict.hpp"
+
+namespace druidwatch::invariants::balancer {
+
+/// The holds of `skewed` with few Brokers, and with many.
+inline constexpr milliseconds shortest_skewed_hold = 5min;
+inline constexpr milliseconds longest_skewed_hold = 1h;
+
+// Each function is the row of the same name in the catalog's balancer tier.
+Verdicts down(const cluster::ClusterView& view, Monotonic now);
+Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now);
+/// The verdicts are about Brokers, not balancers.
+Verdicts skewed(const cluster::ClusterView& view, Monotonic now);
+Verdict single_point(const cluster::ClusterView& view, Monotonic now);
+
+/// host:port of the Brokers that answered through balancers, as they call themselves.
+using Names = std::vector<std::string>;
+
+/// Whether this Broker gave one of the answers.
+bool has_answered(const cluster::Broker& broker, const Names& recent_backends);
+
+/// Whether the balancers may lead to this Broker. They lead to the Brokers of certain values of
+/// druid.service: those of the Brokers that answered. If none of these is known, they may lead to
+/// any Broker.
+bool may_be_behind(const cluster::Broker& broker, const std::list<cluster::Broker>& brokers,
+                   const Names& recent_backends);
+
+}  // namespace druidwatch::invariants::balancer

@@ -1,0 +1,343 @@
+// The rows about all Brokers together. Those about one Broker are in broker_nodes.cpp.
+#include "invariants/queries/broker.hpp"
+
+#include <fmt/format.h>
+
+#include "invariants/evidence_lines.hpp"
+#include "invariants/liveness.hpp"
+#include "invariants/queries/entry_points.hpp"
+#include "invariants/reported_processes.hpp"
+
+namespace druidwatch::invariants::broker {
+namespace {
+
+using cluster::Broker;
+using cluster::ClusterView;
+using cluster::EvidenceList;
+using cluster::ProbeStatus;
+
+bool is_silent_to_queries(const Broker& broker, Monotonic now) {
+    const auto* ready = broker.ready.current(now);
+    return ready && *ready && cluster::probe_status(broker.query, now) == ProbeStatus::no_response;
+}
+
+/// The druid.service of all Brokers in the configuration that Druid ships.
+constexpr std::string_view usual_service = "druid/broker";
+
+/// The Brokers of one druid.service. A Router chooses among Brokers by their service.
+struct Group {
+    std::string service;  ///< empty if its only Broker does not tell it
+    int serving = 0;
+    bool is_down = false;      ///< it is certain that no Broker of it serves
+    bool may_be_busy = false;  ///< a Broker is ready, but silent to queries
+    std::vector<std::string> unclear;
+    std::vector<const Broker*> brokers;
+
+    EvidenceList evidence() const {
+        EvidenceList all;
+        for (const auto* one : brokers) append(all, evidence_of(*one));
+        return all;
+    }
+};
+
+/// Groups the Brokers by service. If any Broker has another service than the usual one, a Broker
+/// that does not tell its service may belong to any group, or be the only one of its service.
+std::vector<Group> groups_of(const ClusterView& view, Monotonic now) {
+    const auto& brokers = view.druid->brokers;
+    const bool may_differ = std::ranges::any_of(brokers, [](const Broker& broker) {
+        return !broker.service_name().empty() && broker.service_name() != usual_service;
+    });
+    std::vector<Group> groups;
+    std::vector<std::string> of_any_group;
+    for (const auto& broker : brokers) {
+        const auto service = may_differ ? broker.service_name() : std::string(usual_service);
+        auto group =
+            service.empty() ? groups.end() : std::ranges::find(groups, service, &Group::service);
+        if (group == groups.end()) {
+            group = groups.insert(group, {.service = service, .is_down = true});
+        }
+        group->brokers.push_back(&broker);
+        const auto serving = serves(view, broker, now);
+        if (serving == true) ++group->serving;
+        group->is_down = group->is_down && serving == false;
+        if (is_silent_to_queries(broker, now)) group->may_be_busy = true;
+        if (!serving || service.empty()) group->unclear.push_back(broker.node);
+        if (serving != false && service.empty()) of_any_group.push_back(broker.node);
+    }
+    for (auto& group : groups) {
+        if (group.service.empty()) continue;
+        std::ranges::copy(of_any_group, std::back_inserter(group.unclear));
+    }
+    return groups;
+}
+
+/// "Broker", or "Broker of druid/broker-hot" if there are several groups.
+std::string display_name(const Group& group, const std::vector<Group>& groups) {
+    return groups.size() == 1 || group.service.empty() ? "Broker" : "Broker of " + group.service;
+}
+
+std::string_view what_users_lose(bool others_serve) {
+    return others_serve ? "the queries for this service fail" : "Druid answers no queries";
+}
+
+/// Applies `rule` to each group and returns the worst verdict.
+template <class Rule>
+Verdict worst_of(const std::vector<Group>& groups, const Rule& rule) {
+    auto worst = holds();
+    for (const auto& group : groups) {
+        auto verdict = rule(group, display_name(group, groups));
+        const bool is_worse = verdict.state == State::violated
+                                  ? worst.state != State::violated
+                                  : verdict.state == State::unknown && worst.state == State::holds;
+        if (is_worse) worst = std::move(verdict);
+    }
+    return worst;
+}
+
+Verdict unclear(const Group& group) {
+    if (group.service.empty()) {
+        return unknown(fmt::format("{} does not tell its druid.service.", group.unclear.front()),
+                       group.evidence());
+    }
+    return unknown(fmt::format("It is not known whether {} can serve.", enumerate(group.unclear)),
+                   group.evidence());
+}
+
+bool does_any_serve(const std::vector<Group>& groups) {
+    return std::ranges::any_of(groups, [](const Group& group) { return group.serving > 0; });
+}
+
+/// If no Broker serves the agent: an entry point that has answered a query since the last of them
+/// failed. Then the agent can't reach the Brokers, or does not know all, but users are served.
+std::optional<EntryPoint> serves_users_only(const ClusterView& view,
+                                            const std::vector<Group>& groups, Monotonic now) {
+    if (does_any_serve(groups)) return {};
+    std::optional<Monotonic> since;
+    for (const auto& broker : view.druid->brokers) {
+        const auto of_readiness = broker.ready.failing_since();
+        since = std::max(since, of_readiness ? of_readiness : broker.query.failing_since());
+    }
+    if (!since && !groups.empty()) return {};
+    return answering_entry_point(view, cluster::Epoch(since), now);
+}
+
+/// Whether a ready Broker answers through a balancer at which the agent can't try a query.
+bool is_any_ready_behind_balancer(const ClusterView& view, Monotonic now) {
+    return std::ranges::any_of(view.druid->balancers, [&](const cluster::Balancer& balancer) {
+        const auto entry = entry_point(view, balancer, now);
+        return entry.status == EntryPoint::Status::untested && !entry.hangs;
+    });
+}
+
+/// What users get, if the agent gets no answer from any Broker itself.
+std::optional<Verdict> outage_at_entry_points(const ClusterView& view, Monotonic now) {
+    std::vector<std::string> failing;
+    EvidenceList evidence;
+    bool hangs = false;
+    for (const auto& entry : entry_points(view, now)) {
+        if (entry.status != EntryPoint::Status::fails) continue;
+        failing.push_back(entry.process->node);
+        append(evidence, entry.evidence);
+        hangs = hangs || entry.hangs;
+    }
+    if (failing.empty() || is_any_ready_behind_balancer(view, now)) return {};
+    auto verdict = violated(
+        fmt::format("Druid answers no queries through {}, and no Broker answers this agent.",
+                    enumerate(failing)),
+        std::move(evidence));
+    return hangs ? std::move(verdict).after(hang_hold) : verdict;
+}
+
+/// The verdict of NoneServing if the agent knows no Broker.
+Verdict none_is_known(const ClusterView& view, Monotonic now) {
+    if (auto names = names_without_address(view, Tier::broker, now); !names.empty()) {
+        auto text = fmt::format("{} has no address. No Broker is ready, or the name is wrong.",
+                                names.front().who);
+        return violated(std::move(text), std::move(names));
+    }
+    if (are_missing(view) && reported_processes(view, now)) {
+        const auto& reported = *last_reported_processes(view);
+        const auto who = view.zookeeper ? "announcements" : "the leading Coordinator";
+        const auto historicals = enumerate(names_of_kind(*reported.answer, "HISTORICAL"));
+        return violated(
+            "Druid runs without a Broker, so it answers no queries.",
+            {said(who, reported, fmt::format("Historicals: {}; no Broker", historicals))});
+    }
+    if (auto outage = outage_at_entry_points(view, now)) return *std::move(outage);
+    EvidenceList evidence;
+    for (const auto& entry : entry_points(view, now)) append(evidence, entry.evidence);
+    return unknown(why_none_is_watched(view, Tier::broker, "Broker", now), std::move(evidence))
+        .ending_alert(is_any_ready_behind_balancer(view, now));
+}
+
+/// Judges a group without a Broker that is known to serve, if some of them are not proved to be
+/// down. `others_serve`: Brokers of another group do, so the entry points say nothing of this one.
+Verdict by_witnesses(const ClusterView& view, const Group& group, const std::string& title,
+                     bool others_serve, Monotonic now) {
+    auto evidence = group.evidence();
+    std::size_t failing = 0;
+    for (const auto* broker : group.brokers) {
+        if (serves(view, *broker, now) == false) continue;
+        if (broker->ready.current(now)) {
+            return unclear(group).ending_alert(probe_status(broker->query, now) ==
+                                               ProbeStatus::not_allowed);
+        }
+        if (broker->reached_by(now)) return unclear(group);
+        if (const auto witness = witness_of_failure(view, *broker, broker->ready, now)) {
+            evidence.push_back(*witness);
+            ++failing;
+        }
+    }
+    if (others_serve ? group.service.empty() : is_any_ready_behind_balancer(view, now))
+        return unclear(group);
+    const auto outage = others_serve ? std::nullopt : outage_at_entry_points(view, now);
+    const bool all_fail = failing == group.unclear.size();
+    if (!all_fail && !outage) return unclear(group);
+    if (outage) append(evidence, outage->evidence);
+    auto text = all_fail ? fmt::format("Every {} hangs, fails or is down: {}.", title,
+                                       what_users_lose(others_serve))
+                         : outage->text;
+    return violated(std::move(text), std::move(evidence)).after(hang_hold);
+}
+
+/// A service to which a Router sends queries, and of which nobody knows a Broker. Only Routers tell
+/// of a service whose Brokers all died before the agent started.
+std::optional<Verdict> service_without_broker(const ClusterView& view, Monotonic now) {
+    for (const auto& router : view.druid->routers) {
+        for (const auto& service : router.services_without_broker(now)) {
+            if (is_fault_of_router(view, router, service, now)) continue;
+            return violated(fmt::format("Router {} has no Broker for {}, so Druid does not answer "
+                                        "the queries for it.",
+                                        router.node, service),
+                            {said(router.node, *router.healthy.newest(), service + ": no Broker")})
+                .after(hang_hold);
+        }
+    }
+    return {};
+}
+
+/// Whether a Router says that it has a Broker for each service to which it sends queries.
+bool does_a_router_have_all_brokers(const ClusterView& view, Monotonic now) {
+    return std::ranges::any_of(view.druid->routers, [&](const auto& router) {
+        return router.healthy.current(now) && router.brokers.current(now) &&
+               router.services_without_broker(now).empty();
+    });
+}
+
+}  // namespace
+
+bool are_missing(const ClusterView& view) {
+    const auto* reported = last_reported_processes(view);
+    return view.druid->brokers.empty() && reported && reported->answer->unreadable.empty() &&
+           !names_of_kind(*reported->answer, "HISTORICAL").empty() &&
+           names_of_kind(*reported->answer, "BROKER").empty();
+}
+
+std::optional<cluster::Evidence> unwatched_brokers(const ClusterView& view, Monotonic now) {
+    const auto& brokers = view.druid->brokers;
+    for (const auto& broker : brokers) {
+        const auto* seen = broker.servers.current(now);
+        if (!seen || seen->brokers.size() <= brokers.size()) continue;
+        return said(broker.node, *broker.servers.newest(),
+                    fmt::format("Druid has the Brokers {}. Write the address of each in `brokers`, "
+                                "or set `discovery`",
+                                enumerate(seen->brokers)));
+    }
+    return {};
+}
+
+bool is_fault_of_router(const ClusterView& view, const cluster::Router& router,
+                        const std::string& service, Monotonic now) {
+    // With a wrong druid.router.defaultBrokerServiceName, it looks for a service that nobody has.
+    if (router.knows_no_broker(now)) return true;
+    const auto has_service = [&](const cluster::Router& other) {
+        const auto* known = other.brokers.current(now);
+        return known && std::ranges::any_of(known->services, [&](const auto& one) {
+                   return one.name == service && !one.brokers.empty();
+               });
+    };
+    return std::ranges::any_of(view.druid->routers, has_service) ||
+           std::ranges::any_of(view.druid->brokers, [&](const Broker& broker) {
+               return broker.service_name() == service && serves(view, broker, now) == true;
+           });
+}
+
+std::optional<bool> is_any_serving(const ClusterView& view, Monotonic now) {
+    const auto is_serving = [&](const Broker& broker) { return serves(view, broker, now) == true; };
+    if (std::ranges::any_of(view.druid->brokers, is_serving)) return true;
+    const auto state = none_serving(view, now).state;
+    return state == State::unknown ? std::nullopt : std::optional(state == State::holds);
+}
+
+std::optional<int> fewest_serving(const ClusterView& view, Monotonic now) {
+    if (none_serving(view, now).state == State::violated) return 0;
+    const auto groups = groups_of(view, now);
+    if (!does_any_serve(groups)) return {};
+    const bool is_known =
+        std::ranges::all_of(groups, [](const Group& group) { return group.unclear.empty(); });
+    if (!is_known) return {};
+    const auto fewest = std::ranges::min(groups | std::views::transform(&Group::serving));
+    if (fewest == 1 && unwatched_brokers(view, now)) return {};
+    return fewest;
+}
+
+Verdict none_serving(const ClusterView& view, Monotonic now) {
+    const auto groups = groups_of(view, now);
+    if (auto entry = serves_users_only(view, groups, now)) {
+        auto text = fmt::format("Queries through {} are answered.", entry->process->node);
+        return service_without_broker(view, now).value_or(
+            holds_by_witness(std::move(text), std::move(entry->evidence)));
+    }
+    if (groups.empty()) return none_is_known(view, now);
+    const bool others_serve = does_any_serve(groups);
+    auto verdict = worst_of(groups, [&](const Group& group, const auto& title) {
+        if (group.serving > 0) return holds();
+        if (group.is_down && group.service.empty() && does_a_router_have_all_brokers(view, now))
+            return holds();
+        const bool are_all_down = std::ranges::all_of(groups, &Group::is_down);
+        if (!group.unclear.empty() && !are_all_down)
+            return by_witnesses(view, group, title, others_serve, now);
+        auto none_serves = violated(fmt::format("No {} is ready and answers SELECT 1: {}.", title,
+                                                what_users_lose(others_serve)),
+                                    group.evidence());
+        return group.may_be_busy ? std::move(none_serves).after(hang_hold) : none_serves;
+    });
+    if (verdict.state == State::violated) return verdict;
+    return service_without_broker(view, now).value_or(std::move(verdict));
+}
+
+Verdict no_redundancy(const ClusterView& view, Monotonic now) {
+    const auto& brokers = view.druid->brokers;
+    const auto replaced = std::ranges::find_if(brokers, [&](const Broker& broker) {
+        return may_be_replaced(view, broker, broker.ready, now);
+    });
+    const auto groups = groups_of(view, now);
+    if (auto entry = serves_users_only(view, groups, now)) {
+        const auto works = fmt::format("Queries through {} are answered", entry->process->node);
+        if (!std::ranges::all_of(groups, &Group::is_down) || replaced != brokers.end()) {
+            return unknown(works + ", but this agent can't check the Brokers.",
+                           std::move(entry->evidence));
+        }
+        for (const auto& group : groups) append(entry->evidence, group.evidence());
+        return violated(works + ", but every watched Broker fails this agent's requests.",
+                        std::move(entry->evidence));
+    }
+    return worst_of(groups, [&](const Group& group, const std::string& title) {
+        if (group.serving > 1) return holds();
+        if (!group.unclear.empty()) return unclear(group);
+        if (replaced != brokers.end())
+            return unknown(fmt::format("A new Broker may have replaced {}.", replaced->node),
+                           group.evidence());
+        if (group.serving == 0)
+            return violated(fmt::format("No {} serves.", title), group.evidence());
+        if (!view.druid->knows_all_masters)
+            return unknown("The agent was not told yet which Brokers there are.", group.evidence());
+        if (auto others = unwatched_brokers(view, now))
+            return unknown("Druid has Brokers that are not watched.", {*std::move(others)});
+        return violated(
+            fmt::format("Only one {} serves. If it fails, Druid answers no queries.", title),
+            group.evidence());
+    });
+}
+
+}  // namespace druidwatch::invariants::broker

@@ -1,0 +1,227 @@
+// The rows about one Broker. Those about all Brokers together are in broker.cpp.
+#include <fmt/format.h>
+
+#include "invariants/evidence_lines.hpp"
+#include "invariants/liveness.hpp"
+#include "invariants/queries/broker.hpp"
+#include "invariants/queries/entry_points.hpp"
+#include "invariants/reported_processes.hpp"
+
+namespace druidwatch::invariants::broker {
+namespace {
+
+using cluster::Broker;
+using cluster::ClusterView;
+using cluster::EvidenceList;
+using cluster::ProbeStatus;
+
+/// "Broker b1:8082 does not see h1:8083 and sees h2:8083 too, unlike the Coordinator."
+std::string differences(const std::string& broker, const cluster::ServersSeen& seen,
+                        const cluster::ServersSeen& known) {
+    std::vector<std::string> missing;
+    std::vector<std::string> extra;
+    std::ranges::set_difference(known.historicals, seen.historicals, std::back_inserter(missing));
+    std::ranges::set_difference(seen.historicals, known.historicals, std::back_inserter(extra));
+    std::vector<std::string> parts;
+    if (!missing.empty()) parts.push_back("does not see " + enumerate(missing));
+    if (!extra.empty()) parts.push_back("sees " + enumerate(extra) + " too");
+    return fmt::format("Broker {} {}, unlike the Coordinator.", broker, fmt::join(parts, " and "));
+}
+
+/// The Historicals of which the Broker knows no segment, although the Coordinator says that they
+/// hold some.
+std::vector<std::string> without_segments(const cluster::ServersSeen& seen,
+                                          const cluster::ServersSeen& known) {
+    std::vector<std::string> servers;
+    std::ranges::set_difference(seen.empty, known.empty, std::back_inserter(servers));
+    return servers;
+}
+
+/// Judges a Broker that knows no segment of some Historicals, unlike the Coordinator.
+Verdict lacks_segments(const Broker& broker, const std::vector<std::string>& historicals,
+                       Monotonic now) {
+    const auto* settings = broker.settings.current(now);
+    if (!settings) {
+        return unknown(
+            fmt::format("{} does not tell its properties. It may ignore the segments of "
+                        "{} on purpose.",
+                        broker.node, enumerate(historicals)));
+    }
+    if (!settings->watches_all) return holds();
+    // The Coordinator is the first to know when a Historical loads its first segments. So the
+    // Broker gets time.
+    return violated(fmt::format("Broker {} does not know the segments of {}, so its answers lack "
+                                "their data.",
+                                broker.node, enumerate(historicals)),
+                    {said(broker.node, *broker.servers.newest(),
+                          "no segments of " + enumerate(historicals))})
+        .after(lacks_segments_hold);
+}
+
+/// Whether the Broker fails the query although it can be reached: it answers with an error or not
+/// at all.
+bool fails_query(const Broker& broker, Monotonic now) {
+    const auto reached = cluster::probe_status(broker.query, now);
+    return reached == ProbeStatus::rejected || reached == ProbeStatus::no_response;
+}
+
+/// Judges the Brokers that have SQL. The others can't answer the questions of the rule.
+template <class Judge>
+Verdicts judge_those_with_sql(const ClusterView& view, Judge judge) {
+    Verdicts all;
+    for (const auto& broker : view.druid->brokers) {
+        if (!is_sql_off(broker)) all.push_back(judge(broker).of(broker.node));
+    }
+    return all;
+}
+
+/// Whether the last two answers agree about this server.
+bool is_steady(const cluster::ObservationHistory<cluster::ServersSeen>& track,
+               const std::string& server, bool listed) {
+    return std::ranges::all_of(track.observations(), [&](const auto& seen) {
+        return seen.answer &&
+               std::ranges::binary_search(seen.answer->historicals, server) == listed;
+    });
+}
+
+/// Whether Broker and Coordinator differ about the same server in their last two answers. They are
+/// asked at different times. So while Historicals restart one after the other, each lacks another
+/// one.
+bool differ_steadily(const cluster::Broker& broker, const cluster::Master& leader) {
+    const auto& known = leader.servers.newest()->answer->historicals;
+    std::vector<std::string> differing;
+    std::ranges::set_symmetric_difference(known, broker.servers.newest()->answer->historicals,
+                                          std::back_inserter(differing));
+    return std::ranges::any_of(differing, [&](const auto& server) {
+        const bool listed = std::ranges::binary_search(known, server);
+        return is_steady(leader.servers, server, listed) &&
+               is_steady(broker.servers, server, !listed);
+    });
+}
+
+}  // namespace
+
+EvidenceList evidence_of(const Broker& broker) {
+    EvidenceList list;
+    add_evidence(list, broker.node, broker.ready,
+                 [](bool ready) { return ready ? "readiness: 200" : "readiness: 503"; });
+    add_query(list, broker.node, broker.query);
+    return list;
+}
+
+std::optional<bool> serves(const ClusterView& view, const Broker& broker, Monotonic now) {
+    const auto* ready = broker.ready.current(now);
+    if (!ready) {
+        const auto liveness = liveness_of(view, broker, now);
+        return liveness == Liveness::down ? std::optional(false) : std::nullopt;
+    }
+    if (!*ready) return false;
+    if (broker.query.current(now)) return true;
+    // A Broker that runs as many queries as it may (druid.query.scheduler.numThreads) denies
+    // further ones with 429. So it answers queries.
+    const auto* failure = broker.query.failure(now);
+    if (failure && failure->reason == Reason::exhausted) return true;
+    // If the last query could not connect (`ProbeStatus::down`), it was sent before the Broker came
+    // back. So it does not tell whether queries work now.
+    if (!fails_query(broker, now)) return {};
+    // A Broker that is silent to both questions, or was until a moment ago, may have been cut off
+    // from the agent.
+    const bool was_cut_off = !broker.ready.was_in_sight_during(*broker.query.newest());
+    const bool is_silent = cluster::probe_status(broker.query, now) == ProbeStatus::no_response;
+    return is_silent && was_cut_off ? std::nullopt : std::optional(false);
+}
+
+bool is_sql_off(const Broker& broker) {
+    const auto* seen = broker.query.last_answer();
+    return seen && *seen->answer != cluster::QueryResult::answered;
+}
+
+const Broker* may_have_failed_query(const ClusterView& view, Monotonic asked, Monotonic now) {
+    // A Router sends queries to a dead Broker until the Broker's session has ended.
+    const auto in_rotation_for = failover_budget(view);
+    for (const auto& broker : view.druid->brokers) {
+        if (broker.unannounced_since && *broker.unannounced_since + in_rotation_for < asked)
+            continue;
+        const auto in_sight =
+            broker.ready.timeline().since_silence() & broker.query.timeline().since_silence();
+        const bool has_just_died = broker.ready.failing_since() > asked - in_rotation_for;
+        if (!in_sight.contains(asked) || has_just_died || fails_query(broker, now)) return &broker;
+    }
+    return nullptr;
+}
+
+Verdicts node_down(const ClusterView& view, Monotonic now) {
+    return judge_each(view.druid->brokers, [&](const Broker& broker) {
+        const auto liveness = liveness_of(view, broker, now);
+        if (liveness == Liveness::up || (liveness == Liveness::down && was_removed(view, broker)))
+            return holds();
+        return process_down(liveness, cluster::probe_status(broker.ready, now), "Broker",
+                            broker.node, broker.reached_by(now), evidence_of(broker));
+    });
+}
+
+Verdicts query_fails(const ClusterView& view, Monotonic now) {
+    return judge_those_with_sql(view, [&](const Broker& broker) {
+        const auto* ready = broker.ready.current(now);
+        if (!ready || !broker.query.evidence(now)) {
+            return unknown(
+                fmt::format("{} has not yet said whether it is ready and answers SELECT 1.",
+                            broker.node),
+                evidence_of(broker));
+        }
+        if (*ready && cluster::probe_status(broker.query, now) == ProbeStatus::not_allowed) {
+            return unknown(
+                "The agent may not send queries." + last_error(broker.node, broker.query, now),
+                evidence_of(broker));
+        }
+        if (!*ready || !fails_query(broker, now)) return holds();
+        return violated(
+                   fmt::format("Broker {} says that it is ready, but fails SELECT 1.", broker.node),
+                   evidence_of(broker))
+            .proved_by(broker.query);
+    });
+}
+
+Verdicts not_ready(const ClusterView& view, Monotonic now) {
+    return judge_each(view.druid->brokers, [&](const Broker& broker) {
+        const auto* ready = broker.ready.current(now);
+        if (!ready) {
+            return unknown(fmt::format("{} did not say whether it is ready.", broker.node),
+                           evidence_of(broker));
+        }
+        if (*ready) return holds();
+        return violated(fmt::format("Broker {} runs but is not ready.", broker.node),
+                        evidence_of(broker));
+    });
+}
+
+Verdicts view_diverges(const ClusterView& view, Monotonic now) {
+    const auto leaders = view.druid->claimants(cluster::Role::coordinator, now);
+    const auto* leader = leaders.size() == 1 ? leaders.front() : nullptr;
+    const auto* known = leader ? leader->servers.current(now) : nullptr;
+    return judge_those_with_sql(view, [&](const Broker& broker) {
+        const auto* seen = broker.servers.current(now);
+        if (!known || !seen) {
+            return unknown(
+                "The leading Coordinator or the Broker did not say which servers it sees." +
+                (leader ? last_error(leader->node, leader->servers, now) : "") +
+                last_error(broker.node, broker.servers, now));
+        }
+        if (known->historicals == seen->historicals) {
+            const auto unseen = without_segments(*seen, *known);
+            return unseen.empty() ? holds() : lacks_segments(broker, unseen, now);
+        }
+        if (!differ_steadily(broker, *leader)) {
+            return unknown(
+                "The next answers will show whether the Broker and the leading Coordinator see "
+                "different servers.");
+        }
+        return violated(
+            differences(broker.node, *seen, *known),
+            {said(broker.node, *broker.servers.newest(), "sees " + enumerate(seen->historicals)),
+             said(leader->node, *leader->servers.newest(),
+                  "sees " + enumerate(known->historicals))});
+    });
+}
+
+}  // namespace druidwatch::invariants::broker

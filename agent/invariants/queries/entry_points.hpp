@@ -1,0 +1,46 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cluster/cluster_view.hpp"
+
+namespace druidwatch::invariants {
+
+/// Says what users get at a load balancer or a Router, by the agent's own requests through it. It
+/// blames nobody: the rules of Brokers, balancers and Routers decide whose fault a failure is.
+struct EntryPoint {
+    enum class Status {
+        answers,   ///< a Broker has answered a query through it
+        untested,  ///< it runs, but no query has shown more: no SQL, no permission, or not asked
+                   ///< yet
+        fails,     ///< it runs, but queries through it fail or hang
+        down,      ///< it refuses connections, or hangs itself
+        unknown,
+    };
+
+    const cluster::Process* process;
+    Status status = Status::unknown;
+    Monotonic asked{};   ///< when the request was sent that shows the status
+    bool hangs = false;  ///< that request got no answer
+    cluster::EvidenceList evidence{};
+};
+
+EntryPoint entry_point(const cluster::ClusterView& view, const cluster::Balancer& balancer,
+                       Monotonic now);
+EntryPoint entry_point(const cluster::ClusterView& view, const cluster::Router& router,
+                       Monotonic now);
+
+/// All load balancers, then all Routers.
+std::vector<EntryPoint> entry_points(const cluster::ClusterView& view, Monotonic now);
+
+/// The first one that has answered a query of this epoch.
+std::optional<EntryPoint> answering_entry_point(const cluster::ClusterView& view,
+                                                cluster::Epoch epoch, Monotonic now);
+
+/// Adds the newest answer to SELECT 1 as evidence.
+void add_query(cluster::EvidenceList& list, const std::string& who,
+               const cluster::ObservationHistory<cluster::QueryResult>& query);
+
+}  // namespace druidwatch::invariants

@@ -1,0 +1,274 @@
+#include "invariants/zookeeper/zookeeper.hpp"
+
+#include "invariants/zookeeper/ensemble.hpp"
+#include "invariants/zookeeper/new_sessions.hpp"
+#include "invariants/zookeeper/zookeeper_evidence.hpp"
+
+// The rows about the ensemble as a whole. Those about one member are in zookeeper_members.cpp.
+
+namespace druidwatch::invariants::zookeeper {
+namespace {
+
+using cluster::EvidenceList;
+using cluster::ServerMode;
+
+EvidenceList all_sessions(const Ensemble& ensemble) {
+    EvidenceList list;
+    for (const auto& member : ensemble.members) {
+        if (member.ours) add_session(list, *member.asked);
+    }
+    return list;
+}
+
+/// The voters that gave this answer to requests for a new session.
+std::vector<std::string> names_of(const Ensemble& ensemble, QuorumEvidence wanted, Monotonic now) {
+    std::vector<std::string> names;
+    for (const auto& member : ensemble.members) {
+        if (member.voter && quorum_evidence_of(*member.asked, now) == wanted) {
+            names.push_back(member.asked->node);
+        }
+    }
+    return names;
+}
+
+/// Whether a quorum is possible without the voters that are proved to be in none. These are down,
+/// or they answer but grant no session. A voter that is only silent may be in a quorum.
+bool others_may_have_quorum(const Ensemble& ensemble, Monotonic now) {
+    auto others = ensemble.quorum.voters();
+    for (const auto& member : ensemble.members) {
+        const auto said = quorum_evidence_of(*member.asked, now);
+        const bool is_in_none = said == QuorumEvidence::absent ||
+                                (said == QuorumEvidence::denies_quorum && member.answers_at_all);
+        if (member.voter && is_in_none) others.erase(member.id);
+    }
+    return ensemble.quorum.has_quorum(others);
+}
+
+/// Whether the member says that it leads or follows. If the disks of a majority stall, members go
+/// on saying so while writes wait.
+bool says_that_it_works(const Ensemble::Member& member, Monotonic now) {
+    const auto* state = member.asked->state.current(now);
+    return member.ours && state &&
+           (state->mode == ServerMode::leader || state->mode == ServerMode::follower);
+}
+
+struct Leader {
+    const Ensemble::Member* member;
+    bool credible;  ///< a quorum follows it
+};
+
+/// Whether a quorum follows this leader, by its own count of voters. If it does not count them, or
+/// if votes have weights, a new session that it granted is the proof.
+bool is_followed_by_a_quorum(const Ensemble& ensemble, const cluster::ZooKeeperMember& leader,
+                             Monotonic now) {
+    const auto synced = synced_voters(leader, now);
+    if (synced && !ensemble.quorum.weighted() && !ensemble.quorum.asks_oracle()) {
+        return *synced >= ensemble.quorum.majority();
+    }
+    const auto* session = leader.new_session.current(now);
+    return session && !session->read_only;
+}
+
+std::vector<Leader> leaders_of(const Ensemble& ensemble, Monotonic now) {
+    std::vector<Leader> leaders;
+    for (const auto& member : ensemble.members) {
+        const auto* state = member.asked->state.current(now);
+        if (!state || state->mode != ServerMode::leader) continue;
+        leaders.push_back({&member, is_followed_by_a_quorum(ensemble, *member.asked, now)});
+    }
+    return leaders;
+}
+
+/// Whether a member that does not serve may be one of the followers that the leader counts.
+bool may_follow(const Ensemble::Member& member, Monotonic now) {
+    const auto* state = member.asked->state.current(now);
+    const bool denies_it = state && knows_no_quorum(*state);
+    return member.liveness == Liveness::unclear || (member.liveness == Liveness::up && !denies_it);
+}
+
+/// Whether a member that does not serve may vote all the same, if no leader counts its followers. A
+/// leader with leaderServes=no says that it does not serve.
+bool may_lead(const Ensemble& ensemble, const Ensemble::Member& member, Monotonic now) {
+    return member.liveness == Liveness::unclear ||
+           (member.liveness == Liveness::up && leaders_of(ensemble, now).empty());
+}
+
+/// The voters that do not serve.
+struct AbsentVoters {
+    std::vector<std::string> missing;  ///< these do not vote
+    std::vector<std::string> unclear;  ///< these may vote
+    ServerIds may_vote;                ///< all voters that vote or may vote
+    EvidenceList evidence;
+};
+
+AbsentVoters absent_voters(const Ensemble& ensemble, Monotonic now) {
+    AbsentVoters absent{.may_vote = ensemble.alive()};
+    const bool leader_counts = ensemble.synced_voters > 0;
+    const bool leader_counts_more =
+        ensemble.synced_voters > static_cast<int>(absent.may_vote.size());
+    for (const auto& member : ensemble.members) {
+        if (!member.voter || member.serves) continue;
+        add_member(absent.evidence, *member.asked);
+        const bool is_unclear = leader_counts ? leader_counts_more && may_follow(member, now)
+                                              : may_lead(ensemble, member, now);
+        (is_unclear ? absent.unclear : absent.missing).push_back(member.asked->node);
+        if (is_unclear) absent.may_vote.insert(member.id);
+    }
+    if (!leader_counts) {
+        absent.may_vote.insert(ensemble.not_configured.begin(), ensemble.not_configured.end());
+    }
+    return absent;
+}
+
+EvidenceList evidence_of(const std::vector<const Ensemble::Member*>& members) {
+    EvidenceList list;
+    for (const auto* member : members) {
+        add_state(list, *member->asked);
+        add_session(list, *member->asked);
+        add_membership(list, *member->asked);
+    }
+    return list;
+}
+
+}  // namespace
+
+Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
+    const auto& view = *ensemble.view;
+    if (ensemble.proven) return holds();
+    const bool others_may_work = others_may_have_quorum(ensemble, now);
+    const auto untried = names_of(ensemble, QuorumEvidence::none, now);
+    if (others_may_work && !untried.empty()) {
+        return unknown(fmt::format("No new session was tried lately on {}.", enumerate(untried)));
+    }
+    const auto open = names_of(ensemble, QuorumEvidence::undecided, now);
+    if (others_may_work && !open.empty()) {
+        return unknown(
+            fmt::format(
+                "No session was opened on {}, but this does not yet prove that there is no quorum.",
+                enumerate(open)),
+            all_sessions(ensemble));
+    }
+    const ServerIds unwatched(ensemble.not_configured.begin(), ensemble.not_configured.end());
+    if (ensemble.quorum.has_quorum(unwatched)) {
+        return unknown(fmt::format("{} of the {} voters are not configured here. They may have a "
+                                   "quorum.",
+                                   unwatched.size(), ensemble.quorum.voters().size()),
+                       all_sessions(ensemble));
+    }
+    const auto answering = std::ranges::count_if(
+        ensemble.members, [](const auto& m) { return m.voter && m.answers_at_all; });
+    if (answering > 0) {
+        const bool may_stall = std::ranges::any_of(
+            ensemble.members, [&](const auto& one) { return says_that_it_works(one, now); });
+        auto text =
+            may_stall
+                ? fmt::format(
+                      "ZooKeeper has written nothing for {}: no member grants a new "
+                      "session, but one still says that it leads or follows.",
+                      human(now - ensemble.last_sign.mono))
+                : "No member grants a new session: there is no quorum, or its new leader is not "
+                  "ready yet.";
+        return violated(std::move(text), all_sessions(ensemble))
+            .after(std::max(quorum_lost_hold, 3 * view.tick_time() / 2))
+            .from(ensemble.last_sign);
+    }
+    if (all_sessions(ensemble).empty()) return unknown("No member belongs to the ensemble.");
+    return violated(fmt::format(
+                        "None of the {} voters answers. Seen from here, ZooKeeper has no quorum.",
+                        ensemble.quorum.voters().size()),
+                    all_sessions(ensemble))
+        .after(std::max(no_answer_hold, view.gives_up_after()))
+        .from(ensemble.last_sign);
+}
+
+Verdict quorum_at_risk(const Ensemble& ensemble, Monotonic now) {
+    const auto& view = *ensemble.view;
+    if (!ensemble.proven) return unknown("It is not known whether ZooKeeper has a quorum.");
+    if (ensemble.quorum.headroom(ensemble.alive()) > 0) return holds();
+    const auto [missing, unclear, may_vote, evidence] = absent_voters(ensemble, now);
+    if (ensemble.quorum.headroom(may_vote) > 0) {
+        if (!unclear.empty()) {
+            return unknown(
+                fmt::format("It is not known whether {} can still vote.", enumerate(unclear)),
+                evidence);
+        }
+        // `target_unknown` tells of voters that are not configured here.
+        if (missing.empty()) return holds();
+        return unknown(
+            fmt::format(
+                "{} voters are not configured here, and no leader says whether they follow it.",
+                ensemble.not_configured.size()),
+            evidence);
+    }
+    const auto voters = ensemble.quorum.voters().size();
+    // The leader may count some of the missing voters, and does not say which.
+    const bool is_known_who = !missing.empty() && missing.size() + may_vote.size() <= voters;
+    auto text =
+        is_known_who
+            ? fmt::format("Without {}, ZooKeeper can lose its quorum if one more voter fails.",
+                          enumerate(missing))
+            : fmt::format("If one more voter fails, ZooKeeper can lose its quorum: {} of {} vote.",
+                          may_vote.size(), voters);
+    return violated(std::move(text), missing.empty() ? all_sessions(ensemble) : evidence)
+        .after(std::max(quorum_at_risk_hold, view.gives_up_after()));
+}
+
+Verdict multiple_leaders(const Ensemble& ensemble, Monotonic now) {
+    const auto& view = *ensemble.view;
+    const auto leaders = leaders_of(ensemble, now);
+    for (std::size_t i = 0; i < leaders.size(); ++i) {
+        for (std::size_t j = i + 1; j < leaders.size(); ++j) {
+            const auto& [a, a_is_credible] = leaders[i];
+            const auto& [b, b_is_credible] = leaders[j];
+            const auto both = fmt::format("{} and {}", a->asked->node, b->asked->node);
+            if (!cluster::same_ensemble(*a->asked, *b->asked, now)) {
+                return violated(fmt::format("{} lead two different ensembles: the configured "
+                                            "members do not all have the same data.",
+                                            both),
+                                evidence_of({a, b}));
+            }
+            if (!a_is_credible || !b_is_credible) continue;
+            return violated(fmt::format("{} both lead, and a quorum follows each of them.", both),
+                            evidence_of({a, b}))
+                .after(view.gives_up_after());
+        }
+    }
+    std::vector<std::string> unreported;
+    for (const auto& member : ensemble.members) {
+        if (member.asked->state.current(now) || member.liveness == Liveness::down) continue;
+        if (member.may_follow) continue;
+        unreported.push_back(member.asked->node);
+    }
+    if (unreported.empty()) return holds();
+    return unknown(
+        fmt::format("It is not known who leads: no answer from {}.", enumerate(unreported)));
+}
+
+Verdict ensemble_size_unsafe(const Ensemble& ensemble) {
+    const auto voters = ensemble.quorum.voters_with_weight().size();
+    const bool tie_is_possible = voters % 2 == 0 && !ensemble.quorum.weighted();
+    if (ensemble.quorum.asks_oracle() || (voters >= 3 && !tie_is_possible)) {
+        // Until a member answers, the number comes from the file alone.
+        const bool has_any_answered = std::ranges::any_of(ensemble.members, [](const auto& member) {
+            return member.asked->state.last_answer() || member.asked->new_session.last_answer() ||
+                   member.asked->membership.last_answer();
+        });
+        return has_any_answered ? holds() : unknown("No ZooKeeper member has answered yet.");
+    }
+    EvidenceList evidence;
+    for (const auto& member : ensemble.members) {
+        if (member.ours) add_membership(evidence, *member.asked);
+    }
+    if (voters < 3) {
+        return violated(
+            fmt::format("ZooKeeper has only {} voter{}: if one fails, there is no quorum.", voters,
+                        voters == 1 ? "" : "s"),
+            evidence);
+    }
+    return violated(fmt::format("{} voters tolerate no more failures than {} voters, but there is "
+                                "one more that can fail.",
+                                voters, voters - 1),
+                    evidence);
+}
+
+}  // namespace druidwatch::invariants::zookeeper

@@ -1,0 +1,29 @@
+#pragma once
+
+#include "invariants/verdict.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
+
+namespace druidwatch::invariants::zookeeper {
+
+// How long each violation must last before its alert fires. If an ensemble has a longer tickTime or
+// syncLimit than ZooKeeper's default, its verdicts carry a longer hold.
+inline constexpr milliseconds quorum_lost_hold{3s};
+inline constexpr milliseconds no_answer_hold{15s};  ///< of quorum_lost, if no member answers
+inline constexpr milliseconds quorum_at_risk_hold{15s};
+inline constexpr milliseconds member_not_serving_hold{15s};
+inline constexpr milliseconds learners_out_of_sync_hold{30s};
+
+Verdict quorum_lost(const Ensemble& ensemble, Monotonic now);
+Verdict quorum_at_risk(const Ensemble& ensemble, Monotonic now);
+Verdict multiple_leaders(const Ensemble& ensemble, Monotonic now);
+Verdict ensemble_size_unsafe(const Ensemble& ensemble);
+
+Verdicts member_down(const Ensemble& ensemble, Monotonic now);
+Verdicts member_not_serving(const Ensemble& ensemble, Monotonic now);
+Verdicts member_foreign(const Ensemble& ensemble, Monotonic now);
+Verdicts member_removed(const Ensemble& ensemble);
+Verdicts learners_out_of_sync(const Ensemble& ensemble, Monotonic now);
+Verdicts requests_backlogged(const Ensemble& ensemble, Monotonic now);
+Verdicts session_unusable(const Ensemble& ensemble, Monotonic now);
+
+}  // namespace druidwatch::invariants::zookeeper

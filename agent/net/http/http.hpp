@@ -1,0 +1,96 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "base/time.hpp"
+#include "net/idle_close_detector.hpp"
+#include "net/loop/task.hpp"
+#include "net/tls/tls_files.hpp"
+
+namespace druidwatch::net {
+
+class Loop;
+
+/// Login, TLS files and proxy for a request. Without a username, no user and password are sent.
+struct HttpCredentials {
+    std::string username;
+    std::string password;
+    TlsFiles tls;
+    std::string authorization{};  ///< value of that header, such as "Bearer ..."; empty: not sent
+    std::string proxy{};          ///< http://host:port; empty: no proxy
+};
+
+struct HttpRequest {
+    std::string method{"GET"};
+    std::string url;
+    std::string body;
+    std::string content_type;
+    std::vector<std::string> headers;  ///< "Name: value"
+    milliseconds deadline{2s};         ///< for look-up, connection, TLS and body together
+    std::size_t max_body{64 * 1024};   ///< bytes
+    bool new_connection{false};        ///< uses a new connection and closes it afterwards
+    std::shared_ptr<const HttpCredentials> credentials;
+};
+
+struct HttpResponse {
+    int status = 0;
+    std::string body;
+    std::string location;  ///< where a redirect leads; it is never followed
+    std::string content_type;
+    std::optional<WallTime> date;  ///< the time by the server's clock, in whole seconds
+    Instant asked;                 ///< just before the request that got the answer was sent
+    Instant answered;
+    bool reused_connection = false;
+};
+
+struct HttpLimits {
+    std::size_t in_flight = 256;  ///< further requests wait for their turn, until their deadline
+    /// A client with a lender has connections of its own to this many servers.
+    std::size_t own_servers = 1000;
+};
+
+/// Sends HTTP/1.1 requests to many servers, and keeps connections to each of them open. Every HTTP
+/// status is an answer. The failures are refused, unreachable (no route, no such name, or no turn
+/// for the request before its deadline), timed_out, reset, closed, tls, protocol (the answer is not
+/// HTTP) and too_large.
+///
+/// If a request fails because the server had closed the kept connection, the client sends it again
+/// on a new connection. If the server also closes the new connection, its process may be ending.
+/// Then the client tries again until the server answers or refuses the connection, for 155 ms at
+/// most. It does the same if the server has closed an idle connection since its last answer.
+class HttpClient {
+  public:
+    /// For servers beyond `limits.own_servers`, the client uses the connections of `shared_pool`.
+    /// So two clients that ask the same thousands of servers need only one file descriptor for
+    /// each.
+    explicit HttpClient(Loop& loop, HttpLimits limits = {}, HttpClient* shared_pool = nullptr);
+    ~HttpClient();
+    HttpClient(const HttpClient&) = delete;
+    HttpClient& operator=(const HttpClient&) = delete;
+
+    Task<Result<HttpResponse>> send(HttpRequest request);
+
+    /// Calls `on_lost` when the server closes a kept, idle connection to `origin`
+    /// (http://host:port). Also calls it if a kept connection ends during a request, and the
+    /// server refuses a new one.
+    void watch_connection(std::string origin, std::function<void(Loss)> on_lost);
+    /// Ends the watch and closes the kept connections to `origin`.
+    void forget(const std::string& origin);
+
+  private:
+    class Impl;
+    std::shared_ptr<Impl> impl_;  // shared with the requests in progress
+};
+
+/// Returns scheme://host:port of a URL. Without a port in the URL it is 80 for http, 443 for https.
+/// Returns an empty text if the URL is not http or https.
+std::string origin_of_url(std::string_view url);
+
+}  // namespace druidwatch::net

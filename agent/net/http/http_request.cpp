@@ -1,0 +1,81 @@
+#include "net/http/http_request.hpp"
+
+#include <boost/url/parse.hpp>
+#include <fmt/format.h>
+#include <openssl/evp.h>
+
+#include "base/url.hpp"
+
+namespace druidwatch::net {
+namespace {
+
+std::string to_base64(const std::string& text) {
+    std::string encoded((text.size() + 2) / 3 * 4 + 1, '\0');  // OpenSSL ends it with a zero
+    const int length = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
+                                       reinterpret_cast<const unsigned char*>(text.data()),
+                                       static_cast<int>(text.size()));
+    encoded.resize(static_cast<std::size_t>(length));
+    return encoded;
+}
+
+/// Returns "user:password": of the credentials, or else of the URL. Empty if there is no user.
+std::string login_of(const HttpRequest& request) {
+    const auto& credentials = request.credentials;
+    if (credentials && !credentials->username.empty()) {
+        return credentials->username + ":" + credentials->password;
+    }
+    if (!request.url.contains('@')) return {};
+    const auto url = boost::urls::parse_uri({request.url.data(), request.url.size()});
+    if (!url || !url->has_userinfo()) return {};
+    return url->user() + ":" + url->password();
+}
+
+/// Returns the host for the header `Host`, which has no port if that is the usual one.
+std::string host_header(const HttpRequest& request, const Endpoint& host) {
+    const auto whole = to_string(host);
+    const bool is_usual = host.port == (request.url.starts_with("https:") ? 443 : 80);
+    return is_usual ? whole.substr(0, whole.rfind(':')) : whole;
+}
+
+}  // namespace
+
+std::string write_request(const HttpRequest& request, const Endpoint& host, bool for_proxy) {
+    const auto written = path_of_url(request.url);
+    auto path = std::string(written.substr(0, written.find('#')));
+    if (!path.starts_with('/')) path.insert(path.begin(), '/');
+    const auto named = host_header(request, host);
+    auto text =
+        fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\nUser-Agent: druidwatch\r\nAccept: */*\r\n",
+                    request.method, for_proxy ? "http://" + named : "", path, named);
+    const auto add = [&](std::string_view name, std::string_view value) {
+        text.append(name).append(": ").append(value).append("\r\n");
+    };
+    if (const auto login = login_of(request); !login.empty()) {
+        add("Authorization", "Basic " + to_base64(login));
+    } else if (request.credentials && !request.credentials->authorization.empty()) {
+        add("Authorization", request.credentials->authorization);
+    }
+    for (const auto& header : request.headers) text.append(header).append("\r\n");
+    if (!request.content_type.empty()) add("Content-Type", request.content_type);
+    if (!request.body.empty() || request.method == "POST") {
+        add("Content-Length", std::to_string(request.body.size()));
+    }
+    return text.append("\r\n").append(request.body);
+}
+
+std::string write_connect_request(const Endpoint& host) {
+    const auto named = to_string(host);
+    return fmt::format("CONNECT {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: druidwatch\r\n\r\n", named,
+                       named);
+}
+
+std::string redirect_of(std::string_view url, std::string location) {
+    if (location.empty() || location.contains("://")) return location;
+    if (location.starts_with("//")) return std::string(url.substr(0, url.find(':') + 1)) + location;
+    if (location.starts_with('/')) return std::string(without_path(url)) + location;
+    const auto path = path_of_url(url.substr(0, url.find_first_of("?#")));
+    const auto folder = path.substr(0, path.rfind('/') + 1);
+    return fmt::format("{}{}{}", without_path(url), folder.empty() ? "/" : folder, location);
+}
+
+}  // namespace druidwatch::net

@@ -1,0 +1,113 @@
+#pragma once
+
+#include <exception>
+#include <functional>
+#include <list>
+#include <memory>
+
+#include <boost/asio/io_context.hpp>
+
+#include "base/result.hpp"
+#include "base/time.hpp"
+#include "net/loop/background.hpp"
+#include "net/loop/task.hpp"
+#include "net/loop/timer_wheel.hpp"
+#include "net/resolver.hpp"
+#include "net/tls/tls_contexts.hpp"
+#include "os/log.hpp"
+
+namespace druidwatch::net {
+
+/// Holds a running coroutine. When the handle is cancelled or destroyed, the coroutine ends at the
+/// `co_await` where it waits. That is how a reload stops the probes of a target. A handle that is
+/// default-constructed or moved from holds nothing.
+class TaskHandle {
+  public:
+    TaskHandle() = default;
+    TaskHandle(TaskHandle&& other) noexcept = default;
+    TaskHandle& operator=(TaskHandle&& other) noexcept;
+    ~TaskHandle() { cancel(); }
+
+    void cancel();
+    /// Lets the coroutine run on without this handle.
+    void detach() { task_.reset(); }
+    bool running() const;
+
+  private:
+    friend class Loop;
+    struct Running;
+
+    explicit TaskHandle(std::weak_ptr<Running> task) : task_(std::move(task)) {}
+
+    std::weak_ptr<Running> task_;
+};
+
+/// The event loop, with the one thread on which all probes run. Call everything but `stop` and
+/// `post` on that thread.
+class Loop {
+  public:
+    explicit Loop(Clock clock = system_now, os::Log log = {},
+                  Resolver::LookUp look_up = Resolver::look_up_by_system);
+    ~Loop();
+    Loop(const Loop&) = delete;
+    Loop& operator=(const Loop&) = delete;
+
+    /// Runs until `stop` is called. Then it cancels every task and waits until all have ended. So
+    /// everything that the tasks use may be destroyed afterwards, in any order.
+    void run();
+
+    /// Can be called from any thread, and from a task.
+    void stop();
+
+    /// Runs the task until it ends or the loop stops. If an exception leaves the task, the
+    /// exception is logged and only this task ends.
+    void spawn(Task<void> task);
+
+    /// The same as `spawn`, but the task also ends when the handle is cancelled or destroyed.
+    [[nodiscard]] TaskHandle start(Task<void> task);
+
+    /// Runs `work` on the loop's thread. Can be called from any thread.
+    void post(std::move_only_function<void()> work);
+
+    /// Whether a question failed because this process had no time for it: it could not listen for
+    /// the answer, or too many other requests were before it. Then there may have been an answer.
+    bool may_have_missed(const Failure& failure, Monotonic asked, Monotonic ended) const {
+        const bool had_no_answer =
+            failure.reason == Reason::timed_out || failure.reason == Reason::unreachable;
+        return had_no_answer && wheel_.delays().could_not_listen(asked, ended);
+    }
+
+    Instant now() const { return clock_(); }
+    Monotonic in(milliseconds from_now) const { return clock_().mono + from_now; }
+
+    boost::asio::io_context& context() { return context_; }
+    TimerWheel& wheel() { return wheel_; }
+    Resolver& resolver() { return resolver_; }
+    Background& background() { return background_; }
+    TlsContexts& tls_contexts() { return tls_contexts_; }
+    const os::Log& log() const { return log_; }
+
+  private:
+    using Tasks = std::list<std::shared_ptr<TaskHandle::Running>>;
+
+    std::shared_ptr<TaskHandle::Running> launch(Task<void> task);
+    void log_exception(std::exception_ptr escaped, bool cancelled) const;
+    void end_every_task();
+
+    Clock clock_;
+    os::Log log_;
+    boost::asio::io_context context_;
+    TimerWheel wheel_;
+    Background background_;
+    /// If the name server is down, each look-up blocks its thread for seconds. Other work must not
+    /// wait for these threads.
+    Background look_ups_;
+    Resolver resolver_;
+    TlsContexts tls_contexts_;
+    Tasks tasks_;
+    /// Asio refers to the signal of a task until the task's last handler has returned.
+    std::shared_ptr<TaskHandle::Running> last_ended_;
+    bool is_ending_ = false;  ///< new tasks are cancelled at once
+};
+
+}  // namespace druidwatch::net

@@ -1,0 +1,115 @@
+#include "net/tls/tls_client.hpp"
+
+#include <boost/asio/ip/address.hpp>
+#include <boost/asio/ssl/context.hpp>
+#include <fmt/format.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/ui.h>
+#include <openssl/x509v3.h>
+
+#include "config/pem.hpp"
+#include "net/tls/system_authorities.hpp"
+#include "net/tls/tls_certificate.hpp"
+
+namespace druidwatch::net {
+namespace asio = boost::asio;
+using boost::system::error_code;
+
+namespace {
+
+std::string of_verification(long result, const TlsFiles& files, const std::string& host) {
+    auto words = std::string("the server's certificate: ") + X509_verify_cert_error_string(result);
+    switch (result) {
+        case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
+        case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
+        case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+        case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+        case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
+            return files.ca_file.empty()
+                       ? words + ": set ca_file to the CA that signed it"
+                       : fmt::format("{}: its CA is not in {}", words, files.ca_file);
+        case X509_V_ERR_HOSTNAME_MISMATCH:
+        case X509_V_ERR_IP_ADDRESS_MISMATCH:
+            return fmt::format("{}: the certificate is not for {}", words, host);
+        default:
+            return words;
+    }
+}
+
+// Whether a TLS alert says that the server refuses our certificate, or that it got none.
+bool about_our_certificate(int reason) {
+    switch (reason) {
+        case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:  // Java sends it if it got none
+        case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
+        case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
+        case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
+        case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
+        case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
+        case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
+            return true;
+        default:
+            return false;
+    }
+}
+
+}  // namespace
+
+void never_ask_for_pass_phrases() { UI_set_default_method(UI_null()); }
+
+std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files) {
+    auto context = std::make_shared<asio::ssl::context>(asio::ssl::context::tls_client);
+    error_code error;
+    ERR_clear_error();
+    if (files.ca_file.empty()) {
+        trust_system_authorities(context->native_handle());
+    } else {
+        context->load_verify_file(files.ca_file, error);
+        if (error) {
+            return std::unexpected(config::pem_trouble(
+                {files.ca_file}, config::PemContent::certificate, error.message()));
+        }
+    }
+    if (!files.cert_file.empty()) {
+        const auto& key_file = files.key_file.empty() ? files.cert_file : files.key_file;
+        if (auto trouble = load_certificate(*context, {files.cert_file}, {key_file})) {
+            return std::unexpected(*std::move(trouble));
+        }
+    }
+    context->set_verify_mode(files.verify ? asio::ssl::verify_peer : asio::ssl::verify_none);
+    return context;
+}
+
+void expect_host(SSL* tls, const std::string& host) {
+    error_code no_address;
+    asio::ip::make_address(host, no_address);
+    if (!no_address) {
+        X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls), host.c_str());
+        return;
+    }
+    SSL_set_tlsext_host_name(tls, host.c_str());
+    SSL_set1_host(tls, host.c_str());
+}
+
+std::string describe_tls_failure(SSL* tls, const error_code& error, const TlsFiles& files,
+                                 const std::string& host) {
+    const auto verified = SSL_get_verify_result(tls);
+    if (verified != X509_V_OK) return of_verification(verified, files, host);
+    const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
+    if (reason == SSL_R_WRONG_VERSION_NUMBER)
+        return "the server does not use TLS: " + error.message();
+    if (files.cert_file.empty() && reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE) {
+        // Java 17 answers this if it wants a certificate and gets none. Other servers mean by it
+        // that no cipher fits.
+        return "the server may require a client certificate: set cert_file and key_file (" +
+               error.message() + ")";
+    }
+    if (!about_our_certificate(reason)) return error.message();
+    return files.cert_file.empty()
+               ? "the server requires a client certificate: set cert_file and key_file (" +
+                     error.message() + ")"
+               : fmt::format("the server does not accept {} ({})", files.cert_file,
+                             error.message());
+}
+
+}  // namespace druidwatch::net

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <expected>
+#include <memory>
+#include <string>
+
+#include <boost/system/error_code.hpp>
+
+#include "net/tls/tls_files.hpp"
+
+namespace boost::asio::ssl {
+class context;  // NOLINT(readability-identifier-naming): Asio's, whose header is for .cpp files
+}
+struct ssl_st;
+
+namespace druidwatch::net {
+
+using TlsContext = std::shared_ptr<boost::asio::ssl::context>;
+
+/// Stops OpenSSL from asking for the pass phrase of a key on the terminal, where it would wait for
+/// an answer. This is for the whole process, and so also for libpq. After it, a key with a pass
+/// phrase can't be read.
+void never_ask_for_pass_phrases();
+
+/// Returns a context that checks the server and has the client's own certificate, or an error text.
+std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files);
+
+/// Makes the server show a certificate for `host`, which is a name or a numeric address.
+void expect_host(ssl_st* tls, const std::string& host);
+
+/// Says what failed in a TLS handshake or in the first read after it, and which file or name to
+/// check. With TLS 1.3 only that read tells that the server refused our certificate.
+std::string describe_tls_failure(ssl_st* tls, const boost::system::error_code& error,
+                                 const TlsFiles& files, const std::string& host);
+
+}  // namespace druidwatch::net

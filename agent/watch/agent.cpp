@@ -1,0 +1,310 @@
+#include "watch/agent.hpp"
+
+#include "alerting/agent_judgements.hpp"
+#include "alerting/maintenance.hpp"
+#include "cluster/peer_reach.hpp"
+
+namespace druidwatch::watch {
+namespace {
+
+// After a change, the next snapshot may be this much later. A snapshot has all clusters and all
+// alerts, and after a start or in a large outage thousands of answers are new within a second.
+constexpr milliseconds published_within{50};
+
+// The last snapshot keeps the old copy of each cluster that has a new one. With a thousand
+// clusters, a whole second of these would need much memory, and freeing them at once would delay an
+// alert.
+constexpr std::uint64_t published_after_evaluations = 40;
+
+// Thousands of first questions at the same moment would wait for each other, and each needs memory
+// meanwhile. So a thousand clusters start within 20 s.
+constexpr std::size_t started_together = 10;
+constexpr milliseconds starts_apart{200};
+
+/// Over how much time the first questions are spread. If thousands of nodes were asked everything
+/// in the first second, many answers would come too late.
+milliseconds first_rounds_within(const Settings& settings) {
+    constexpr milliseconds of_a_cluster{10};
+    if (settings.one_round) return 0ms;
+    return std::max<milliseconds>(1s, of_a_cluster * settings.config.clusters.size());
+}
+
+}  // namespace
+
+Agent::Agent(net::Loop& loop, net::HttpClient& http, SettingsPtr settings, AgentInfo info,
+             SnapshotBoard& board, Listeners listeners)
+    : loop_(loop),
+      http_(http),
+      slow_http_(loop, {}, &http),
+      settings_(std::move(settings)),
+      info_(std::move(info)),
+      board_(board),
+      listeners_(listeners),
+      started_(loop.now()),
+      peers_(loop, http, [this](const auto& peer, const auto& report, Instant asked) {
+          take_peer_report(peer, report, asked);
+      }) {
+    auto starts = loop_.now();
+    for (const auto& cluster : settings_->config.clusters) {
+        add(cluster, starts);
+        const bool is_group_full = clusters_.size() % started_together == 0;
+        if (is_group_full && !settings_->one_round) starts = starts + starts_apart;
+    }
+}
+
+Agent::~Agent() = default;
+
+void Agent::add(const config::Cluster& cluster, Instant starts, ClusterMonitor* before) {
+    clusters_.emplace_back(
+        cluster,
+        ClusterMonitor::Shared{loop_, http_, slow_http_, settings_, first_rounds_within(*settings_),
+                               [this](const auto& report) { count(report); },
+                               [this](ClusterMonitor& due) { judge_soon(due); },
+                               listeners_.record ? &unrecorded_ : nullptr},
+        starts, before);
+}
+
+void Agent::start() {
+    for (auto& cluster : clusters_) cluster.start();
+    set_peers();
+    collect_alerts();
+    publish(true);
+    every_second_ = loop_.start(work_every_second());
+}
+
+/// Marks the cluster as due. Answers that arrive in the same turn of the loop are judged together.
+void Agent::judge_soon(ClusterMonitor& cluster) {
+    const bool is_new = due_.insert(&cluster).second;
+    if (!is_new || due_.size() > 1) return;
+    loop_.post([this] {
+        // Distributing and publishing concern all clusters, so they cost more than a judgement.
+        // What is not urgent, such as a pending alert, is distributed in the next second.
+        const auto news = judge_what_is_due();
+        if (news == ChangeKind::alerts) {
+            loop_.post([this] { publish_soon(); });  // the senders of alerts go first
+        } else if (news == ChangeKind::answers) {
+            publish_soon();
+        } else if (counters_.evaluations - evaluations_published_ >= published_after_evaluations) {
+            publish(false);
+        }
+    });
+}
+
+void Agent::publish_soon() {
+    if (next_publication_) return;
+    const auto earliest = published_at_ + published_within;
+    // Whoever asks for a single round waits for its last answer.
+    if (settings_->one_round || loop_.now().mono >= earliest) {
+        publish(true);
+    } else {
+        next_publication_.emplace(loop_.wheel(), earliest, [this] { publish(true); });
+    }
+}
+
+ChangeKind Agent::judge_what_is_due() {
+    auto news = ChangeKind::nothing;
+    for (auto* cluster : std::exchange(due_, {})) {
+        const auto its_news = cluster->judge();
+        ++counters_.evaluations;
+        if (its_news == ChangeKind::alerts) {
+            send_firing_alerts(*cluster);
+            has_undistributed_alerts_ = true;
+        }
+        news = std::max(news, its_news);
+    }
+    return news;
+}
+
+/// A new alert does not wait for `distribute_alerts`, which handles the alerts of all clusters.
+void Agent::send_firing_alerts(const ClusterMonitor& cluster) {
+    if (!listeners_.alertmanagers) return;
+    auto alerts = cluster.known().alerts();
+    mark_alerts_in_maintenance(alerts);
+    listeners_.alertmanagers->add_firing(alerts);
+}
+
+void Agent::mark_alerts_in_maintenance(std::vector<alerting::Alert>& alerts) const {
+    const auto now = loop_.now().wall;
+    const auto all_windows = windows();
+    for (auto& alert : alerts) {
+        alert.in_maintenance = alerting::in_maintenance(all_windows, alert, now);
+    }
+}
+
+void Agent::count(const probes::ProbeReport& report) {
+    ++counters_.probes;
+    last_answer_ = loop_.now().mono;
+    if (report.failure) ++counters_.failures[std::string(name_of(*report.failure))];
+}
+
+void Agent::collect_alerts() {
+    note_maintenance(loop_.now().wall);
+    alerts_ = own_alerts_.alerts();
+    alerts_.insert(alerts_.end(), alerts_of_removed_clusters_.begin(),
+                   alerts_of_removed_clusters_.end());
+    for (const auto& cluster : clusters_) {
+        for (auto& alert : cluster.known().alerts()) alerts_.push_back(std::move(alert));
+    }
+    mark_alerts_in_maintenance(alerts_);
+    alerting::sort_worst_first(alerts_);
+}
+
+void Agent::publish(bool changed) {
+    if (has_undistributed_alerts_) distribute_alerts();
+    changed = changed || next_publication_;
+    next_publication_.reset();
+    published_at_ = loop_.now().mono;
+    evaluations_published_ = counters_.evaluations;
+    auto snapshot = std::make_shared<Snapshot>(Snapshot{.taken = loop_.now(),
+                                                        .started = started_,
+                                                        .agent = info_.agent,
+                                                        .version = info_.version,
+                                                        .external_url = info_.external_url,
+                                                        .config_file = info_.config_file,
+                                                        .alerts = alerts_,
+                                                        .maintenance = open_windows_,
+                                                        .counters = counters_,
+                                                        .config_status = config_status_,
+                                                        .peers = peers_.status(),
+                                                        .config = {settings_, &settings_->config}});
+    snapshot->clusters.reserve(clusters_.size());
+    for (const auto& cluster : clusters_) {
+        snapshot->clusters.push_back(cluster.snapshot());
+        snapshot->counters.missed_rounds += cluster.snapshot()->counters.missed_rounds;
+    }
+    if (listeners_.alertmanagers) snapshot->alertmanagers = listeners_.alertmanagers->status();
+    if (listeners_.archive) {
+        listeners_.archive->record(event_detector_.new_events(*snapshot));
+        snapshot->history = listeners_.archive->status();
+    }
+    if (listeners_.is_recording_written) {
+        snapshot->is_recording_written = listeners_.is_recording_written();
+    }
+    if (listeners_.record) listeners_.record(snapshot, std::exchange(unrecorded_, {}));
+    board_.publish(std::move(snapshot), changed);
+}
+
+bool Agent::is_working() const {
+    return last_answer_ && loop_.now().mono - *last_answer_ < lifeless_after;
+}
+
+void Agent::distribute_alerts() {
+    has_undistributed_alerts_ = false;
+    collect_alerts();
+    auto* alertmanagers = listeners_.alertmanagers;
+    if (alertmanagers) alertmanagers->update(alerts_, sent_by_peers_);
+    const bool an_alert_waits = std::ranges::any_of(alerts_, [](const alerting::Alert& alert) {
+        const bool waits =
+            alert.state == alerting::AlertState::pending || fires_without_proof(alert);
+        return waits && alert.key.tier != Tier::agent;
+    });
+    peers_.set_hurried(an_alert_waits || (alertmanagers && alertmanagers->waits_for_peers()));
+    remember();
+}
+
+/// Takes the report of a peer. All agents may share one configuration file, so an agent may find
+/// itself among its peers; that report is ignored.
+void Agent::take_peer_report(const std::string& peer, const PeerReport& report, Instant asked) {
+    if (report.agent == info_.agent) return;
+    windows_of_peers_[peer] = report.maintenance;
+    alerts_of_peers_.hear(peer, report.sends, asked.mono);
+    const bool other_windows = note_maintenance(loop_.now().wall);
+    if (note_sent_by_peers() || other_windows) distribute_alerts();
+    if (other_windows) publish(true);
+    for (auto& cluster : clusters_) {
+        const auto now = loop_.now();
+        PeerUpdate update{peer, now.mono - asked.mono};
+        if (report.clusters.contains(cluster.name()))
+            update.reach = report.clusters.at(cluster.name());
+        if (report.proved.contains(cluster.name()))
+            update.proved = report.proved.at(cluster.name());
+        if (cluster.known().apply(std::move(update), now).changed) judge_soon(cluster);
+    }
+}
+
+void Agent::restore(std::vector<alerting::RememberedAlert> remembered) {
+    const auto now = loop_.now();
+    const auto of = [&](std::string_view cluster) {
+        std::vector<alerting::RememberedAlert> chosen;
+        std::ranges::copy_if(remembered, std::back_inserter(chosen),
+                             [&](const auto& one) { return one.alert.key.cluster == cluster; });
+        return chosen;
+    };
+    std::vector<alerting::Alert> reported;
+    for (const auto& one : remembered) reported.push_back(one.alert);
+    event_detector_ = EventDetector(reported);
+    own_alerts_.restore(of({}), now);
+    for (auto& cluster : clusters_) cluster.known().restore(of(cluster.name()), now);
+}
+
+void Agent::remember() {
+    if (!listeners_.remember) return;
+    const auto now = loop_.now();
+    auto all = own_alerts_.remember(now);
+    for (const auto& cluster : clusters_) {
+        for (auto& one : cluster.known().lifecycle().remember(now)) all.push_back(std::move(one));
+    }
+    if (!alerting::worth_remembering(all, remembered_)) return;
+    remembered_ = all;
+    listeners_.remember(std::move(all));
+}
+
+/// The maintenance windows of this agent and of its peers. If only one agent kept an alert back,
+/// the others would still send it.
+std::vector<config::Maintenance> Agent::windows() const {
+    auto all = settings_->config.alerting.maintenance;
+    for (const auto& [peer, its] : windows_of_peers_) all.insert(all.end(), its.begin(), its.end());
+    return all;
+}
+
+/// Updates the list of open maintenance windows. True if it has changed.
+bool Agent::note_maintenance(WallTime now) {
+    auto open = alerting::open_windows(windows(), now);
+    if (open == open_windows_) return false;
+    open_windows_ = std::move(open);
+    return true;
+}
+
+/// Updates what is known of the alerts that other agents send. True if it has changed.
+bool Agent::note_sent_by_peers() {
+    auto sent = alerts_of_peers_.alerts(loop_.now().mono);
+    if (sent == sent_by_peers_) return false;
+    sent_by_peers_ = std::move(sent);
+    return true;
+}
+
+std::vector<alerting::AlertInput> Agent::own_judgements() const {
+    std::vector<alerting::AlertInput> own;
+    if (is_working()) own.push_back(alerting::watchdog(info_.agent));
+    own.push_back(alerting::configuration_stale(info_.agent, config_status_.errors,
+                                                config_status_.failed_at));
+    if (listeners_.alertmanagers) {
+        own.push_back(
+            alerting::notifications_failing(info_.agent, listeners_.alertmanagers->status()));
+    }
+    for (const auto& peer : peers_.status()) {
+        if (!peer.answers.has_value()) continue;  // not asked yet
+        own.push_back(alerting::peer_silent(peer.peer, peer.error, peer.failed_at));
+    }
+    alerting::apply_overrides(own, settings_->config.alerting.overrides);
+    return own;
+}
+
+net::Task<void> Agent::work_every_second() {
+    for (;;) {
+        co_await loop_.wheel().sleep_until(loop_.in(ClusterMonitor::renewal));
+        const auto now = loop_.now();
+        const auto forgotten =
+            std::erase_if(alerts_of_removed_clusters_, [now](const alerting::Alert& alert) {
+                return now.wall - alert.resolved_at > alerting::Lifecycle::resolved_stays;
+            });
+        const bool other_windows = note_maintenance(now.wall);
+        const bool news = own_alerts_.step(own_judgements(), now) || other_windows || forgotten > 0;
+        note_sent_by_peers();
+        distribute_alerts();
+        publish(news);
+        if (listeners_.heartbeat && is_working()) listeners_.heartbeat->report_working();
+    }
+}
+
+}  // namespace druidwatch::watch

@@ -1,0 +1,135 @@
+#pragma once
+
+#include <list>
+#include <memory>
+#include <set>
+
+#include "alerting/delivery/alertmanager.hpp"
+#include "alerting/delivery/heartbeat.hpp"
+#include "alerting/delivery/sent_by_peers.hpp"
+#include "history/history_writer.hpp"
+#include "net/http/http.hpp"
+#include "net/loop/loop.hpp"
+#include "probes/probe.hpp"
+#include "watch/cluster_monitor.hpp"
+#include "watch/event_detector.hpp"
+#include "watch/peers/peers.hpp"
+#include "watch/reload/reload_plan.hpp"
+#include "watch/reload/settings.hpp"
+
+namespace druidwatch::watch {
+
+/// What this agent tells others about itself.
+struct AgentInfo {
+    std::string agent;  ///< host:port of its external URL
+    std::string version;
+    std::string external_url{};  ///< the URL by which a person reaches it
+    std::string config_file{};   ///< an absolute path; empty: started without a file, for localhost
+};
+
+/// Who gets alerts and events from the agent. Each may be nullptr.
+struct Listeners {
+    alerting::AlertmanagerClient* alertmanagers = nullptr;
+    alerting::Heartbeat* heartbeat = nullptr;
+    /// Gets all alerts that the agent needs after a restart, whenever they have changed. Must not
+    /// block.
+    std::function<void(std::vector<alerting::RememberedAlert>)> remember = nullptr;
+    history::HistoryWriter* archive = nullptr;
+    /// Gets each snapshot with the inputs that have led to it. Must not block.
+    std::function<void(SnapshotPtr, InputEvents)> record = nullptr;
+    /// Whether the recording can be written. Empty: nothing is recorded.
+    std::function<bool()> is_recording_written = nullptr;
+};
+
+/// Runs the whole watch: starts the probes of every cluster, judges a cluster when an answer means
+/// something new or a deadline has come, publishes snapshots, and passes alerts on.
+///
+/// Use it in the loop's thread only.
+class Agent {
+  public:
+    /// If no question was answered or failed for this time, the agent itself does not work. Then it
+    /// sends no heartbeat, and its Watchdog ends.
+    static constexpr milliseconds lifeless_after = 1min;
+
+    /// Everything that it refers to must outlive it.
+    Agent(net::Loop& loop, net::HttpClient& http, SettingsPtr settings, AgentInfo info,
+          SnapshotBoard& board, Listeners listeners = {});
+    ~Agent();
+
+    /// Takes over the alerts from before a restart. Call it before `start`.
+    void restore(std::vector<alerting::RememberedAlert> remembered);
+
+    void start();
+
+    /// Uses other settings from now on. A cluster whose description is the same goes on untouched.
+    /// If a cluster's description has changed, what is known of it and its alerts stay. If a
+    /// cluster is gone, its alerts resolve here; in Alertmanager they expire. `heartbeat` replaces
+    /// the old one. The caller must set the new Alertmanagers before.
+    void use_settings(SettingsPtr next, alerting::Heartbeat* heartbeat);
+
+    /// Tells that the configuration file was read again, without errors. New settings alone don't
+    /// prove that: after a change of a secret, they have the old configuration.
+    void reload_succeeded();
+
+    /// Tells that a reload failed, so the agent keeps its settings. `why` has at least one reason.
+    void reload_failed(std::vector<std::string> why);
+
+  private:
+    void add(const config::Cluster& cluster, Instant starts, ClusterMonitor* before = nullptr);
+    void set_config_status(ConfigStatus status);
+    void set_peers();
+    void replace_clusters(const ReloadPlan& plan);
+    void retire(std::list<ClusterMonitor> clusters);
+    void resolve_removed_alerts(const std::vector<alerting::Alert>& alerts);
+    std::vector<alerting::AlertInput> own_judgements() const;
+    void take_peer_report(const std::string& peer, const PeerReport& report, Instant asked);
+    void judge_soon(ClusterMonitor& cluster);
+    ChangeKind judge_what_is_due();
+    void send_firing_alerts(const ClusterMonitor& cluster);
+    void mark_alerts_in_maintenance(std::vector<alerting::Alert>& alerts) const;
+    void count(const probes::ProbeReport& report);
+    void publish(bool changed);
+    void publish_soon();
+    bool is_working() const;
+    void collect_alerts();
+    void distribute_alerts();
+    void remember();
+    std::vector<config::Maintenance> windows() const;
+    bool note_maintenance(WallTime now);
+    bool note_sent_by_peers();
+    net::Task<void> work_every_second();
+
+    net::Loop& loop_;
+    net::HttpClient& http_;
+    net::HttpClient slow_http_;
+    SettingsPtr settings_;
+    AgentInfo info_;
+    SnapshotBoard& board_;
+    Listeners listeners_;
+    Instant started_;
+    Counters counters_;
+    ConfigStatus config_status_;
+    std::list<ClusterMonitor> clusters_;
+    InputEvents unrecorded_;               ///< since the last snapshot
+    std::set<ClusterMonitor*> due_;        ///< to be judged in this turn of the loop
+    std::vector<alerting::Alert> alerts_;  ///< of all clusters and of the agent itself, worst first
+    /// An alert has fired or resolved since `alerts_` was collected.
+    bool has_undistributed_alerts_ = false;
+    /// Resolved alerts of clusters that were removed.
+    std::vector<alerting::Alert> alerts_of_removed_clusters_;
+    alerting::Lifecycle own_alerts_;
+    std::vector<config::Maintenance> open_windows_;
+    std::map<std::string, std::vector<config::Maintenance>> windows_of_peers_;
+    alerting::SentByPeers alerts_of_peers_;
+    alerting::PeerAlerts sent_by_peers_;
+    std::vector<alerting::RememberedAlert> remembered_;
+    EventDetector event_detector_;
+    std::optional<Monotonic> last_answer_;
+    Monotonic published_at_{};
+    std::uint64_t evaluations_published_ = 0;
+    std::optional<net::Timer> next_publication_;
+    Peers peers_;
+    net::TaskHandle every_second_;
+};
+
+}  // namespace druidwatch::watch

@@ -1,0 +1,288 @@
+#include "watch/cluster_monitor.hpp"
+
+#include <fmt/format.h>
+
+#include "cluster/discovery/own_names.hpp"
+#include "watch/discovery/discovered_processes.hpp"
+#include "watch/discovery/same_hosts.hpp"
+
+namespace druidwatch::watch {
+namespace {
+
+constexpr milliseconds names_compared_every{100};
+
+}  // namespace
+
+ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Shared shared, Instant starts,
+                               ClusterMonitor* before)
+    : config_(cluster),
+      shared_(std::move(shared)),
+      known_(std::make_shared<ClusterState>(cluster, shared_.settings->config.global,
+                                            shared_.settings->config.alerting, starts)),
+      setup_(setup()),
+      judged_at_(starts.mono) {
+    if (before) {
+        missed_before_ = before->missed_rounds();  // a counter never goes down
+        known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
+    }
+    known_->record_into(shared_.recorded);
+    if (config_.druid) {
+        auto nodes = node_list(*known_->view().druid);
+        nodes.unresolved = unresolved_names(*config_.druid, shared_.loop.resolver());
+        known_->apply(std::move(nodes), shared_.loop.now());
+    }
+    add_zookeeper_probes(setup_, probes_);
+    add_metadata_probes(setup_, probes_);
+    add_druid_probes(setup_, probes_);
+    probes_.shrink_to_fit();
+    renew_snapshot();
+}
+
+ProbeSetup ClusterMonitor::setup() {
+    return {.context = {.loop = shared_.loop,
+                        .timeout = shared_.settings->config.global.poll_timeout,
+                        .first_rounds_within = shared_.first_rounds_within,
+                        .not_before = known_->view().started.mono,
+                        .meter =
+                            [this](const probes::ProbeReport& report) {
+                                known_->count_answer(report);
+                                shared_.count(report);
+                                log_failure(report);
+                            },
+                        .logins = shared_.settings->logins,
+                        .poll = {shared_.settings, &shared_.settings->config.global.poll},
+                        .sink = [this](cluster::Answer answer) { take_answer(std::move(answer)); }},
+            .http = shared_.http,
+            .cluster = config_,
+            .secrets = shared_.settings->secrets,
+            .view = known_->view(),
+            .druid = druid_dependencies(config_, known_, shared_.loop, shared_.slow_http)};
+}
+
+void ClusterMonitor::start() {
+    for (auto& one : probes_) one.probe->start();
+    // After a reload, the view has the properties from before.
+    react_to({.properties_reported = true, .endpoint_changed = true});
+    wait_for_deadline();
+}
+
+void ClusterMonitor::stop() {
+    missed_before_ = missed_rounds();
+    alarm_.reset();
+    of_reported_endpoint_.clear();
+    probes_.clear();
+}
+
+void ClusterMonitor::take_answer(cluster::Answer answer) {
+    const auto effects = known_->apply(std::move(answer), shared_.loop.now());
+    if (effects.changed) {
+        has_new_answers_ = true;
+        shared_.due(*this);
+    }
+    if (effects.leader_in_doubt || effects.properties_reported || effects.primary_found)
+        react_to(effects);
+}
+
+void ClusterMonitor::react_to(const cluster::Effects& effects) {
+    for (const auto* probes : {&probes_, &of_reported_endpoint_}) {
+        for (const auto& one : *probes) {
+            if (one.waits_for && effects.*one.waits_for) one.react();
+        }
+    }
+    if (!effects.endpoint_changed) return;
+    for (const auto& one : of_reported_endpoint_) missed_before_ += one.probe->missed_rounds();
+    of_reported_endpoint_.clear();
+    const auto& store = known_->view().metadata;
+    if (!store || !store->endpoint || !store->endpoint->reported_by_druid) return;
+    of_reported_endpoint_ = probes_of_reported_endpoint(setup_);
+    for (auto& one : of_reported_endpoint_) one.probe->start();
+}
+
+ChangeKind ClusterMonitor::judge() {
+    const bool were_compared = are_names_compared();
+    look_for_nodes();
+    compare_hosts();
+    const bool has_new_answers =
+        std::exchange(has_new_answers_, false) || were_compared != are_names_compared();
+    bool has_new_alerts = false;
+    const auto now = shared_.loop.now();
+    const auto late = shared_.loop.wheel().delays().late_time(judged_at_, now.mono);
+    if (late > renewal) known_->apply(Pause{late}, now + -late);
+    if (shared_.loop.log().writes(os::LogLevel::debug)) {
+        const auto judged = known_->judged();
+        const auto alerts = known_->alerts();
+        has_new_alerts = known_->evaluate(now);
+        log(changes_of_verdicts(judged, known_->judged()));
+        log(changes_of_alerts(alerts, known_->alerts()));
+    } else {
+        has_new_alerts = known_->evaluate(now);
+    }
+    judged_at_ = now.mono;
+    update_intervals();
+    renew_snapshot();
+    wait_for_deadline();
+    if (has_new_alerts) return ChangeKind::alerts;
+    return has_new_answers ? ChangeKind::answers : ChangeKind::nothing;
+}
+
+void ClusterMonitor::log(const std::vector<Change>& changes) const {
+    for (const auto& [message, what, text] : changes) {
+        shared_.loop.log().debug(message, {{"cluster", name()}, {"about", what}, {"text", text}});
+    }
+}
+
+void ClusterMonitor::log_failure(const probes::ProbeReport& report) const {
+    if (!report.failure || !shared_.loop.log().writes(os::LogLevel::debug)) return;
+    shared_.loop.log().debug("a question failed",
+                             {{"cluster", name()},
+                              {"node", std::string(report.target)},
+                              {"question", fmt::format("{} {}", report.tier, report.question)},
+                              {"reason", std::string(name_of(*report.failure))}});
+}
+
+void ClusterMonitor::renew_snapshot() {
+    auto renewed = known_->snapshot(shared_.loop.now());
+    renewed.counters.missed_rounds = missed_rounds();
+    snapshot_ = std::make_shared<const ClusterSnapshot>(std::move(renewed));
+}
+
+void ClusterMonitor::wait_for_deadline() {
+    const auto pause = are_names_compared() ? renewal : names_compared_every;
+    auto next = std::max(shared_.loop.now().mono, setup_.context.not_before) + pause;
+    if (const auto judge_at = known_->next_deadline(judged_at_)) next = std::min(next, *judge_at);
+    alarm_.emplace(shared_.loop.wheel(), next, [this] { on_deadline(); });
+}
+
+void ClusterMonitor::on_deadline() {
+    if (!are_names_compared() || known_->judge_again_at(judged_at_) <= shared_.loop.now().mono) {
+        shared_.due(*this);
+        return;
+    }
+    look_for_nodes();
+    renew_snapshot();
+    wait_for_deadline();
+}
+
+/// Notes which names and addresses lead to one host. They rarely change.
+void ClusterMonitor::compare_hosts() {
+    constexpr milliseconds hosts_compared_every = 10s;
+    const auto now = shared_.loop.now().mono;
+    if (now - hosts_compared_at_ < hosts_compared_every) return;
+    hosts_compared_at_ = now;
+    const auto found = same_hosts(known_->view(), [this](const std::string& host) {
+        return shared_.loop.resolver().last_known(host);
+    });
+    if (found == known_->view().same_hosts) return;
+    HostNames names;
+    for (const auto& [host, same_as] : found) names.aliases.push_back({host, same_as});
+    known_->apply(std::move(names), shared_.loop.now());
+}
+
+/// Adds and removes nodes as discovery tells. Stops the probes of nodes that are gone and starts
+/// those of new nodes.
+void ClusterMonitor::look_for_nodes() {
+    const auto& druid = config_.druid;
+    if (!druid) return;
+    learn_addresses();
+    const auto& view = known_->view();
+    const auto& nodes = *view.druid;
+    auto& resolver = shared_.loop.resolver();
+    const auto now = shared_.loop.now();
+    const cluster::SameHost same_host = [&](const auto& one, const auto& other) {
+        return is_same_host(resolver, one, other);
+    };
+
+    if (!doubles_found_) {
+        const auto doubles = cluster::find_doubles(nodes, same_host);
+        doubles_found_ = doubles.names_compared;
+        if (!doubles.empty()) set_nodes(doubles.applied_to(node_list(nodes)));
+    }
+
+    auto reported = discovered_processes(view, *druid, resolver, now);
+    // The list can be lost, for example with the session that reads it. Its names are compared to
+    // the end, because an address that leads to several processes must not count as one.
+    if (!reported) reported = half_compared_;
+    // If two masters lead, they may be one process with two names. The name server may have
+    // answered by now, so compare the names again. The same is true for an address that may lead to
+    // another master: if it counted as one, its next answer could look like a failover.
+    const bool is_any_unsure =
+        std::ranges::any_of(nodes.masters, &cluster::Master::may_be_another) ||
+        nodes.has_several_claimants(now.mono);
+    if (reported && (reported->answered.mono != nodes_as_of_ || half_compared_ || is_any_unsure)) {
+        nodes_as_of_ = reported->answered.mono;
+        auto draft = nodes;
+        cluster::learn_names(draft, *reported->answer, same_host, now.mono);
+        set_nodes(node_list(draft));
+        const auto changes = cluster::find_changes(nodes, *reported->answer, same_host,
+                                                   druid->tls.has_value(), now.mono);
+        half_compared_ = changes.names_compared ? std::nullopt : std::move(reported);
+        if (!changes.empty()) set_nodes(changes.applied_to(node_list(nodes)));
+    }
+    cluster::DiscoveryState state = nodes;
+    state.knows_all_masters = knows_all_masters(view, *druid);
+    const auto poll_timeout = shared_.settings->config.global.poll_timeout;
+    state.names_compared = doubles_found_ && !half_compared_ &&
+                           !is_first_list_awaited(view, *druid, now.mono, poll_timeout);
+    if (state != nodes) set_nodes({state, node_list(nodes).processes});
+}
+
+/// Whether it is known which names belong to one process. False while `look_for_nodes` waits for a
+/// name server or a first answer.
+bool ClusterMonitor::are_names_compared() const {
+    return !config_.druid || known_->view().druid->names_compared;
+}
+
+/// If the list differs from the view: applies it, and starts and stops probes accordingly.
+void ClusterMonitor::set_nodes(cluster::NodeList nodes) {
+    if (nodes == node_list(*known_->view().druid)) return;
+    std::erase_if(probes_, [&](const TierProbe& one) {
+        const auto* node = nodes.find(one.tier, one.node);
+        if (one.node.empty() || (node && node->roles == one.roles)) return false;
+        missed_before_ += one.probe->missed_rounds();
+        return true;
+    });
+    known_->apply(std::move(nodes), shared_.loop.now());
+    const auto before = probes_.size();
+    add_druid_probes(setup_, probes_);
+    for (auto i = before; i < probes_.size(); ++i) probes_[i].probe->start();
+}
+
+/// Updates the masters' own names, and what the name server says about the names in the file.
+void ClusterMonitor::learn_addresses() {
+    auto draft = *known_->view().druid;
+    cluster::learn_own_names(draft, shared_.loop.now().mono);
+    draft.unresolved = unresolved_names(*config_.druid, shared_.loop.resolver());
+    for (auto& balancer : draft.balancers) {
+        const auto endpoint = endpoint_of_url(balancer.url);
+        const auto addresses =
+            endpoint ? shared_.loop.resolver().known(endpoint->host) : std::nullopt;
+        if (addresses) balancer.addresses = addresses->size();
+    }
+    set_nodes(node_list(draft));
+}
+
+/// Asks suspicious tiers in their short interval, and all others in their usual one.
+void ClusterMonitor::update_intervals() {
+    const auto now = shared_.loop.now().mono;
+    // After a start, thousands of nodes are suspicious. If the agent then asked even more, it would
+    // miss most answers, and that is suspicious again.
+    const bool keeps_up = !shared_.loop.wheel().delays().is_overloaded(now);
+    std::map<Tier, bool> is_fast;
+    for (const auto* probes : {&probes_, &of_reported_endpoint_}) {
+        for (const auto& one : *probes) {
+            const auto [tier, is_new] = is_fast.try_emplace(one.tier);
+            if (is_new) tier->second = keeps_up && known_->suspicious(one.tier, now);
+            one.probe->set_suspicious(tier->second);
+        }
+    }
+}
+
+std::uint64_t ClusterMonitor::missed_rounds() const {
+    auto missed = missed_before_;
+    for (const auto* probes : {&probes_, &of_reported_endpoint_}) {
+        for (const auto& one : *probes) missed += one.probe->missed_rounds();
+    }
+    return missed;
+}
+
+}  // namespace druidwatch::watch

@@ -1,0 +1,103 @@
+#pragma once
+
+#include "cluster/discovery/discovery.hpp"
+#include "config/config.hpp"
+#include "watch/changes.hpp"
+#include "watch/cluster_state.hpp"
+#include "watch/probe_setup.hpp"
+#include "watch/reload/settings.hpp"
+
+namespace druidwatch::watch {
+
+/// What a judgement has brought for people.
+enum class ChangeKind {
+    nothing,  ///< only time has passed
+    answers,  ///< an answer means something else than the one before
+    alerts,   ///< an alert fired or resolved
+};
+
+/// Runs the probes of one cluster and decides when the cluster is judged. Discovery adds and
+/// removes probes.
+///
+/// Use it in the loop's thread only. It must not be moved.
+class ClusterMonitor {
+  public:
+    /// How often the snapshot is renewed although nothing has changed, so that its times stay true.
+    static constexpr milliseconds renewal = 1s;
+
+    /// What all clusters share.
+    struct Shared {
+        net::Loop& loop;
+        net::HttpClient& http;
+        net::HttpClient& slow_http;
+        SettingsPtr settings;
+        /// Over how much time the first questions after a start are spread.
+        milliseconds first_rounds_within;
+        std::function<void(const probes::ProbeReport&)> count;
+        /// Called when an answer means something new or a deadline has come. `judge` must then be
+        /// called in this turn of the loop.
+        std::function<void(ClusterMonitor&)> due;
+        InputEvents* recorded;  ///< gets every input; nullptr if nothing is recorded
+    };
+
+    /// `cluster` must belong to the settings. `before` is the same cluster under the old settings,
+    /// if there was one. It must be stopped already. What it knows is taken over. Its first
+    /// questions come after `starts`.
+    ClusterMonitor(const config::Cluster& cluster, Shared shared, Instant starts,
+                   ClusterMonitor* before = nullptr);
+    ClusterMonitor(const ClusterMonitor&) = delete;
+    ClusterMonitor& operator=(const ClusterMonitor&) = delete;
+
+    const std::string& name() const { return config_.name; }
+    ClusterState& known() { return *known_; }
+    const ClusterState& known() const { return *known_; }
+
+    void start();
+
+    /// Stops all probes. Answers that are still on their way are dropped.
+    void stop();
+
+    /// Judges what is known now.
+    ChangeKind judge();
+
+    /// As it was last judged. Its times are at most `renewal` old.
+    std::shared_ptr<const ClusterSnapshot> snapshot() const { return snapshot_; }
+
+  private:
+    ProbeSetup setup();
+    void compare_hosts();
+    void look_for_nodes();
+    bool are_names_compared() const;
+    void update_intervals();
+    void renew_snapshot();
+    void wait_for_deadline();
+    void on_deadline();
+    std::uint64_t missed_rounds() const;
+    void take_answer(cluster::Answer answer);
+    void react_to(const cluster::Effects& effects);
+    void learn_addresses();
+    void set_nodes(cluster::NodeList nodes);
+    void log(const std::vector<Change>& changes) const;
+    void log_failure(const probes::ProbeReport& report) const;
+
+    const config::Cluster& config_;
+    Shared shared_;
+    std::shared_ptr<ClusterState> known_;
+    ProbeSetup setup_;
+    TierProbes probes_;
+    TierProbes of_reported_endpoint_;
+    /// The time of the answer that last told which nodes exist.
+    std::optional<Monotonic> nodes_as_of_;
+    /// All configured addresses have been compared with each other.
+    bool doubles_found_ = false;
+    /// The last list of processes, until all of its names have been compared with the nodes.
+    std::optional<cluster::Observation<cluster::Announcements>> half_compared_;
+    Monotonic judged_at_;
+    Monotonic hosts_compared_at_{};
+    bool has_new_answers_ = false;  ///< since then, an answer has come that means something new
+    std::shared_ptr<const ClusterSnapshot> snapshot_;
+    std::optional<net::Timer> alarm_;
+    std::uint64_t missed_before_ = 0;  ///< missed rounds of probes that were removed
+};
+
+}  // namespace druidwatch::watch

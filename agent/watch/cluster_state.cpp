@@ -1,0 +1,208 @@
+#include "watch/cluster_state.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "alerting/maintenance.hpp"
+#include "cluster/all_checks.hpp"
+#include "cluster/cluster_view.hpp"
+#include "cluster/peer_reach.hpp"
+#include "cluster/zookeeper/memberships.hpp"
+#include "invariants/lost_hosts.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
+#include "watch/health.hpp"
+
+namespace druidwatch::watch {
+namespace {
+
+using Seconds = std::chrono::duration<double>;
+
+const std::vector<double> answer_bounds{0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025,
+                                        0.05,   0.1,   0.25,   0.5,   1,    2.5};
+const std::vector<double> failover_bounds{0.1, 0.5, 1, 2, 5, 10, 20, 40, 60, 120, 300, 900, 3600};
+
+}  // namespace
+
+ClusterState::ClusterState(const config::Cluster& cluster, const config::Global& global,
+                           const config::Alerting& alerting, Instant now)
+    : global_(global),
+      view_(cluster::empty_view(cluster, global, now)),
+      overrides_(alerting.overrides),
+      maintenance_(alerting.maintenance),
+      lifecycle_(alerting.flap_damping) {}
+
+cluster::Effects ClusterState::apply(Input input, Instant at) {
+    const auto effects = std::visit([&](const auto& one) { return take(one, at); }, input);
+    if (effects.suspect) fast_polling_.note_change(*effects.suspect, at.mono);
+    if (recorded_) recorded_->push_back({view_.name, at, std::move(input)});
+    return effects;
+}
+
+cluster::Effects ClusterState::take(const cluster::Answer& answer, Instant) {
+    return record_answer(view_, answer, global_);
+}
+
+cluster::Effects ClusterState::take(const cluster::NodeList& nodes, Instant) {
+    if (view_.druid) set_nodes(*view_.druid, nodes, global_);
+    return {.changed = true};
+}
+
+cluster::Effects ClusterState::take(const HostNames& names, Instant) {
+    view_.same_hosts.clear();
+    for (const auto& [host, same_as] : names.aliases) view_.same_hosts.emplace(host, same_as);
+    return {.changed = true};
+}
+
+cluster::Effects ClusterState::take(const PeerUpdate& update, Instant at) {
+    const auto asked = at + -update.asked_ago;
+    const bool reaches_others = record_peer_report(view_, update.peer, update.reach, asked);
+    const bool proves_others = peers_.hear(update.peer, update.proved, asked.mono);
+    const bool may_prove_an_end = std::ranges::any_of(alerts(), alerting::fires_without_proof);
+    return {.changed = reaches_others || proves_others || may_prove_an_end};
+}
+
+cluster::Effects ClusterState::take(const Pause& pause, Instant) {
+    lifecycle_.leave_out(pause.length);
+    return {};
+}
+
+bool ClusterState::evaluate(Instant now) {
+    look_for_lost_hosts(now.mono);
+    judged_ = alerting::judge(view_, now.mono);
+    auto judgements =
+        alerting::make_alert_inputs(view_.name, judged_.rows(), overrides_, &lifecycle_);
+    alerting::add_peer_verdicts(judgements, peers_, now.mono);
+    const bool changed = lifecycle_.step(judgements, now);
+    fast_polling_.note_pending(lifecycle_.pending(), now.mono);
+    count_failovers();
+    return changed;
+}
+
+void ClusterState::look_for_lost_hosts(Monotonic now) {
+    if (view_.metadata) {
+        // The rules about the metadata store see nothing else of the cluster. So they are told.
+        for (auto& node : view_.metadata->nodes) {
+            node.lost_host = probe_status(node.state, now) == cluster::ProbeStatus::no_response
+                                 ? invariants::proof_of_lost_host(view_, node.node, now)
+                                 : std::nullopt;
+        }
+    }
+    invariants::note_lost_hosts(view_, now);
+}
+
+void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered, Instant now) {
+    // A new agent never heard of the Druid processes on a lost host, so it can't prove the loss.
+    for (const auto& one : remembered) {
+        const auto& key = one.alert.key;
+        if (key.name != "HostDown" || one.alert.state != alerting::AlertState::firing) continue;
+        view_.lost_hosts.try_emplace(view_.host_of(key.node));
+    }
+    lifecycle_.restore(remembered, now);
+}
+
+void ClusterState::use_settings(const config::Alerting& alerting) {
+    overrides_ = alerting.overrides;
+    maintenance_ = alerting.maintenance;
+    lifecycle_.set_flap_damping(alerting.flap_damping);
+}
+
+void ClusterState::take_over(ClusterState& before, const config::Cluster& was,
+                             const config::Cluster& is, const config::Config& config) {
+    *this = before;
+    before.lifecycle_ = alerting::Lifecycle();
+    global_ = config.global;
+    fast_polling_ = {};
+    reconfigure(view_, was, is, global_);
+    use_settings(config.alerting);
+}
+
+std::optional<Monotonic> ClusterState::next_deadline(Monotonic now) const {
+    std::optional<Monotonic> first;
+    for (const auto& at : {lifecycle_.next_deadline(), cluster::next_staleness(view_, now),
+                           cluster::next_peer_observation_ends(view_, now), peers_.next_end(now),
+                           fast_polling_.next_end(now)}) {
+        if (at && (!first || *at < *first)) first = at;
+    }
+    return first;
+}
+
+bool ClusterState::may_ask_blocking_questions(Monotonic now) const {
+    if (!view_.zookeeper) return true;
+    const auto ensemble = invariants::assess(*view_.zookeeper, now);
+    return ensemble.proven && ensemble.quorum.has_quorum(ensemble.alive());
+}
+
+bool ClusterState::complete() const {
+    // With `discovery: dns`, the first questions go to the name server.
+    bool all = !view_.druid || std::ranges::none_of(view_.druid->unresolved, [](const auto& name) {
+        return name.error.empty();
+    });
+    cluster::for_each_history(view_, [&](const cluster::CheckId& asked, const auto& track) {
+        all = all && (track.newest() || !asked.check.is_needed_for_first_view());
+    });
+    return all;
+}
+
+ClusterSnapshot ClusterState::snapshot(Instant now) const {
+    auto headroom = invariants::headroom(view_, now.mono);
+    auto its_alerts = alerts();
+    for (auto& alert : its_alerts)
+        alert.in_maintenance = alerting::in_maintenance(maintenance_, alert, now.wall);
+    auto health = health_of(view_, judged_.rows(), headroom, its_alerts, now);
+    return {.view = view_,
+            .judged = judged_,
+            .headroom = std::move(headroom),
+            .health = std::move(health),
+            .complete = complete(),
+            .counters = counters_};
+}
+
+void ClusterState::count_answer(const probes::ProbeReport& report) {
+    // A login that waits for its next try is reported as failed without being asked.
+    const bool was_asked = report.duration > std::chrono::nanoseconds{0};
+    if (!was_asked) return;
+    auto& all = counters_.answer_times;
+    auto of_question = std::ranges::find_if(all, [&](const AnswerTimes& one) {
+        return one.question == report.question && one.tier == report.tier;
+    });
+    if (of_question == all.end()) {
+        all.reserve(all.size() + 1);  // saves memory: a new question is rare
+        all.push_back({.tier = report.tier,
+                       .question = report.question,
+                       .duration = {.bounds = answer_bounds}});
+        of_question = std::prev(all.end());
+    }
+    of_question->duration.observe(Seconds(report.duration).count());
+}
+
+void ClusterState::count_failovers() {
+    // The histograms exist from the start, with 0. Prometheus sees no increase in a series that
+    // first appears with a failover.
+    const auto count = [&](Tier tier, Monotonic& until, const auto& failovers) {
+        auto& durations =
+            counters_.failover_duration.try_emplace(tier, Histogram{.bounds = failover_bounds})
+                .first->second;
+        const auto before = until;  // the newest failover comes first and changes `until`
+        for (const auto& failover : failovers) {
+            if (failover.first_proof_of_new.mono <= before) break;
+            until = std::max(until, failover.first_proof_of_new.mono);
+            ++counters_.leader_changes[tier];
+            durations.observe(Seconds(failover.gap()).count());
+        }
+    };
+    static const std::vector<cluster::Failover> none_yet;
+    if (view_.druid) {
+        for (const auto role : cluster::both_roles) {
+            if (!view_.druid->has(role)) continue;
+            // Before the names are compared, two names of one process may look like a failover.
+            const auto& failovers =
+                view_.druid->names_compared ? view_.druid->history_of(role).failovers : none_yet;
+            count(tier_of(role), counted_until_[static_cast<std::size_t>(role)], failovers);
+        }
+    }
+    if (view_.metadata) {
+        count(Tier::metadata, databases_counted_until_, view_.metadata->failovers);
+    }
+}
+
+}  // namespace druidwatch::watch

@@ -1,0 +1,104 @@
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "alerting/judge.hpp"
+#include "cluster/record_answer.hpp"
+#include "config/config.hpp"
+#include "probes/probe.hpp"
+#include "watch/fast_polling.hpp"
+#include "watch/input.hpp"
+#include "watch/snapshot.hpp"
+
+namespace druidwatch::watch {
+
+/// What is known of one cluster, and what follows from it: view, verdicts and alerts. The agent,
+/// a replay and the simulation all give it their inputs by `apply`. It does no I/O.
+///
+/// Each cluster has a lifecycle of its own, so that the cost of a change does not grow with the
+/// number of clusters.
+class ClusterState {
+  public:
+    ClusterState(const config::Cluster& cluster, const config::Global& global,
+                 const config::Alerting& alerting, Instant now);
+
+    const cluster::ClusterView& view() const { return view_; }
+
+    /// Takes one input. If it has changed something, call `evaluate` soon.
+    cluster::Effects apply(Input input, Instant at);
+
+    /// Appends each further input to `events`, for the recording; nullptr: to nothing.
+    void record_into(InputEvents* events) { recorded_ = events; }
+
+    /// Judges all invariants again. True when an alert fired or resolved.
+    bool evaluate(Instant now);
+
+    /// When to judge again, if nothing else happens before: a hold ends, an answer or a report of a
+    /// peer becomes too old, or a suspicion is over.
+    std::optional<Monotonic> next_deadline(Monotonic now) const;
+
+    /// When to judge at the latest. Some verdicts change only because time passes, for example if a
+    /// node has been silent for minutes, or duties have not finished.
+    Monotonic judge_again_at(Monotonic judged_at) const {
+        return std::min(next_deadline(judged_at).value_or(Monotonic::max()), judged_at + 2s);
+    }
+
+    const alerting::Evaluation& judged() const { return judged_; }
+    std::vector<alerting::Alert> alerts() const { return lifecycle_.alerts(); }
+    const alerting::Lifecycle& lifecycle() const { return lifecycle_; }
+
+    /// Takes over the alerts from before a restart. Call it before the first evaluation.
+    void restore(std::span<const alerting::RememberedAlert> remembered, Instant now);
+
+    /// Uses another section `alerting` from the next evaluation on.
+    void use_settings(const config::Alerting& alerting);
+
+    /// Takes over from `before`, which watched this cluster until the configuration was reloaded.
+    /// `was` and `is` are the old and the new description of the cluster. The alerts stay, and all
+    /// that is known of the nodes that stay. Call it before the first probe is made.
+    void take_over(ClusterState& before, const config::Cluster& was, const config::Cluster& is,
+                   const config::Config& config);
+
+    bool suspicious(Tier tier, Monotonic now) const {
+        return fast_polling_.is_suspicious(tier, now);
+    }
+
+    /// Some requests make Druid wait for ZooKeeper. Returns whether such a question may be asked
+    /// now. It is always true without ZooKeeper. While the ensemble has no quorum, such a question
+    /// blocks an HTTP thread of Druid, even after the agent has closed the connection. Asked once a
+    /// second, these questions made Druid 33.0.0 with 12 threads stop answering after 5 to 30 s.
+    bool may_ask_blocking_questions(Monotonic now) const;
+
+    /// Whether every check has run at least once, except those that are optional or may block.
+    bool complete() const;
+
+    ClusterSnapshot snapshot(Instant now) const;
+
+    void count_answer(const probes::ProbeReport& report);
+
+  private:
+    cluster::Effects take(const cluster::Answer& answer, Instant at);
+    cluster::Effects take(const cluster::NodeList& nodes, Instant at);
+    cluster::Effects take(const HostNames& names, Instant at);
+    cluster::Effects take(const PeerUpdate& update, Instant at);
+    cluster::Effects take(const Pause& pause, Instant at);
+    void look_for_lost_hosts(Monotonic now);
+    void count_failovers();
+
+    config::Global global_;
+    cluster::ClusterView view_;
+    InputEvents* recorded_ = nullptr;
+    std::vector<config::Override> overrides_;
+    std::vector<config::Maintenance> maintenance_;
+    alerting::Evaluation judged_;
+    alerting::PeerVerdicts peers_;
+    alerting::Lifecycle lifecycle_;
+    FastPolling fast_polling_;
+    ClusterCounters counters_;
+    /// By Role: when the newest failover that the counters contain was proved.
+    std::array<Monotonic, 2> counted_until_{};
+    Monotonic databases_counted_until_{};
+};
+
+}  // namespace druidwatch::watch

@@ -1,0 +1,139 @@
+#include "watch/peers/peer_report.hpp"
+
+#include <algorithm>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/value_to.hpp>
+
+#include "config/values.hpp"
+
+namespace druidwatch::watch {
+namespace {
+
+namespace json = boost::json;
+
+// A peer makes a new view every second. So the view in its answer may be that old.
+constexpr milliseconds longest_age_of_a_view = 1s;
+
+std::string text(const json::value& value) { return json::value_to<std::string>(value); }
+
+std::optional<WallTime> time(const json::value& value) {
+    if (!value.is_string()) return {};
+    const auto at = config::parse_wall_time(text(value));
+    return at ? std::optional(*at) : std::nullopt;
+}
+
+bool is_reached(std::string_view state) {
+    return state == "up" || state == "leading" || state == "degraded";
+}
+
+cluster::PeerReach probe_status_of(const json::object& cluster, WallTime taken) {
+    cluster::PeerReach reach;
+    for (const auto& tier : cluster.at("tiers").as_array()) {
+        for (const auto& node : tier.at("nodes").as_array()) {
+            const auto answered = time(node.at("last_answer_at"));
+            if (!answered || !is_reached(text(node.at("state")))) continue;
+            const std::chrono::nanoseconds ago = std::max(taken - *answered, WallTime::duration{});
+            const auto& found =
+                reach.try_emplace(text(node.at("node")), ago + longest_age_of_a_view).first;
+            found->second = std::min(found->second, ago + longest_age_of_a_view);
+        }
+    }
+    return reach;
+}
+
+/// The state that a verdict proves; nullopt for "unknown".
+std::optional<invariants::State> proved_state(std::string_view name) {
+    using invariants::State;
+    for (const auto state : {State::holds, State::violated}) {
+        if (name == invariants::name_of(state)) return state;
+    }
+    return {};
+}
+
+/// Reads the verdicts that the peer itself has proved:
+///
+///     {"tier": "master", "name": "NodeDown", "node": "m1:8081", "state": "violated",
+///      "by_peer": false, "kept": false, ...}
+///
+/// If the peer keeps an alert for a while, its end counts only after that. Otherwise Alertmanager
+/// would get both its end and the alert again and again.
+alerting::PeerVerdicts::Proved proved_by(const json::object& cluster) {
+    alerting::PeerVerdicts::Proved proved;
+    const auto* verdicts = cluster.if_contains("invariants");
+    if (!verdicts) return proved;
+    for (const auto& value : verdicts->as_array()) {
+        const auto& verdict = value.as_object();
+        const auto state = proved_state(text(verdict.at("state")));
+        const auto* by_peer = verdict.if_contains("by_peer");    // older agents do not tell it
+        const auto tier = parse_tier(text(verdict.at("tier")));  // newer agents may have more
+        if (!state || !tier || (by_peer && *by_peer == true)) continue;
+        const auto* kept = verdict.if_contains("kept");
+        proved.emplace(alerting::AlertKey{text(cluster.at("name")), *tier, text(verdict.at("name")),
+                                          text(verdict.at("node"))},
+                       kept && *kept == true ? invariants::State::violated : *state);
+    }
+    return proved;
+}
+
+std::set<alerting::LabelSet> alerts_in(const json::value& sends) {
+    std::set<alerting::LabelSet> alerts;
+    for (const auto& labels : sends.as_array()) {
+        alerts.insert(json::value_to<alerting::LabelSet>(labels));
+    }
+    return alerts;
+}
+
+/// An older agent does not tell which alerts it sends. We know what it proves, but not with which
+/// severity it sends that.
+std::set<alerting::LabelSet> alerts_of_older_agent(const PeerReport& report) {
+    using invariants::Severity;
+    std::set<alerting::LabelSet> alerts;
+    for (const auto& [cluster, proved] : report.proved) {
+        for (const auto& [key, state] : proved) {
+            if (state != invariants::State::violated) continue;
+            for (const auto severity :
+                 {Severity::critical, Severity::warning, Severity::info, Severity::none}) {
+                alerts.insert(alerting::labels_of({.key = key, .severity = severity}));
+            }
+        }
+    }
+    return alerts;
+}
+
+std::vector<config::Maintenance> windows_in(const json::value& maintenance) {
+    std::vector<config::Maintenance> windows;
+    for (const auto& window : maintenance.as_array()) {
+        windows.push_back({.match = json::value_to<alerting::LabelSet>(window.at("match")),
+                           .from = time(window.at("from")).value(),
+                           .to = time(window.at("to")).value()});
+    }
+    return windows;
+}
+
+}  // namespace
+
+std::expected<PeerReport, std::string> read_peer_report(std::string_view document) {
+    try {
+        const auto root = json::parse(document).as_object();
+        PeerReport report{.agent = text(root.at("agent")), .taken = text(root.at("taken"))};
+        const auto taken = time(root.at("taken"));
+        if (!taken) return std::unexpected("its view has no time");
+        for (const auto& cluster : root.at("clusters").as_array()) {
+            const auto& object = cluster.as_object();
+            report.clusters[text(object.at("name"))] = probe_status_of(object, *taken);
+            report.proved[text(object.at("name"))] = proved_by(object);
+        }
+        const auto* sends = root.if_contains("sends");
+        report.sends = sends ? alerts_in(*sends) : alerts_of_older_agent(report);
+        // Older agents do not tell their windows.
+        if (const auto* windows = root.if_contains("maintenance")) {
+            report.maintenance = windows_in(*windows);
+        }
+        return report;
+    } catch (const std::exception&) {
+        return std::unexpected("its answer is not from a druidwatch agent");
+    }
+}
+
+}  // namespace druidwatch::watch

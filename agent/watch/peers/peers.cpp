@@ -1,0 +1,184 @@
+#include "watch/peers/peers.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/endpoint.hpp"
+#include "base/url.hpp"
+
+namespace druidwatch::watch {
+namespace {
+
+using cluster::PeerObservation;
+
+std::string refusal(int status) {
+    if (status == 401) return "HTTP 401; name a user of that agent in alerting.peers_client";
+    return fmt::format("HTTP {}", status);
+}
+
+}  // namespace
+
+std::string name_of_peer(const std::string& url) {
+    return fmt::format("{}{}", address_of_url(url), path_of_url(url));
+}
+
+std::vector<std::string> urls_of_others(std::vector<std::string> peers, const std::string& agent) {
+    std::erase_if(
+        peers, [&](const std::string& url) { return is_same_address(name_of_peer(url), agent); });
+    return peers;
+}
+
+/// Asks one peer. The coroutine holds it, because after it is cancelled it still runs until its
+/// next await.
+class Peers::Asker {
+  public:
+    Asker(net::Loop& loop, net::HttpClient& http, std::string url, Heard heard, bool hurried)
+        : loop_(loop),
+          http_(http),
+          heard_(std::move(heard)),
+          hurried_(hurried),
+          news_(loop.wheel()),
+          turn_(loop.wheel()) {
+        status_.peer = name_of_peer(url);
+        status_.url = std::move(url);
+    }
+
+    static net::Task<void> ask(std::shared_ptr<Asker> self) {
+        for (;;) {
+            self->asked_ = self->loop_.now();
+            net::HttpRequest request;
+            request.url = self->status_.url + "/api/v1/clusters";
+            request.deadline = deadline;
+            request.max_body = largest_answer;
+            request.credentials = self->credentials_;
+            auto response = co_await self->http_.send(std::move(request));
+            if (!response) {
+                self->unanswered(response.error());
+            } else if (response->status != 200) {
+                self->failed(refusal(response->status));
+            } else {
+                read(self, std::move(response->body));
+                while (!self->report_) {
+                    co_await self->news_.wait_until(self->loop_.in(deadline));
+                }
+                self->take(*std::exchange(self->report_, {}));
+            }
+            while (self->loop_.now().mono < self->due()) {
+                co_await self->turn_.wait_until(self->due());
+            }
+        }
+    }
+
+    void set_hurried(bool so) {
+        hurried_ = so;
+        if (so) turn_.wake();
+    }
+
+    void set_credentials(std::shared_ptr<const net::HttpCredentials> credentials) {
+        credentials_ = std::move(credentials);
+    }
+
+    const PeerStatus& status() const { return status_; }
+
+  private:
+    using Report = std::expected<PeerReport, std::string>;
+
+    /// Reads the report in another thread. With many nodes this takes milliseconds, and the probes
+    /// must not wait for it.
+    static void read(const std::shared_ptr<Asker>& self, std::string body) {
+        self->loop_.background().run(
+            net::Background::Ending::must_finish,
+            [&loop = self->loop_, weak = std::weak_ptr(self), body = std::move(body)] {
+                loop.post([weak, report = read_peer_report(body)]() mutable {
+                    const auto asker = weak.lock();
+                    if (!asker) return;
+                    asker->report_ = std::move(report);
+                    asker->news_.wake();
+                });
+            });
+    }
+
+    void take(Report report) {
+        if (!report) {
+            failed(std::move(report.error()));
+        } else if (report->taken == taken_) {
+            failed(fmt::format("it answers, but has had no new view since {}", taken_));
+        } else {
+            taken_ = report->taken;
+            if (!status_.answers.value_or(false)) {
+                loop_.log().info("a peer answers", {{"peer", status_.peer}});
+            }
+            status_ = {.peer = status_.peer, .url = status_.url, .answers = true};
+            heard_(status_.peer, *report, asked_);
+        }
+    }
+
+    void unanswered(const Failure& failure) {
+        if (loop_.may_have_missed(failure, asked_.mono, loop_.now().mono)) return;
+        failed(to_string(failure));
+    }
+
+    void failed(std::string error) {
+        if (status_.answers.value_or(true)) {
+            status_.silent_since = asked_;
+            loop_.log().warn("a peer does not answer", {{"peer", status_.peer}, {"error", error}});
+        }
+        status_.answers = false;
+        status_.error = std::move(error);
+        status_.failed_at = loop_.now().wall;
+    }
+
+    Monotonic due() const {
+        return asked_.mono +
+               (hurried_ ? PeerObservation::hurried_interval : PeerObservation::interval);
+    }
+
+    net::Loop& loop_;
+    net::HttpClient& http_;
+    const Heard heard_;
+    bool hurried_;
+    std::shared_ptr<const net::HttpCredentials> credentials_;
+    net::Wakeup news_;  ///< wakes the coroutine when a report was read
+    net::Wakeup turn_;  ///< wakes the coroutine when the peer may be due sooner
+    Instant asked_{};
+    std::optional<Report> report_;
+    std::string taken_;
+    PeerStatus status_;
+};
+
+Peers::Peers(net::Loop& loop, net::HttpClient& http, Heard heard)
+    : loop_(loop), http_(http), heard_(std::move(heard)) {}
+
+Peers::~Peers() = default;
+
+void Peers::set_peers(const std::vector<std::string>& urls,
+                      const std::shared_ptr<const net::HttpCredentials>& credentials) {
+    auto before = std::exchange(asked_, {});
+    for (const auto& url : urls) {
+        const auto same = std::ranges::find_if(
+            before, [&](const Asked& one) { return one.asker && one.asker->status().url == url; });
+        if (same != before.end()) {
+            same->asker->set_credentials(credentials);
+            asked_.push_back(std::move(*same));
+            continue;
+        }
+        const auto asker = std::make_shared<Asker>(loop_, http_, url, heard_, hurried_);
+        asker->set_credentials(credentials);
+        asked_.push_back({asker, loop_.start(Asker::ask(asker))});
+    }
+}
+
+void Peers::set_hurried(bool so) {
+    if (std::exchange(hurried_, so) == so) return;
+    for (const auto& one : asked_) one.asker->set_hurried(so);
+}
+
+std::vector<PeerStatus> Peers::status() const {
+    std::vector<PeerStatus> all;
+    for (const auto& one : asked_) all.push_back(one.asker->status());
+    return all;
+}
+
+}  // namespace druidwatch::watch

@@ -1,0 +1,51 @@
+#include "exporters/web/api/json_parts.hpp"
+#include "exporters/web/links.hpp"
+
+namespace druidwatch::exporters {
+namespace {
+
+namespace json = boost::json;
+
+/// The URL by which a browser reaches Alertmanager; empty if the agent sends no alerts.
+std::string alertmanager_for_people(const watch::Snapshot& snapshot) {
+    if (snapshot.alertmanagers.empty()) return {};
+    const auto* configured =
+        snapshot.config ? &snapshot.config->alerting.alertmanagers_external_url : nullptr;
+    return configured && !configured->empty() ? *configured : snapshot.alertmanagers.front().url;
+}
+
+json::object alert_json(const alerting::Alert& alert, const std::string& alertmanager,
+                        const LinkBases& links) {
+    json::object object{{"alert", invariants::alert_name(alert.key.name)},
+                        {"severity", invariants::name_of(alert.severity)},
+                        {"druid_cluster", alert.key.cluster},
+                        {"tier", name_of(alert.key.tier)},
+                        {"node", alert.key.node},
+                        {"state", alerting::name_of(alert.state)},
+                        {"since", rfc3339(alert.violated_since)}};
+    if (alert.state == alerting::AlertState::resolved) {
+        object["resolved_at"] = rfc3339(alert.resolved_at);
+    }
+    object["in_maintenance"] = alert.in_maintenance;
+    object["summary"] = alert.summary;
+    object["description"] = alert.description;
+    object["probable_cause"] = alert.probable_cause;
+    object["probable_cause_text"] = invariants::describe_cause(alert.probable_cause);
+    object["runbook_url"] = runbook_url(links.runbooks, alert);
+    if (!alertmanager.empty()) object["silence_url"] = silence_url(alertmanager, alert);
+    object["evidence"] = evidence_json(alert.evidence);
+    return object;
+}
+
+}  // namespace
+
+json::array alerts_json(const watch::Snapshot& snapshot, const LinkBases& links) {
+    const auto alertmanager = alertmanager_for_people(snapshot);
+    json::array array;
+    for (const auto& alert : snapshot.alerts) {
+        array.push_back(alert_json(alert, alertmanager, links));
+    }
+    return array;
+}
+
+}  // namespace druidwatch::exporters

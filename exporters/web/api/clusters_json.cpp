@@ -1,0 +1,152 @@
+#include <algorithm>
+#include <set>
+
+#include "alerting/maintenance.hpp"
+#include "cluster/all_checks.hpp"
+#include "exporters/rows/node_rows.hpp"
+#include "exporters/web/api/json_parts.hpp"
+#include "exporters/web/api/remedies.hpp"
+
+namespace druidwatch::exporters {
+namespace {
+
+namespace json = boost::json;
+
+json::value number_or_null(std::optional<int> number) {
+    return number ? json::value(*number) : json::value(nullptr);
+}
+
+std::optional<int> headroom_of(const watch::ClusterSnapshot& cluster, Tier tier) {
+    const auto found = std::ranges::find(cluster.headroom, tier, &invariants::Headroom::tier);
+    return found == cluster.headroom.end() ? std::nullopt : found->nodes;
+}
+
+json::object headroom_json(const watch::ClusterSnapshot& cluster) {
+    json::object object;
+    for (const auto& [tier, nodes] : cluster.headroom)
+        object[name_of(tier)] = number_or_null(nodes);
+    object["cluster"] = number_or_null(invariants::lowest(cluster.headroom));
+    return object;
+}
+
+json::object node_json(const NodeRow& row) {
+    json::object object{{"node", row.node}, {"state", name_of(row.state)}, {"note", row.note}};
+    json::array leads;
+    for (const auto tier : row.leads) leads.emplace_back(tier);
+    object["leads"] = std::move(leads);
+    if (row.lag.time) {
+        object["lag_seconds"] = std::chrono::duration<double>(*row.lag.time).count();
+    }
+    if (row.lag.bytes) object["lag_bytes"] = *row.lag.bytes;
+    object["last_answer_at"] =
+        row.last_answer ? json::value(rfc3339(*row.last_answer)) : json::value(nullptr);
+    object["said"] = row.said;
+    return object;
+}
+
+/// Whether a maintenance window covers everything about a node, not only one alert or one severity.
+bool in_maintenance(const watch::Snapshot& snapshot, const std::string& cluster, Tier tier,
+                    const std::string& node) {
+    const std::map<std::string, std::string> labels{
+        {"druid_cluster", cluster}, {"tier", std::string(name_of(tier))}, {"node", node}};
+    return std::ranges::any_of(snapshot.maintenance, [&](const auto& window) {
+        return alerting::has_labels(labels, window.match);
+    });
+}
+
+json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster) {
+    json::array tiers;
+    for (const auto& [tier, rows] : node_rows(cluster.view, snapshot.taken.mono)) {
+        json::array nodes;
+        for (const auto& row : rows) {
+            auto node = node_json(row);
+            node["in_maintenance"] = in_maintenance(snapshot, cluster.view.name, tier, row.node);
+            nodes.push_back(std::move(node));
+        }
+        tiers.push_back(json::object{{"tier", name_of(tier)},
+                                     {"headroom", number_or_null(headroom_of(cluster, tier))},
+                                     {"nodes", std::move(nodes)}});
+    }
+    return tiers;
+}
+
+/// The questions that are refused for a reason that a person can remove.
+json::array refused_questions_json(const watch::ClusterSnapshot& cluster, Monotonic now) {
+    json::array array;
+    cluster::for_each_history(cluster.view, [&](const cluster::CheckId& asked, const auto& track) {
+        const auto* failure = track.failure(now);
+        const auto what_to_do = failure ? remedy(asked, failure->reason) : std::string_view{};
+        if (what_to_do.empty()) return;
+        // If no member grants a session, the members themselves tell why.
+        const bool is_reported_by_members = failure->reason == Reason::unreachable;
+        if (asked.node == cluster::whole_ensemble && is_reported_by_members) return;
+        array.push_back(json::object{{"tier", name_of(asked.check.tier)},
+                                     {"node", asked.node},
+                                     {"question", asked.check.title},
+                                     {"reason", name_of(failure->reason)},
+                                     {"said", failure->answer},
+                                     {"remedy", what_to_do}});
+    });
+    return array;
+}
+
+/// The alerts of a cluster that this agent keeps although their verdicts hold. Its peers must not
+/// end them before.
+std::set<alerting::AlertKey> kept_alerts(const watch::Snapshot& snapshot,
+                                         std::string_view cluster) {
+    std::set<alerting::AlertKey> kept;
+    for (const auto& alert : snapshot.alerts) {
+        if (alert.kept && alert.key.cluster == cluster) kept.insert(alert.key);
+    }
+    return kept;
+}
+
+json::array invariants_json(const watch::Snapshot& snapshot,
+                            const watch::ClusterSnapshot& cluster) {
+    const auto kept = kept_alerts(snapshot, cluster.view.name);
+    json::array array;
+    for (const auto& [invariant, verdicts] : cluster.judged) {
+        for (const auto& verdict : verdicts) {
+            array.push_back(json::object{
+                {"tier", name_of(invariant->id.tier)},
+                {"name", invariant->id.name},
+                {"node", verdict.node},
+                {"state", invariants::name_of(verdict.state)},
+                {"text", verdict.text},
+                {"by_peer", verdict.by_peer},
+                {"kept", kept.contains({cluster.view.name, invariant->id.tier,
+                                        std::string(invariant->id.name), verdict.node})},
+                {"evidence", evidence_json(verdict.evidence)}});
+        }
+    }
+    return array;
+}
+
+}  // namespace
+
+json::object parts_json(const watch::Health& health) {
+    json::object parts;
+    for (const auto& [name, state] : health.parts) parts[name] = name_of(state);
+    return parts;
+}
+
+json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster) {
+    const auto healthy = cluster.health.is_healthy;
+    return {{"name", cluster.view.name},
+            {"stands", healthy ? json::value(*healthy) : json::value(nullptr)},
+            {"sentence", cluster.health.sentence},
+            {"parts", parts_json(cluster.health)},
+            {"complete", cluster.complete},
+            {"headroom", headroom_json(cluster)},
+            {"tiers", tiers_json(snapshot, cluster)},
+            {"invariants", invariants_json(snapshot, cluster)},
+            {"refused_questions", refused_questions_json(cluster, snapshot.taken.mono)}};
+}
+
+json::array clusters_json(const watch::Snapshot& snapshot) {
+    json::array array;
+    for (const auto& cluster : snapshot.clusters) array.push_back(cluster_json(snapshot, cluster));
+    return array;
+}
+
+}  // namespace druidwatch::exporters

@@ -1,0 +1,72 @@
+#include "exporters/web/api/node_json.hpp"
+
+#include <algorithm>
+
+#include <boost/json/serialize.hpp>
+
+#include "cluster/all_checks.hpp"
+#include "exporters/web/api/describe_answer.hpp"
+#include "exporters/web/api/json_parts.hpp"
+
+namespace druidwatch::exporters {
+namespace {
+
+namespace json = boost::json;
+
+json::array failures_json(const cluster::FailureLog& log, Monotonic now) {
+    json::array failures;
+    for (const auto& period : log.last_hour(now)) {
+        failures.push_back(json::object{{"reason", name_of(period.reason)},
+                                        {"times", period.times},
+                                        {"first", rfc3339(period.first.wall)},
+                                        {"last", rfc3339(period.last.wall)}});
+    }
+    return failures;
+}
+
+/// `ok` is null if the question was not asked yet.
+template <class T>
+json::object question_json(const cluster::CheckId& asked,
+                           const cluster::ObservationHistory<T>& track, Monotonic now) {
+    json::object object{{"tier", name_of(asked.check.tier)},
+                        {"question", asked.check.title},
+                        {"ok", nullptr},
+                        {"said", ""}};
+    if (const auto* newest = track.newest()) {
+        const auto took = newest->answered.mono - newest->asked.mono;
+        object["ok"] = newest->answer.has_value();
+        object["said"] =
+            newest->answer ? describe(*newest->answer) : to_string(newest->answer.error());
+        object["asked_at"] = rfc3339(newest->asked.wall);
+        object["took_seconds"] = std::chrono::duration<double>(took).count();
+    }
+    if (const auto* last = track.last_answer()) {
+        object["last_answer_at"] = rfc3339(last->answered.wall);
+        object["last_answer"] = describe(*last->answer);
+    }
+    object["failures"] = failures_json(track.timeline().failures(), now);
+    return object;
+}
+
+}  // namespace
+
+std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::string_view cluster,
+                                         std::string_view node) {
+    const auto found = std::ranges::find(snapshot.clusters, cluster,
+                                         [](const auto& each) { return each.view.name; });
+    if (found == snapshot.clusters.end()) return {};
+    json::array questions;
+    cluster::for_each_history(found->view, [&](const cluster::CheckId& asked, const auto& track) {
+        if (asked.node != node) return;
+        questions.push_back(question_json(asked, track, snapshot.taken.mono));
+    });
+    if (questions.empty()) return {};
+    return json::serialize(json::object{{"agent", snapshot.agent},
+                                        {"version", snapshot.version},
+                                        {"taken", rfc3339(snapshot.taken.wall)},
+                                        {"cluster", cluster},
+                                        {"node", node},
+                                        {"questions", std::move(questions)}});
+}
+
+}  // namespace druidwatch::exporters
