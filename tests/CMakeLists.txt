@@ -176,6 +176,18 @@ foreach(label browser integration)
   druidwatch_python_tests(${label} 1500 ${files})
 endforeach()
 
+set_tests_properties(integration_replay PROPERTIES LABELS cluster)
+
+# These files have more tests with DRUIDWATCH_EXTENDED=1. Only `ctest -C Extended` runs them so.
+foreach(name druid druid_setups metadata_store zookeeper zookeeper_defaults zookeeper_growth)
+  add_test(NAME extended_${name} CONFIGURATIONS Extended
+           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/unittests.py
+                   ${CMAKE_CURRENT_SOURCE_DIR}/integration/test_${name}.py)
+  get_test_property(integration_${name} ENVIRONMENT environment)
+  set_tests_properties(extended_${name} PROPERTIES
+    LABELS extended TIMEOUT 5400 RUN_SERIAL ON ENVIRONMENT "${environment};DRUIDWATCH_EXTENDED=1")
+endforeach()
+
 # The one benchmark whose figure is a promise; of another build than the shipped one it says nothing.
 # It runs alone. Beside three other tests, a poll cost 1.7 times as much as one of pgbench.
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT DRUIDWATCH_SANITIZE)

@@ -35,7 +35,7 @@ std::string format_log_line(LogFormat format, LogLevel level, WallTime at, std::
                             std::initializer_list<LogField> fields);
 
 /// Writes log lines to standard error. Copies write to the same place. A default-constructed log
-/// writes nothing. No secret is ever logged: the classes of this room leave credentials out of the
+/// writes nothing. No secret is ever logged: its callers leave credentials out of the
 /// text of their failures.
 class Log {
   public:

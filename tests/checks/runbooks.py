@@ -24,8 +24,12 @@ ENDS = {
     "agent/NotificationsFailing": {"longest_retry"},
     "agent/TargetUnknown": {"longest_after_refusal"},
     "balancer/RoutesToDead": {"newest_failure_within"},
+    "balancer/Skewed": {"answered_by"},
     "cluster/HostDown": {"nodes_start_within"},
     "role/FailedOver": {"flapping_within"},
+    "zookeeper/EnsembleSizeUnsafe": {"membership"},
+    "zookeeper/MemberForeign": {"membership"},
+    "zookeeper/MemberRemoved": {"membership"},
 }
 
 # The keys of `poll` whose questions pass this gate: one that gets no answer holds up the next ones for its `patience`.
@@ -170,6 +174,7 @@ def what_times_it_tells(page, text, lasts, poll, constants, patience):
 
 def objections(root, rows):
     known_metrics, poll, constants = metrics(root), intervals(root), durations(root)
+    constants = {key: {length} for key, length in poll.items()} | constants
     patience = durations(root, GATE).get("patience", set())
     home = root / RUNBOOKS
     index = home / INDEX
