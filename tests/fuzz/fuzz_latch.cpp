@@ -11,8 +11,7 @@ void examine(std::string_view bytes) {
     std::vector<probes::zookeeper::LatchChild> children;
     while (!bytes.empty()) {
         const auto line = take_line(bytes);
-        const auto child =
-            probes::split_at_first(line, ' ').value_or(probes::Split{.before = line, .after = {}});
+        const auto child = split_at_first(line, ' ').value_or(Split{.before = line, .after = {}});
         children.push_back({std::string(child.before), std::string(child.after), 1});
     }
     const auto contenders = probes::zookeeper::contenders_of(children);

@@ -10,7 +10,7 @@ net::Rows row_of(std::string_view bytes) {
     net::Rows rows;
     rows.cells.emplace_back();
     while (!bytes.empty()) {
-        const auto cell = probes::split_at_first(take_line(bytes), '=');
+        const auto cell = split_at_first(take_line(bytes), '=');
         if (!cell) continue;
         rows.columns.emplace_back(cell->before);
         rows.cells[0].push_back(cell->after == "NULL" ? std::nullopt

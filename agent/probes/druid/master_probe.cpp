@@ -105,9 +105,12 @@ net::Task<void> MasterProbe::ask_work(RoleState& state, Round& round) {
         is_settled ? timeout() : std::max<milliseconds>(timeout(), cluster::first_work_within));
     if (!went) co_return;
     auto seen = observe(*std::move(went), cluster::parse_leader_request);
+    // After a timeout, the next request must be the same one. Only then does the limiter report
+    // that it still hangs.
+    const bool hangs = !seen.answer && seen.answer.error().reason == Reason::timed_out;
+    const bool works = seen.answer && seen.answer->fate == cluster::LeaderRequest::Fate::answered;
     // The answer says nothing about a term that began meanwhile.
-    state.has_worked = leads && term == state.term && seen.answer &&
-                       seen.answer->fate == cluster::LeaderRequest::Fate::answered;
+    if (!hangs) state.has_worked = leads && term == state.term && works;
     report(state.work, round, std::move(seen));
 }
 
