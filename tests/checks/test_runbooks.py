@@ -150,7 +150,7 @@ The end.
         self.assertEqual(self.objections(), [])
         foreign = self.write("alerts/runbooks/zookeeper/MemberForeign.md", runbook("DruidHaMemberForeign").replace(
             "## How it ends\n", "## How it ends\n\nRead every 5 min.\n"))
-        self.write("agent/cluster/zookeeper_view.hpp", "inline constexpr milliseconds membership_interval = 5min;\n")
+        self.write("agent/cluster/zookeeper_view.hpp", "inline constexpr milliseconds membership = 5min;\n")
         self.assertNotIn("5 min", "".join(self.objections()))
         self.replace(foreign, "every 5 min", "every 2 min")
         self.assertIn("`2 min` in How it ends", "".join(self.objections()))

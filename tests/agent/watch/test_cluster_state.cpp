@@ -187,7 +187,11 @@ TEST_CASE("if the description of a cluster changes, its alerts stay, with their 
     CHECK(before.watch.alerts().empty());
     after.watch.evaluate(before.scene.at(21s).instant());
     CHECK(after.firing().size() == 3);
-    for (const auto& alert : after.watch.alerts()) {
+    auto alerts = after.watch.alerts();
+    // Only this one is new: a single Broker is left.
+    CHECK(std::erase_if(alerts, [](const auto& one) { return one.key.name == "NoRedundancy"; }) ==
+          1);
+    for (const auto& alert : alerts) {
         CHECK(alert.state == alerting::AlertState::firing);
         CHECK(alert.violated_since <= since);
         CHECK(alert.violated_now);
