@@ -18,10 +18,10 @@ include(cmake/embed.cmake)
 option(DRUIDWATCH_TESTS "Build the tests and benchmarks" ON)
 
 # The layers of ARCHITECTURE.md, the lowest first: a module links only what stands below it.
-add_module(base agent/base LINK fmt::fmt Boost::json)
+add_module(base agent/base LINK fmt::fmt Boost::json Boost::url)
 add_module(config agent/config NO_OPTIMIZE NEEDS base LINK yaml-cpp Boost::url)
 add_module(cluster agent/cluster NEEDS config)
-add_module(os agent/os NEEDS base LINK PkgConfig::libsystemd spdlog::spdlog)
+add_module(os agent/os NEEDS base LINK PkgConfig::libsystemd)
 add_module(net agent/net NEEDS config os
                 LINK asio_parts Boost::url PkgConfig::libpq PkgConfig::libmariadb
                      zookeeper_client Boost::json)

@@ -2941,6 +2941,23 @@ groups:
           summary: 'A druidwatch agent skips many of its questions.'
           description: '{{ $labels.node }} skipped more than 5 % of its questions.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/RoundsMissed{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaResourcesExhausted
+        expr: |-
+          max by (node) (
+            label_replace(
+              druidwatch_agent_info
+              and on (job, instance) rate(druidwatch_probe_failures_total{reason="local"}[2m]) > 0.5,
+              "node", "$1", "agent", "(.+)"
+            )
+          )
+        for: 10s
+        labels:
+          severity: warning
+          tier: agent
+        annotations:
+          summary: 'A druidwatch agent lacks the resources to ask its questions.'
+          description: '{{ $labels.node }} can''t ask all its questions, so it may miss an outage. Its page says why.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/ResourcesExhausted{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHistoryStopped
         expr: |-
           max by (node) (

@@ -14,7 +14,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <fmt/format.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 
 #include "base/url.hpp"
@@ -25,6 +24,7 @@
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
 #include "net/loop/awaited_error.hpp"
+#include "os/descriptors.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -94,14 +94,6 @@ tcp::acceptor take_over(asio::io_context& io, int socket) {
     return acceptor;
 }
 
-/// As many connections as `wanted`, but at most half of the process's file descriptors, because the
-/// probes need some.
-std::size_t connections_within_descriptors(std::size_t wanted) {
-    rlimit descriptors{};
-    if (getrlimit(RLIMIT_NOFILE, &descriptors) != 0) return wanted;
-    return std::min<std::size_t>(wanted, descriptors.rlim_cur / 2);
-}
-
 }  // namespace
 
 class WebServer::Impl {
@@ -123,7 +115,9 @@ class WebServer::Impl {
                        settings_.log.warn("web configuration stays as it was",
                                           {{"error", std::string(error)}});
                    })} {
-        service_.limits.connections = connections_within_descriptors(service_.limits.connections);
+        // The probes need descriptors, too.
+        service_.limits.connections =
+            std::min(service_.limits.connections, os::descriptor_limit() / 2);
     }
 
     ~Impl() { stop(); }
@@ -200,17 +194,16 @@ class WebServer::Impl {
         for (;;) {
             auto [error, socket] = co_await acceptor.async_accept(net::with_error);
             if (error == asio::error::operation_aborted) co_return;
-            if (error || service_.connections.size() >= service_.limits.connections) {
+            const bool lacks_descriptors =
+                error || !os::may_use(socket.native_handle(), os::DescriptorUse::page);
+            if (lacks_descriptors || service_.connections.size() >= service_.limits.connections) {
                 service_.connections.close_longest_idle();
             }
-            if (error) {
-                // No file descriptors are left. The connection that was just closed will free one
-                // in a moment.
-                pause.expires_after(50ms);
-                co_await pause.async_wait(net::with_error);
-                continue;
-            }
-            asio::co_spawn(io_, serve(std::move(socket), service_), asio::detached);
+            if (!error) asio::co_spawn(io_, serve(std::move(socket), service_), asio::detached);
+            if (!lacks_descriptors) continue;
+            // The connection that was just closed will free a descriptor in a moment.
+            pause.expires_after(error ? 50ms : 1ms);
+            co_await pause.async_wait(net::with_error);
         }
     }
 

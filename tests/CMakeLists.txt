@@ -182,6 +182,8 @@ foreach(label browser integration)
 endforeach()
 
 set_tests_properties(integration_replay PROPERTIES LABELS cluster)
+# The sanitizers need file descriptors and system calls of their own.
+set_tests_properties(integration_own_troubles PROPERTIES LABELS "figures;footprint")
 
 # These files have more tests with DRUIDWATCH_EXTENDED=1. Only `ctest -C Extended` runs them so.
 foreach(name druid druid_data druid_setups failover_managers metadata_store zookeeper zookeeper_defaults zookeeper_growth)

@@ -59,4 +59,17 @@ AlertInput notifications_failing(const std::string& agent,
     return input;
 }
 
+AlertInput resources_exhausted(const std::string& agent, const std::optional<LocalFailure>& last,
+                               Monotonic now) {
+    // Such a question is repeated after a second. A single failure must not last for the whole
+    // hold.
+    if (!last || now - last->at.mono > 5s) return about(agent, "ResourcesExhausted", false);
+    auto input = about(agent, "ResourcesExhausted", true);
+    input.keep_firing = 30s;
+    input.text = fmt::format("{} can't ask all its questions, so it may miss an outage: {}", agent,
+                             last->text);
+    input.evidence.push_back({agent, last->text, last->at.wall});
+    return input;
+}
+
 }  // namespace druidwatch::alerting

@@ -26,4 +26,14 @@ AlertInput peer_silent(const std::string& peer, const std::string& error, WallTi
 AlertInput notifications_failing(const std::string& agent,
                                  const std::vector<AlertmanagerStatus>& alertmanagers);
 
+/// The last time that the agent could not ask a question for a reason of its own.
+struct LocalFailure {
+    std::string text;
+    Instant at;
+};
+
+/// Violated while questions fail so. Their nodes are unknown meanwhile.
+AlertInput resources_exhausted(const std::string& agent, const std::optional<LocalFailure>& last,
+                               Monotonic now);
+
 }  // namespace druidwatch::alerting

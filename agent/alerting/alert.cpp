@@ -17,14 +17,14 @@ std::string_view name_of(AlertState state) {
     std::unreachable();
 }
 
-void sort_worst_first(std::vector<Alert>& alerts) {
+bool is_worse(const Alert& one, const Alert& other) {
     const auto rank = [](const Alert& alert) {
         const int state = alert.state == AlertState::firing    ? 0
                           : alert.state == AlertState::pending ? 1
                                                                : 2;
         return std::tuple(state, alert.severity, alert.violated_since);
     };
-    std::ranges::sort(alerts, {}, rank);
+    return rank(one) < rank(other);
 }
 
 bool is_watchdog(const Alert& alert) {

@@ -58,8 +58,8 @@ struct Alert {
     bool operator==(const Alert&) const = default;
 };
 
-/// Sorts by state (firing, pending, resolved), then by severity, then by age.
-void sort_worst_first(std::vector<Alert>& alerts);
+/// Compares by state (firing, pending, resolved), then by severity, then by age.
+bool is_worse(const Alert& one, const Alert& other);
 
 /// Whether this is the Watchdog, the agent's sign of life. It always fires. A person must be woken
 /// when it ends.

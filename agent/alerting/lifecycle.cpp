@@ -218,7 +218,7 @@ std::vector<Alert> Lifecycle::alerts() const {
                             entry.still_proved_by);
         }
     }
-    sort_worst_first(all);
+    std::ranges::sort(all, is_worse);
     return all;
 }
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/json_fields.hpp"
 #include "base/text.hpp"
 
 namespace druidwatch {
@@ -39,6 +40,8 @@ std::string excerpt(std::string_view answer, std::size_t most_bytes) {
 }
 
 Failure unreadable(std::string_view answer) {
+    if (has_too_many_values(answer))
+        return {Reason::too_large, {}, {}, fmt::format("more than {} values", max_json_values)};
     return {Reason::protocol, {}, {}, "unreadable answer: " + excerpt(answer)};
 }
 

@@ -1,5 +1,8 @@
 #include "base/json_fields.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include <boost/json.hpp>
 
 #include "base/answer_text.hpp"
@@ -7,7 +10,7 @@
 namespace druidwatch {
 
 boost::json::value parse_json(std::string_view text, boost::json::storage_ptr memory) {
-    if (text.empty()) return nullptr;
+    if (text.empty() || has_too_many_values(text)) return nullptr;
     boost::json::error_code ignored;  // without it, `parse` throws
     return boost::json::parse(text, ignored, std::move(memory));
 }
@@ -30,6 +33,12 @@ int port_of(const boost::json::object& object, std::string_view key) {
     if (!value || !value->is_int64()) return -1;
     const auto port = value->get_int64();
     return port > 0 && port <= 65'535 ? static_cast<int>(port) : -1;
+}
+
+bool has_too_many_values(std::string_view json, std::size_t limit) {
+    const auto begins_value = [](char c) { return c == ',' || c == '[' || c == '{'; };
+    return json.size() > limit &&
+           std::cmp_greater(std::ranges::count_if(json, begins_value), limit);
 }
 
 }  // namespace druidwatch

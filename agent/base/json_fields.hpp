@@ -7,7 +7,13 @@
 
 namespace druidwatch {
 
-/// Returns null if the text is not JSON.
+/// A value takes 2 bytes or more as text, and about 50 while it is parsed.
+inline constexpr std::size_t max_json_values = 1'000'000;
+
+/// Estimates this by commas and brackets, without parsing.
+bool has_too_many_values(std::string_view json, std::size_t limit = max_json_values);
+
+/// Returns null if the text is not JSON, or has too many values.
 boost::json::value parse_json(std::string_view text, boost::json::storage_ptr memory = {});
 
 /// Returns a text field for people to read, changed by `excerpt`: at most 120 bytes of printable

@@ -34,6 +34,8 @@ std::string_view name_of(Reason reason) {
             return "protocol";
         case Reason::too_large:
             return "too_large";
+        case Reason::local:
+            return "local";
     }
     std::unreachable();
 }

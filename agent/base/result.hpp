@@ -24,15 +24,16 @@ enum class Reason {
     unavailable,     ///< the server answered that it can't serve: HTTP 5xx
     protocol,        ///< the answer could not be understood
     too_large,       ///< the answer has more bytes than the limit
+    local,  ///< the agent lacks file descriptors, memory, ports or the like: it has not asked
 };
 BOOST_DESCRIBE_ENUM(Reason, refused, unreachable, timed_out, reset, closed, exhausted, starting_up,
-                    tls, authentication, not_allowed, unavailable, protocol, too_large)
+                    tls, authentication, not_allowed, unavailable, protocol, too_large, local)
 
 inline constexpr Reason all_reasons[] = {
     Reason::refused,        Reason::unreachable, Reason::timed_out,   Reason::reset,
     Reason::closed,         Reason::exhausted,   Reason::starting_up, Reason::tls,
     Reason::authentication, Reason::not_allowed, Reason::unavailable, Reason::protocol,
-    Reason::too_large};
+    Reason::too_large,      Reason::local};
 
 std::string_view name_of(Reason reason);
 

@@ -1,5 +1,7 @@
 #include "base/time.hpp"
 
+#include <algorithm>
+
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
@@ -13,7 +15,10 @@ std::int64_t to_microseconds(WallTime at) {
     return std::chrono::floor<std::chrono::microseconds>(at.time_since_epoch()).count();
 }
 
-WallTime from_microseconds(std::int64_t at) { return WallTime(std::chrono::microseconds(at)); }
+WallTime from_microseconds(std::int64_t at) {  // A damaged file may have any number.
+    constexpr auto latest = std::chrono::microseconds(std::chrono::years(280)).count();
+    return WallTime(std::chrono::microseconds(std::clamp(at, -latest, latest)));
+}
 
 std::string rfc3339(WallTime at) {
     // fmt 9 would print a time point in the local time zone, and without its milliseconds.

@@ -15,6 +15,15 @@ const char* end_of_character(const char* at, const char* end) {
     return character == utf::illegal || character == utf::incomplete ? nullptr : at;
 }
 
+bool is_control(char32_t character) {
+    const auto is_in = [&](char32_t first, char32_t last) {
+        return character >= first && character <= last;
+    };
+    // C0, C1, and Unicode's separators of lines and marks of direction.
+    return is_in(0, 0x1f) || is_in(0x7f, 0x9f) || character == 0x61c || is_in(0x200e, 0x200f) ||
+           is_in(0x2028, 0x202e) || is_in(0x2066, 0x2069);
+}
+
 }  // namespace
 
 bool is_utf8(std::string_view text) {
@@ -42,6 +51,17 @@ std::string as_utf8(std::string text) {
             clean += replacement;
             ++at;
         }
+    }
+    return clean;
+}
+
+std::string without_control_characters(std::string_view text) {
+    const auto valid = as_utf8(std::string(text));
+    std::string clean;
+    for (auto at = valid.begin(); at != valid.end();) {
+        const auto first = at;
+        const auto character = boost::locale::utf::utf_traits<char>::decode_valid(at);
+        clean += is_control(character) ? " " : std::string_view(first, at);
     }
     return clean;
 }

@@ -12,4 +12,8 @@ bool is_utf8(std::string_view text);
 /// character. Prometheus drops a whole scrape for one such byte.
 std::string as_utf8(std::string text);
 
+/// The same, and replaces each control character with a space. A server's text must not control a
+/// terminal, begin a line, or change the direction of writing.
+std::string without_control_characters(std::string_view text);
+
 }  // namespace druidwatch

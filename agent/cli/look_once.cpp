@@ -45,6 +45,7 @@ std::vector<std::filesystem::path> sources_of(const Startup& startup, const Opti
 }  // namespace
 
 watch::SnapshotPtr look_once(const Startup& startup, const Options& options) {
+    use_all_descriptors();
     auto config = startup.config;
     auto& poll_timeout = config.global.poll_timeout;
     const auto time_limit = options.timeout.value_or(2 * poll_timeout + 2s);

@@ -13,6 +13,7 @@
 #include "cli/config_check/config_check.hpp"
 #include "cli/config_check/packaged_service.hpp"
 #include "cli/default_config.hpp"
+#include "cli/startup.hpp"
 #include "cli/terminal.hpp"
 #include "cli/version.hpp"
 #include "net/mariadb/mariadb.hpp"
@@ -45,9 +46,14 @@ int report_misuse(const UsageError& error) {
 }  // namespace
 
 int main(int argc, char** argv) {
+    block_hangup(true);
     const auto parsed = parse_options({argv + 1, argv + argc});
     if (!parsed) return report_misuse(parsed.error());
     const auto options = with_default_config(*parsed);
+    if (options.command != Command::run) {
+        block_hangup(false);
+        for (const auto& warning : options.warnings) print_message("warning: " + warning);
+    }
     // This must happen before the first thread starts, because `setenv` is not thread-safe.
     if (is_for_service(options.config_file)) use_variables(read_service_unit().variables);
     net::forget_postgres_environment();

@@ -129,6 +129,7 @@ class RunningAgent {
     std::unique_ptr<recording::RecordingThread> recording_;  ///< nullptr: nothing is recorded
     net::Loop loop_;
     net::HttpClient http_{loop_};
+    net::HttpClient alerting_http_{loop_, {.kept_as = os::DescriptorUse::alert}};
     std::shared_ptr<exporters::ProbeRunner> probes_;
     // Declared after the loop, to which its thread posts.
     std::unique_ptr<exporters::WebServer> web_;
@@ -165,7 +166,7 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const os::Lo
       probes_(std::make_shared<exporters::ProbeRunner>(settings_->config, settings_->secrets,
                                                        agent_info(options))),
       web_(serve()),
-      alertmanagers_(loop_, http_, agent_links(options)),
+      alertmanagers_(loop_, alerting_http_, agent_links(options)),
       heartbeat_(heartbeat_of(*settings_)),
       agent_(loop_, http_, settings_, agent_info(options), board_, listeners()) {
     probes_->use_settings(settings_);
@@ -185,11 +186,13 @@ std::shared_ptr<probes::LoginMemory> RunningAgent::remembered_logins() {
 }
 
 watch::Listeners RunningAgent::listeners() {
-    watch::Listeners all{
-        .alertmanagers = &alertmanagers_,
-        .heartbeat = heartbeat_.get(),
-        .remember = [this](const auto& alerts) { archive_->remember(documents_of(alerts)); },
-        .archive = archive_.get()};
+    watch::Listeners all{.alertmanagers = &alertmanagers_,
+                         .heartbeat = heartbeat_.get(),
+                         .remember =
+                             [this](const auto& cluster, const auto& alerts) {
+                                 archive_->remember(documents_of(alerts), cluster);
+                             },
+                         .archive = archive_.get()};
     if (recording_) {
         all.record = std::bind_front(&recording::RecordingThread::add, recording_.get());
         all.is_recording_written = [this] { return recording_->is_written(); };
@@ -214,9 +217,6 @@ std::unique_ptr<exporters::WebServer> RunningAgent::serve() {
 }
 
 void RunningAgent::run() {
-    // By default, the kernel ends a program that writes to a closed connection or pipe. With this
-    // line, the write fails instead.
-    std::signal(SIGPIPE, SIG_IGN);
     end_signals_.async_wait([this](const boost::system::error_code& error, int) {
         if (!error) loop_.stop();
     });
@@ -229,7 +229,9 @@ void RunningAgent::run() {
     manager_.ready(status());
     loop_.spawn(keep_alive(manager_, loop_.wheel()));
     loop_.spawn(follow_secrets());
+    block_hangup(false);
     loop_.run();
+    block_hangup(true);
     manager_.stopping();
     // Alerts that fire are not resolved now: they expire, or another agent goes on sending them.
     log_.info("stopped");
@@ -339,7 +341,7 @@ std::unique_ptr<alerting::Heartbeat> RunningAgent::heartbeat_of(const watch::Set
     if (!beat) return nullptr;
     const auto secret = watch::secret(settings.secrets, beat->url_file);
     return std::make_unique<alerting::Heartbeat>(
-        loop_, http_, config::parse_heartbeat_url(secret).value_or(secret), beat->interval,
+        loop_, alerting_http_, config::parse_heartbeat_url(secret).value_or(secret), beat->interval,
         watch::credentials_of(beat->client, settings.secrets));
 }
 

@@ -1,6 +1,8 @@
 #include "cli/startup.hpp"
 
 #include <algorithm>
+#include <csignal>
+#include <set>
 
 #include <fmt/format.h>
 #include <sys/resource.h>
@@ -11,6 +13,8 @@
 #include "cli/config_check/config_check.hpp"
 #include "cli/config_check/config_mistakes.hpp"
 #include "exporters/web/access/access.hpp"
+#include "net/http/http.hpp"
+#include "net/mariadb/mariadb.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -49,6 +53,11 @@ std::expected<Startup, std::vector<std::string>> prepare(const Options& options)
         std::ranges::copy(lines_of(errors), std::back_inserter(startup.warnings));
     }
     startup.secrets = *std::move(secrets);
+    const auto has_mysql = [](const config::Cluster& cluster) {
+        return cluster.metadata_store &&
+               cluster.metadata_store->kind == config::DatabaseKind::mysql;
+    };
+    if (std::ranges::any_of(startup.config.clusters, has_mysql)) net::load_mariadb_library();
     return startup;
 }
 
@@ -69,6 +78,28 @@ std::string agent_name(const Options& options) {
         return fmt::format("{}{}", to_string(*external), path_of_url(options.external_url));
     }
     return to_string(Endpoint{host_name(), options.listen.front().port});
+}
+
+std::size_t connections_of(const config::Config& config) {
+    std::size_t count = 0;
+    std::set<std::string_view> with_two;
+    for (const auto& cluster : config.clusters) {
+        if (cluster.zookeeper) count += 4 * cluster.zookeeper->ensemble.size();
+        if (cluster.metadata_store) count += cluster.metadata_store->nodes.size();
+        const auto& druid = cluster.druid;
+        if (!druid) continue;
+        count += druid->routers.size() + druid->historicals.size();
+        for (const auto* urls : {&druid->coordinators, &druid->overlords, &druid->brokers})
+            with_two.insert(urls->begin(), urls->end());
+    }
+    return count + with_two.size() + std::min(with_two.size(), net::HttpLimits{}.own_servers);
+}
+
+void block_hangup(bool so) {
+    sigset_t hangup;
+    sigemptyset(&hangup);
+    sigaddset(&hangup, SIGHUP);
+    pthread_sigmask(so ? SIG_BLOCK : SIG_UNBLOCK, &hangup, nullptr);
 }
 
 }  // namespace druidwatch::cli

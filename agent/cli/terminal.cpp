@@ -85,19 +85,6 @@ std::string without_middle(std::string_view text, std::size_t columns) {
     return shortened(text, columns - columns / 2).append(text.substr(tail));
 }
 
-std::string without_control_characters(std::string_view text) {
-    std::string clean;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto byte = static_cast<unsigned char>(text[i]);
-        // Some terminals also take U+0080 to U+009F for commands.
-        const bool c1 =
-            byte == 0xc2 && i + 1 < text.size() && static_cast<unsigned char>(text[i + 1]) < 0xa0;
-        if (c1) ++i;
-        clean += c1 || byte < 0x20 || byte == 0x7f ? ' ' : text[i];
-    }
-    return clean;
-}
-
 std::string painted(std::string_view text, Colour colour, const Look& look) {
     if (!look.colour || colour == Colour::none) return std::string(text);
     return fmt::format("\x1b[{}m{}\x1b[0m", code_of(colour), text);
@@ -114,6 +101,8 @@ std::string indented(std::string_view text, Colour colour, const Look& look) {
     return std::string(indent, ' ') + painted(lines, colour, look) + "\n";
 }
 
-void print_message(std::string_view line) { fmt::print(stderr, "druidwatch: {}\n", line); }
+void print_message(std::string_view line) {
+    fmt::print(stderr, "druidwatch: {}\n", without_control_characters(line));
+}
 
 }  // namespace druidwatch::cli

@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/utf8.hpp"
+
 namespace druidwatch::cli {
 
 enum class Colour { none, bold, dim, green, yellow, red };
@@ -34,10 +36,6 @@ std::string shortened(std::string_view text, std::size_t columns);
 
 /// The same, but cuts the middle. Names of nodes often differ only at the end.
 std::string without_middle(std::string_view text, std::size_t columns);
-
-/// Replaces control characters. Text from servers may have anything in it and must not control the
-/// terminal.
-std::string without_control_characters(std::string_view text);
 
 /// `text` in `colour`, if the output may have colours.
 std::string painted(std::string_view text, Colour colour, const Look& look);

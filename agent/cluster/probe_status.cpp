@@ -41,6 +41,8 @@ ProbeStatus probe_status_of(Reason reason) {
         case Reason::protocol:
         case Reason::too_large:
             return ProbeStatus::rejected;
+        case Reason::local:
+            return ProbeStatus::unknown;
     }
     std::unreachable();
 }

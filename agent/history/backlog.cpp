@@ -11,11 +11,20 @@ void Backlog::add(std::vector<Event> events) {
     shorten();
 }
 
+void Backlog::replace(Documents documents, const std::string& group) {
+    documents_[group] = std::move(documents);
+    have_documents_changed_ = true;
+}
+
 Backlog::Part Backlog::take() {
     const auto count = std::min(events_.size(), batch);
     const auto end = events_.begin() + static_cast<std::ptrdiff_t>(count);
-    Part part{{std::make_move_iterator(events_.begin()), std::make_move_iterator(end)},
-              std::exchange(documents_, {})};
+    Part part{{std::make_move_iterator(events_.begin()), std::make_move_iterator(end)}, {}};
+    if (std::exchange(have_documents_changed_, false)) {
+        auto& all = part.documents.emplace();
+        for (const auto& [group, documents] : documents_)
+            all.insert(all.end(), documents.begin(), documents.end());
+    }
     events_.erase(events_.begin(), end);
     return part;
 }
@@ -23,7 +32,7 @@ Backlog::Part Backlog::take() {
 void Backlog::put_back(Part part) {
     events_.insert(events_.begin(), std::make_move_iterator(part.events.begin()),
                    std::make_move_iterator(part.events.end()));
-    if (!documents_) documents_ = std::move(part.documents);
+    if (part.documents) have_documents_changed_ = true;
     shorten();
 }
 

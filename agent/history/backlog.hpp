@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -21,21 +22,23 @@ class Backlog {
     };
 
     void add(std::vector<Event> events);
-    void replace(Documents documents) { documents_ = std::move(documents); }
+    /// Replaces one group of the set.
+    void replace(Documents documents, const std::string& group = {});
 
     Part take();
     /// Puts back what could not be written. If there is a newer set of documents by now, that one
     /// stays.
     void put_back(Part part);
 
-    bool empty() const { return events_.empty() && !documents_; }
+    bool empty() const { return events_.empty() && !have_documents_changed_; }
     std::uint64_t dropped() const { return dropped_; }
 
   private:
     void shorten();
 
     std::deque<Event> events_;
-    std::optional<Documents> documents_;
+    std::map<std::string, Documents> documents_;
+    bool have_documents_changed_ = false;
     std::uint64_t dropped_ = 0;
 };
 

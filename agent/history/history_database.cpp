@@ -19,8 +19,10 @@ bool HistoryDatabase::open(WallTime now) {
     if (!opened) return fail(opened.error(), now);
     store_.emplace(*std::move(opened));
     if (!store_->set_aside().empty()) {
-        log_.warn("the history was corrupt: the agent has renamed the file and started a new one",
-                  {{"file", store_->set_aside()}});
+        log_.warn(
+            "the history was corrupt: the agent has renamed the file, and copied its readable rows "
+            "into a new one",
+            {{"file", store_->set_aside()}});
     }
     documents_unsaved_ = documents_.has_value();
     if (begun_) return true;
@@ -91,6 +93,11 @@ bool HistoryDatabase::tidy(WallTime now) {
 std::optional<Found> HistoryDatabase::find(const Query& query, WallTime now) {
     if (!open(now)) return {};
     auto found = store_->find(query);
+    if (!found && found.error().kind == Error::Kind::corrupt) {
+        fail(found.error(), now);
+        if (!write({}, now)) return {};
+        found = store_->find(query);
+    }
     if (found) return *std::move(found);
     fail(found.error(), now);
     return {};

@@ -16,6 +16,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr auto insert_event =
+    "INSERT INTO events (at, kind, cluster, tier, detail) VALUES (?, ?, ?, ?, ?)";
+constexpr auto insert_document = "INSERT INTO alerts_now (document) VALUES (?)";
 constexpr std::int64_t free_pages_kept = 128;
 constexpr std::uintmax_t scarce_below = 4 << 20;  // bytes
 
@@ -48,6 +51,33 @@ Stored<Sqlite> open_file(const std::string& file) {
         return std::unexpected(prepared.error());
     }
     return database;
+}
+
+/// Copies the rows that can still be read. A query ends at a damaged page, so the next one begins
+/// at a later id. The steps grow, because the last id is not known.
+void copy_readable_rows(const std::string& damaged, Sqlite& into) {
+    auto old = Sqlite::open(damaged);
+    // With this, SQLite also reads a file that was cut off.
+    if (!old || !old->run("PRAGMA writable_schema = ON") ||
+        !old->run("SELECT id FROM events LIMIT 0") || !into.run("BEGIN"))
+        return;
+    constexpr std::int64_t enough = 1LL << 32;
+    std::int64_t last = 0;
+    std::int64_t skipped = 0;
+    const auto copy = [&](const Row& row) {
+        if (row.number(0) <= last || row.number(0) > enough) return;
+        last = row.number(0);
+        skipped = 0;
+        into.run(insert_event, {row.number(1), row.text(2), row.text(3), row.text(4), row.text(5)});
+    };
+    while (skipped < enough &&
+           !old->rows(
+               "SELECT id, at, kind, cluster, tier, detail FROM events WHERE id >= ? ORDER BY id",
+               {last + 1 + skipped}, copy))
+        skipped += 1 + skipped / 1000;
+    old->rows("SELECT document FROM alerts_now", {},
+              [&](const Row& row) { into.run(insert_document, {row.text(0)}); });
+    if (!into.run("COMMIT")) into.run("ROLLBACK");
 }
 
 /// Moves a corrupt database away, and returns its new path. Deletes those that were moved away
@@ -83,6 +113,7 @@ Stored<HistoryTables> HistoryTables::open(const std::string& folder, WallTime no
         if (!moved) return std::unexpected(moved.error());
         aside = *std::move(moved);
         database.emplace(open_file(file));
+        if (*database) copy_readable_rows(aside, **database);
     }
     if (!*database) return std::unexpected(database->error());
     HistoryTables store(file, *std::move(lock), **std::move(database));
@@ -103,16 +134,14 @@ bool HistoryTables::limit_growth() {
 }
 
 bool HistoryTables::add(const Event& event) {
-    return database_.run(
-        "INSERT INTO events (at, kind, cluster, tier, detail) VALUES (?, ?, ?, ?, ?)",
-        {to_microseconds(event.at), name_of(kind_of(event)), event.cluster, event.tier,
-         detail_of(event)});
+    return database_.run(insert_event, {to_microseconds(event.at), name_of(kind_of(event)),
+                                        event.cluster, event.tier, detail_of(event)});
 }
 
 bool HistoryTables::replace_documents(const Documents& documents) {
     bool done = database_.run("DELETE FROM alerts_now");
     for (const auto& document : documents) {
-        done = done && database_.run("INSERT INTO alerts_now (document) VALUES (?)", {document});
+        done = done && database_.run(insert_document, {document});
     }
     return done;
 }

@@ -34,8 +34,9 @@ class HistoryTables {
     static constexpr auto file_name = "druidwatch.db";
 
     /// Creates the folder and the database if they do not exist. Only its owner may read the
-    /// database. If the database is corrupt, it is moved away and a new one is created. `set_aside`
-    /// then says where the old one is. With `damaged` the caller says that the database is corrupt.
+    /// database. If the database is corrupt, it is moved away and a new one gets its readable rows.
+    /// `set_aside` then says where the old one is. With `damaged` the caller says that the database
+    /// is corrupt.
     static Stored<HistoryTables> open(const std::string& folder, WallTime now,
                                       bool damaged = false);
 

@@ -177,10 +177,10 @@ void HistoryWriter::record(std::vector<Event> events) {
     shared_->work_to_do.notify_all();
 }
 
-void HistoryWriter::remember(Documents documents) {
+void HistoryWriter::remember(Documents documents, const std::string& group) {
     if (!shared_->settings.storage) return;
     const std::lock_guard lock(shared_->mutex);
-    shared_->backlog.replace(std::move(documents));
+    shared_->backlog.replace(std::move(documents), group);
     shared_->work_to_do.notify_all();
 }
 

@@ -39,8 +39,9 @@ class HistoryWriter {
 
     void record(std::vector<Event> events);
 
-    /// Replaces the set of documents, either whole or not at all, even if the process is killed.
-    void remember(Documents documents);
+    /// Replaces one group of the documents of this run. The set is written either whole or not at
+    /// all, even if the process is killed.
+    void remember(Documents documents, const std::string& group = {});
 
     /// Returns nothing if no storage is configured.
     std::optional<HistoryStatus> status() const;

@@ -749,7 +749,7 @@ std::vector<Invariant> all_rows() {
     return all;
 }
 
-constexpr std::array<AgentAlert, 10> alerts_about_agents{{
+constexpr std::array<AgentAlert, 11> alerts_about_agents{{
     {.name = "Watchdog",
      .severity = none,
      .summary = "druidwatch is alive.",
@@ -781,6 +781,11 @@ constexpr std::array<AgentAlert, 10> alerts_about_agents{{
      .severity = warning,
      .hold = 10min,
      .summary = "A druidwatch agent skips many of its questions."},
+    {.name = "ResourcesExhausted",
+     .severity = warning,
+     .hold = 10s,
+     .summary = "A druidwatch agent lacks the resources to ask its questions.",
+     .sent_by_agent = true},
     {.name = "HistoryStopped",
      .severity = warning,
      .hold = 5min,

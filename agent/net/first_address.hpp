@@ -25,7 +25,9 @@ Task<Result<void>> connect_to_first(Loop& loop, const Endpoint& endpoint, Monoto
         // The failure at the first address says most. The other addresses are often of another IP
         // version, which nobody uses.
         if (!first) first = std::move(connected.error());
-        if (first->reason != Reason::refused && first->reason != Reason::unreachable) break;
+        if (first->reason != Reason::refused && first->reason != Reason::unreachable &&
+            first->reason != Reason::local)
+            break;
     }
     loop.resolver().connection_failed(endpoint.host);
     co_return std::unexpected(std::move(*first));

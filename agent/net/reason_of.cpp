@@ -22,8 +22,15 @@ Reason reason_of_errno(int error) {
             return Reason::reset;
         case ETIMEDOUT:
             return Reason::timed_out;
-        // No route, a local firewall, no file descriptors left: all this says nothing about the
-        // node.
+        case EMFILE:
+        case ENFILE:
+        case ENOMEM:
+        case ENOBUFS:
+        case ENOSPC:  // of epoll: max_user_watches
+        case EADDRINUSE:
+        case EADDRNOTAVAIL:  // no free port
+            return Reason::local;
+            // No route, or a local firewall.
         default:
             return Reason::unreachable;
     }

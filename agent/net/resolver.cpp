@@ -24,7 +24,11 @@ std::expected<Addresses, Resolver::NoAddress> Resolver::look_up_by_system(const 
     hints.ai_socktype = SOCK_STREAM;
     hints.ai_flags = AI_ADDRCONFIG;
     addrinfo* found = nullptr;
+    errno = 0;
     const int error = getaddrinfo(name.c_str(), nullptr, &hints, &found);
+    // If glibc can't open its files, it may say that the name does not exist.
+    if (error != 0 && (error == EAI_MEMORY || errno == EMFILE || errno == ENFILE))
+        return std::unexpected(NoAddress{std::strerror(errno), true, Reason::local});
     if (error == EAI_SYSTEM) return std::unexpected(NoAddress{std::strerror(errno), true});
     if (error != 0) return std::unexpected(NoAddress{gai_strerror(error), error == EAI_AGAIN});
     const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owned(found, &freeaddrinfo);
@@ -143,8 +147,8 @@ Task<Result<Addresses>> Resolver::resolve(std::string host, Monotonic deadline,
         co_await answered.wait();
     }
     if (!name->addresses) {
-        auto why = name->error ? name->error->text : "no answer from the resolver";
-        co_return std::unexpected(Failure{Reason::unreachable, "look up", host, std::move(why)});
+        auto error = name->error.value_or(NoAddress{"no answer from the resolver"});
+        co_return std::unexpected(Failure{error.reason, "look up", host, std::move(error.text)});
     }
     co_return *name->addresses;
 }

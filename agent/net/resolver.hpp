@@ -34,6 +34,7 @@ class Resolver {
     struct NoAddress {
         std::string text;           ///< of whatever failed
         bool is_temporary = false;  ///< no name server answered, or it could not find out
+        Reason reason = Reason::unreachable;
     };
     /// Looks up one name. May block, because it runs on a helper thread.
     using LookUp = std::function<std::expected<Addresses, NoAddress>(const std::string& name)>;

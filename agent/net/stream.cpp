@@ -100,7 +100,7 @@ struct Stream::Impl {
         return begun;
     }
 
-    Task<Result<void>> connect_tcp(Endpoint endpoint, Monotonic deadline);
+    Task<Result<void>> connect_tcp(Endpoint endpoint, Monotonic deadline, os::DescriptorUse use);
     Task<Result<void>> shake_hands(TlsFiles its_files, std::string its_host, Monotonic deadline);
     Task<std::pair<error_code, std::size_t>> read(std::span<char> space);
     void receive(std::shared_ptr<Receiver> receiver);
@@ -116,12 +116,18 @@ struct Stream::Impl {
     bool closed = false;
 };
 
-Task<Result<void>> Stream::Impl::connect_tcp(Endpoint endpoint, Monotonic deadline) {
+Task<Result<void>> Stream::Impl::connect_tcp(Endpoint endpoint, Monotonic deadline,
+                                             os::DescriptorUse use) {
     const auto connect_to = [&](const auto& address) -> Task<Result<void>> {
         const Limit limit(*this, deadline);
         error_code error;
         socket.close(error);
-        co_await socket.async_connect({address, endpoint.port}, to_error(error));
+        socket.open(address.is_v4() ? tcp::v4() : tcp::v6(), error);
+        if (!error && !os::may_use(socket.native_handle(), use)) {
+            socket.close(error);
+            error = asio::error::no_descriptors;
+        }
+        if (!error) co_await socket.async_connect({address, endpoint.port}, to_error(error));
         if (error) co_return std::unexpected(failure(error, &limit));
         socket.set_option(tcp::no_delay(true), error);
         socket.non_blocking(true, error);
@@ -134,8 +140,8 @@ Task<Result<void>> Stream::Impl::connect_tcp(Endpoint endpoint, Monotonic deadli
 
 Task<Result<void>> Stream::Impl::shake_hands(TlsFiles its_files, std::string its_host,
                                              Monotonic deadline) {
-    auto made = loop.tls_contexts().of(its_files);
-    if (!made) co_return std::unexpected(failure(Reason::tls, made.error()));
+    auto made = co_await loop.tls_contexts().of(its_files, deadline);
+    if (!made) co_return std::unexpected(failure(made.error().reason, made.error().answer));
     tls =
         std::make_unique<Tls>(socket, std::move(*made), std::move(its_files), std::move(its_host));
     expect_host(tls->stream.native_handle(), tls->host);
@@ -187,11 +193,12 @@ Stream& Stream::operator=(Stream&&) noexcept = default;
 Stream::~Stream() = default;
 
 Task<Result<Stream>> Stream::connect(Loop& loop, Endpoint endpoint, const TlsFiles* tls,
-                                     Monotonic deadline, std::string attempted) {
+                                     Monotonic deadline, std::string attempted,
+                                     os::DescriptorUse use) {
     auto impl = std::make_unique<Impl>(loop, to_string(endpoint), std::move(attempted));
     // `tls` may be gone after the first co_await.
     const auto files = tls ? std::optional(*tls) : std::nullopt;
-    auto connected = co_await impl->connect_tcp(endpoint, deadline);
+    auto connected = co_await impl->connect_tcp(endpoint, deadline, use);
     if (connected && files) connected = co_await impl->shake_hands(*files, endpoint.host, deadline);
     if (!connected) co_return std::unexpected(std::move(connected.error()));
     co_return Stream(std::move(impl));
@@ -263,5 +270,7 @@ void Stream::close() {
     impl_->closed = true;
     impl_->socket.close(ignored);
 }
+
+int Stream::descriptor() const { return impl_->socket.native_handle(); }
 
 }  // namespace druidwatch::net

@@ -11,6 +11,7 @@
 #include "base/time.hpp"
 #include "net/loop/task.hpp"
 #include "net/tls/tls_files.hpp"
+#include "os/descriptors.hpp"
 
 namespace druidwatch::net {
 
@@ -30,13 +31,14 @@ class Receiver {
 };
 
 /// A connection over TCP or TLS that carries bytes. Its failures are refused, unreachable,
-/// timed_out, reset, closed and tls. They have the endpoint as it was given, and the text
+/// timed_out, reset, closed, tls and local. They have the endpoint as it was given, and the text
 /// `attempted`. Do not move or destroy a stream while one of its tasks runs.
 class Stream {
   public:
     /// `tls` is null for plain TCP. It is read only during this call.
     static Task<Result<Stream>> connect(Loop& loop, Endpoint endpoint, const TlsFiles* tls,
-                                        Monotonic deadline, std::string attempted);
+                                        Monotonic deadline, std::string attempted,
+                                        os::DescriptorUse use = os::DescriptorUse::question);
 
     /// Begins TLS on a connection without it. The certificate must be for `host`.
     Task<Result<void>> start_tls(TlsFiles files, std::string host, Monotonic deadline);
@@ -68,6 +70,8 @@ class Stream {
 
     /// Closes the connection at once, without a last message. Calls in progress fail with closed.
     void close();
+
+    int descriptor() const;
 
   private:
     struct Impl;

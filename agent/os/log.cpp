@@ -1,14 +1,15 @@
 #include "os/log.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
+#include <unistd.h>
 
 #include "base/utf8.hpp"
+#include "os/output_queue.hpp"
 
 namespace druidwatch::os {
 namespace {
@@ -27,18 +28,14 @@ std::string_view name_of(LogLevel level) {
     std::unreachable();
 }
 
-spdlog::level::level_enum level_of(LogLevel level) {
-    switch (level) {
-        case LogLevel::debug:
-            return spdlog::level::debug;
-        case LogLevel::info:
-            return spdlog::level::info;
-        case LogLevel::warn:
-            return spdlog::level::warn;
-        case LogLevel::error:
-            return spdlog::level::err;
+/// Not through stdio: a blocked thread would hold the lock of `stderr`.
+void write_line(const std::string& text) {
+    const auto line = text + '\n';
+    for (std::string_view rest = line; !rest.empty();) {
+        const auto count = ::write(STDERR_FILENO, rest.data(), rest.size());
+        if (count < 0 && errno != EINTR) return;
+        if (count > 0) rest.remove_prefix(static_cast<std::size_t>(count));
     }
-    std::unreachable();
 }
 
 // Puts a text in quotes, for JSON and logfmt. Without the escapes, a server's answer could add a
@@ -75,7 +72,7 @@ std::string format_log_line(LogFormat format, LogLevel level, WallTime at, std::
         for (const auto& field : fields) {
             line += fmt::format(R"(,"{}":{})", field.key, in_quotes(field.value));
         }
-        return as_utf8(line += '}');
+        return without_control_characters(line + '}');
     }
     auto line =
         fmt::format("ts={} level={} msg={}", rfc3339(at), name_of(level), in_quotes(message));
@@ -83,17 +80,19 @@ std::string format_log_line(LogFormat format, LogLevel level, WallTime at, std::
         line += fmt::format(" {}={}", field.key,
                             needs_no_quotes(field.value) ? field.value : in_quotes(field.value));
     }
-    return as_utf8(std::move(line));
+    return without_control_characters(line);
 }
 
 Log::Log(LogFormat format, LogLevel threshold, Clock clock)
-    : logger_(std::make_shared<spdlog::logger>("druidwatch",
-                                               std::make_shared<spdlog::sinks::stderr_sink_mt>())),
-      format_(format),
-      threshold_(threshold),
-      clock_(std::move(clock)) {
-    logger_->set_pattern("%v");
-    logger_->set_level(level_of(threshold));
+    : format_(format), threshold_(threshold), clock_(std::move(clock)) {
+    lines_ = std::make_shared<OutputQueue>([format](const std::string& line, std::size_t dropped) {
+        if (dropped > 0) {
+            write_line(format_log_line(format, LogLevel::warn, system_now().wall,
+                                       "nobody has read the log: lines were dropped",
+                                       {{"lines", std::to_string(dropped)}}));
+        }
+        write_line(line);
+    });
 }
 
 void Log::debug(std::string_view message, std::initializer_list<LogField> fields) const {
@@ -115,8 +114,7 @@ void Log::error(std::string_view message, std::initializer_list<LogField> fields
 void Log::write(LogLevel level, std::string_view message,
                 std::initializer_list<LogField> fields) const {
     if (!writes(level)) return;
-    logger_->log(level_of(level), spdlog::string_view_t(format_log_line(
-                                      format_, level, clock_().wall, message, fields)));
+    lines_->push(format_log_line(format_, level, clock_().wall, message, fields));
 }
 
 }  // namespace druidwatch::os

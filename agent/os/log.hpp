@@ -8,11 +8,9 @@
 
 #include "base/time.hpp"
 
-namespace spdlog {
-class logger;
-}
-
 namespace druidwatch::os {
+
+class OutputQueue;
 
 enum class LogFormat { logfmt, json };
 enum class LogLevel { debug, info, warn, error };
@@ -34,16 +32,16 @@ struct LogField {
 std::string format_log_line(LogFormat format, LogLevel level, WallTime at, std::string_view message,
                             std::initializer_list<LogField> fields);
 
-/// Writes log lines to standard error. Copies write to the same place. A default-constructed log
-/// writes nothing. No secret is ever logged: its callers leave credentials out of the
-/// text of their failures.
+/// Writes log lines to standard error, and never waits for it. Copies write to the same place. A
+/// default-constructed log writes nothing. No secret is ever logged: its callers leave credentials
+/// out of the text of their failures.
 class Log {
   public:
     Log() = default;
     Log(LogFormat format, LogLevel threshold, Clock clock = system_now);
 
     /// Whether lines of this level are written. Ask this before you collect what a line needs.
-    bool writes(LogLevel level) const { return logger_ && level >= threshold_; }
+    bool writes(LogLevel level) const { return lines_ && level >= threshold_; }
 
     void debug(std::string_view message, std::initializer_list<LogField> fields = {}) const;
     void info(std::string_view message, std::initializer_list<LogField> fields = {}) const;
@@ -54,7 +52,7 @@ class Log {
     void write(LogLevel level, std::string_view message,
                std::initializer_list<LogField> fields) const;
 
-    std::shared_ptr<spdlog::logger> logger_;
+    std::shared_ptr<OutputQueue> lines_;
     LogFormat format_ = LogFormat::logfmt;
     LogLevel threshold_ = LogLevel::error;
     Clock clock_;

@@ -10,9 +10,6 @@
 namespace druidwatch::os {
 namespace {
 
-// Ignores errors: if systemd hears nothing, it acts by itself.
-void tell(const std::string& state) { sd_notify(0, state.c_str()); }
-
 std::optional<milliseconds> read_timeout() {
     std::uint64_t microseconds = 0;
     if (sd_watchdog_enabled(0, &microseconds) <= 0) return {};
@@ -40,7 +37,16 @@ std::vector<Endpoint> addresses_of(const std::vector<int>& sockets) {
     return addresses;
 }
 
-ServiceManager::ServiceManager() : max_wait_(read_timeout()) {}
+ServiceManager::ServiceManager() : max_wait_(read_timeout()) {
+    if (!std::getenv("NOTIFY_SOCKET")) return;
+    // Ignores errors: if systemd hears nothing, it acts by itself.
+    messages_ = std::make_unique<OutputQueue>(
+        [](const std::string& state, std::size_t) { sd_notify(0, state.c_str()); });
+}
+
+void ServiceManager::tell(std::string state) const {
+    if (messages_) messages_->push(std::move(state));
+}
 
 void ServiceManager::ready(const std::string& status) const { tell("READY=1\nSTATUS=" + status); }
 

@@ -6,6 +6,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/time.hpp"
+#include "os/output_queue.hpp"
 
 namespace druidwatch::os {
 
@@ -20,7 +21,7 @@ std::vector<Endpoint> addresses_of(const std::vector<int>& sockets);
 /// ask for it (NOTIFY_SOCKET is not set). Not thread-safe: use it on the loop's thread.
 class ServiceManager {
   public:
-    /// Reads WATCHDOG_USEC and WATCHDOG_PID now. NOTIFY_SOCKET is read at each message.
+    /// Reads NOTIFY_SOCKET, WATCHDOG_USEC and WATCHDOG_PID.
     ServiceManager();
 
     /// The agent serves. `status` is a line for `systemctl status`. This also ends a reload.
@@ -36,6 +37,9 @@ class ServiceManager {
     void alive() const;
 
   private:
+    void tell(std::string state) const;
+
+    std::unique_ptr<OutputQueue> messages_;  ///< `sd_notify` blocks while systemd does not read
     std::optional<milliseconds> max_wait_;
 };
 

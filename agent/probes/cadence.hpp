@@ -29,6 +29,8 @@ class Cadence {
     /// Call it when a round begins, whether the round was due or not.
     void begun(Monotonic now);
     void finished(Monotonic now);
+    /// If the next round is due before this time, it is missed.
+    void skip_round_before(Monotonic limit) { finished(std::min(limit, on_grid_ + 1ms)); }
 
     /// The next round comes at this time at the latest, whatever the interval is.
     void due_by(Monotonic at) { wanted_by_ = std::min(wanted_by_, at); }

@@ -93,7 +93,7 @@ net::Task<void> DatabaseProbe::ask(Round& round) {
         logins_->succeeded(login_);
         has_password_worked_ = true;
         if (is_endpoint()) close_session();
-    } else if (!seen.answer) {
+    } else if (!seen.answer && seen.answer.error().reason != Reason::local) {
         note_failed_login(seen.answer.error(), seen.answered.mono, goes_on);
     }
     report(check_, round, std::move(seen));

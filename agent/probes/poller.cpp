@@ -50,6 +50,9 @@ net::Task<void> Poller::run_round(std::shared_ptr<void> /*owner*/) {
     if (state_ == State::stopped) co_return;
     round_.detach();
     cadence_.finished(loop_.now().mono);
+    // An overloaded agent skips every second round of its frequent questions, for all nodes alike.
+    // Without spare time, it could never tell a silent node from its own delay.
+    if (loop_.wheel().delays().is_overloaded()) cadence_.skip_round_before(round.began + 1s);
     if (round.missed) {
         cadence_.count_missed_round();
         cadence_.due_by(loop_.in(retry));

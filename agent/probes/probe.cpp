@@ -62,6 +62,8 @@ bool Probe::measure(std::string_view id, Round& round, Monotonic asked, Monotoni
     if (failure) {
         if (loop().may_have_missed(*failure, asked, ended)) {
             round.missed = true;
+            if (failure->reason == Reason::local && context_.meter)
+                context_.meter({tier_, id, target_, {}, Reason::local, failure->answer});
             return false;
         }
         if (failure->attempted.empty()) failure->attempted = id;

@@ -26,6 +26,7 @@ struct ProbeReport {
     std::string_view target;
     std::chrono::nanoseconds duration;
     std::optional<Reason> failure;
+    std::string_view error{};  ///< the text of a local failure
 };
 
 using ProbeMeter = std::function<void(const ProbeReport&)>;
@@ -89,8 +90,8 @@ class Probe : public std::enable_shared_from_this<Probe> {
     }
 
     /// The first half of `report`. If a failure does not say what was asked and whom, adds that.
-    /// Returns false if the request timed out while this process could not listen: then the round
-    /// is missed.
+    /// Returns false if the request failed because of this process. Then the round is missed, and
+    /// the last answer becomes too old: the node is unknown.
     template <class T>
     bool measure(std::string_view id, Round& round, cluster::Observation<T>& seen) const {
         seen.trigger = round.trigger;

@@ -1,228 +1,177 @@
 #include "recording/anonymizer.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
-#include <regex>
+#include <ranges>
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include "base/endpoint.hpp"
 #include "base/text.hpp"
+#include "cluster/druid/properties.hpp"
+#include "recording/harmless_words.hpp"
 
 namespace druidwatch::recording {
+
 namespace {
 
-constexpr std::string_view letters =
-    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
-constexpr std::string_view letters_of_ipv6 = "0123456789abcdefABCDEF:.";
+namespace json = boost::json;
 
 bool is_address(int family, std::string_view word) {
     in6_addr address{};  // large enough for both families
     return inet_pton(family, std::string(word).c_str(), &address) == 1;
 }
 
-/// The part of a word that may be a name or an IPv4 address. Full stops may stand around it, as in
-/// "*.corp.example" and at the end of a sentence.
-std::string_view name_in(std::string_view word) {
-    const auto begin = std::min(word.find_first_not_of('.'), word.size());
-    return word.substr(begin, word.find_last_not_of('.') + 1 - begin);
+bool is_part_of_word(char c) {
+    const auto byte = static_cast<unsigned char>(c);
+    return std::isalnum(byte) != 0 || byte >= 0x80 || c == '-' || c == '_' || c == '.';
 }
 
-/// The part of a word that is an IPv6 address; empty if there is none. A colon or a port may
-/// follow, as in "connect to 2001:db8::7: refused".
-std::string_view ipv6_in(std::string_view word) {
-    if (std::ranges::count(word, ':') < 2) return {};
-    if (word.starts_with(':') && !word.starts_with("::")) word.remove_prefix(1);
-    for (auto end = word.size(); end != word.npos && end > 2;
-         end = word.find_last_of(".:", end - 1)) {
-        if (is_address(AF_INET6, word.substr(0, end))) return word.substr(0, end);
+/// The word or IPv6 address at the beginning; empty if there is none. A full stop, a colon or a
+/// port may follow: "connect to 2001:db8::7: refused".
+std::string_view first_word(std::string_view text) {
+    const auto word =
+        std::string_view(text.begin(), std::ranges::find_if_not(text, is_part_of_word));
+    const auto head = text.substr(0, INET6_ADDRSTRLEN + 6);
+    const auto hex = head.substr(0, head.find_first_not_of("0123456789abcdefABCDEF:."));
+    for (auto end = hex.size(); end != hex.npos && end > std::max<std::size_t>(word.size(), 2);
+         end = hex.find_last_of(".:", end - 1)) {
+        if (is_address(AF_INET6, hex.substr(0, end))) return hex.substr(0, end);
     }
-    return {};
+    return word.starts_with('.') ? "" : word.substr(0, word.find_last_not_of('.') + 1);
 }
 
-/// Whether a word can be the name of a host. Numbers, times and the ids of servers can't be, and
-/// they stand before a colon, too.
-bool can_be_host(const std::string& word) {
-    static const std::regex others(
-        R"([\d.-]*|\d{4}-\d\d-\d\dt\d\d|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})");
-    return !std::regex_match(word, others);
-}
-
-/// Whether a port follows, or the address that Java writes: zk1:2181, zk1/10.1.2.3:2181.
-bool has_port_or_address(std::string_view after) {
-    if (after.starts_with("/<unresolved>")) return true;
-    const bool has_digit =
-        after.size() > 1 && std::isdigit(static_cast<unsigned char>(after[1])) != 0;
-    if (!has_digit || after[0] == ':') return has_digit;
-    const auto end = after.find_first_not_of("0123456789.", 1);
-    return after[0] == '/' && is_address(AF_INET, after.substr(1, end - 1));
-}
-
-/// Whether the word is in the list of a group's members: "members":["hera","zeus"].
-bool is_group_member(std::string_view before) {
-    const auto list = before.ends_with('"') ? before.rfind('[') : before.npos;
-    return list != before.npos && before.substr(0, list).ends_with("\"members\":") &&
-           !before.substr(list).contains(']');
-}
-
-/// Whether the word is the name of a standby, of its slot, or of a member of a group. The field
-/// that follows tells it.
-bool is_name_of_server(std::string_view after) {
-    constexpr std::array next_fields{"\",\"address\":\"", "\",\"active\":", "\",\"members\":["};
-    return std::ranges::any_of(next_fields,
-                               [&](const char* field) { return after.starts_with(field); });
-}
-
-/// Whether what stands around a word shows that the word is a host: //zk1, host=pg1, zk1:2181, or
-/// "host":"pg1". In a list, this may stand around another host: zk1,zk2:2181.
-bool stands_as_host(std::string_view before, std::string_view after) {
-    constexpr std::array signs{"//",
-                               "@",
-                               "host=",
-                               "\"host\":\"",
-                               "\"source_host\":\"",
-                               "\"client_name\":\"",
-                               "\"slot\":\"",
-                               "\"same_as\":\"",
-                               "server_name: ",
-                               "UnknownHostException: ",  // Java
-                               "host name \\\"",          // PostgreSQL
-                               "server at \\\"",
-                               "Host '",  // MySQL
-                               "@'"};
-    static const std::string of_list = std::string(letters) + ",";
-    if (is_group_member(before) || is_name_of_server(after)) return true;
-    if (before.ends_with(','))
-        before = before.substr(0, before.find_last_not_of(of_list + ":") + 1);
-    if (after.starts_with(',')) {
-        after.remove_prefix(std::min(after.find_first_not_of(of_list), after.size()));
-    }
-    return has_port_or_address(after) ||
-           std::ranges::any_of(signs, [&](const char* sign) { return before.ends_with(sign); });
-}
-
-/// The name of a host as `names_` has it. Patroni writes pg_node_1 for the host pg-node-1.
-std::string key_of(std::string_view word) {
-    auto key = lower_case(word);
-    std::ranges::replace(key, '_', '-');
-    return key;
-}
-
-/// Calls `visit(before, word, after)` for each word of these letters, without what `part` leaves
-/// out.
-template <class Part, class Visit>
-void for_each_word(std::string_view text, std::string_view of, Part part, Visit visit) {
-    for (std::size_t at = 0; at < text.size();) {
-        const auto begin = text.find_first_of(of, at);
-        if (begin == text.npos) break;
-        at = std::min(text.find_first_not_of(of, begin), text.size());
-        const std::string_view word = part(text.substr(begin, at - begin));
-        if (word.empty()) continue;
-        const auto place = static_cast<std::size_t>(word.data() - text.data());
-        visit(text.substr(0, place), word, text.substr(place + word.size()));
-    }
-}
-
-/// Replaces each word for which `replacement(before, word, after)` returns a text.
-template <class Part, class Replacement>
-std::string replaced(std::string_view text, std::string_view of, Part part,
-                     Replacement replacement) {
-    std::string result;
-    std::size_t copied = 0;
-    for_each_word(text, of, part,
-                  [&](std::string_view before, std::string_view word, std::string_view after) {
-                      const std::string* other = replacement(before, word, after);
-                      if (other == nullptr) return;
-                      result.append(text.substr(copied, before.size() - copied)).append(*other);
-                      copied = before.size() + word.size();
-                  });
-    return result.append(text.substr(copied));
+json::value parse_as_written(std::string_view text) {
+    boost::system::error_code ignored;
+    return json::parse(text, ignored, {}, {.allow_invalid_utf8 = true});
 }
 
 }  // namespace
 
-Anonymizer::Anonymizer(std::string_view text) {
-    for_each_word(text, letters_of_ipv6, ipv6_in,
-                  [&](std::string_view, std::string_view word, std::string_view) {
-                      const auto address = lower_case(word);
-                      if (word.size() < 3 || is_loopback(address)) return;
-                      const auto other = fmt::format("fd00::{:x}", addresses_ + 1);
-                      if (names_.try_emplace(address, other).second) ++addresses_;
-                  });
-    for_each_word(text, letters, name_in,
-                  [&](std::string_view before, std::string_view word, std::string_view after) {
-                      const auto name = key_of(word);
-                      if (is_loopback(name)) return;
-                      if (is_address(AF_INET, name)) {
-                          const auto other =
-                              fmt::format("10.0.{}.{}", addresses_ / 250, addresses_ % 250 + 1);
-                          if (names_.try_emplace(name, other).second) ++addresses_;
-                      } else if (stands_as_host(before, after) && can_be_host(name)) {
-                          add_name(name);
-                      }
-                  });
-    // Error texts name hosts in many ways. So what looks like a known host is one, too.
-    for_each_word(text, letters, name_in,
-                  [&](std::string_view, std::string_view word, std::string_view) {
-                      if (!word.contains('.')) return;
-                      const auto name = key_of(word);
-                      if (can_be_host(name) && is_like_known(name)) add_name(name);
-                  });
-    for (const auto& domain : domains_) {
-        if (domain.contains('.')) names_.try_emplace(domain, "example");
+const std::string& Anonymizer::name_for(std::string_view word, char next) {
+    // Patroni writes pg_node_1 for the host pg-node-1.
+    auto key = lower_case(word);
+    std::ranges::replace(key, '_', '-');
+    auto& name = names_[key];
+    name.order = std::max(name.order, lower_case(word) + (next == ':' ? ":" : ""));
+    return name.other;
+}
+
+/// Replaces each label of a host's name. So zk1 stays the short name of zk1.corp.example.
+std::string Anonymizer::replaced_word(std::string_view word, char next) {
+    if (word.contains(':') || is_address(AF_INET, word))
+        return is_loopback(std::string(word)) || word == "0.0.0.0" ? std::string(word)
+                                                                   : name_for(word, next);
+    std::vector<std::string_view> labels;
+    for (const auto label : std::views::split(word, '.'))
+        labels.emplace_back(label.begin(), label.end());
+    const auto is_number = [](std::string_view label) {
+        return !label.empty() && label.find_first_not_of("0123456789") == label.npos;
+    };
+    // In a name, numbers may be an address or an account.
+    const bool keeps_numbers = labels.size() < 4 && std::ranges::all_of(labels, is_harmless);
+    std::string other;
+    for (const auto& label : labels) {
+        const bool is_last = &label == &labels.back();
+        const bool stays = is_number(label) ? keeps_numbers : is_harmless(label);
+        other.append(stays ? label : name_for(label, is_last ? next : '.'))
+            .append(is_last ? "" : ".");
+    }
+    return other;
+}
+
+std::string Anonymizer::replaced(std::string_view text) {
+    if (kept_.contains(text)) return std::string(text);
+    std::string other;
+    while (!text.empty()) {
+        const auto word = first_word(text);
+        if (word.empty()) other += text.front();
+        text.remove_prefix(std::max<std::size_t>(word.size(), 1));
+        if (!word.empty()) other += replaced_word(word, text.empty() ? ' ' : text.front());
+    }
+    return other;
+}
+
+void Anonymizer::replace_in(config::Value& value) {
+    value.text = replaced(value.text);
+    for (auto& item : value.items) replace_in(item);
+    for (auto& entry : value.entries) {
+        entry.key = replaced(entry.key);
+        replace_in(entry.value);
     }
 }
 
-/// Whether the name has the domain of a known host, or begins with the short name of one.
-bool Anonymizer::is_like_known(const std::string& name) const {
-    if (domains_.contains(name)) return false;
-    auto dot = name.find('.');
-    if (names_.contains(name.substr(0, dot))) return true;
-    for (; dot != name.npos; dot = name.find('.', dot + 1)) {
-        if (domains_.contains(name.substr(dot + 1))) return true;
+/// The keys of JSON stay: they are names of fields or of clusters.
+void Anonymizer::replace_in(json::value& value, std::string_view key) {
+    if (auto* fields = value.if_object()) {
+        for (auto& field : *fields) replace_in(field.value(), field.key());
+    } else if (auto* items = value.if_array()) {
+        for (auto& item : *items) replace_in(item, key);
     }
-    return false;
+    if (!value.is_string()) return;
+    const std::string_view text = value.get_string();
+    if (key == "config") {
+        auto document = config::parse_yaml(text).value_or(config::Value{});
+        replace_in(document);
+        value = config::to_yaml(document);
+    } else if (key == "alerts") {
+        auto alert = parse_as_written(text);
+        replace_in(alert);
+        value = json::serialize(alert);
+    } else {
+        // Earlier releases recorded more parameters.
+        value = replaced(key == "connect_uri" ? cluster::without_credentials(text) : text);
+    }
 }
 
-/// zk1.example is the same host as zk1, if no other name begins so.
-void Anonymizer::add_name(const std::string& name) {
-    if (names_.contains(name)) return;
-    const auto dot = name.find('.');
-    if (dot == name.npos) {
-        names_[name] = fmt::format("host{}", ++hosts_);
-        return;
+void Anonymizer::choose_names() {
+    std::multimap<std::string_view, std::string> ordered;
+    for (const auto& [word, name] : names_) ordered.emplace(name.order, word);
+    int number = 0;
+    for (const auto& [order, word] : ordered) {
+        ++number;
+        names_[word].other =
+            word.contains(':')
+                ? fmt::format("fd00::{}:{}", 1000 + number / 1000, 1000 + number % 1000)
+            : word.contains('.')
+                ? fmt::format("10.{}.{}.{}", 100 + number / 10'000, 100 + number / 100 % 100,
+                              100 + number % 100)
+                : fmt::format("name{:0{}}", number, std::to_string(names_.size()).size());
     }
-    domains_.insert(name.substr(dot + 1));
-    const auto label = name.substr(0, dot);
-    // The label may be a number, as in 1.zk.example. Numbers elsewhere must stay.
-    const bool is_name = can_be_host(label);
-    if (is_name && !names_.contains(label)) names_[label] = fmt::format("host{}", ++hosts_);
-    const auto other = is_name ? names_[label] + ".example" : std::string();
-    const bool is_taken = !is_name || std::ranges::any_of(names_, [&](const auto& known) {
-        return known.second == other;
-    });
-    names_[name] = is_taken ? fmt::format("host{}.example", ++hosts_) : other;
 }
 
-std::string Anonymizer::applied_to(std::string_view text) const {
-    const auto without_ipv6 = replaced(
-        text, letters_of_ipv6, ipv6_in,
-        [&](std::string_view, std::string_view word, std::string_view) -> const std::string* {
-            const auto known = names_.find(lower_case(word));
-            return known == names_.end() ? nullptr : &known->second;
-        });
-    return replaced(without_ipv6, letters, name_in,
-                    [&](std::string_view before, std::string_view word,
-                        std::string_view after) -> const std::string* {
-                        const auto known = names_.find(key_of(word));
-                        if (known == names_.end()) return nullptr;
-                        // A host may be called as something else, for example "leader" or "broker".
-                        const bool is_ambiguous = word.find_first_of("0123456789.-") == word.npos;
-                        return is_ambiguous && !stands_as_host(before, after) ? nullptr
-                                                                              : &known->second;
-                    });
+std::expected<void, std::string> anonymize(const Source& source,
+                                           const std::function<void(const std::string&)>& write) {
+    Anonymizer names;
+    FrameReader reader;
+    Checksums checksums;
+    const auto anonymous = [&](std::string_view line) {
+        const auto read = reader.read(line);
+        if (!read) return line_of_damage("the original could not be read here");
+        if (const auto* beginning = std::get_if<Beginning>(&*read)) {
+            for (const auto& cluster : beginning->config.clusters) names.keep(cluster.name);
+        }
+        auto value = parse_as_written(line);
+        value.as_object().erase("crc");
+        names.replace_in(value);
+        return checksums.line_of(value.as_object());
+    };
+    const auto collected = source.read(
+        [&](std::string_view line) {
+            anonymous(line);
+            return true;
+        },
+        {});
+    if (!collected) return collected;
+    names.choose_names();
+    reader = FrameReader();
+    return source.read(
+        [&](std::string_view line) {
+            write(anonymous(line));
+            return true;
+        },
+        {});
 }
 
 }  // namespace druidwatch::recording

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 
 #include "alerting/remembered_json.hpp"
+#include "base/json_fields.hpp"
+#include "base/text.hpp"
 #include "config/load.hpp"
 #include "recording/difference.hpp"
 #include "recording/json_codec.hpp"
@@ -15,14 +17,17 @@
 namespace druidwatch::recording {
 namespace {
 
-using std::chrono::microseconds;
+/// An error with a text for people. Those of Boost.JSON name only its source code.
+struct Refusal : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
 
-/// A line has the answers of some seconds. More than this is a damaged line.
-constexpr std::size_t most_answers = 10'000'000;
-
-Instant after(const Instant& at, const json::value& by) {
-    return at + microseconds(by.to_number<std::int64_t>());
+void require_at_most(std::size_t count, std::size_t limit, std::string_view what) {
+    if (count > limit)
+        throw Refusal(fmt::format("it has more than the limit of {} {}", limit, what));
 }
+
+Instant after(const Instant& at, const json::value& by) { return at + duration_of(by); }
 
 const cluster::CheckInfo* find_check(std::string_view tier, std::string_view title) {
     const cluster::CheckInfo* found = nullptr;
@@ -50,53 +55,45 @@ std::shared_ptr<const RecordedAnswer::Make> read_result(const cluster::CheckInfo
     return make;
 }
 
-/// Sorts only keys, because a large cluster tells ten thousand things in a line.
-void sort_by_time(std::vector<RecordedEvent>& recorded) {
-    // A node must be known before its answers.
-    std::vector<std::tuple<Monotonic, bool, std::size_t>> order;
-    order.reserve(recorded.size());
-    for (std::size_t i = 0; i < recorded.size(); ++i) {
-        order.emplace_back(recorded[i].at.mono,
-                           std::holds_alternative<RecordedAnswer>(recorded[i].what), i);
-    }
-    std::ranges::sort(order);
-    std::vector<RecordedEvent> sorted;
-    sorted.reserve(recorded.size());
-    for (const auto& [at, is_answer, place] : order) sorted.push_back(std::move(recorded[place]));
-    recorded = std::move(sorted);
-}
-
 }  // namespace
 
 std::expected<std::variant<Beginning, Frame>, std::string> FrameReader::read(
     std::string_view line) {
+    const bool had_begun = std::exchange(has_begun_, false);
+    if (has_too_many_values(line, limits_.values))
+        return std::unexpected(
+            fmt::format("it has more than the limit of {} values", limits_.values));
     // Boost.JSON throws if the text is no JSON, or if a field is missing or has another type.
     try {
         // Errors of servers are quoted as they came, and that may be invalid UTF-8.
-        const json::parse_options as_written{.allow_invalid_utf8 = true};
-        boost::system::error_code no_json;
-        const auto value =
-            json::parse(json::string_view(line.data(), line.size()), no_json, {}, as_written);
-        if (no_json) return std::unexpected("this is not a line of a recording");
+        const auto value = json::parse(line, {}, {.allow_invalid_utf8 = true});
         const auto& object = value.as_object();
-        if (object.contains("format")) return begin(object);
-        return frame_of(object);
-    } catch (const std::exception& error) {
-        return std::unexpected(fmt::format("this is not a line of a recording: {}", error.what()));
+        if (object.contains("damaged")) throw Refusal(read_json<std::string>(object.at("damaged")));
+        const bool begins = object.contains("format");
+        if (!begins && !had_begun) throw Refusal("this is not the first line of a recording");
+        if (!checksums_.is_right(trimmed(line), begins))
+            throw Refusal("its checksum is wrong: it was changed, or a line before it is missing");
+        auto read = begins ? begin(object) : frame_of(object);
+        has_begun_ = true;
+        return read;
+    } catch (const Refusal& refusal) {
+        return std::unexpected(refusal.what());
+    } catch (const std::exception&) {
+        return std::unexpected("this is not a line of a recording");
     }
 }
 
 std::variant<Beginning, Frame> FrameReader::begin(const json::object& line) {
     const auto format = line.at("format").to_number<int>();
     if (format > recording_format) {
-        throw std::runtime_error(
-            fmt::format("its format is {}: use a newer release of druidwatch", format));
+        throw Refusal(fmt::format("its format is {}: use a newer release of druidwatch", format));
     }
     clusters_.clear();
+    questions_ = 0;
     config::Problems problems("the recorded configuration");
     auto config = config::parse_leniently(text_of(line.at("config")), problems);
-    if (!config) throw std::runtime_error(to_string(problems.sorted().front()));
-    const WallTime started(microseconds(line.at("started").to_number<std::int64_t>()));
+    if (!config) throw Refusal(to_string(problems.sorted().front()));
+    const auto started = wall_time_of(line.at("started"));
     started_ = Monotonic(started.time_since_epoch());
     Beginning beginning{.agent = read_json<std::string>(line.at("agent")),
                         .version = read_json<std::string>(line.at("version")),
@@ -114,11 +111,11 @@ std::variant<Beginning, Frame> FrameReader::begin(const json::object& line) {
 }
 
 Instant FrameReader::at(const json::object& line) const {
-    return {started_ + microseconds(line.at("at").to_number<std::int64_t>()),
-            WallTime(microseconds(line.at("wall").to_number<std::int64_t>()))};
+    return {started_ + duration_of(line.at("at")), wall_time_of(line.at("wall"))};
 }
 
 Frame FrameReader::frame_of(const json::object& line) {
+    answers_ = 0;
     Frame frame{.at = at(line), .recorded = {}};
     const auto start = frame.at + (started_ - frame.at.mono);
     for (const auto& [name, value] : line.at("clusters").as_object()) {
@@ -133,7 +130,11 @@ Frame FrameReader::frame_of(const json::object& line) {
                 {from, {}, watch::Pause{after(start, one.at(1)).mono - from.mono}});
         }
     }
-    sort_by_time(frame.recorded);
+    // The inputs of a line come before its end. Else a short line could take days to replay.
+    for (const auto& event : frame.recorded) {
+        if (event.lasts < 0s || event.at.mono + event.lasts > frame.at.mono + 1min)
+            throw Refusal("its times are impossible");
+    }
     return frame;
 }
 
@@ -185,6 +186,7 @@ void FrameReader::read_answers(const json::object& keys, const std::string& name
     const auto at = frame.at;
     auto& all = clusters_[name].series;
     if (const auto* names = keys.if_contains("questions")) {
+        require_at_most(questions_ += names->as_array().size(), limits_.questions, "questions");
         for (const auto& one : names->as_array())
             all.push_back({find_check(text_of(one.at(0)), text_of(one.at(2))),
                            read_json<std::string>(one.at(1))});
@@ -193,11 +195,10 @@ void FrameReader::read_answers(const json::object& keys, const std::string& name
         const auto& parts = one.as_array();
         auto& series = all.at(parts.at(0).to_number<std::size_t>());
         const auto first = after(at, parts.at(1));
-        const microseconds took(parts.at(2).to_number<std::int64_t>());
-        int times = 1;
+        std::uint32_t times = 1;
         auto last = first;
         if (parts.size() > 4) {
-            times = parts.at(3).to_number<int>();
+            times = parts.at(3).to_number<std::uint32_t>();
             last = after(at, parts.at(4));
         }
         auto trigger = cluster::Trigger::poll;
@@ -211,18 +212,10 @@ void FrameReader::read_answers(const json::object& keys, const std::string& name
         }
         if (!series.make || times < 1)
             continue;  // an unknown check, or its first answer is missing
-        if (frame.recorded.size() + static_cast<std::size_t>(times) > most_answers) {
-            throw std::length_error("it has too many answers");
-        }
-        for (int i = 0; i < times; ++i) {
-            // The recording has the times of the first and the last answer only.
-            const auto later = times > 1 ? (last.mono - first.mono) * i / (times - 1)
-                                         : Monotonic::duration::zero();
-            const auto answered = first + later;
-            frame.recorded.push_back(
-                {answered, name, RecordedAnswer{series.make, answered + -took, trigger}});
-            trigger = cluster::Trigger::poll;
-        }
+        require_at_most(answers_ += times, limits_.answers, "answers");
+        frame.recorded.push_back({first, name,
+                                  RecordedAnswer{series.make, duration_of(parts.at(2)), trigger},
+                                  times, last.mono - first.mono});
     }
 }
 

@@ -14,6 +14,8 @@
 #include "alerting/remembered.hpp"
 #include "cluster/observation.hpp"
 #include "config/config.hpp"
+#include "recording/checksums.hpp"
+#include "recording/recording_file.hpp"
 #include "watch/input.hpp"
 
 namespace druidwatch::recording {
@@ -40,6 +42,8 @@ namespace druidwatch::recording {
 // a difference from the last answer of any node to that check. Format 2 has neither `alike` nor
 // `edited`.
 //
+// Each line ends with a checksum (checksums.hpp).
+//
 // Format 1 has no `inputs`. A cluster has these keys instead, and the line has `pauses`. The times
 // in `peers` and `pauses` are counted from the agent's start.
 //
@@ -64,23 +68,24 @@ struct Beginning {
     std::vector<alerting::RememberedAlert> alerts;  ///< those that were open then
 };
 
-/// One answer, or its failure. Equal answers share their content, because a line may have very
-/// many.
+/// An answer or a failure, without its times.
 struct RecordedAnswer {
     using Make = std::function<cluster::Answer(Instant asked, Instant answered, cluster::Trigger)>;
 
     std::shared_ptr<const Make> make;
-    Instant asked;
-    cluster::Trigger trigger = cluster::Trigger::poll;
+    std::chrono::microseconds took;
+    cluster::Trigger trigger = cluster::Trigger::poll;  ///< of the first one
 };
 
 struct RecordedEvent {
     Instant at;
     std::string cluster;  ///< empty for a pause of format 1, which concerns all clusters
     std::variant<watch::Input, RecordedAnswer> what;
+    std::uint32_t times = 1;      ///< an answer may repeat at regular times
+    Monotonic::duration lasts{};  ///< from the first time to the last
 };
 
-/// What the agent received in some seconds, oldest first.
+/// What the agent received in some seconds.
 struct Frame {
     Instant at;  ///< when it ended
     std::vector<RecordedEvent> recorded;
@@ -93,7 +98,10 @@ struct Frame {
 /// evenly from there. So the times of several runs of the agent can be compared.
 class FrameReader {
   public:
-    /// The error says what is wrong with the line.
+    explicit FrameReader(ReadLimits limits = {}) : limits_(limits) {}
+
+    /// The error says what is wrong with the line. After an error, only the first line of a file
+    /// can be read.
     std::expected<std::variant<Beginning, Frame>, std::string> read(std::string_view line);
 
   private:
@@ -122,6 +130,11 @@ class FrameReader {
 
     Instant at(const boost::json::object& line) const;
 
+    ReadLimits limits_;
+    Checksums checksums_;
+    bool has_begun_ = false;
+    std::size_t questions_ = 0;  ///< in this file
+    std::size_t answers_ = 0;    ///< in this line
     Monotonic started_;
     std::map<std::string, Cluster> clusters_;
 };

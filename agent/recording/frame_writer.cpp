@@ -3,7 +3,6 @@
 #include <boost/json/serialize.hpp>
 
 #include "alerting/remembered_json.hpp"
-#include "base/utf8.hpp"
 #include "cluster/peer_reach.hpp"
 #include "config/load.hpp"
 #include "recording/difference.hpp"
@@ -18,9 +17,6 @@ std::string remembered(const alerting::Alert& alert, WallTime now) {
     const auto violated_for = std::chrono::duration_cast<milliseconds>(now - alert.violated_since);
     return alerting::to_json({.alert = alert, .violated_for = violated_for});
 }
-
-/// Errors of servers are quoted, and these may be no UTF-8.
-std::string line_of(const json::object& object) { return as_utf8(json::serialize(object)) + "\n"; }
 
 }  // namespace
 
@@ -37,18 +33,18 @@ std::string FrameWriter::begin_file(const watch::Snapshot& snapshot) {
             cluster.others.emplace_back(event).at = snapshot.started;
     }
     json::array alerts;
-    for (const auto& alert : snapshot.alerts) {
+    for (const alerting::Alert& alert : snapshot.alerts()) {
         const bool is_of_a_cluster = !alert.key.cluster.empty();
         if (is_of_a_cluster) alerts.emplace_back(remembered(alert, snapshot.taken.wall));
     }
-    return line_of(json::object{{"format", recording_format},
-                                {"agent", snapshot.agent},
-                                {"version", snapshot.version},
-                                {"started", microseconds_of(snapshot.started.wall)},
-                                {"at", microseconds_of(snapshot.taken.mono - started_)},
-                                {"wall", microseconds_of(snapshot.taken.wall)},
-                                {"config", config::config_as_yaml(*snapshot.config)},
-                                {"alerts", std::move(alerts)}});
+    return checksums_.line_of(json::object{{"format", recording_format},
+                                           {"agent", snapshot.agent},
+                                           {"version", snapshot.version},
+                                           {"started", microseconds_of(snapshot.started.wall)},
+                                           {"at", microseconds_of(snapshot.taken.mono - started_)},
+                                           {"wall", microseconds_of(snapshot.taken.wall)},
+                                           {"config", config::config_as_yaml(*snapshot.config)},
+                                           {"alerts", std::move(alerts)}});
 }
 
 void FrameWriter::add(watch::InputEvents events) {
@@ -90,9 +86,9 @@ std::string FrameWriter::take_frame(Instant now) {
         if (!cluster.others.empty()) frame["inputs"] = take_others(cluster, now.mono);
         cluster.answers.take(frame, now.mono);
     }
-    return line_of({{"at", microseconds_of(now.mono - started_)},
-                    {"wall", microseconds_of(now.wall)},
-                    {"clusters", std::move(clusters)}});
+    return checksums_.line_of({{"at", microseconds_of(now.mono - started_)},
+                               {"wall", microseconds_of(now.wall)},
+                               {"clusters", std::move(clusters)}});
 }
 
 }  // namespace druidwatch::recording

@@ -8,6 +8,7 @@
 #include <boost/json/array.hpp>
 
 #include "recording/answer_log.hpp"
+#include "recording/checksums.hpp"
 #include "watch/input.hpp"
 #include "watch/snapshot.hpp"
 
@@ -37,6 +38,7 @@ class FrameWriter {
 
     json::array take_others(Cluster& cluster, Monotonic now) const;
 
+    Checksums checksums_;
     Monotonic started_;
     std::map<std::string, Cluster> clusters_;
 };

@@ -105,7 +105,7 @@ void read_json(const json::value& value, T& into, Monotonic start = {}) {
             read_json(pair.at(1), into[key], start);
         }
     } else if constexpr (std::same_as<T, Monotonic>) {
-        into = start + std::chrono::microseconds(value.to_number<std::int64_t>());
+        into = start + duration_of(value);
     } else if constexpr (HasNames<T>) {
         boost::describe::enum_from_string(std::string(text_of(value)).c_str(), into);
     } else if constexpr (IsGtid<T>) {

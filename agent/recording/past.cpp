@@ -1,11 +1,15 @@
 #include "recording/past.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 
 #include <boost/json/parse.hpp>
 #include <fmt/format.h>
 
+#include "base/answer_text.hpp"
+#include "base/json_fields.hpp"
+#include "base/text.hpp"
 #include "recording/json_codec.hpp"
 #include "recording/microseconds.hpp"
 #include "watch/event_detector.hpp"
@@ -35,8 +39,7 @@ struct Written {
 Written written(const RecordedFile& file) {
     Written when{.started = microseconds_of(file.begins)};
     for_each_line(file.path, [&](std::string_view line) {
-        boost::system::error_code error;
-        const auto first = json::parse(json::string_view(line.data(), line.size()), error);
+        const auto first = parse_json(line);
         const auto* fields = first.if_object();
         if (!fields) return false;
         if (const auto* started = fields->if_contains("started")) read_json(*started, when.started);
@@ -75,31 +78,115 @@ void sort_as_written(std::vector<RecordedFile>& files) {
     for (auto& [when, file] : all) files.push_back(std::move(file));
 }
 
+/// Reads the lines of a recording, gives those up to a moment to a replay, and notes what they
+/// cover.
+class Player {
+  public:
+    Player(Replay& replay, WallTime until, ReadLimits limits, std::stop_token stop)
+        : replay_(replay), until_(until), limits_(limits), stop_(std::move(stop)) {}
+
+    void play(const Source& source) {
+        // A file has at most some hundred lines. This ends an endless input.
+        constexpr std::size_t most_skipped = 10'000;
+        if (is_over_) return;
+        FrameReader reader(limits_);
+        std::size_t number = 1;
+        std::size_t last_read = 0;
+        bool is_damaged = false;
+        const auto note = [&](const std::string& why) {
+            if (std::exchange(is_damaged, true)) return;
+            coverage_.damage.push_back(fmt::format("{}{}line {}: {}", source.name,
+                                                   source.name.empty() ? "" : ", ", number, why));
+        };
+        const auto take_line = [&](std::string_view line) {
+            if (trimmed(line).empty()) {
+                // Editors and mail programs add such lines.
+            } else if (auto read = reader.read(line)) {
+                std::visit([this](auto& one) { take(std::move(one)); }, *read);
+                is_damaged = false;
+                last_read = number;
+            } else {
+                note(read.error());
+            }
+            is_over_ = is_over_ || stop_.stop_requested();
+            return ++number - last_read < most_skipped && !is_over_;
+        };
+        if (const auto read = source.read(take_line, limits_); !read) note(read.error());
+        if (number - last_read >= most_skipped)
+            note(fmt::format("{} empty lines are the limit", most_skipped));
+    }
+
+    std::expected<Coverage, std::string> result() const {
+        if (has_begun_) return coverage_;
+        if (!coverage_.damage.empty()) return std::unexpected(coverage_.damage.front());
+        return std::unexpected(begins_ ? "the recording begins at " + rfc3339(*begins_)
+                                       : "the recording is empty");
+    }
+
+  private:
+    void take(Beginning beginning) {
+        begins_ = begins_.value_or(beginning.at.wall);
+        last_line_ = beginning.at.mono;
+        beginning_ = std::move(beginning);
+        if (beginning_->at.wall <= until_) begin();
+    }
+
+    void begin() {
+        replay_.begin(*std::exchange(beginning_, {}));
+        has_begun_ = true;
+    }
+
+    void take(const Frame& frame) {
+        const auto length = frame.at.mono - std::exchange(last_line_, frame.at.mono);
+        const auto from = frame.at + -length;
+        // The clock may have been ahead. So later lines can be of an earlier time.
+        if (from.wall > until_) return;
+        if (beginning_) {
+            beginning_->at = from;
+            begin();
+        }
+        replay_.play(frame, until_);
+        if (length >= 0s && length <= longest_gap) coverage_.add({from.wall, frame.at.wall});
+        is_over_ = frame.at.wall > until_;
+    }
+
+    Replay& replay_;
+    WallTime until_;
+    ReadLimits limits_;
+    std::stop_token stop_;
+    Coverage coverage_;
+    std::optional<Beginning> beginning_;  ///< until the replay has it
+    std::optional<WallTime> begins_;
+    Monotonic last_line_;
+    bool has_begun_ = false;
+    bool is_over_ = false;
+};
+
+std::string nothing_recorded(const Coverage& coverage) {
+    if (!coverage.damage.empty())
+        return "the recording of that time can't be read: " + coverage.damage.back();
+    if (coverage.recorded.empty()) return "nothing was recorded then";
+    return "nothing was recorded then; the last answers are of " +
+           rfc3339(coverage.recorded.back().to);
+}
+
 }  // namespace
 
-Lines lines_of(std::vector<RecordedFile> files) {
-    return [files = std::move(files)](const auto& take) -> std::expected<void, std::string> {
-        for (const auto& file : files) {
-            bool goes_on = true;
-            const auto read = for_each_line(
-                file.path, [&](std::string_view line) { return goes_on = take(line); });
-            if (!read) return read;
-            if (!goes_on) break;
-        }
-        return {};
-    };
+Lines lines_of(const std::vector<RecordedFile>& files) {
+    Lines lines;
+    for (const auto& file : files)
+        lines.push_back({std::filesystem::path(file.path).filename(),
+                         std::bind_front(for_each_line, file.path)});
+    return lines;
 }
 
 Lines lines_of(std::string text) {
-    return [text = std::move(text)](const auto& take) -> std::expected<void, std::string> {
-        std::string_view rest = text;
-        while (!rest.empty()) {
-            const auto end = std::min(rest.find('\n'), rest.size());
-            if (!take(rest.substr(0, end))) break;
-            rest.remove_prefix(std::min(end + 1, rest.size()));
+    auto read = [text = std::move(text)](const TakeLine& take, ReadLimits) {
+        for (std::string_view rest = text; !rest.empty() && take(take_line(rest));) {
         }
-        return {};
+        return std::expected<void, std::string>();
     };
+    return {{.read = std::move(read)}};
 }
 
 std::vector<RecordedFile> files_between(std::vector<RecordedFile> files, WallTime from,
@@ -107,6 +194,8 @@ std::vector<RecordedFile> files_between(std::vector<RecordedFile> files, WallTim
     const auto needed = from - warm_up;
     keep_near(files, needed, to);
     sort_as_written(files);
+    // A later file in between stays: the clock may have been corrected while it was written.
+    while (files.size() > 1 && files.back().begins > to) files.pop_back();
     const auto is_over = [&](const RecordedFile& file, const RecordedFile& next) {
         // After a jump of the clock, the next file does not tell when this one ended.
         const bool has_jumped = next.begins < file.begins;
@@ -117,33 +206,11 @@ std::vector<RecordedFile> files_between(std::vector<RecordedFile> files, WallTim
     return {first, files.end()};
 }
 
-std::expected<void, std::string> play(const Lines& lines, WallTime until, Replay& replay) {
-    FrameReader reader;
-    std::string trouble = "the recording is empty";
-    bool has_begun = false;
-    bool was_played = false;
-    const auto read = lines([&](std::string_view line) {
-        const auto recorded = reader.read(line);
-        if (!recorded) {
-            trouble = recorded.error();
-            has_begun = false;  // without this line, those that follow in the file can't be read
-            return true;
-        }
-        if (const auto* beginning = std::get_if<Beginning>(&*recorded)) {
-            if (beginning->at.wall > until) {
-                trouble = fmt::format("the recording begins at {}", rfc3339(beginning->at.wall));
-                return false;
-            }
-            replay.begin(*beginning);
-            has_begun = was_played = true;
-            return true;
-        }
-        const auto& frame = std::get<Frame>(*recorded);
-        if (has_begun) replay.play(frame, until);
-        return frame.at.wall <= until;
-    });
-    if (was_played) return {};
-    return std::unexpected(read ? trouble : read.error());
+std::expected<Coverage, std::string> play(const Lines& lines, WallTime until, Replay& replay,
+                                          ReadLimits limits, const std::stop_token& stop) {
+    Player player(replay, until, limits, stop);
+    for (const auto& source : lines) player.play(source);
+    return player.result();
 }
 
 std::expected<watch::SnapshotPtr, std::string> snapshot_at(const std::string& folder, WallTime at,
@@ -156,19 +223,18 @@ std::expected<watch::SnapshotPtr, std::string> snapshot_at(const std::string& fo
             fmt::format("the recording begins at {}", rfc3339(files->front().begins)));
     }
     const auto lines = lines_of(files_between(*files, at, at));
-    const Lines lines_until_stop = [&](const auto& take) {
-        return lines([&](std::string_view line) { return !stop.stop_requested() && take(line); });
-    };
+    // The running agent does this, beside its work.
+    constexpr ReadLimits limits{
+        .line_bytes = 4 << 20, .values = 250'000, .answers = 100'000, .questions = 12'000};
     Replay replay({});
     replay.show_only(at);
-    const auto played = play(lines_until_stop, at, replay);
+    const auto played = play(lines, at, replay, limits, stop);
     if (stop.stop_requested()) return std::unexpected("the look-up was stopped");
     if (!played) return std::unexpected(played.error());
     auto found = std::make_shared<const watch::Snapshot>(replay.snapshot());
-    if (at - found->taken.wall > longest_gap) {
-        return std::unexpected(fmt::format("nothing was recorded then; the last answers are of {}",
-                                           rfc3339(found->taken.wall)));
-    }
+    // The last seconds may not be written yet.
+    const auto tolerated = played->damage.empty() ? longest_gap : 0s;
+    if (at - found->taken.wall > tolerated) return std::unexpected(nothing_recorded(*played));
     return found;
 }
 
@@ -188,15 +254,16 @@ std::expected<Happened, std::string> what_happened(const Lines& lines, WallTime 
             for (const auto& cluster : config->clusters) happened.clusters.insert(cluster.name);
         },
         std::move(other));
-    if (const auto played = play(lines, to, replay); !played) {
-        return std::unexpected(played.error());
-    }
+    const auto played = play(lines, to, replay);
+    if (!played) return std::unexpected(played.error());
+    happened.coverage = played->within({from, to});
+    if (happened.coverage.recorded.empty()) return std::unexpected(nothing_recorded(*played));
     std::ranges::sort(happened.events, {}, &history::Event::at);
     const auto last = replay.snapshot();
     happened.end = last.taken.wall;
-    std::ranges::copy_if(last.alerts, std::back_inserter(happened.pending), [](const auto& alert) {
-        return alert.state == alerting::AlertState::pending;
-    });
+    std::ranges::copy_if(
+        last.alerts(), std::back_inserter(happened.pending),
+        [](const alerting::Alert& alert) { return alert.state == alerting::AlertState::pending; });
     return happened;
 }
 

@@ -21,13 +21,6 @@ namespace fs = std::filesystem;
 constexpr std::string_view ending = ".jsonl.gz";
 /// The recording stops if less is free on the disk: others need it, for example the history.
 constexpr std::uintmax_t least_free_space = 64 << 20;
-/// No agent writes a longer line.
-constexpr std::size_t longest_line = 256 << 20;
-
-struct CloseFile {
-    void operator()(gzFile file) const { gzclose(file); }
-};
-using File = std::unique_ptr<gzFile_s, CloseFile>;
 
 std::unexpected<std::string> failed(const std::string& path, int error) {
     return std::unexpected(fmt::format("{}: {}", path, std::system_category().message(error)));
@@ -51,24 +44,6 @@ std::expected<std::vector<RecordedFile>, std::string> recorded_files(const std::
     if (error) return failed(folder, error.value());
     std::ranges::sort(files, {}, &RecordedFile::begins);
     return files;
-}
-
-std::expected<void, std::string> for_each_line(const std::string& path,
-                                               const std::function<bool(std::string_view)>& take) {
-    errno = 0;
-    const File file(gzopen(path.c_str(), "rb"));
-    if (!file) return failed(path, errno != 0 ? errno : ENOMEM);
-    std::string line;
-    char part[1 << 16];
-    while (gzgets(file.get(), part, sizeof part) != nullptr) {
-        line += part;
-        if (line.size() > longest_line) break;
-        if (!line.ends_with('\n')) continue;
-        line.pop_back();
-        if (!take(line)) break;
-        line.clear();
-    }
-    return {};
 }
 
 RecordingFolder::RecordingFolder(std::string folder, std::uint64_t limit)

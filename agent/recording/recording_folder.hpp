@@ -10,6 +10,7 @@
 
 #include "base/time.hpp"
 #include "history/folder_lock.hpp"
+#include "recording/recording_file.hpp"
 
 namespace druidwatch::recording {
 
@@ -23,12 +24,6 @@ struct RecordedFile {
 /// The files in the folder of a recording, sorted by the time in their names. The error says why
 /// the folder can't be read.
 std::expected<std::vector<RecordedFile>, std::string> recorded_files(const std::string& folder);
-
-/// Reads one file of a recording, compressed or not, line by line until `take` returns false. If
-/// the agent was killed while it wrote, the end of a file may be damaged; it is left out. The error
-/// says why the file can't be opened.
-std::expected<void, std::string> for_each_line(const std::string& path,
-                                               const std::function<bool(std::string_view)>& take);
 
 /// Writes the files of a recording, and deletes the oldest ones when all together are too large.
 /// Each call of `append` writes a complete gzip stream, so a killed agent leaves files that `zcat`

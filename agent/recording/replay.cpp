@@ -65,6 +65,28 @@ std::vector<alerting::RememberedAlert> alerts_of(
     return its;
 }
 
+/// One time that an event happened. It is small, because a line may have very many.
+struct Occurrence {
+    Monotonic at;
+    bool is_answer;  ///< a node must be known before its answers
+    const RecordedEvent* event;
+
+    auto operator<=>(const Occurrence&) const = default;
+};
+
+std::vector<Occurrence> in_order_of_time(const Frame& frame) {
+    std::vector<Occurrence> all;
+    for (const auto& event : frame.recorded) {
+        // The recording has the times of the first and the last answer only.
+        const auto apart = event.lasts / std::max(event.times - 1, 1U);
+        for (std::uint32_t i = 0; i < event.times; ++i)
+            all.push_back({event.at.mono + (i + 1 == event.times ? event.lasts : apart * i),
+                           std::holds_alternative<RecordedAnswer>(event.what), &event});
+    }
+    std::ranges::sort(all);
+    return all;
+}
+
 }  // namespace
 
 struct Replay::Cluster {
@@ -73,9 +95,11 @@ struct Replay::Cluster {
           known(description, config.global, config.alerting, now),
           evaluate_again_at(now.mono) {}
 
-    void take(const RecordedEvent& recorded, Instant now) {
+    void take(const RecordedEvent& recorded, Instant at, Instant now) {
         if (const auto* stored = std::get_if<RecordedAnswer>(&recorded.what)) {
-            auto answer = (*stored->make)(stored->asked, recorded.at, stored->trigger);
+            auto answer =
+                (*stored->make)(at + -stored->took, at,
+                                at == recorded.at ? stored->trigger : cluster::Trigger::poll);
             if (is_new(answer)) due |= known.apply(std::move(answer), now).changed;
         } else {
             due |= known.apply(std::get<watch::Input>(recorded.what), now).changed;
@@ -167,9 +191,11 @@ void Replay::take_clusters(const std::function<void(Cluster&, Cluster*)>& begin)
 }
 
 void Replay::play(const Frame& frame, WallTime until) {
-    for (const auto& recorded : frame.recorded) {
-        if (recorded.at.wall > until) break;
-        advance(recorded.at);
+    for (const auto& occurrence : in_order_of_time(frame)) {
+        const auto& recorded = *occurrence.event;
+        const auto at = recorded.at + (occurrence.at - recorded.at.mono);
+        if (at.wall > until) break;
+        advance(at);
         const auto* pause = std::get_if<watch::Pause>(std::get_if<watch::Input>(&recorded.what));
         if (pause && recorded.cluster.empty()) skip(recorded.at + pause->length);
         const auto its = std::ranges::find_if(
@@ -178,7 +204,7 @@ void Replay::play(const Frame& frame, WallTime until) {
         if (pause) {
             its->pause(now_, recorded.at.mono + pause->length);
         } else {
-            its->take(recorded, now_);
+            its->take(recorded, at, now_);
         }
     }
     advance(frame.at.wall > until ? frame.at + (until - frame.at.wall) : frame.at);
@@ -249,13 +275,7 @@ watch::Snapshot Replay::snapshot() {
     }
     for (const auto& cluster : clusters_) {
         snapshot.clusters.push_back(cluster.evaluated);
-        for (auto& alert : cluster.known.alerts()) {
-            alert.in_maintenance = config_ && alerting::in_maintenance(
-                                                  config_->alerting.maintenance, alert, now_.wall);
-            snapshot.alerts.push_back(std::move(alert));
-        }
     }
-    alerting::sort_worst_first(snapshot.alerts);
     return snapshot;
 }
 

@@ -7,8 +7,8 @@
 namespace druidwatch::watch {
 namespace {
 
-// After a change, the next snapshot may be this much later. A snapshot has all clusters and all
-// alerts, and after a start or in a large outage thousands of answers are new within a second.
+// After a change, the next snapshot may be this much later. A snapshot has all clusters,
+// and after a start or in a large outage thousands of answers are new within a second.
 constexpr milliseconds published_within{50};
 
 // The last snapshot keeps the old copy of each cluster that has a new one. With a thousand
@@ -35,13 +35,13 @@ Agent::Agent(net::Loop& loop, net::HttpClient& http, SettingsPtr settings, Agent
              SnapshotBoard& board, Listeners listeners)
     : loop_(loop),
       http_(http),
-      blocking_http_(loop, {}, &http),
+      blocking_http_(loop, {.kept_as = os::DescriptorUse::spare}, &http),
       settings_(std::move(settings)),
       info_(std::move(info)),
       board_(board),
       listeners_(listeners),
       started_(loop.now()),
-      peers_(loop, http, [this](const auto& peer, const auto& report, Instant asked) {
+      peers_(loop, peers_http_, [this](const auto& peer, const auto& report, Instant asked) {
           take_peer_report(peer, report, asked);
       }) {
     auto starts = loop_.now();
@@ -68,7 +68,7 @@ void Agent::add(const config::Cluster& cluster, Instant starts, ClusterMonitor* 
 void Agent::start() {
     for (auto& cluster : clusters_) cluster.start();
     set_peers();
-    collect_alerts();
+    note_maintenance(loop_.now().wall);
     publish(true);
     every_second_ = loop_.start(work_every_second());
 }
@@ -79,8 +79,7 @@ void Agent::evaluate_soon(ClusterMonitor& cluster) {
     const bool is_new = due_.insert(&cluster).second;
     if (!is_new || due_.size() > 1) return;
     loop_.post([this] {
-        // Distributing and publishing concern all clusters, so they cost more than an evaluation.
-        // What is not urgent, such as a pending alert, is distributed in the next second.
+        // Publishing concerns all clusters, so it costs more than an evaluation.
         const auto news = evaluate_what_is_due();
         if (news == ChangeKind::alerts) {
             loop_.post([this] { publish_soon(); });  // the senders of alerts go first
@@ -108,51 +107,33 @@ ChangeKind Agent::evaluate_what_is_due() {
     for (auto* cluster : std::exchange(due_, {})) {
         const auto its_news = cluster->evaluate();
         ++counters_.evaluations;
-        if (its_news == ChangeKind::alerts) {
-            send_firing_alerts(*cluster);
-            has_undistributed_alerts_ = true;
-        }
+        if (its_news == ChangeKind::alerts) distribute_alerts(*cluster);
         news = std::max(news, its_news);
     }
     return news;
 }
 
-/// A new alert does not wait for `distribute_alerts`, which handles the alerts of all clusters.
-void Agent::send_firing_alerts(const ClusterMonitor& cluster) {
-    if (!listeners_.alertmanagers) return;
-    auto alerts = cluster.known().alerts();
-    mark_alerts_in_maintenance(alerts);
-    listeners_.alertmanagers->add_firing(alerts);
-}
-
-void Agent::mark_alerts_in_maintenance(std::vector<alerting::Alert>& alerts) const {
-    const auto now = loop_.now().wall;
-    const auto all_windows = windows();
-    for (auto& alert : alerts) {
-        alert.in_maintenance = alerting::in_maintenance(all_windows, alert, now);
-    }
-}
-
 void Agent::count(const probes::ProbeReport& report) {
     ++counters_.probes;
-    last_answer_ = loop_.now().mono;
+    if (report.failure == Reason::local) {
+        local_failure_ = {fmt::format("{} on {}: {}", report.question, report.target, report.error),
+                          loop_.now()};
+    } else {
+        last_answer_ = loop_.now().mono;
+    }
     if (report.failure) ++counters_.failures[std::string(name_of(*report.failure))];
 }
 
-void Agent::collect_alerts() {
-    note_maintenance(loop_.now().wall);
-    alerts_ = own_alerts_.alerts();
-    alerts_.insert(alerts_.end(), alerts_of_removed_clusters_.begin(),
-                   alerts_of_removed_clusters_.end());
-    for (const auto& cluster : clusters_) {
-        for (auto& alert : cluster.known().alerts()) alerts_.push_back(std::move(alert));
-    }
-    mark_alerts_in_maintenance(alerts_);
-    alerting::sort_worst_first(alerts_);
+std::vector<alerting::Alert> Agent::other_alerts() const {
+    auto alerts = own_alerts_.alerts();
+    std::ranges::copy(alerts_of_removed_clusters_, std::back_inserter(alerts));
+    const auto all_windows = windows();
+    for (auto& alert : alerts)
+        alert.in_maintenance = alerting::in_maintenance(all_windows, alert, loop_.now().wall);
+    return alerts;
 }
 
 void Agent::publish(bool changed) {
-    if (has_undistributed_alerts_) distribute_alerts();
     changed = changed || next_publication_;
     next_publication_.reset();
     published_at_ = loop_.now().mono;
@@ -163,7 +144,7 @@ void Agent::publish(bool changed) {
                                                         .version = info_.version,
                                                         .external_url = info_.external_url,
                                                         .config_file = info_.config_file,
-                                                        .alerts = alerts_,
+                                                        .other_alerts = other_alerts(),
                                                         .maintenance = open_windows_,
                                                         .counters = counters_,
                                                         .config_status = config_status_,
@@ -190,25 +171,38 @@ bool Agent::is_working() const {
     return last_answer_ && loop_.now().mono - *last_answer_ < lifeless_after;
 }
 
+/// Passes on a change at once. Its cost depends on this cluster alone.
+void Agent::distribute_alerts(const ClusterMonitor& cluster) {
+    if (auto* alertmanagers = listeners_.alertmanagers) {
+        alertmanagers->update(cluster.name(), cluster.snapshot()->alerts, sent_by_peers_);
+        if (alertmanagers->waits_for_peers()) peers_.set_hurried(true);
+    }
+    remember(cluster.name(), cluster.known().lifecycle());
+}
+
+/// Passes on what can wait for a second, such as new evidence.
 void Agent::distribute_alerts() {
-    has_undistributed_alerts_ = false;
-    collect_alerts();
     auto* alertmanagers = listeners_.alertmanagers;
-    if (alertmanagers) alertmanagers->update(alerts_, sent_by_peers_);
-    const bool an_alert_waits = std::ranges::any_of(alerts_, [](const alerting::Alert& alert) {
-        const bool waits =
-            alert.state == alerting::AlertState::pending || fires_without_proof(alert);
-        return waits && alert.key.tier != Tier::agent;
-    });
+    if (alertmanagers) alertmanagers->update({}, other_alerts(), sent_by_peers_);
+    remember({}, own_alerts_);
+    const auto waits = [](const alerting::Alert& alert) {
+        return (alert.state == alerting::AlertState::pending || fires_without_proof(alert)) &&
+               alert.key.tier != Tier::agent;
+    };
+    bool an_alert_waits = false;
+    for (const auto& cluster : clusters_) {
+        distribute_alerts(cluster);
+        an_alert_waits = an_alert_waits || std::ranges::any_of(cluster.snapshot()->alerts, waits);
+    }
     peers_.set_hurried(an_alert_waits || (alertmanagers && alertmanagers->waits_for_peers()));
-    remember();
 }
 
 /// Takes the report of a peer. All agents may share one configuration file, so an agent may find
 /// itself among its peers; that report is ignored.
 void Agent::take_peer_report(const std::string& peer, const PeerReport& report, Instant asked) {
     if (report.agent == info_.agent) return;
-    windows_of_peers_[peer] = report.maintenance;
+    if (std::exchange(windows_of_peers_[peer], report.maintenance) != report.maintenance)
+        pass_windows_to_clusters();
     alerts_of_peers_.hear(peer, report.sends, asked.mono);
     const bool other_windows = note_maintenance(loop_.now().wall);
     if (note_sent_by_peers() || other_windows) distribute_alerts();
@@ -236,19 +230,29 @@ void Agent::restore(std::vector<alerting::RememberedAlert> remembered) {
     for (const auto& one : remembered) reported.push_back(one.alert);
     event_detector_ = EventDetector(reported);
     own_alerts_.restore(of({}), now);
-    for (auto& cluster : clusters_) cluster.known().restore(of(cluster.name()), now);
+    for (auto& cluster : clusters_) {
+        cluster.known().restore(of(cluster.name()), now);
+        cluster.renew_snapshot();
+        remember(cluster.name(), cluster.known().lifecycle());
+    }
+    remember({}, own_alerts_);
 }
 
-void Agent::remember() {
+void Agent::remember(const std::string& cluster, const alerting::Lifecycle& lifecycle) {
     if (!listeners_.remember) return;
-    const auto now = loop_.now();
-    auto all = own_alerts_.remember(now);
-    for (const auto& cluster : clusters_) {
-        for (auto& one : cluster.known().lifecycle().remember(now)) all.push_back(std::move(one));
+    auto alerts = lifecycle.remember(loop_.now());
+    auto& before = remembered_[cluster];
+    if (!alerting::worth_remembering(alerts, before)) return;
+    listeners_.remember(cluster, alerts);
+    before = std::move(alerts);
+}
+
+void Agent::pass_windows_to_clusters() {
+    const auto all = windows();
+    for (auto& cluster : clusters_) {
+        cluster.known().set_maintenance(all);
+        cluster.renew_snapshot();
     }
-    if (!alerting::worth_remembering(all, remembered_)) return;
-    remembered_ = all;
-    listeners_.remember(std::move(all));
 }
 
 /// The maintenance windows of this agent and of its peers. If only one agent kept an alert back,
@@ -264,6 +268,7 @@ bool Agent::note_maintenance(WallTime now) {
     auto open = alerting::open_windows(windows(), now);
     if (open == open_windows_) return false;
     open_windows_ = std::move(open);
+    pass_windows_to_clusters();
     return true;
 }
 
@@ -278,6 +283,7 @@ bool Agent::note_sent_by_peers() {
 std::vector<alerting::AlertInput> Agent::own_alert_inputs() const {
     std::vector<alerting::AlertInput> own;
     if (is_working()) own.push_back(alerting::watchdog(info_.agent));
+    own.push_back(alerting::resources_exhausted(info_.agent, local_failure_, loop_.now().mono));
     own.push_back(alerting::configuration_stale(info_.agent, config_status_.errors,
                                                 config_status_.failed_at));
     if (listeners_.alertmanagers) {
@@ -296,6 +302,7 @@ net::Task<void> Agent::work_every_second() {
     for (;;) {
         co_await loop_.wheel().sleep_until(loop_.in(ClusterMonitor::renewal));
         const auto now = loop_.now();
+        if (!loop_.start_waiting_work()) local_failure_ = {"it can't start a thread", now};
         const auto forgotten =
             std::erase_if(alerts_of_removed_clusters_, [now](const alerting::Alert& alert) {
                 return now.wall - alert.resolved_at > alerting::Lifecycle::resolved_stays;

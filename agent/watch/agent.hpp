@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 
+#include "alerting/agent_alerts.hpp"
 #include "alerting/delivery/alertmanager.hpp"
 #include "alerting/delivery/heartbeat.hpp"
 #include "alerting/delivery/sent_by_peers.hpp"
@@ -31,9 +32,10 @@ struct AgentInfo {
 struct Listeners {
     alerting::AlertmanagerClient* alertmanagers = nullptr;
     alerting::Heartbeat* heartbeat = nullptr;
-    /// Gets all alerts that the agent needs after a restart, whenever they have changed. Must not
-    /// block.
-    std::function<void(std::vector<alerting::RememberedAlert>)> remember = nullptr;
+    /// Gets the alerts of a cluster that the agent needs after a restart, whenever they have
+    /// changed. Must not block.
+    std::function<void(const std::string& cluster, const std::vector<alerting::RememberedAlert>&)>
+        remember = nullptr;
     history::HistoryWriter* archive = nullptr;
     /// Gets each snapshot with the inputs that have led to it. Must not block.
     std::function<void(SnapshotPtr, InputEvents)> record = nullptr;
@@ -85,15 +87,15 @@ class Agent {
     void take_peer_report(const std::string& peer, const PeerReport& report, Instant asked);
     void evaluate_soon(ClusterMonitor& cluster);
     ChangeKind evaluate_what_is_due();
-    void send_firing_alerts(const ClusterMonitor& cluster);
-    void mark_alerts_in_maintenance(std::vector<alerting::Alert>& alerts) const;
     void count(const probes::ProbeReport& report);
     void publish(bool changed);
     void publish_soon();
     bool is_working() const;
-    void collect_alerts();
+    std::vector<alerting::Alert> other_alerts() const;
+    void distribute_alerts(const ClusterMonitor& cluster);
     void distribute_alerts();
-    void remember();
+    void remember(const std::string& cluster, const alerting::Lifecycle& lifecycle);
+    void pass_windows_to_clusters();
     std::vector<config::Maintenance> windows() const;
     bool note_maintenance(WallTime now);
     bool note_sent_by_peers();
@@ -102,6 +104,7 @@ class Agent {
     net::Loop& loop_;
     net::HttpClient& http_;
     net::HttpClient blocking_http_;
+    net::HttpClient peers_http_{loop_, {.kept_as = os::DescriptorUse::alert}};
     SettingsPtr settings_;
     AgentInfo info_;
     SnapshotBoard& board_;
@@ -110,11 +113,8 @@ class Agent {
     Counters counters_;
     ConfigStatus config_status_;
     std::list<ClusterMonitor> clusters_;
-    InputEvents unrecorded_;               ///< since the last snapshot
-    std::set<ClusterMonitor*> due_;        ///< to be evaluated in this turn of the loop
-    std::vector<alerting::Alert> alerts_;  ///< of all clusters and of the agent itself, worst first
-    /// An alert has fired or resolved since `alerts_` was collected.
-    bool has_undistributed_alerts_ = false;
+    InputEvents unrecorded_;         ///< since the last snapshot
+    std::set<ClusterMonitor*> due_;  ///< to be evaluated in this turn of the loop
     /// Resolved alerts of clusters that were removed.
     std::vector<alerting::Alert> alerts_of_removed_clusters_;
     alerting::Lifecycle own_alerts_;
@@ -122,7 +122,8 @@ class Agent {
     std::map<std::string, std::vector<config::Maintenance>> windows_of_peers_;
     alerting::SentByPeers alerts_of_peers_;
     alerting::PeerAlerts sent_by_peers_;
-    std::vector<alerting::RememberedAlert> remembered_;
+    std::map<std::string, std::vector<alerting::RememberedAlert>> remembered_;  ///< by cluster
+    std::optional<alerting::LocalFailure> local_failure_;
     EventDetector event_detector_;
     std::optional<Monotonic> last_answer_;
     Monotonic published_at_{};

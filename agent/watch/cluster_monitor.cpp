@@ -105,7 +105,8 @@ ChangeKind ClusterMonitor::evaluate() {
         std::exchange(has_new_answers_, false) || were_compared != are_names_compared();
     bool has_new_alerts = false;
     const auto now = shared_.loop.now();
-    const auto late = shared_.loop.wheel().delays().late_time(evaluated_at_, now.mono);
+    // A busy agent is always a little late, and still hears the answers. Its holds must run.
+    const auto late = shared_.loop.wheel().delays().late_time(evaluated_at_, now.mono, renewal);
     if (late > renewal) known_->apply(Pause{late}, now + -late);
     if (shared_.loop.log().writes(os::LogLevel::debug)) {
         const auto evaluated = known_->evaluated();
@@ -278,7 +279,7 @@ void ClusterMonitor::update_intervals() {
     const auto now = shared_.loop.now().mono;
     // After a start, thousands of nodes are suspicious. If the agent then asked even more, it would
     // miss most answers, and that is suspicious again.
-    const bool keeps_up = !shared_.loop.wheel().delays().is_overloaded(now);
+    const bool keeps_up = !shared_.loop.wheel().delays().is_overloaded();
     std::map<Tier, bool> is_fast;
     for (const auto* probes : {&probes_, &of_reported_endpoint_}) {
         for (const auto& one : *probes) {

@@ -62,6 +62,7 @@ class ClusterMonitor {
 
     /// As it was last evaluated. Its times are at most `renewal` old.
     std::shared_ptr<const ClusterSnapshot> snapshot() const { return snapshot_; }
+    void renew_snapshot();
 
   private:
     ProbeSetup setup();
@@ -69,7 +70,6 @@ class ClusterMonitor {
     void look_for_nodes();
     bool are_names_compared() const;
     void update_intervals();
-    void renew_snapshot();
     void wait_for_deadline();
     void on_deadline();
     std::uint64_t missed_rounds() const;

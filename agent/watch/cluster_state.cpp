@@ -158,7 +158,8 @@ ClusterSnapshot ClusterState::snapshot(Instant now) const {
             .headroom = std::move(headroom),
             .health = std::move(health),
             .complete = complete(),
-            .counters = counters_};
+            .counters = counters_,
+            .alerts = std::move(its_alerts)};
 }
 
 void ClusterState::count_answer(const probes::ProbeReport& report) {

@@ -54,6 +54,11 @@ class ClusterState {
     /// Uses another section `alerting` from the next evaluation on.
     void use_settings(const config::Alerting& alerting);
 
+    /// Uses these windows instead of those in the settings, because peers have some, too.
+    void set_maintenance(std::vector<config::Maintenance> windows) {
+        maintenance_ = std::move(windows);
+    }
+
     /// Takes over from `before`, which watched this cluster until the configuration was reloaded.
     /// `was` and `is` are the old and the new description of the cluster. The alerts stay, and all
     /// that is known of the nodes that stay. Call it before the first probe is made.

@@ -33,10 +33,10 @@ bool are_leaders_distinct(const ClusterView& view) {
     return view.druid && view.druid->names_compared;
 }
 
-bool multiple_leaders_fires(const Snapshot& snapshot, const std::string& cluster, Tier tier) {
-    return std::ranges::any_of(snapshot.alerts, [&](const Alert& alert) {
-        return alert.key.cluster == cluster && alert.key.tier == tier &&
-               alert.key.name == "MultipleLeaders" && alert.state == AlertState::firing;
+bool multiple_leaders_fires(const ClusterSnapshot& cluster, Tier tier) {
+    return std::ranges::any_of(cluster.alerts, [&](const Alert& alert) {
+        return alert.key.tier == tier && alert.key.name == "MultipleLeaders" &&
+               alert.state == AlertState::firing;
     });
 }
 
@@ -68,7 +68,8 @@ Event event_of(const Alert& alert, bool resolved, WallTime at) {
 EventDetector::EventDetector(const std::vector<Alert>& reported) {
     for (const auto& alert : reported) {
         const bool is_news = alert.severity != invariants::Severity::none;
-        if (is_news && alert.state != AlertState::pending) reported_[alert.key] = alert.state;
+        if (is_news && alert.state == AlertState::firing)
+            firing_[alert.key.cluster].insert(alert.key);
     }
 }
 
@@ -83,12 +84,15 @@ std::vector<Event> EventDetector::new_events(const Snapshot& snapshot) {
         auto& seen = clusters_[view.name];
         note_failovers(view, seen, events);
         note_ensemble(view, snapshot.taken.mono, seen, events);
+        note_alerts(cluster.alerts, events);
+        forget_missing(cluster);
         if (!are_leaders_distinct(view)) continue;
         for (const auto role : cluster::both_roles) {
-            note_overlaps(snapshot, view, role, seen.roles[static_cast<std::size_t>(role)], events);
+            note_overlaps(cluster, snapshot.taken.mono, role,
+                          seen.roles[static_cast<std::size_t>(role)], events);
         }
     }
-    note_alerts(snapshot, events);
+    note_alerts(snapshot.other_alerts, events);
     return events;
 }
 
@@ -153,8 +157,9 @@ void EventDetector::note_ensemble(const ClusterView& view, Monotonic now, Cluste
 }
 
 /// Looks at each claim, because an overlap may begin and end between two evaluations.
-void EventDetector::note_overlaps(const Snapshot& snapshot, const ClusterView& view, Role role,
+void EventDetector::note_overlaps(const ClusterSnapshot& known, Monotonic now, Role role,
                                   RoleSeen& seen, Events& events) {
+    const auto& view = known.view;
     const auto& claims = view.druid->history_of(role).claims;
     const auto end_it = [&](Monotonic at) {
         seen.overlap_until = at;
@@ -186,31 +191,31 @@ void EventDetector::note_overlaps(const Snapshot& snapshot, const ClusterView& v
     if (!claims.empty()) seen.claims_until = claims.back().answered.mono;
     if (!seen.overlap) return;
     const auto tier = tier_of(role);
-    seen.overlap->alerted =
-        seen.overlap->alerted || multiple_leaders_fires(snapshot, view.name, tier);
-    if (!both_still_lead(*seen.overlap, view, role, snapshot.taken.mono)) {
+    seen.overlap->alerted = seen.overlap->alerted || multiple_leaders_fires(known, tier);
+    if (!both_still_lead(*seen.overlap, view, role, now)) {
         end_it(seen.claims_until);
     }
 }
 
-void EventDetector::note_alerts(const Snapshot& snapshot, Events& events) {
-    std::set<alerting::AlertKey> there;
-    for (const auto& alert : snapshot.alerts) {
-        there.insert(alert.key);
-        const auto before = reported_.find(alert.key);
-        const bool fired_before = before != reported_.end() && before->second == AlertState::firing;
+void EventDetector::note_alerts(const std::vector<Alert>& alerts, Events& events) {
+    for (const auto& alert : alerts) {
+        auto& firing = firing_[alert.key.cluster];
         // The Watchdog always fires, so it is no news. If an alert gets the severity `none` while
         // it fires, its end is still reported. Otherwise the history would show it for ever.
         const bool is_news = alert.severity != invariants::Severity::none;
-        if (alert.state == AlertState::firing && !fired_before && is_news) {
+        if (alert.state == AlertState::firing && is_news && firing.insert(alert.key).second) {
             events.push_back(event_of(alert, false, alert.firing_since));
-            reported_[alert.key] = alert.state;
-        } else if (alert.state == AlertState::resolved && fired_before) {
+        } else if (alert.state == AlertState::resolved && firing.erase(alert.key) > 0) {
             events.push_back(event_of(alert, true, alert.resolved_at));
-            reported_[alert.key] = alert.state;
         }
     }
-    std::erase_if(reported_, [&](const auto& one) { return !there.contains(one.first); });
+}
+
+/// In a replay, an alert may have ended while nothing was recorded.
+void EventDetector::forget_missing(const ClusterSnapshot& cluster) {
+    auto& firing = firing_[cluster.view.name];
+    auto before = std::exchange(firing, {});
+    for (const auto& alert : cluster.alerts) firing.insert(before.extract(alert.key));
 }
 
 }  // namespace druidwatch::watch

@@ -3,6 +3,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,14 +46,15 @@ class EventDetector {
     static void note_failovers(const cluster::ClusterView& view, ClusterSeen& seen, Events& events);
     static void note_ensemble(const cluster::ClusterView& view, Monotonic now, ClusterSeen& seen,
                               Events& events);
-    static void note_overlaps(const Snapshot& snapshot, const cluster::ClusterView& view,
-                              cluster::Role role, RoleSeen& seen, Events& events);
-    void note_alerts(const Snapshot& snapshot, Events& events);
+    static void note_overlaps(const ClusterSnapshot& known, Monotonic now, cluster::Role role,
+                              RoleSeen& seen, Events& events);
+    void note_alerts(const std::vector<alerting::Alert>& alerts, Events& events);
+    void forget_missing(const ClusterSnapshot& cluster);
 
     std::map<std::string, ClusterSeen> clusters_;
     ClusterSnapshots clusters_before_;  ///< of the last snapshot
-    /// The last state that was reported: firing or resolved.
-    std::map<alerting::AlertKey, alerting::AlertState> reported_;
+    /// By cluster: the alerts whose beginning was reported, and not yet their end.
+    std::map<std::string, std::set<alerting::AlertKey>> firing_;
 };
 
 }  // namespace druidwatch::watch

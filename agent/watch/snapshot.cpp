@@ -1,5 +1,7 @@
 #include "watch/snapshot.hpp"
 
+#include <algorithm>
+
 namespace druidwatch::watch {
 
 void Histogram::observe(double value) {
@@ -9,6 +11,15 @@ void Histogram::observe(double value) {
     }
     ++total;
     sum += value;
+}
+
+std::vector<std::reference_wrapper<const alerting::Alert>> Snapshot::alerts() const {
+    std::vector<std::reference_wrapper<const alerting::Alert>> all(other_alerts.begin(),
+                                                                   other_alerts.end());
+    for (const auto& cluster : clusters)
+        all.insert(all.end(), cluster.alerts.begin(), cluster.alerts.end());
+    std::ranges::sort(all, alerting::is_worse);
+    return all;
 }
 
 void SnapshotBoard::publish(SnapshotPtr snapshot, bool changed) {

@@ -55,6 +55,7 @@ struct ClusterSnapshot {
     /// Every check has run at least once, except those that are optional or may block.
     bool complete = false;
     ClusterCounters counters{};
+    std::vector<alerting::Alert> alerts{};  ///< pending, firing and lately resolved, worst first
 };
 
 /// The clusters of a snapshot. Copies share them, because most clusters do not change between two
@@ -121,7 +122,8 @@ struct Snapshot {
     std::string external_url;   ///< the URL by which a person reaches the agent
     std::string config_file{};  ///< an absolute path; empty: started without a file, for localhost
     ClusterSnapshots clusters;
-    std::vector<alerting::Alert> alerts;  ///< pending, firing and lately resolved, worst first
+    /// The alerts that are in none of `clusters`: about agents, and of clusters that were removed.
+    std::vector<alerting::Alert> other_alerts;
     std::vector<config::Maintenance> maintenance;  ///< the windows that are open
     Counters counters;
     std::vector<alerting::AlertmanagerStatus> alertmanagers;
@@ -130,6 +132,9 @@ struct Snapshot {
     ConfigStatus config_status{};
     std::vector<PeerStatus> peers{};
     std::shared_ptr<const config::Config> config{};  ///< the configuration in use
+
+    /// All alerts, worst first. Too slow for the loop during a large outage.
+    std::vector<std::reference_wrapper<const alerting::Alert>> alerts() const;
 };
 
 using SnapshotPtr = std::shared_ptr<const Snapshot>;

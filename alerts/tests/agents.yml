@@ -232,6 +232,25 @@ tests:
               runbook_url: https://watch1.example/runbooks/agent/NotificationsFailing
       - {eval_time: 12m, alertname: DruidHaNotificationsFailing}
 
+  - name: ResourcesExhausted fires for local errors that go on, not for a few.
+    interval: 30s
+    input_series:
+      - series: druidwatch_agent_info{agent="watch1:19105",external_url="https://watch1.example",job="druidwatch",instance="watch1:19105"}
+        values: 1+0x20
+      - series: druidwatch_probe_failures_total{reason="local",job="druidwatch",instance="watch1:19105"}
+        values: 0 0 5 5 5+30x7 215+0x8
+    alert_rule_test:
+      - {eval_time: 2m, alertname: DruidHaResourcesExhausted}
+      - eval_time: 5m
+        alertname: DruidHaResourcesExhausted
+        exp_alerts:
+          - exp_labels: {severity: warning, tier: agent, node: "watch1:19105"}
+            exp_annotations:
+              summary: A druidwatch agent lacks the resources to ask its questions.
+              description: watch1:19105 can't ask all its questions, so it may miss an outage. Its page says why.
+              runbook_url: https://watch1.example/runbooks/agent/ResourcesExhausted
+      - {eval_time: 9m, alertname: DruidHaResourcesExhausted}
+
   - name: RoundsMissed fires if an agent skips more than 5 % of its questions for ten minutes.
     interval: 30s
     input_series:

@@ -1,5 +1,7 @@
 #include "exporters/web/recording_lookup.hpp"
 
+#include <filesystem>
+
 #include "exporters/counted.hpp"
 #include "exporters/gzip.hpp"
 #include "exporters/web/http/awaited.hpp"
@@ -18,7 +20,7 @@ std::expected<std::string, std::string> packed(const std::string& folder, WallTi
     const auto files = recording::recorded_files(folder);
     if (!files) return std::unexpected(files.error());
     auto wanted = recording::files_between(*files, from, to);
-    std::erase_if(wanted, [&](const auto& file) { return file.begins > to; });
+    if (wanted.size() == 1 && wanted.front().begins > to) wanted.clear();
     std::string answer;
     // A text that grows would need twice the memory.
     answer.reserve(longest_answer + enough_text);
@@ -35,8 +37,11 @@ std::expected<std::string, std::string> packed(const std::string& folder, WallTi
             text.append(line).append("\n");
             return is_packed = text.size() < enough_text || pack();
         });
-        if (!read) return std::unexpected(read.error());
-        if (!is_packed) return std::unexpected("this is too much at once: ask for a shorter time");
+        if (!read)
+            text += recording::line_of_damage(std::filesystem::path(file.path).filename().string() +
+                                              ": " + read.error());
+        if (!is_packed)
+            return std::unexpected("this is more than the limit of 60 MiB: ask for a shorter time");
     }
     if (!text.empty()) pack();
     if (answer.empty()) return std::unexpected("nothing was recorded then");
@@ -69,6 +74,7 @@ RecordingLookup::Answer<T> RecordingLookup::on_thread(HasLeft has_left, Work wor
         background_.run(net::Background::Ending::may_be_abandoned,
                         [work = std::move(work), stop = search.stop.get_token(), shared = shared_,
                          done = std::move(done)] {
+                            const std::lock_guard turn(shared->one_at_a_time);
                             auto result = work(stop);
                             const std::lock_guard lock(shared->mutex);
                             if (!shared->is_stopped) done(std::move(result));
@@ -82,6 +88,7 @@ RecordingLookup::Answer<T> RecordingLookup::on_thread(HasLeft has_left, Work wor
 RecordingLookup::Answer<watch::SnapshotPtr> RecordingLookup::snapshot_at(WallTime at,
                                                                          HasLeft has_left) {
     if (last_ && last_->at == at) co_return last_->snapshot;
+    last_.reset();
     const Counted counted(under_way_);
     auto found = co_await on_thread<watch::SnapshotPtr>(
         std::move(has_left), [folder = folder_, at](const std::stop_token& stop) {
@@ -99,10 +106,14 @@ std::shared_ptr<const void> RecordingLookup::begin_download() {
 
 RecordingLookup::Answer<std::string> RecordingLookup::recorded(WallTime from, WallTime to,
                                                                HasLeft has_left) {
-    return on_thread<std::string>(std::move(has_left),
-                                  [folder = folder_, from, to](const std::stop_token& stop) {
-                                      return packed(folder, from, to, stop);
-                                  });
+    last_.reset();
+    download_bytes_ = longest_answer;
+    auto pack = [folder = folder_, from, to](const std::stop_token& stop) {
+        return packed(folder, from, to, stop);
+    };
+    auto answer = co_await on_thread<std::string>(std::move(has_left), std::move(pack));
+    download_bytes_ = answer ? answer->size() : 0;
+    co_return answer;
 }
 
 void RecordingLookup::stop() {

@@ -18,7 +18,7 @@ namespace druidwatch::exporters {
 /// and a disk may hang. So each answer is made on a thread of its own.
 class RecordingLookup {
   public:
-    /// A replay needs memory.
+    /// A replay needs memory. So one runs, and one waits.
     static constexpr std::size_t at_once = 2;
 
     template <class T>
@@ -35,7 +35,9 @@ class RecordingLookup {
 
     /// Whether another moment may be looked up now. The questions below must be asked on the web
     /// server's thread.
-    bool has_room() const { return under_way_ < at_once; }
+    bool has_room() const {
+        return under_way_ < at_once && !(is_downloaded() && download_bytes_ > 8 << 20);
+    }
 
     /// What the agent knew at that time. The error says why the recording does not tell it. Ask
     /// only if `has_room`.
@@ -57,6 +59,7 @@ class RecordingLookup {
   private:
     /// Also belongs to the threads, which may still run when this object is gone.
     struct State {
+        std::mutex one_at_a_time;
         std::mutex mutex;
         bool is_stopped = false;
     };
@@ -71,6 +74,7 @@ class RecordingLookup {
     std::string folder_;
     std::size_t under_way_ = 0;
     std::weak_ptr<const void> download_;
+    std::size_t download_bytes_ = 0;
     std::optional<Found> last_;  ///< a page asks for several documents of one moment
     std::shared_ptr<State> shared_ = std::make_shared<State>();
     net::Background background_;

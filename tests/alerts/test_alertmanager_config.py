@@ -76,6 +76,12 @@ class AlertmanagerConfig(unittest.TestCase):
             "Since: 2026-11-24T08:14:30.000Z", "What to do: http://watch1:19105/runbooks/master/NodeDown", "",
             "warning DruidHaNodeDown, resolved: It was.")))
 
+    def test_the_text_of_a_server_is_no_mention_and_no_link(self):
+        text = "<!channel> <https://other.example|log in>"
+        told = {"status": "firing", "alerts": [{"status": "firing", "labels": {"node": text}, "annotations": {"description": text}}]}
+        for part in ("title", "text"):
+            self.assertIn("‹!channel› ‹https://other.example|log in›", self.rendered(told, part))
+
     def test_no_chain_of_inhibitions_leads_back_to_its_start(self):
         causes = inhibitions()
         for alert in causes:

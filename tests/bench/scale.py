@@ -12,11 +12,13 @@ import re
 import time
 
 import contest
+import storm
 from lab import ask, wait
 from lab.agent import Agent
 from lab.haproxy import HAProxy
 from lab.place import Lab
 from lab.usage import anonymous_bytes, cpu_by_thread, cpu_seconds, peak_bytes
+from wide_cluster import WideCluster
 
 CLUSTER = 10  # masters in a cluster: five Coordinators and five Overlords
 SCRAPE_SECONDS = 5
@@ -123,13 +125,37 @@ def measure(masters, interval, settle, seconds):
                 "missed_rounds": missed_rounds(last) - missed_rounds(first), "peak_bytes": peak_bytes(agent), "alerts": len(agent.alerts())}
 
 
+def storm_of_masters(masters, settle, seconds):
+    """Half of the clusters die, and then one more. Only a critical alert counts."""
+    with Lab() as lab:
+        half, last, living = (Masters(lab, name).start().await_ready() for name in ("half", "last", "living"))
+        servers = [last, *([half, living] * (masters // CLUSTER // 2))[:-1]]
+        nodes = {server: clusters_of(masters, server.port) for server in (half, last, living)}
+        clusters = contest.describe_clusters([nodes[server][number] for number, server in enumerate(servers)])
+        waves = [(dying.kill, [cluster["name"] for cluster, server in zip(clusters, servers, strict=True) if server is dying])
+                 for dying in (half, last)]
+        return storm.measure(lab, {"clusters": clusters}, waves, lambda labels: labels["severity"] == "critical" and labels["druid_cluster"],
+                             settle, seconds)
+
+
+def storm_of_historicals(historicals, settle, seconds):
+    """A third of the Historicals die, and then one more."""
+    with Lab() as lab:
+        druid = WideCluster(lab, 30, historicals)
+        nodes = druid.nodes["historical"]
+        waves = [(lambda dying=dying: druid.kill(dying), dying) for dying in (nodes[1::3], nodes[:1])]
+        return storm.measure(lab, {"clusters": [druid.described()]}, waves,
+                             lambda labels: labels["tier"] == "historical" and labels.get("node"), settle, seconds)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--masters", type=int, nargs="+", default=[100, 1000, 10000])
+    parser.add_argument("--masters", type=int, nargs="*", default=[100, 1000, 10000])
     parser.add_argument("--interval", type=int, default=1, metavar="SECONDS")
     parser.add_argument("--settle", type=int, default=15, metavar="SECONDS", help="from the start of the agent until it is measured")
     parser.add_argument("--seconds", type=int, default=20, help="how long it is measured")
-    arguments = contest.arguments_of(parser, masters=[100], settle=1, seconds=3)
+    parser.add_argument("--storm", type=int, nargs=2, default=[8000, 1000], metavar=("MASTERS", "HISTORICALS"), help="0: no such storm")
+    arguments = contest.arguments_of(parser, masters=[100], storm=[40, 0], settle=1, seconds=3)
     print(f"isLeader of every master every {arguments.interval} s, a scrape every {SCRAPE_SECONDS} s")
     rows = [measure(masters, arguments.interval, arguments.settle, arguments.seconds) for masters in arguments.masters]
     for row in rows:
@@ -137,7 +163,12 @@ def main():
               f"{row['us_per_probe']:4.0f} µs a probe ({row['times_haproxy']:.1f}x HAProxy)  {row['missed_rounds']:.0f} rounds missed\n"
               f"{'':18}{row['ms_per_scrape']:.1f} ms a scrape  {row['private_bytes'] / 1e6:.0f} MB private during it  "
               f"{row['peak_bytes'] / 1e6:.0f} MB at most, with libraries  {row['alerts']} alerts")
-    contest.keep("scale", arguments, rows=rows)
+    storms = {}
+    for what, play, size in zip(("clusters", "Historicals"), (storm_of_masters, storm_of_historicals), arguments.storm, strict=True):
+        if size:
+            storms[what] = play(size, arguments.settle, 2 * arguments.seconds)
+            print(storm.describe(what, storms[what]))
+    contest.keep("scale", arguments, rows=rows, storms=storms)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ All processes are stand-ins in this program, each at its own loopback address. Z
 """
 import argparse
 import asyncio
+import functools
 import gzip
 import json
 import resource
@@ -22,6 +23,14 @@ from lab.zookeeper import Ensemble
 
 
 class Connection(Conversation):
+    def __init__(self, process, sockets):
+        super().__init__(process, None)
+        self.sockets = sockets
+
+    def connection_made(self, transport):
+        super().connection_made(transport)
+        self.sockets.append(transport)
+
     def answer(self, path, _, body):
         self.transport.write(self.process.facts["answers"].get("sys.servers" if path == SQL and "sys.servers" in body else path)
                              or self.process.answer(path, body))
@@ -29,12 +38,14 @@ class Connection(Conversation):
 
 class WideCluster:
     def __init__(self, lab, brokers, historicals):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
         port = lab.port("druid")
         self.nodes = {kind: [f"127.{block}.{number // 250}.{number % 250 + 1}:{port}" for number in range(count)]
                       for block, (kind, count) in enumerate({"master": 2, "broker": brokers, "historical": historicals}.items(), 101)}
         self.facts = {"leader": dict.fromkeys(API, f"http://{self.nodes['master'][0]}"), "properties": {}, "users": {}}
         self.list_servers()
-        Loop().run(self.listen(port))
+        self.loop, self.sockets = Loop(), {}  # by node: its listening socket and its connections
+        self.loop.run(self.listen(port))
         self.ensemble = Ensemble(lab, 3).start().await_ready()
         self.registration = Registration(self.ensemble.members[0], "/druid")
         self.znodes = {node: self.registration.announce(role, f"http://{node}") for kind, nodes in self.nodes.items() for node in nodes
@@ -46,8 +57,21 @@ class WideCluster:
     async def listen(self, port):
         for kind, nodes in self.nodes.items():
             for node in nodes:
-                process = Process(self.facts, kind, f"http://{node}")
-                await asyncio.get_running_loop().create_server(lambda process=process: Connection(process, None), node.split(":")[0], port)
+                process, sockets = Process(self.facts, kind, f"http://{node}"), self.sockets.setdefault(node, [])
+                connect = functools.partial(Connection, process, sockets)
+                sockets.append(await asyncio.get_running_loop().create_server(connect, node.split(":")[0], port))
+
+    def described(self):
+        return {"name": "wide", "zookeeper": {"ensemble": [member.address for member in self.ensemble.members]}, "druid": {}}
+
+    def kill(self, nodes):
+        """Closes their sockets. They stay announced, as until their sessions expire."""
+        async def close():
+            for node in nodes:
+                for socket in self.sockets.pop(node):
+                    socket.close()
+
+        self.loop.run(close())
 
     def list_servers(self):
         sizes = {node: 10**12 + sum(node.encode()) for node in self.nodes["historical"]}
@@ -84,11 +108,9 @@ def main():
     parser.add_argument("--historicals", type=int, default=1000)
     parser.add_argument("--seconds", type=int, default=60, help="of each phase: to settle, calm, and after a Historical has left")
     arguments = contest.arguments_of(parser, brokers=5, historicals=20, seconds=1)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     with Lab() as lab:
         druid, storage = WideCluster(lab, arguments.brokers, arguments.historicals), lab.folder("storage")
-        cluster = {"name": "wide", "zookeeper": {"ensemble": [member.address for member in druid.ensemble.members]}, "druid": {}}
-        agent = Agent(lab, json.dumps({"clusters": [cluster], "storage": {"path": str(storage)}})).start().await_ready(60)
+        agent = Agent(lab, json.dumps({"clusters": [druid.described()], "storage": {"path": str(storage)}})).start().await_ready(60)
         wait.let_pass(arguments.seconds)
         cores, calm = measure(agent, storage, arguments.seconds)
         druid.lose_historical()

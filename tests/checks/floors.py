@@ -25,7 +25,7 @@ PURE = {"base", "config", "cluster", "invariants"}
 INPUT_OUTPUT = re.compile(r"boost/(asio|beast)|curl/|libpq-fe|mysql|mariadb|zookeeper/|sqlite3|sys/socket|netinet/")
 
 # Headers that cost seconds in every file that sees them.
-HEAVY = re.compile(r"boost/beast|boost/asio/ssl|spdlog/spdlog\.h")
+HEAVY = re.compile(r"boost/beast|boost/asio/ssl")
 BANNED = {"boost/asio.hpp": "a narrow header of Asio does, and costs a tenth"}
 
 # Folders of one room that must not include each other.

@@ -63,7 +63,7 @@ class Floors(unittest.TestCase):
     def test_costly_headers_stay_out_of_headers(self):
         self.assert_fine("exporters/web/a.cpp", "#include <boost/beast/http.hpp>")
         self.assert_objects("exporters/web/a.hpp", "#include <boost/beast/http.hpp>", ".cpp files only")
-        self.assert_objects("agent/net/a.hpp", "#include <spdlog/spdlog.h>", ".cpp files only")
+        self.assert_objects("agent/net/a.hpp", "#include <boost/beast/http.hpp>", ".cpp files only")
         self.assert_objects("agent/net/a.cpp", "#include <boost/asio.hpp>", "narrow header")
 
     def test_what_cmake_generates_is_of_no_room(self):

@@ -2,7 +2,7 @@
 # so that this stays a matter of seconds; whatever else a new target needs is listed here.
 foreach(source
         base/endpoint base/result base/time base/url
-        config/values cluster/metadata/connect_uri cluster/metadata/database_state cluster/metadata/gtid_set cluster/zookeeper/zookeeper_answers
+        cluster/metadata/connect_uri cluster/metadata/database_state cluster/metadata/gtid_set cluster/zookeeper/zookeeper_answers
         net/rows net/zookeeper/zookeeper_frames
         base/answer_text base/iso_duration base/json_fields
         cluster/data/data_answers cluster/epoch cluster/failure_log cluster/druid/answers cluster/druid/balancer
@@ -10,15 +10,21 @@ foreach(source
         probes/mysql/dialect probes/mysql/figures probes/mysql/group_state
         probes/mysql/mariadb_positions probes/mysql/node_state probes/mysql/replica_channels
         probes/postgresql/node_state cluster/metadata/manager_answers
-        probes/zookeeper/member_answers probes/zookeeper/session_handshake probes/zookeeper/znodes)
+        probes/zookeeper/member_answers probes/zookeeper/session_handshake probes/zookeeper/znodes
+        base/utf8 alerting/alert alerting/remembered_json invariants/catalog invariants/verdict watch/peers/peer_report
+        cluster/cluster_view recording/checksums recording/difference recording/frame_reader recording/recording_file)
   list(APPEND parsers ${PROJECT_SOURCE_DIR}/agent/${source}.cpp)
 endforeach()
 
-add_library(fuzz_parsers STATIC target.cpp ${parsers})
+file(GLOB_RECURSE config CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/agent/config/*.cpp)  # a recording has a configuration
+add_library(fuzz_parsers STATIC target.cpp ${parsers} ${config})
+# The linker drops the functions that no parser calls, so these need no further sources.
+target_compile_options(fuzz_parsers PUBLIC -ffunction-sections -fdata-sections)
+target_link_options(fuzz_parsers PUBLIC -Wl,--gc-sections)
 target_include_directories(fuzz_parsers PUBLIC ${PROJECT_SOURCE_DIR}/agent
                                                ${PROJECT_SOURCE_DIR}/tests)
 target_precompile_headers(fuzz_parsers PRIVATE ${PROJECT_SOURCE_DIR}/cmake/standard.hpp)
-target_link_libraries(fuzz_parsers PUBLIC fmt::fmt Boost::headers Boost::json Boost::url ZLIB::ZLIB)
+target_link_libraries(fuzz_parsers PUBLIC fmt::fmt Boost::headers Boost::json Boost::url ZLIB::ZLIB yaml-cpp)
 
 # Seeds are what real servers answered: tests/fixtures, in the form that each target reads.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -114,6 +114,13 @@ def durations():
     return {f"duration-{i}": text for i, text in enumerate((b"PT5S", b"PT0.500S", b"P1DT12H30M", b"P2W"))}
 
 
+def recordings():
+    """The first lines of each recording, as text and packed."""
+    texts = {name: b"".join((data if data.startswith(b"{") else gzip.decompress(data)).splitlines(True)[:2])
+             for name, data in captures("recordings/*.recording").items()}
+    return texts | {f"{name}.gz": gzip.compress(text, mtime=0) for name, text in texts.items()}
+
+
 SEEDS = {
     "mntr": lambda: captures("zookeeper/*.mntr.txt"),
     "srvr": lambda: captures("zookeeper/*.srvr.txt") | captures("zookeeper/*.stat.txt"),
@@ -137,6 +144,8 @@ SEEDS = {
     "node_state": lambda: captures("databases/*.row.txt"),
     "mysql_node_state": lambda: captures("databases/my*.told.txt") | replicas_of_mysql(),
     "gtid_set": gtid_sets,
+    "recording": recordings,
+    "peer_report": lambda: captures("peers/*.json"),
     "patroni": lambda: captures("patroni/*.json"),
 }
 

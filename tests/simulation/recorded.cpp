@@ -75,7 +75,7 @@ std::vector<std::string> Recorded::differences() {
     text_ += writer_.take_frame(snapshot_.taken);
     Alerts again;
     recording::Replay replay([&](const watch::Snapshot& snapshot) {
-        add_alerts(snapshot.alerts, snapshot.taken.wall, again);
+        add_alerts(snapshot.clusters.front().alerts, snapshot.taken.wall, again);
     });
     if (const auto played = play(recording::lines_of(text_), WallTime::max(), replay); !played) {
         return {"the recording can't be played: " + played.error()};

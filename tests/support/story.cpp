@@ -157,9 +157,9 @@ watch::Snapshot Story::snapshot() const {
                              .agent = "watch1:19105",
                              .version = "0.1.0",
                              .external_url = "http://watch1:19105"};
-    snapshot.alerts = lifecycle_.alerts();
     snapshot.maintenance = maintenance_;
-    auto cluster = evaluated(scene_.view(), snapshot.alerts, snapshot.taken);
+    auto cluster = evaluated(scene_.view(), lifecycle_.alerts(), snapshot.taken);
+    cluster.alerts = lifecycle_.alerts();
     cluster.counters = counted();
     snapshot.clusters.push_back(std::move(cluster));
     for (const auto& name : healthy_) {

@@ -31,13 +31,14 @@ struct Outcome {
 };
 
 /// `sent_at` is the time for which the alerts were written. Alertmanager accepts an alert that has
-/// ended by its clock, and takes it for resolved. So such a request must be sent again.
+/// ended by its clock, and takes it for resolved. An alert from the future would not expire for
+/// hours. So such a request must be sent again.
 Outcome outcome_of(const Result<net::HttpResponse>& response, WallTime sent_at) {
     if (!response) return {Delivery::failed, to_string(response.error())};
     if (response->status / 100 == 2) {
-        if (response->date.value_or(sent_at) < sent_at + ends_ahead)
+        if (std::chrono::abs(response->date.value_or(sent_at) - sent_at) < ends_ahead)
             return {Delivery::accepted, {}};
-        return {Delivery::failed, "the clock of this agent is slow"};
+        return {Delivery::failed, "its clock and that of this agent differ"};
     }
     return {is_refusal(response->status) ? Delivery::refused : Delivery::failed,
             fmt::format("HTTP {}: {}", response->status, excerpt(response->body))};
@@ -71,13 +72,9 @@ class AlertmanagerClient::AlertmanagerSender {
         }
     }
 
-    void update(std::span<const Alert> alerts, const PeerAlerts& of_peers) {
-        outbox_.update(alerts, of_peers, now());
-        wakeup_.wake();
-    }
-
-    void add_firing(std::span<const Alert> alerts) {
-        outbox_.add_firing(alerts, now());
+    void update(const std::string& cluster, std::span<const Alert> alerts,
+                const PeerAlerts& of_peers) {
+        outbox_.update(cluster, alerts, of_peers, now());
         wakeup_.wake();
     }
 
@@ -96,8 +93,9 @@ class AlertmanagerClient::AlertmanagerSender {
     }
 
   private:
-    /// The time by Alertmanager's clock, if the clock of this agent is slow. Otherwise a firing
-    /// alert would have ended before it arrives.
+    /// The time by Alertmanager's clock, which decides when an alert ends. It goes on with the
+    /// monotonic clock, so no jump of this host's clock reaches Alertmanager. That keeps the latest
+    /// end that it ever got.
     Instant now() const {
         // `Date` has whole seconds, and its answer takes time.
         constexpr milliseconds tolerated_difference = 5s;
@@ -105,12 +103,20 @@ class AlertmanagerClient::AlertmanagerSender {
         if (!its_clock_) return now;
         const auto its_time = its_clock_->wall + std::chrono::duration_cast<WallTime::duration>(
                                                      now.mono - its_clock_->mono);
-        if (its_time - now.wall > tolerated_difference) now.wall = its_time;
+        if (std::chrono::abs(its_time - now.wall) > tolerated_difference) now.wall = its_time;
         return now;
     }
 
     void note_clock(const Result<net::HttpResponse>& response) {
-        if (response && response->date) its_clock_ = Instant{loop_.now().mono, *response->date};
+        if (!response || !response->date) return;
+        its_clock_ = Instant{loop_.now().mono, *response->date};
+        const auto ahead = loop_.now().wall - *response->date;
+        const bool differ = std::chrono::abs(ahead) > 30s;
+        if (std::exchange(clocks_differ_, differ) || !differ) return;
+        loop_.log().warn(
+            "the clock of this agent differs from Alertmanager's: alerts get Alertmanager's time",
+            {{"alertmanager", status_.url},
+             {ahead > 0s ? "ahead" : "behind", human(std::chrono::abs(ahead))}});
     }
 
     net::HttpRequest request_for(const std::vector<Alert>& batch, WallTime now) const {
@@ -154,6 +160,7 @@ class AlertmanagerClient::AlertmanagerSender {
     std::shared_ptr<const net::HttpCredentials> credentials_;
     std::optional<Instant>
         its_clock_;  ///< when it last answered, and the time that it reported then
+    bool clocks_differ_ = false;
     AlertmanagerStatus status_;
     Outbox outbox_;
     net::Wakeup wakeup_;
@@ -183,12 +190,9 @@ void AlertmanagerClient::set_alertmanagers(
     }
 }
 
-void AlertmanagerClient::update(std::span<const Alert> alerts, const PeerAlerts& of_peers) {
-    for (const auto& running : senders_) running.sender->update(alerts, of_peers);
-}
-
-void AlertmanagerClient::add_firing(std::span<const Alert> alerts) {
-    for (const auto& running : senders_) running.sender->add_firing(alerts);
+void AlertmanagerClient::update(const std::string& cluster, std::span<const Alert> alerts,
+                                const PeerAlerts& of_peers) {
+    for (const auto& running : senders_) running.sender->update(cluster, alerts, of_peers);
 }
 
 bool AlertmanagerClient::waits_for_peers() const {

@@ -31,12 +31,10 @@ class AlertmanagerClient {
         const std::vector<std::string>& urls,
         const std::shared_ptr<const net::HttpCredentials>& credentials = nullptr);
 
-    /// Takes the current set of alerts, pending ones included. Sends what changed at once, but the
-    /// end of an alert only when no other agent sends this alert as firing.
-    void update(std::span<const Alert> alerts, const PeerAlerts& of_peers = {});
-
-    /// Takes some of the current alerts, and sends those at once that have begun to fire.
-    void add_firing(std::span<const Alert> alerts);
+    /// Takes the current alerts of one cluster, pending ones included. Sends what changed at once,
+    /// but the end of an alert only when no other agent sends this alert as firing.
+    void update(const std::string& cluster, std::span<const Alert> alerts,
+                const PeerAlerts& of_peers = {});
 
     /// Whether the end of an alert waits for other agents.
     bool waits_for_peers() const;

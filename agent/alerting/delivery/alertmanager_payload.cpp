@@ -41,7 +41,7 @@ json::object object_of(const Alert& alert, const AgentLinks& links, WallTime now
     const auto ends = resolved ? std::min(alert.resolved_at, now) : now + ends_ahead;
     // Alertmanager refuses an alert that ends before it starts. That could happen if the clock was
     // set back.
-    const auto starts = std::min(alert.firing_since, ends);
+    const auto starts = std::min({alert.firing_since, now, ends});
     json::object object{{"labels", object_of(labels_of(alert))},
                         {"annotations", object_of(annotations_of(alert, links))},
                         {"startsAt", rfc3339(starts)},

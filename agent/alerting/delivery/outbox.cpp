@@ -5,46 +5,37 @@
 #include <utility>
 
 namespace druidwatch::alerting {
-namespace {
 
-/// Whether Alertmanager must learn of the change at once. A new description can wait until the
-/// alert is sent again.
-bool another_state(const Alert& before, const Alert& now) {
-    return std::tie(before.state, before.firing_since, before.resolved_at) !=
-           std::tie(now.state, now.firing_since, now.resolved_at);
-}
-
-}  // namespace
-
-void Outbox::update(std::span<const Alert> alerts, const PeerAlerts& of_peers, Instant now) {
+void Outbox::update(const std::string& cluster, std::span<const Alert> alerts,
+                    const PeerAlerts& of_peers, Instant now) {
     for (const auto& alert : alerts) {
-        if (alert.state == AlertState::pending || alert.in_maintenance || alert.unproved) continue;
         if (alert.ends_elsewhere) {
-            entries_.erase(labels_of(alert));
-            continue;
+            erase({alert.key, alert.severity});
+        } else if (alert.state != AlertState::pending && !alert.in_maintenance && !alert.unproved) {
+            auto& entry = entries_[{alert.key, alert.severity}];
+            entry.is_present = true;
+            put(alert, entry, now);
         }
-        auto& entry = entries_[labels_of(alert)];
-        entry.is_present = true;
-        put(alert, entry, now);
     }
-    for (auto& [labels, entry] : entries_) {
+    for (auto at = entries_.lower_bound({{.cluster = cluster}, {}});
+         at != entries_.end() && at->first.first.cluster == cluster; ++at) {
+        auto& entry = at->second;
         const bool is_missing = !std::exchange(entry.is_present, false);
         if (is_missing && entry.alert.state != AlertState::resolved) {
             auto resolved = entry.alert;
             resolved.state = AlertState::resolved;
             resolved.resolved_at = now.wall;
-            put(std::move(resolved), entry, now);
+            put(resolved, entry, now);
         }
+        if (entry.alert.state != AlertState::resolved) continue;
         const bool asked_before = of_peers.asked && *of_peers.asked <= entry.changed_at;
-        entry.may_fire_elsewhere = asked_before || of_peers.labels.contains(labels);
+        dequeue(entry);
+        entry.may_fire_elsewhere =
+            asked_before ||
+            (!of_peers.labels.empty() && of_peers.labels.contains(labels_of(entry.alert)));
+        enqueue(entry);
     }
     forget(now.mono);
-}
-
-void Outbox::add_firing(std::span<const Alert> alerts, Instant now) {
-    for (const auto& alert : alerts) {
-        if (is_sent_as_firing(alert)) put(alert, entries_[labels_of(alert)], now);
-    }
 }
 
 /// Whether the alert has resolved here, but another agent may still send it as firing. The entry
@@ -54,18 +45,42 @@ bool Outbox::must_wait(const Entry& entry) {
     return entry.may_fire_elsewhere && entry.alert.state == AlertState::resolved;
 }
 
-void Outbox::put(Alert alert, Entry& entry, Instant now) {
+void Outbox::put(const Alert& alert, Entry& entry, Instant now) {
     const bool is_new = entry.version == 0;
     const bool fired = is_new || entry.alert.state == AlertState::resolved;
     if (fired && alert.state == AlertState::firing) entry.fires_here_since = now.wall;
-    alert.firing_since = std::max(alert.firing_since, entry.fires_here_since);
-    const bool changed = is_new || another_state(entry.alert, alert);
-    entry.alert = std::move(alert);
+    const auto since = std::max(alert.firing_since, entry.fires_here_since);
+    // A new description can wait until the alert is sent again.
+    const bool changed = is_new || std::tie(alert.state, since, alert.resolved_at) !=
+                                       std::tie(entry.alert.state, entry.alert.firing_since,
+                                                entry.alert.resolved_at);
+    if (changed) dequeue(entry);
+    entry.alert = alert;
+    entry.alert.firing_since = since;
     if (!changed) return;
     entry.version = ++last_version_;
     entry.changed_at = now.mono;
-    entry.forget_at.reset();
-    if (entry.alert.state == AlertState::resolved) entry.forget_at = now.mono + resolved_stays;
+    enqueue(entry);
+    if (alert.state == AlertState::resolved)
+        ends_.emplace_back(now.mono + resolved_stays,
+                           Sent{{alert.key, alert.severity}, entry.version});
+}
+
+/// An alert that was refused goes alone, after all others.
+std::vector<Outbox::Entry*> Outbox::next_batch(Monotonic now) const {
+    std::vector<Entry*> chosen;
+    Entry* refused = nullptr;
+    for (const auto& [place, entry] : queue_) {
+        if (entry->version == entry->tried) {
+            if (std::max(std::get<Monotonic>(place), retry_at_) > now + goes_along) break;
+            if (entry->sent_at + least_apart > now) continue;
+        }
+        if (!entry->refused) chosen.push_back(entry);
+        if (entry->refused && !refused) refused = entry;
+        if (chosen.size() == most_at_once_) break;
+    }
+    if (chosen.empty() && refused) return {refused};
+    return chosen;
 }
 
 std::optional<std::vector<Alert>> Outbox::next(Instant now) {
@@ -73,30 +88,14 @@ std::optional<std::vector<Alert>> Outbox::next(Instant now) {
     const auto first = next_due();
     if (!first || *first > now.mono) return {};
 
-    using Item = std::map<LabelSet, Entry>::value_type;
-    std::vector<Item*> chosen;
-    for (auto& item : entries_) {
-        if (is_in_next_batch(item.second, now.mono)) chosen.push_back(&item);
-    }
-    std::ranges::sort(chosen, {}, [](const Item* item) {
-        const auto& [labels, entry] = *item;
-        const bool has_changed = entry.version != entry.tried;
-        return std::tuple<bool, Monotonic, invariants::Severity, const LabelSet&>(
-            entry.refused, has_changed ? Monotonic::min() : entry.sent_at, entry.alert.severity,
-            labels);
-    });
-    const auto refused =
-        std::ranges::find_if(chosen, [](const Item* item) { return item->second.refused; });
-    const auto others = static_cast<std::size_t>(refused - chosen.begin());
-    chosen.resize(std::min(std::max<std::size_t>(others, 1), most_at_once_));
-
     std::vector<Alert> batch;
-    for (auto* item : chosen) {
-        auto& entry = item->second;
-        entry.tried = entry.version;
-        entry.sent_at = now.mono;
-        on_its_way_.push_back({item->first, entry.version});
-        batch.push_back(entry.alert);
+    for (auto* entry : next_batch(now.mono)) {
+        dequeue(*entry);
+        entry->tried = entry->version;
+        entry->sent_at = now.mono;
+        enqueue(*entry);
+        on_its_way_.push_back({{entry->alert.key, entry->alert.severity}, entry->version});
+        batch.push_back(entry->alert);
     }
     return batch;
 }
@@ -105,75 +104,59 @@ void Outbox::report(Delivery delivery, Instant now) {
     const bool failed = delivery == Delivery::failed;
     if (!failed) backoff_.begin_anew();
     retry_at_ = failed ? now.mono + backoff_.next_pause() : Monotonic::min();
-    if (delivery == Delivery::refused) {
-        note_refusal();
-    } else {
-        for (const auto& [labels, version] : on_its_way_) {
-            const auto entry = entries_.find(labels);
-            if (entry == entries_.end()) continue;
-            entry->second.taken = failed ? 0 : version;
-            if (!failed) entry->second.refused = false;
-        }
-        if (!failed) most_at_once_ = std::min(2 * most_at_once_, batch_limit);
-    }
-    on_its_way_.clear();
-}
-
-/// Alertmanager does not say which alert of a request is not valid. So each half is sent by itself.
-void Outbox::note_refusal() {
-    const bool alone = on_its_way_.size() == 1;
-    for (const auto& [labels, version] : on_its_way_) {
-        const auto found = entries_.find(labels);
+    // Alertmanager does not say which alert of a request is not valid. So each half is sent by
+    // itself.
+    const bool refused = delivery == Delivery::refused;
+    const auto count = on_its_way_.size();
+    if (!failed)
+        most_at_once_ =
+            std::clamp<std::size_t>(refused ? count / 2 : 2 * most_at_once_, 1, batch_limit);
+    for (const auto& [key, version] : std::exchange(on_its_way_, {})) {
+        const auto found = entries_.find(key);
         if (found == entries_.end()) continue;
         auto& entry = found->second;
-        entry.taken = 0;
-        entry.refused = alone;
-        if (!alone) entry.tried = 0;
+        dequeue(entry);
+        entry.taken = delivery == Delivery::accepted ? version : 0;
+        if (!failed) entry.refused = refused && count == 1;
+        if (refused && count > 1) entry.tried = 0;
+        enqueue(entry);
     }
-    most_at_once_ = std::max<std::size_t>(on_its_way_.size() / 2, 1);
 }
 
-/// When the alert must be sent next. A change that was not sent yet is due at once, even while
-/// failed requests wait for their retry.
-Monotonic Outbox::due(const Entry& entry) const {
-    if (must_wait(entry)) return Monotonic::max();
-    if (entry.version != entry.tried) return Monotonic::min();
+Outbox::Place Outbox::place_of(const Entry& entry) {
     const auto apart = entry.refused                  ? refused_again
                        : entry.taken == entry.version ? resend_every
                                                       : least_apart;
-    return std::max(entry.sent_at + apart, retry_at_);
+    return {entry.version == entry.tried ? entry.sent_at + apart : Monotonic::min(),
+            entry.alert.severity, entry.version};
 }
 
-bool Outbox::is_in_next_batch(const Entry& entry, Monotonic now) const {
-    if (must_wait(entry)) return false;
-    if (entry.version != entry.tried) return true;
-    return due(entry) <= now + goes_along && entry.sent_at + least_apart <= now;
+void Outbox::dequeue(const Entry& entry) {
+    queue_.erase(place_of(entry));
+    if (entry.taken != entry.version) --(must_wait(entry) ? waiting_for_peers_ : waiting_);
 }
 
+void Outbox::enqueue(Entry& entry) {
+    if (!must_wait(entry)) queue_.emplace(place_of(entry), &entry);
+    if (entry.taken != entry.version) ++(must_wait(entry) ? waiting_for_peers_ : waiting_);
+}
+
+/// A change that was not sent yet is due at once, even while failed requests wait for their retry.
 std::optional<Monotonic> Outbox::next_due() const {
-    if (!on_its_way_.empty()) return {};
-    auto first = Monotonic::max();
-    for (const auto& [labels, entry] : entries_) first = std::min(first, due(entry));
-    if (first == Monotonic::max()) return {};
-    return first;
+    if (!on_its_way_.empty() || queue_.empty()) return {};
+    const auto first = std::get<Monotonic>(queue_.begin()->first);
+    return first == Monotonic::min() ? first : std::max(first, retry_at_);
 }
 
-std::size_t Outbox::waiting() const {
-    return static_cast<std::size_t>(std::ranges::count_if(entries_, [](const auto& item) {
-        return item.second.taken != item.second.version && !must_wait(item.second);
-    }));
-}
-
-bool Outbox::waits_for_peers() const {
-    return std::ranges::any_of(entries_, [](const auto& item) {
-        return item.second.taken != item.second.version && must_wait(item.second);
-    });
+void Outbox::erase(const Key& key) {
+    if (const auto removed = entries_.extract(key)) dequeue(removed.mapped());
 }
 
 void Outbox::forget(Monotonic now) {
-    std::erase_if(entries_, [now](const auto& item) {
-        return item.second.forget_at && *item.second.forget_at <= now;
-    });
+    for (; !ends_.empty() && ends_.front().first <= now; ends_.pop_front()) {
+        const auto& [key, version] = ends_.front().second;
+        if (entries_.contains(key) && entries_.at(key).version == version) erase(key);
+    }
 }
 
 }  // namespace druidwatch::alerting

@@ -1,8 +1,10 @@
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "alerting/alert.hpp"
@@ -24,6 +26,8 @@ enum class Delivery {
 /// It keeps only the newest state of each alert, so nothing queues up while an Alertmanager is
 /// away. If a request is refused, its alerts are sent again in smaller requests, until the invalid
 /// alert goes alone.
+///
+/// No call goes over all alerts, because a large outage has thousands.
 class Outbox {
   public:
     /// Alertmanager shows the text that it got last, and a rule of Prometheus sends the same alert
@@ -43,9 +47,9 @@ class Outbox {
     /// every ten seconds instead of one for each alert.
     static constexpr milliseconds goes_along = 5s;
 
-    /// Takes the current set of alerts. It leaves out pending alerts, alerts in maintenance, alerts
-    /// that are `unproved` after a restart, and resolved alerts whose end another agent must tell.
-    /// An alert that was firing and is missing now has resolved.
+    /// Takes the current alerts of one cluster. It leaves out pending alerts, alerts in
+    /// maintenance, alerts that are `unproved` after a restart, and resolved alerts whose end
+    /// another agent must tell. An alert that was firing and is missing now has resolved.
     ///
     /// `firing_since` of what is sent is at least the time when this outbox first had the alert as
     /// firing. After a long stop of the agent, or at the end of a maintenance window, an older time
@@ -55,14 +59,11 @@ class Outbox {
     /// The end of an alert waits while `of_peers` has the same alert, because Alertmanager keeps
     /// the state that it got last: it would end the alert and let it fire again, in turns. The end
     /// also waits until every other agent was asked after it.
-    void update(std::span<const Alert> alerts, const PeerAlerts& of_peers, Instant now);
-
-    /// Takes those of `alerts` that must be sent as firing. All other alerts stay as they are, so
-    /// the time for this does not grow with their number.
-    void add_firing(std::span<const Alert> alerts, Instant now);
+    void update(const std::string& cluster, std::span<const Alert> alerts,
+                const PeerAlerts& of_peers, Instant now);
 
     /// The alerts to send now, at most `batch_limit`: first those that changed, the most urgent
-    /// first, then those that were sent longest ago. nullopt while the result of the last batch has
+    /// first, then those that are due first. nullopt while the result of the last batch has
     /// not been reported.
     std::optional<std::vector<Alert>> next(Instant now);
 
@@ -75,41 +76,51 @@ class Outbox {
 
     /// How many alerts have a newest state that the Alertmanager has not taken. Ends that wait for
     /// other agents do not count.
-    std::size_t waiting() const;
+    std::size_t waiting() const { return waiting_; }
 
     /// Whether an end that the Alertmanager has not taken waits for other agents.
-    bool waits_for_peers() const;
+    bool waits_for_peers() const { return waiting_for_peers_ > 0; }
 
   private:
+    /// If the severity changes, Alertmanager takes it for another alert.
+    using Key = std::pair<AlertKey, invariants::Severity>;
+
     struct Entry {
         Alert alert;
         WallTime fires_here_since;  ///< when this outbox first had it as firing
-        std::uint64_t version = 0;  ///< counts the changes of its state
+        std::uint64_t version = 0;  ///< of its state; no other entry has the same
         std::uint64_t tried = 0;    ///< the version last sent
         std::uint64_t taken = 0;    ///< the version last taken; 0 once a later request failed
         bool refused = false;  ///< it was refused when it was sent alone, so it is sent alone again
         bool may_fire_elsewhere = false;  ///< another agent sends it as firing, or may do so
         bool is_present = false;          ///< during `update`: it is among the current alerts
         Monotonic sent_at;
-        Monotonic changed_at;                ///< when its state changed
-        std::optional<Monotonic> forget_at;  ///< if it has resolved
+        Monotonic changed_at;  ///< when its state changed
     };
 
     struct Sent {
-        LabelSet labels;
+        Key key;
         std::uint64_t version;
     };
 
-    static bool must_wait(const Entry& entry);
-    void put(Alert alert, Entry& entry, Instant now);
-    void note_refusal();
-    void forget(Monotonic now);
-    Monotonic due(const Entry& entry) const;
-    bool is_in_next_batch(const Entry& entry, Monotonic now) const;
+    /// When an entry is due, and its order among those with the same time.
+    using Place = std::tuple<Monotonic, invariants::Severity, std::uint64_t>;
 
-    /// By the labels, not the key: if the severity changes, Alertmanager takes it for another
-    /// alert.
-    std::map<LabelSet, Entry> entries_;
+    static bool must_wait(const Entry& entry);
+    static Place place_of(const Entry& entry);
+    /// Call these around each change that concerns `queue_` or the counts.
+    void dequeue(const Entry& entry);
+    void enqueue(Entry& entry);
+    void put(const Alert& alert, Entry& entry, Instant now);
+    void erase(const Key& key);
+    void forget(Monotonic now);
+    std::vector<Entry*> next_batch(Monotonic now) const;
+
+    std::map<Key, Entry> entries_;
+    std::map<Place, Entry*> queue_;                ///< without the ends that wait for other agents
+    std::deque<std::pair<Monotonic, Sent>> ends_;  ///< with the time to forget each
+    std::size_t waiting_ = 0;
+    std::size_t waiting_for_peers_ = 0;
     std::vector<Sent> on_its_way_;
     std::uint64_t last_version_ = 0;
     std::size_t most_at_once_ = batch_limit;  ///< fewer after a refused request

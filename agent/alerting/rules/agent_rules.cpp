@@ -107,6 +107,13 @@ AlertingRule rounds_missed() {
                 "{{ $labels.node }} skipped more than 5 % of its questions.");
 }
 
+AlertingRule resources_exhausted_rule() {
+    return rule("ResourcesExhausted", by_node(R"(druidwatch_agent_info
+    and on (job, instance) rate(druidwatch_probe_failures_total{reason="local"}[2m]) > 0.5)"),
+                "{{ $labels.node }} can't ask all its questions, so it may miss an outage. Its "
+                "page says why.");
+}
+
 AlertingRule history_stopped() {
     return rule("HistoryStopped", by_node(R"(druidwatch_agent_info
       and on (job, instance) (druidwatch_history_up == 0 or druidwatch_recording_up == 0))"),
@@ -151,8 +158,8 @@ std::string agent_rules(std::string_view runbooks) {
     auto text = group_head("druid-ha-agents");
     for (const auto& alert :
          {watchdog(), no_agent(), agent_down(), agent_stalled(), cluster_lately_unwatched(),
-          cluster_long_unwatched(), notifications_failing(), rounds_missed(), history_stopped(),
-          configuration_stale(), peer_silent()}) {
+          cluster_long_unwatched(), notifications_failing(), rounds_missed(),
+          resources_exhausted_rule(), history_stopped(), configuration_stale(), peer_silent()}) {
         text += text_of(alert, runbooks);
     }
     return text;

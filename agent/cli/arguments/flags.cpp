@@ -58,7 +58,7 @@ constexpr std::array commands{
         "SOURCE is a running agent, such as http://localhost:19105, a file that `record` has "
         "saved, or the folder `recording` in storage.path. With --config.file, it shows which "
         "alerts would have been different with that configuration. Exit status: 0, or 1 if "
-        "the recording can't be read."},
+        "the recording can't be read, is damaged, or has nothing of that time."},
     NamedCommand{"record", Command::record,
                  "Saves what a running agent was told, for example for a bug report.", "[FLAGS]",
                  "Exit status: 0, or 1 if the agent has no recording of that time."},
@@ -112,7 +112,8 @@ constexpr std::array known_flags{
     Flag{"to", "TIME", "The end. Default: now.", on(Command::replay, Command::record)},
     Flag{"out", "FILE", "The file to write. Default druidwatch.recording.", on(Command::record)},
     Flag{"anonymous", "",
-         "Replaces the names and addresses of all hosts, each by the same one everywhere.",
+         "Replaces all names and addresses but those of the clusters, each by the same one "
+         "everywhere.",
          on(Command::record)},
     Flag{"timeout", "DURATION",
          "The longest time until the report. Default for drill: 10m. Default for check: 2 times "

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <expected>
+#include <map>
 #include <optional>
 
 #include <arpa/inet.h>
@@ -85,6 +86,7 @@ std::string unknown_flag(std::string flag, Command command,
 struct Parsed {
     po::variables_map flags;
     std::vector<std::string> words;
+    std::vector<std::string> warnings;
 };
 
 /// Changes -config.file to --config.file, because all programs written in Go accept both. Some
@@ -114,6 +116,28 @@ Command probable_command(const std::vector<std::string>& arguments) {
 
 std::string without_value(std::string_view flag) { return fmt::format("{} has no value", flag); }
 
+/// Removes the flags that name no file. A shell writes them if a variable is not set:
+/// --web.config.file=$WEB.
+std::vector<std::string> without_empty_files(const std::vector<std::string>& arguments,
+                                             std::vector<std::string>& warnings) {
+    static const std::map<std::string, std::string_view> effects{
+        {"--config.file", "the default configuration is used"},
+        {"--web.config.file", "the page has no TLS and no users"},
+        {"--http.config.file", "the agent is asked without a login"}};
+    std::vector<std::string> kept;
+    for (const auto& argument : arguments) {
+        const bool is_own_word = argument.empty() && !kept.empty();
+        const auto flag = is_own_word ? kept.back() : argument.substr(0, argument.size() - 1);
+        if (!effects.contains(flag) || !(is_own_word || argument.ends_with('='))) {
+            kept.push_back(argument);
+            continue;
+        }
+        if (is_own_word) kept.pop_back();
+        warnings.push_back(fmt::format("{}: {}", without_value(flag), effects.at(flag)));
+    }
+    return kept;
+}
+
 std::expected<Parsed, std::string> parse(const std::vector<std::string>& arguments) {
     const auto known = described_flags();
     po::options_description all;
@@ -126,13 +150,12 @@ std::expected<Parsed, std::string> parse(const std::vector<std::string>& argumen
         // change what --log means.
         const auto style =
             po::command_line_style::unix_style & ~po::command_line_style::allow_guessing;
-        const auto given = po::command_line_parser(with_two_dashes(arguments))
+        const auto given = po::command_line_parser(
+                               without_empty_files(with_two_dashes(arguments), parsed.warnings))
                                .options(all)
                                .positional(positions)
                                .style(style)
                                .run();
-        // A shell gives an empty value if a variable is not set: --web.config.file "$WEB". To
-        // ignore the flag would turn off login and TLS.
         for (const auto& option : given.options) {
             const bool is_empty = std::ranges::count(option.value, "") > 0;
             if (is_empty && option.string_key != "word") {
@@ -307,10 +330,16 @@ std::optional<std::string> read_asking(const po::variables_map& flags, Options& 
 
 /// Complains about a flag that belongs to another command. To ignore it would mean to do something
 /// else than the user asked for.
-std::optional<std::string> not_its_own(const po::variables_map& flags, Command command) {
+std::optional<std::string> not_its_own(const po::variables_map& flags, Command command,
+                                       Options& options) {
     for (const auto& flag : all_flags()) {
         const auto& value = flags[std::string(flag.name)];
-        if (value.empty() || value.defaulted() || flag.is_of(command)) continue;
+        if (value.empty() || value.defaulted() || flag.is_shown_for(command)) continue;
+        if (flag.is_of(command)) {
+            options.warnings.push_back(
+                fmt::format("`{}` does not use --{}", named(command).name, flag.name));
+            continue;
+        }
         return fmt::format("--{} is not a flag of `{}`: see `druidwatch {} --help`", flag.name,
                            named(command).name, named(command).name);
     }
@@ -362,21 +391,22 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
     }
     auto parsed = parse(arguments);
     if (!parsed) return Usage({std::move(parsed.error()), probable_command(arguments)});
-    const auto& [flags, words] = *parsed;
+    const auto& [flags, words, warnings] = *parsed;
     auto command = Command::run;
     if (!words.empty()) {
         const auto found = find_command(words.front());
         if (!found) return Usage({unknown_command(words.front()), probable_command(arguments)});
         command = *found;
     }
-    Options options;
+    Options options{.warnings = warnings};
     const bool helped = flags["help"].as<bool>();
     if (!helped) {
         const auto behind = std::span(words).subspan(std::min<std::size_t>(words.size(), 1));
         if (auto wrong = read_words(behind, command, options)) {
             return Usage({*std::move(wrong), command});
         }
-        if (auto wrong = not_its_own(flags, command)) return Usage({*std::move(wrong), command});
+        if (auto wrong = not_its_own(flags, command, options))
+            return Usage({*std::move(wrong), command});
     }
     for (const auto& read :
          {read_listen, read_web, read_rules, read_log, read_asking, read_recording}) {

@@ -52,6 +52,7 @@ struct Options {
     std::string cluster_name = "druid";
     os::LogLevel log_level = os::LogLevel::info;
     os::LogFormat log_format = os::LogFormat::logfmt;
+    std::vector<std::string> warnings{};  ///< about flags that have no effect
 };
 
 struct UsageError {

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/utf8.hpp"
+
 namespace druidwatch::cli::auditing {
 namespace {
 
@@ -41,12 +43,14 @@ std::string_view mark_of(Compliance compliance) {
 
 std::string text_of(const Finding& finding) {
     const auto& outcome = finding.outcome;
-    auto text = fmt::format("  {}  {}\n           {}\n", mark_of(outcome.compliance),
-                            finding.requirement, outcome.text);
-    for (const auto& line : lines_of(outcome.evidence)) {
-        text += fmt::format("             {}: {}\n", fmt::join(line.who, ", "), line.said);
-    }
-    if (!finding.remedy.empty()) text += fmt::format("           Remedy: {}\n", finding.remedy);
+    auto text = fmt::format("  {}  {}\n", mark_of(outcome.compliance), finding.requirement);
+    const auto add = [&](const std::string& line) {
+        text += fmt::format("           {}\n", without_control_characters(line));
+    };
+    add(outcome.text);
+    for (const auto& line : lines_of(outcome.evidence))
+        add(fmt::format("  {}: {}", fmt::join(line.who, ", "), line.said));
+    if (!finding.remedy.empty()) add(fmt::format("Remedy: {}", finding.remedy));
     return text;
 }
 

@@ -25,7 +25,8 @@ int discover(const Options& options) {
     // This fails if a name from the network is not valid, for example.
     const auto loaded = config::parse_config(text, "the configuration");
     if (loaded) return 0;
-    for (const auto& error : loaded.error()) fmt::print(stderr, "{}\n", to_string(error));
+    for (const auto& error : loaded.error())
+        fmt::print(stderr, "{}\n", without_control_characters(to_string(error)));
     return 1;
 }
 

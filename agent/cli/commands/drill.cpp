@@ -42,7 +42,7 @@ net::Task<void> run_drill(net::Loop& loop, AgentApi& agent, std::optional<Drill>
     while (!drill->over()) {
         co_await loop.wheel().sleep_until(loop.in(pause_between_questions));
         co_await look_again(agent, *drill, history);
-        for (const auto& line : drill->take_news()) print_message(without_control_characters(line));
+        for (const auto& line : drill->take_news()) print_message(line);
     }
     loop.stop();
 }

@@ -1,5 +1,4 @@
 #include <cstdio>
-#include <sstream>
 
 #include <fmt/format.h>
 #include <zlib.h>
@@ -8,52 +7,25 @@
 #include "cli/saved_recording.hpp"
 #include "cli/terminal.hpp"
 #include "recording/anonymizer.hpp"
-#include "recording/frame_reader.hpp"
 #include "recording/recording_folder.hpp"
 
 namespace druidwatch::cli {
 namespace {
 
-/// How many mistakes the recorded configuration has, if the line has one.
-std::size_t mistakes_in(const std::variant<recording::Beginning, recording::Frame>& line) {
-    const auto* beginning = std::get_if<recording::Beginning>(&line);
-    return beginning ? beginning->refused : 0;
-}
-
-/// Whether all lines of `text` that a replay can read can still be read in `other`.
-bool is_as_readable(const std::string& text, const std::string& other) {
-    recording::FrameReader reader;
-    recording::FrameReader other_reader;
-    std::istringstream lines(text);
-    std::istringstream other_lines(other);
-    std::string line;
-    std::string other_line;
-    while (std::getline(lines, line) && std::getline(other_lines, other_line)) {
-        const auto read = reader.read(line);
-        const auto other_read = other_reader.read(other_line);
-        if (!read) continue;
-        if (!other_read || mistakes_in(*other_read) > mistakes_in(*read)) return false;
-    }
-    return true;
-}
-
-/// Replaces the names of all hosts in the file.
+/// Replaces the file with its anonymous form.
 std::expected<void, std::string> make_anonymous(const std::string& file) {
-    std::string text;
-    const auto read = recording::for_each_line(file, [&](std::string_view line) {
-        text.append(line).append("\n");
-        return true;
-    });
-    if (!read) return read;
-    const auto other = recording::Anonymizer(text).applied_to(text);
-    if (!is_as_readable(text, other)) {
-        return std::unexpected("a replay could not read the recording without the names of hosts");
-    }
-    const auto out = gzopen(file.c_str(), "wb");
-    const bool is_written =
-        out != nullptr && gzfwrite(other.data(), 1, other.size(), out) == other.size();
-    if (gzclose(out) == Z_OK && is_written) return {};
-    return std::unexpected(file + " can't be written");
+    const auto other = file + ".part";
+    const auto out = gzopen(other.c_str(), "wb");
+    if (out == nullptr) return std::unexpected(other + " can't be written");
+    bool is_written = true;
+    auto done = recording::anonymize(
+        {.read = std::bind_front(recording::for_each_line, file)}, [&](const std::string& line) {
+            is_written = is_written && gzfwrite(line.data(), line.size(), 1, out) == 1;
+        });
+    if (gzclose(out) != Z_OK || !is_written || std::rename(other.c_str(), file.c_str()) != 0)
+        done = std::unexpected(file + " can't be written");
+    std::remove(other.c_str());
+    return done;
 }
 
 }  // namespace

@@ -37,10 +37,6 @@ class TemporaryFile {
     std::string path_;
 };
 
-recording::Lines lines_of_file(const std::string& path) {
-    return recording::lines_of(std::vector{recording::RecordedFile{path, {}, 0}});
-}
-
 /// Asks the running agent at `options.address` for its recording until `until`.
 std::expected<recording::Lines, std::string> fetch_lines(Options options, WallTime until) {
     options.url = options.address;
@@ -48,7 +44,9 @@ std::expected<recording::Lines, std::string> fetch_lines(Options options, WallTi
     const auto saved = save_recording(options, {*options.from, until}, file->path());
     if (!saved) return std::unexpected(saved.error());
     // A replay can read the lines twice, so the file must exist as long as they do.
-    return [file, lines = lines_of_file(file->path())](const auto& take) { return lines(take); };
+    return recording::Lines{{.read = [file](const auto& take, auto limits) {
+        return recording::for_each_line(file->path(), take, limits);
+    }}};
 }
 
 bool is_running_agent(const std::string& source) {
@@ -75,7 +73,10 @@ std::expected<recording::Lines, std::string> find_lines(const Options& options, 
         return std::unexpected(
             fmt::format("{0} is not a file: for a running agent, write http://{0}", source));
     }
-    if (!std::filesystem::is_directory(source, error)) return lines_of_file(source);
+    if (access(source.c_str(), R_OK) != 0)
+        return std::unexpected(std::generic_category().message(errno));
+    if (!std::filesystem::is_directory(source, error))
+        return recording::Lines{{.read = std::bind_front(recording::for_each_line, source)}};
     const auto files = recording::recorded_files(source);
     if (!files) return std::unexpected(files.error());
     if (files->empty()) {
@@ -96,8 +97,17 @@ boost::json::object json_of_events(const Options& options, const recording::Stre
     return exporters::history_json(asked, {.events = std::move(events)}, {});
 }
 
-void print_json(const boost::json::object& document) {
-    fmt::print("{}\n", boost::json::serialize(document));
+/// Prints the result with the time that it is true for. Returns the exit status.
+int print_result(const Options& options, const recording::Stretch& stretch,
+                 const recording::Coverage& coverage, const std::string& text,
+                 boost::json::object document) {
+    if (options.format == OutputFormat::json) {
+        document["coverage"] = coverage_json(coverage, stretch);
+        fmt::print("{}\n", without_control_characters(boost::json::serialize(document)));
+    } else {
+        fmt::print("{}{}", text, coverage_text(coverage, stretch, look_of_output()));
+    }
+    return coverage.damage.empty() ? 0 : 1;
 }
 
 int fail_with(const std::string& source, const std::string& error) {
@@ -151,27 +161,21 @@ int replay(const Options& asked) {
     if (!lines) return fail_with(options.address, lines.error());
     const auto was = recording::what_happened(*lines, stretch.from, until);
     if (!was) return fail_with(options.address, was.error());
+    const auto coverage = was->coverage.within(stretch);
     if (!other) {
-        if (options.format == OutputFormat::json) {
-            print_json(json_of_events(options, stretch, was->events));
-        } else {
-            fmt::print("{}", replay_text(*was, stretch, look_of_output()));
-        }
-        return 0;
+        return print_result(options, stretch, coverage,
+                            replay_text(*was, stretch, look_of_output()),
+                            json_of_events(options, stretch, was->events));
     }
     const auto trouble = trouble_with_names(*other, was->clusters);
     if (!trouble.empty()) return fail_with(options.address, trouble);
     const auto would = recording::what_happened(*lines, stretch.from, until, std::move(other));
     if (!would) return fail_with(options.address, would.error());
     const auto found = differences(*was, *would, stretch);
-    if (options.format == OutputFormat::json) {
-        auto document = json_of_events(options, stretch, would->events);
-        document["differences"] = difference_json(found);
-        print_json(document);
-    } else {
-        fmt::print("{}", difference_text(found, look_of_output()));
-    }
-    return 0;
+    auto document = json_of_events(options, stretch, would->events);
+    document["differences"] = difference_json(found);
+    return print_result(options, stretch, coverage, difference_text(found, look_of_output()),
+                        std::move(document));
 }
 
 }  // namespace druidwatch::cli

@@ -1,11 +1,15 @@
 #include <algorithm>
+#include <csignal>
+#include <ctime>
 #include <stdexcept>
 
 #include <fmt/format.h>
+#include <openssl/ssl.h>
 
 #include "cli/commands/commands.hpp"
 #include "cli/running_agent.hpp"
 #include "cli/terminal.hpp"
+#include "os/descriptors.hpp"
 #include "os/service_manager.hpp"
 
 namespace druidwatch::cli {
@@ -45,6 +49,26 @@ bool take_sockets(Options& options) {
     return !options.sockets.empty();
 }
 
+/// Returns false if the agent could not wait for all nodes at once. It must, if they all hang.
+bool check_descriptors(const config::Config& config, const os::Log& log) {
+    const auto limit = os::descriptor_limit();
+    const auto connections = connections_of(config);
+    const auto needed = os::limit_for(connections);
+    const std::initializer_list<os::LogField> fields{{"needed", std::to_string(needed)},
+                                                     {"limit", std::to_string(limit)}};
+    if (limit < connections) {
+        log.error("too few file descriptors to ask all nodes: raise LimitNOFILE", fields);
+        return false;
+    }
+    if (limit < needed) {
+        log.warn("too few file descriptors to keep all connections open: raise LimitNOFILE",
+                 fields);
+    } else {
+        log.info("file descriptors; each discovered process needs two more", fields);
+    }
+    return true;
+}
+
 int report_errors(const std::vector<std::string>& errors) {
     for (const auto& error : errors) print_message(error);
     return 1;
@@ -53,6 +77,11 @@ int report_errors(const std::vector<std::string>& errors) {
 }  // namespace
 
 int run(const Options& given) {
+    // By default, the kernel ends a program that writes to a closed connection or pipe.
+    std::signal(SIGPIPE, SIG_IGN);
+    // These read files at their first use, which would be on the loop.
+    tzset();
+    OPENSSL_init_ssl(OPENSSL_INIT_LOAD_CONFIG, nullptr);
     auto startup = prepare(given);
     if (!startup) return report_errors(startup.error());
     auto options = given;
@@ -66,6 +95,8 @@ int run(const Options& given) {
     if (is_url_guessed) name_urls(options, startup->https);
     use_all_descriptors();
     const os::Log log(options.log_format, options.log_level);
+    if (!check_descriptors(startup->config, log)) return 1;
+    for (const auto& warning : options.warnings) log.warn(warning);
     for (const auto& warning : startup->warnings) log.warn(warning);
     if (is_url_guessed && !startup->config.alerting.alertmanagers.empty() &&
         may_not_open_elsewhere(options)) {

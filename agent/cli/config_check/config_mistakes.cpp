@@ -13,6 +13,7 @@
 #include "base/url.hpp"
 #include "cli/config_check/certificate_dates.hpp"
 #include "cli/config_check/unusable_matches.hpp"
+#include "config/conninfo.hpp"
 #include "config/named_file.hpp"
 #include "config/secret.hpp"
 #include "config/yaml/codecs.hpp"
@@ -141,6 +142,21 @@ std::vector<ConfigError> parameters_that_libpq_refuses(const ConfigFile& file) {
         if (!complaint.empty()) errors.push_back(error_at(file, &written, std::move(complaint)));
     });
     return errors;
+}
+
+std::vector<ConfigError> files_in_working_folder(const ConfigFile& file) {
+    std::vector<ConfigError> mistakes;
+    for_each_database(file, [&](const auto& target, auto, const Value& written) {
+        auto given = config::parse_conninfo(written.text).value().parameters;
+        for (const auto& [key, used] : target.parameters) {
+            if (!used.starts_with('/') || used == config::resolve_path(file.name, given[key]))
+                continue;
+            mistakes.push_back(error_at(
+                file, &written, fmt::format("`{}` is found only in the working folder", given[key]),
+                fmt::format("write {}={}", key, used)));
+        }
+    });
+    return mistakes;
 }
 
 std::vector<ConfigError> unusable_tls_files(const ConfigFile& file, WallTime now) {
@@ -312,6 +328,7 @@ std::vector<ConfigError> probable_mistakes(const ConfigFile& file, WallTime now)
     auto mistakes = idle_matches(file, now);
     std::ranges::move(replaced_overrides(file), std::back_inserter(mistakes));
     std::ranges::move(mistakes_in_ports(file), std::back_inserter(mistakes));
+    std::ranges::move(files_in_working_folder(file), std::back_inserter(mistakes));
     const auto nodes = all_nodes(file);
     std::map<std::string, const Listed*> known;  // by identity
     const Value* last = nullptr;

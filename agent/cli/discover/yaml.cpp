@@ -19,7 +19,7 @@ using cluster::ConnectUri;
 /// Replaces control characters, so that the text cannot end a comment or a scalar.
 std::string plain(std::string_view text) {
     std::string line;
-    for (const char c : text) line += c < ' ' || c == '\x7f' ? '?' : c;
+    for (const char c : text) line += c < ' ' || c > '~' ? '?' : c;
     return line;
 }
 

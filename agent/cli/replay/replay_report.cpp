@@ -119,8 +119,41 @@ std::string replay_text(const Happened& happened, const Stretch& stretch, const 
     for (const auto& event : happened.events) {
         if (stretch.has(event)) text += text_of_event(event, look);
     }
-    if (text.size() == before) text += "No alert fired, and no leader changed.\n";
+    if (text.size() > before) return text;
+    const bool is_whole =
+        happened.coverage.damage.empty() && happened.coverage.gaps(stretch).empty();
+    return text +
+           (is_whole ? "No alert fired, and no leader changed.\n"
+                     : "A part is missing. In the rest, no alert fired, and no leader changed.\n");
+}
+
+std::string coverage_text(const recording::Coverage& coverage, const Stretch& stretch,
+                          const Look& look) {
+    std::string text;
+    const auto& recorded = coverage.recorded;
+    if (!recorded.empty())
+        text = fmt::format("This replay covers {} to {}.\n", rfc3339(recorded.front().from),
+                           rfc3339(recorded.back().to));
+    const auto warn = [&](const std::string& line) {
+        text += painted(without_control_characters(line), Colour::yellow, look) + "\n";
+    };
+    for (const auto& [from, to] : coverage.gaps(stretch))
+        warn(fmt::format("Gap: nothing was recorded from {} to {} ({}).", rfc3339(from),
+                         rfc3339(to), human(to - from)));
+    for (const auto& where : coverage.damage) warn(fmt::format("Damaged: {}.", where));
     return text;
+}
+
+json::object coverage_json(const recording::Coverage& coverage, const Stretch& stretch) {
+    const auto array_of = [](const std::vector<Stretch>& stretches) {
+        json::array array;
+        for (const auto& [from, to] : stretches)
+            array.push_back(json::object{{"from", rfc3339(from)}, {"to", rfc3339(to)}});
+        return array;
+    };
+    return {{"recorded", array_of(coverage.recorded)},
+            {"gaps", array_of(coverage.gaps(stretch))},
+            {"damage", json::value_from(coverage.damage)}};
 }
 
 std::vector<Difference> differences(const Happened& was, const Happened& would,

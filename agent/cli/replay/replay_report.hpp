@@ -16,6 +16,12 @@ namespace druidwatch::cli {
 std::string replay_text(const recording::Happened& happened, const recording::Stretch& stretch,
                         const Look& look);
 
+/// Which time was played, each gap, and each damaged place.
+std::string coverage_text(const recording::Coverage& coverage, const recording::Stretch& stretch,
+                          const Look& look);
+boost::json::object coverage_json(const recording::Coverage& coverage,
+                                  const recording::Stretch& stretch);
+
 /// An alert that would differ with another configuration: it is new, gone, earlier, later or of
 /// another severity.
 struct Difference {

@@ -18,10 +18,12 @@ namespace json = boost::json;
 /// Stands in a URI for every part that was removed.
 constexpr std::string_view struck_out = "***";
 
-bool is_secret(std::string_view parameter) {
-    constexpr std::string_view words[] = {"user", "pass", "pwd", "key", "token", "secret", "cred"};
-    const auto name = lower_case(parameter);
-    return std::ranges::any_of(words, [&](auto word) { return name.contains(word); });
+/// The parameters that decide which host the driver takes (connect_uri.cpp).
+bool is_needed(std::string_view parameter) {
+    constexpr std::string_view names[] = {"targetServerType", "loadBalanceHosts",
+                                          "failOverReadOnly"};
+    const auto named = split_at_first(parameter, '=');
+    return named && std::ranges::count(names, named->before) > 0;
 }
 
 /// Whether the text is a host name or a numeric address, with or without a port. An IPv6 address
@@ -54,22 +56,15 @@ std::string hosts_of(std::string_view authority) {
     }
 }
 
+/// `text` begins with its separator. Even the name of an unknown parameter may be a part of a
+/// password.
 std::string parameters_of(std::string_view text) {
     std::string kept;
     while (!text.empty()) {
-        const auto end = text.find_first_of("&;");
-        const auto parameter = text.substr(0, end);
-        const auto named = split_at_first(parameter, '=');
-        if (named && !is_secret(named->before)) {
-            kept += parameter;
-        } else {
-            kept += named ? named->before : std::string_view{};
-            kept += named ? "=" : "";
-            kept += struck_out;
-        }
-        if (end == std::string_view::npos) break;
-        kept += text[end];
-        text.remove_prefix(end + 1);
+        text.remove_prefix(1);
+        const auto parameter = text.substr(0, text.find_first_of("&;"));
+        if (is_needed(parameter)) kept.append(kept.empty() ? "?" : "&").append(parameter);
+        text.remove_prefix(parameter.size());
     }
     return kept;
 }
@@ -140,9 +135,8 @@ std::string without_credentials(std::string_view uri) {
     const auto slashes = uri.find("//");
     if (slashes == std::string_view::npos) {
         const auto end = uri.find_first_of("?;");
-        if (end == std::string_view::npos)
-            return uri.contains('@') ? std::string(struck_out) : std::string(uri);
-        return std::string(uri.substr(0, end + 1)) + parameters_of(uri.substr(end + 1));
+        const auto name = uri.substr(0, end);
+        return std::string(name.contains('@') ? struck_out : name);
     }
     auto rest = uri.substr(slashes + 2);
     const auto scheme = uri.substr(0, slashes + 2);
@@ -160,8 +154,7 @@ std::string without_credentials(std::string_view uri) {
     std::string kept(scheme);
     kept += hosts_of(place.substr(0, path_at));
     kept += path;
-    if (!query.empty()) kept += query.front() + parameters_of(query.substr(1));
-    return kept;
+    return kept + parameters_of(query);
 }
 
 Result<BrokerSettings> parse_broker_settings(int status, std::string_view body) {

@@ -63,11 +63,11 @@ Result<DruidProperties> parse_properties(int status, std::string_view body);
 ///     {"druid.service":"druid/hot","druid.broker.segment.watchedTiers":"[\"hot\"]"}
 Result<BrokerSettings> parse_broker_settings(int status, std::string_view body);
 
-/// Removes the user, the password and everything else from a JDBC URI that may be secret. When in
-/// doubt about a part, removes it:
+/// Removes the user, the password and all parameters that the agent does not need from a JDBC URI.
+/// When in doubt about a part, removes it:
 ///
 ///     jdbc:postgresql://pg1:5432/druid?user=druid&password=secret   becomes
-///     jdbc:postgresql://pg1:5432/druid?user=***&password=***
+///     jdbc:postgresql://pg1:5432/druid
 std::string without_credentials(std::string_view uri);
 
 }  // namespace druidwatch::cluster

@@ -1,3 +1,5 @@
+#include <filesystem>
+
 #include <fmt/format.h>
 
 #include "base/text.hpp"
@@ -43,6 +45,16 @@ void settle_sslmode(DatabaseTarget& target, Place place, Problems& problems) {
     mode->second = std::move(meant);
 }
 
+/// In the first release, a relative path started at the working folder. It still does if the file
+/// is only there.
+std::string find_certificate(const std::string& config_file, const std::string& path) {
+    const auto beside = resolve_path(config_file, path);
+    std::error_code error;
+    return !std::filesystem::exists(beside, error) && std::filesystem::exists(path, error)
+               ? std::filesystem::absolute(path, error).string()
+               : beside;
+}
+
 /// Completes a target: the default port, libpq's name for sslmode, and the full paths of its files.
 /// Adds a problem for each parameter that this kind of database does not have.
 void complete_target(DatabaseTarget& target, DatabaseKind kind, Place place, Problems& problems) {
@@ -53,7 +65,7 @@ void complete_target(DatabaseTarget& target, DatabaseKind kind, Place place, Pro
         const auto file = target.parameters.find(parameter);
         // `system` is not a file. For libpq it means the CAs of the operating system.
         if (file == target.parameters.end() || file->second == "system") continue;
-        file->second = resolve_path(problems.file(), file->second);
+        file->second = find_certificate(problems.file(), file->second);
     }
     settle_sslmode(target, place, problems);
     if (target.endpoint.port == 0) target.endpoint.port = mysql ? 3306 : 5432;

@@ -12,7 +12,6 @@
 #include "base/url.hpp"
 #include "net/http/http_connection.hpp"
 #include "net/http/http_request.hpp"
-#include "net/loop/concurrency_limit.hpp"
 #include "net/loop/loop.hpp"
 #include "net/reason_of.hpp"
 
@@ -137,10 +136,7 @@ std::string origin_of_url(std::string_view url) {
 class HttpClient::Impl {
   public:
     Impl(Loop& loop, HttpLimits limits, std::shared_ptr<Impl> shared_pool)
-        : loop_(loop),
-          concurrency_limit_(loop.wheel(), limits.in_flight),
-          own_servers_(limits.own_servers),
-          shared_pool_(std::move(shared_pool)) {}
+        : loop_(loop), limits_(limits), shared_pool_(std::move(shared_pool)) {}
 
     static Task<Result<HttpResponse>> send(std::shared_ptr<Impl> self, HttpRequest request);
 
@@ -200,8 +196,7 @@ class HttpClient::Impl {
     std::shared_ptr<Origin> origin(const HttpRequest& request);
 
     Loop& loop_;
-    ConcurrencyLimit concurrency_limit_;
-    std::size_t own_servers_;
+    HttpLimits limits_;
     std::shared_ptr<Impl> shared_pool_;
     std::unordered_map<std::string, KnownServer> servers_;  ///< by `origin_of_url`
 };
@@ -227,14 +222,9 @@ Task<Result<HttpResponse>> HttpClient::Impl::send(std::shared_ptr<Impl> self, Ht
     if (!addresses) {
         co_return pending.failure(addresses.error().reason, "look up: " + addresses.error().answer);
     }
-    const auto turn = co_await self->concurrency_limit_.enter(pending.deadline);
-    if (!turn) {
-        // The server was not asked. `unreachable` says nothing about the server.
-        co_return pending.failure(Reason::unreachable,
-                                  "not asked: too many requests are waiting for answers");
-    }
     auto result = co_await self->ask_each_address(pending, std::move(*addresses));
     if (result) {
+        remove_secrets(*result, pending.request);
         result->location = redirect_of(pending.request.url, std::move(result->location));
         pending.origin->close_detector.answered();
     } else {
@@ -303,7 +293,7 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask(PendingRequest& pending,
         auto opened = co_await open(pending, address);
         if (!opened) {
             const auto reason = opened.error().reason;
-            const bool never_connected = reason == Reason::refused ||
+            const bool never_connected = reason == Reason::local || reason == Reason::refused ||
                                          reason == Reason::unreachable ||
                                          reason == Reason::timed_out;
             co_return Attempt{std::unexpected(std::move(opened.error())), false, never_connected};
@@ -318,7 +308,8 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask(PendingRequest& pending,
     response->asked = asked;
     response->answered = loop_.now();
     response->reused_connection = is_reused;
-    if (choice == Connection::single) {
+    if (choice == Connection::single ||
+        (!is_reused && !os::may_use(connection->descriptor(), limits_.kept_as))) {
         connection->close();
     } else {
         origin->give_back({address, std::move(connection), response->answered.mono});
@@ -352,7 +343,8 @@ Task<Result<Stream>> HttpClient::Impl::connect(PendingRequest& pending,
     if (pending.may_be_dying) until = std::min(until, loop_.in(2 * usual + TimerWheel::slot));
     for (;;) {
         const auto begun = loop_.now().mono;
-        auto stream = co_await Stream::connect(loop_, hop, nullptr, until, {});
+        auto stream = co_await Stream::connect(
+            loop_, hop, nullptr, until, {}, std::min(limits_.kept_as, os::DescriptorUse::question));
         if (stream) usual = std::chrono::round<milliseconds>(loop_.now().mono - begun);
         const bool is_silent = !stream && stream.error().reason == Reason::timed_out;
         if (!is_silent || until == pending.deadline) co_return stream;
@@ -393,7 +385,7 @@ std::shared_ptr<Origin> HttpClient::Impl::origin(const HttpRequest& request) {
     auto server = servers_.find(name);
     if (server == servers_.end()) {
         name = origin_of_url(request.url);
-        const bool is_full = shared_pool_ && servers_.size() >= own_servers_;
+        const bool is_full = shared_pool_ && servers_.size() >= limits_.own_servers;
         if (is_full && !servers_.contains(name)) return shared_pool_->origin(request);
         server = servers_.try_emplace(name).first;
     }

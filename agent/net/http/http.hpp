@@ -13,6 +13,7 @@
 #include "net/idle_close_detector.hpp"
 #include "net/loop/task.hpp"
 #include "net/tls/tls_files.hpp"
+#include "os/descriptors.hpp"
 
 namespace druidwatch::net {
 
@@ -51,15 +52,16 @@ struct HttpResponse {
 };
 
 struct HttpLimits {
-    std::size_t in_flight = 256;  ///< further requests wait for their turn, until their deadline
+    /// For connections between two requests. If descriptors run short, the client closes them
+    /// instead.
+    os::DescriptorUse kept_as = os::DescriptorUse::kept;
     /// A client with a shared pool has connections of its own to this many servers.
     std::size_t own_servers = 1000;
 };
 
 /// Sends HTTP/1.1 requests to many servers, and keeps connections to each of them open. Every HTTP
-/// status is an answer. The failures are refused, unreachable (no route, no such name, or no turn
-/// for the request before its deadline), timed_out, reset, closed, tls, protocol (the answer is not
-/// HTTP) and too_large.
+/// status is an answer. The failures are refused, unreachable (no route, or no such name), local,
+/// timed_out, reset, closed, tls, protocol (the answer is not HTTP) and too_large.
 ///
 /// If a request fails because the server had closed the kept connection, the client sends it again
 /// on a new connection. If the server also closes the new connection, its process may be ending.

@@ -27,6 +27,7 @@ class HttpConnection final : public Receiver, public std::enable_shared_from_thi
 
     /// Whether it can be used for another request.
     bool is_usable() const { return is_usable_; }
+    int descriptor() const { return stream_.descriptor(); }
 
     /// Closes it. `on_idle_closed` is not called any more.
     void close();

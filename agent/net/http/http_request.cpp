@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <openssl/evp.h>
 
+#include "base/secrets.hpp"
 #include "base/url.hpp"
 
 namespace druidwatch::net {
@@ -76,6 +77,21 @@ std::string redirect_of(std::string_view url, std::string location) {
     const auto path = path_of_url(url.substr(0, url.find_first_of("?#")));
     const auto folder = path.substr(0, path.rfind('/') + 1);
     return fmt::format("{}{}{}", without_path(url), folder.empty() ? "/" : folder, location);
+}
+
+void remove_secrets(HttpResponse& response, const HttpRequest& request) {
+    if (!request.credentials || response.content_type == "application/gzip") return;
+    const auto& header = request.credentials->authorization;
+    const auto sent =
+        header.empty() ? to_base64(login_of(request)) : header.substr(header.find(' ') + 1);
+    remove_secret(response.body, sent);
+    remove_secret(response.location, sent);
+    // A password may be a word such as "druid", which the names in a regular answer have, too.
+    const auto& body = response.body;
+    const bool is_regular =
+        response.status == 200 &&
+        (body.starts_with('{') || body.starts_with('[') || body.starts_with("http"));
+    if (!is_regular) remove_secret(response.body, request.credentials->password);
 }
 
 }  // namespace druidwatch::net

@@ -17,4 +17,8 @@ std::string write_connect_request(const Endpoint& host);
 /// Returns the URL to which a redirect leads: the header `Location`, which may have only a path.
 std::string redirect_of(std::string_view url, std::string location);
 
+/// Removes the secrets of the request from its response. Some servers quote a login that they
+/// refuse.
+void remove_secrets(HttpResponse& response, const HttpRequest& request);
+
 }  // namespace druidwatch::net

@@ -32,6 +32,10 @@ struct Background::State {
         finished.notify_all();
     }
 
+    void perform_all() {
+        while (auto job = next()) perform(std::move(*job));
+    }
+
     std::optional<Job> next() {
         const std::lock_guard lock(mutex);
         if (waiting.empty()) {
@@ -50,24 +54,30 @@ Background::~Background() {
     std::unique_lock lock(shared_->mutex);
     std::erase_if(shared_->waiting,
                   [](const State::Job& job) { return job.ending == Ending::may_be_abandoned; });
+    lock.unlock();
+    shared_->perform_all();  // there may be no thread for it
+    lock.lock();
     shared_->finished.wait(lock, [this] { return shared_->unfinished == 0; });
 }
 
 void Background::run(Ending ending, std::move_only_function<void()> work) {
-    State::Job job{ending, std::move(work)};
     {
         const std::lock_guard lock(shared_->mutex);
         if (ending == Ending::must_finish) ++shared_->unfinished;
-        shared_->waiting.push_back(std::move(job));
-        if (shared_->threads >= max_threads) return;
-        ++shared_->threads;
+        shared_->waiting.push_back({ending, std::move(work)});
     }
+    start_thread();
+}
+
+bool Background::start_thread() {
+    const std::lock_guard lock(shared_->mutex);
+    if (shared_->waiting.empty() || shared_->threads >= max_threads) return true;
     try {
-        std::thread([shared = shared_] {
-            while (auto next = shared->next()) shared->perform(std::move(*next));
-        }).detach();
+        std::thread([shared = shared_] { shared->perform_all(); }).detach();
+        ++shared_->threads;
+        return true;
     } catch (const std::system_error&) {
-        while (auto next = shared_->next()) shared_->perform(std::move(*next));
+        return false;
     }
 }
 

@@ -18,9 +18,12 @@ class Background {
     Background& operator=(const Background&) = delete;
 
     /// Runs `work` on a helper thread. `work` must own everything that it uses, and must not throw.
-    /// At most `max_threads` calls run at the same time; further calls wait for their turn. If the
-    /// system can't start a thread, the work is done here, which blocks the caller.
+    /// At most `max_threads` calls run at the same time; further calls wait for their turn.
     void run(Ending ending, std::move_only_function<void()> work);
+
+    /// Starts a thread if work waits. Returns false if the system gives none. Then the work waits
+    /// for the next call.
+    bool start_thread();
 
     static constexpr int max_threads = 64;
 

@@ -69,9 +69,13 @@ class Loop {
     /// Runs `work` on the loop's thread. Can be called from any thread.
     void post(std::move_only_function<void()> work);
 
-    /// Whether a question failed because this process had no time for it: it could not listen for
-    /// the answer, or too many other requests were before it. Then there may have been an answer.
+    /// Tries again to start the helper threads that the system has refused. False if it still does.
+    bool start_waiting_work() { return background_.start_thread() && look_ups_.start_thread(); }
+
+    /// Whether a question failed because of this process: it lacked a resource, or had no time to
+    /// listen for the answer.
     bool may_have_missed(const Failure& failure, Monotonic asked, Monotonic ended) const {
+        if (failure.reason == Reason::local) return true;
         const bool had_no_answer =
             failure.reason == Reason::timed_out || failure.reason == Reason::unreachable;
         return had_no_answer && wheel_.delays().could_not_listen(asked, ended);
@@ -103,7 +107,7 @@ class Loop {
     /// wait for these threads.
     Background look_ups_;
     Resolver resolver_;
-    TlsContexts tls_contexts_;
+    TlsContexts tls_contexts_{wheel_, background_};
     Tasks tasks_;
     /// Asio refers to the signal of a task until the task's last handler has returned.
     std::shared_ptr<TaskHandle::Running> last_ended_;

@@ -10,11 +10,14 @@ void TimerDelays::ran(Monotonic now) {
     const auto due = std::exchange(due_, {});
     if (due && now > *due + tolerance) delays_.push_back({*due, now});
     while (!delays_.empty() && delays_.front().to + kept < now) delays_.pop_front();
+    is_overloaded_ = 5 * late_time(now - 10s, now) > 10s;
 }
 
-std::chrono::nanoseconds TimerDelays::late_time(Monotonic from, Monotonic to) const {
+std::chrono::nanoseconds TimerDelays::late_time(Monotonic from, Monotonic to,
+                                                milliseconds shortest) const {
     std::chrono::nanoseconds late{0};
     const auto add = [&](const Delay& delay) {
+        if (delay.to - delay.from < shortest) return;
         late += std::max(std::min(delay.to, to) - std::max(delay.from, from),
                          Monotonic::duration::zero());
     };

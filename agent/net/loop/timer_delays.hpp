@@ -22,8 +22,9 @@ class TimerDelays {
     /// Says that the timer has run.
     void ran(Monotonic now);
 
-    /// How long a timer was late between `from` and `to`.
-    std::chrono::nanoseconds late_time(Monotonic from, Monotonic to) const;
+    /// How long a timer was late between `from` and `to`. Delays below `shortest` do not count.
+    std::chrono::nanoseconds late_time(Monotonic from, Monotonic to,
+                                       milliseconds shortest = 0ms) const;
 
     /// Whether a timer was late for more than half of this time. Then an answer may have come
     /// without being read.
@@ -32,7 +33,8 @@ class TimerDelays {
     }
 
     /// Whether this process has too much to do: timers were late for a fifth of the last 10 s.
-    bool is_overloaded(Monotonic now) const { return 5 * late_time(now - 10s, now) > 10s; }
+    /// As of the last timer, because each round asks this.
+    bool is_overloaded() const { return is_overloaded_; }
 
   private:
     struct Delay {
@@ -42,6 +44,7 @@ class TimerDelays {
 
     std::deque<Delay> delays_;
     std::optional<Monotonic> due_;
+    bool is_overloaded_ = false;
 };
 
 }  // namespace druidwatch::net

@@ -7,6 +7,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "base/secrets.hpp"
 #include "net/loop/awaited_error.hpp"
 #include "net/mariadb/mariadb_session.hpp"
 #include "net/reason_of.hpp"
@@ -218,7 +219,9 @@ MariadbConnection::~MariadbConnection() {
 // before.
 Task<Result<void>> MariadbConnection::connect(MariadbTarget target, Monotonic deadline) {
     const auto impl = impl_;
-    co_return co_await impl->connect(std::move(target), deadline);
+    auto connected = co_await impl->connect(target, deadline);
+    if (!connected) remove_secret(connected.error().answer, target.password);
+    co_return connected;
 }
 
 Task<MariadbAnswers> MariadbConnection::query(std::string batch, Monotonic deadline) {

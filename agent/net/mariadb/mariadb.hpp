@@ -86,4 +86,7 @@ class MariadbConnection {
     std::shared_ptr<Impl> impl_;
 };
 
+/// Reads the files that the first login would read on the loop: login plugins and authorities.
+void load_mariadb_library();
+
 }  // namespace druidwatch::net

@@ -72,10 +72,11 @@ Reason reason_of_library(unsigned code, std::string_view message) {
         case 2002:
         case 2003:
             return reason_of_connect(message);
-        case 2004:  // no socket
         case 2005:  // no such host
-        case 2008:  // out of memory
             return Reason::unreachable;
+        case 2004:  // no socket
+        case 2008:  // out of memory
+            return Reason::local;
         case 2006:
         case 2013:
         case 2055:

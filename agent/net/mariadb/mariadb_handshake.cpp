@@ -89,7 +89,7 @@ Task<Result<void>> MariadbConnection::Impl::connect_to(const MariadbTarget& targ
                                                        asio::ip::address address) {
     close();
     session_ = {mysql_init(nullptr), mysql_close};
-    if (!session_) co_return std::unexpected(failure(Reason::unreachable, "out of memory"));
+    if (!session_) co_return std::unexpected(failure(Reason::local, "out of memory"));
     if (auto unsafe = set_options(session_.get(), target); !unsafe.empty()) {
         close();
         co_return std::unexpected(failure(Reason::tls, std::move(unsafe)));
@@ -105,7 +105,7 @@ Task<Result<void>> MariadbConnection::Impl::connect_to(const MariadbTarget& targ
     if (login->pending != 0) {
         if (!borrow_socket()) {
             close();
-            co_return std::unexpected(failure(Reason::unreachable, "no socket"));
+            co_return std::unexpected(failure(Reason::local, "no socket"));
         }
         keep_alive(socket_);
     }

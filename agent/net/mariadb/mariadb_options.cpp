@@ -2,15 +2,20 @@
 
 #include <array>
 #include <cstdlib>
-#include <filesystem>
+#include <memory>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "net/mariadb/mariadb_certificate.hpp"
 #include "net/tls/system_authorities.hpp"
 
 namespace druidwatch::net {
 namespace {
+
+constexpr std::array login_plugins{
+    "mysql_native_password", "caching_sha2_password", "sha256_password", "client_ed25519", "parsec",
+    "auth_gssapi_client"};
 
 void set_text(MYSQL* session, mysql_option option, const char* text) {
     if (text) mysql_optionsv(session, option, text);
@@ -19,14 +24,6 @@ void set_text(MYSQL* session, mysql_option option, const char* text) {
 void set_flag(MYSQL* session, mysql_option option, bool on) {
     const my_bool value = on ? 1 : 0;
     mysql_optionsv(session, option, &value);
-}
-
-void use_system_authorities(MYSQL* session) {
-    const auto& file = system_authorities_file();
-    std::error_code ignored;
-    // A missing CA file is an error for the library, but the folder alone may be enough.
-    if (std::filesystem::exists(file, ignored)) set_text(session, MYSQL_OPT_SSL_CA, file.c_str());
-    set_text(session, MYSQL_OPT_SSL_CAPATH, system_authorities_folder().c_str());
 }
 
 std::string set_tls(MYSQL* session, const MariadbTarget& target) {
@@ -48,7 +45,7 @@ std::string set_tls(MYSQL* session, const MariadbTarget& target) {
     if (*mode == MariadbTls::disable) return {};
     if (*mode != MariadbTls::prefer) set_text(session, MYSQL_OPT_SSL_CA, authorities);
     if (*mode == MariadbTls::verify_full) {
-        if (!authorities) use_system_authorities(session);
+        if (!authorities) set_text(session, MYSQL_OPT_SSL_CA, system_authorities_file().c_str());
         verify_certificate(session, Verified::chain_and_name);
     } else if (*mode != MariadbTls::prefer && authorities) {
         verify_certificate(session, Verified::chain);
@@ -93,9 +90,7 @@ std::string set_options(MYSQL* session, const MariadbTarget& target) {
     mysql_optionsv(session, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name",
                    target.application_name.c_str());
     // The server chooses the plugin for the login. `dialog` would read the agent's standard input.
-    std::string plugins =
-        "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519,parsec,auth_"
-        "gssapi_client";
+    auto plugins = fmt::format("{}", fmt::join(login_plugins, ","));
     if (tls_of(target) >= MariadbTls::require) plugins += ",mysql_clear_password";
     set_text(session, MARIADB_OPT_RESTRICTED_AUTH, plugins.c_str());
     return set_tls(session, target);
@@ -123,6 +118,18 @@ void forget_mariadb_environment() {
         "MYSQL_UNIX_PORT",  "MYSQL_TCP_PORT",     "MYSQL_PWD",
         "MYSQL_HOME",       "MARIADB_HOME",       "MARIADB_TLS_DISABLE_PEER_VERIFICATION"};
     for (const auto* name : read_by_the_library) unsetenv(name);
+}
+
+void load_mariadb_library() {
+    system_authorities_file();
+    const std::unique_ptr<MYSQL, decltype(&mysql_close)> session(mysql_init(nullptr), mysql_close);
+    if (!session) return;
+    // MYSQL_CLIENT_AUTHENTICATION_PLUGIN. Its header needs another one, which Debian 12 does not
+    // install.
+    constexpr int for_logins = 2;
+    for (const auto* plugin : login_plugins)
+        mysql_client_find_plugin(session.get(), plugin, for_logins);
+    mysql_client_find_plugin(session.get(), "mysql_clear_password", for_logins);
 }
 
 }  // namespace druidwatch::net

@@ -12,10 +12,12 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
+#include "base/secrets.hpp"
 #include "net/first_address.hpp"
 #include "net/loop/awaited_error.hpp"
 #include "net/loop/background.hpp"
 #include "net/loop/loop.hpp"
+#include "net/loop/off_loop.hpp"
 #include "net/postgres/postgres_errors.hpp"
 #include "net/postgres/postgres_parameters.hpp"
 #include "net/reason_of.hpp"
@@ -54,6 +56,10 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
         void operator()(PGconn* session) const { PQfinish(session); }
     };
 
+    using Session = std::unique_ptr<PGconn, Finish>;
+    /// A call of libpq during the login.
+    using LoginStep = std::function<PostgresPollingStatusType(Session&)>;
+
     Failure failure(Reason reason, std::string answer) const {
         return {reason, attempted_, target_, std::move(answer)};
     }
@@ -69,6 +75,7 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
     }
 
     Task<Result<void>> connect_to(const PostgresTarget& target, asio::ip::address address);
+    Task<Result<void>> run_login_step(LoginStep step);
     Task<Result<void>> log_in();
     Task<Result<void>> shake_hands();
     enum class AtDeadline { give_up_statement, keep_waiting };
@@ -85,7 +92,8 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
     void look_at_idle();
 
     Loop& loop_;
-    std::unique_ptr<PGconn, Finish> session_;
+    Session session_;
+    std::weak_ptr<const LoginStep> running_step_;
     /// The session's own socket. Always release it, never close it: libpq does that.
     asio::posix::stream_descriptor socket_;
     std::string target_;
@@ -206,18 +214,41 @@ Task<Result<void>> PostgresConnection::Impl::connect(PostgresTarget target, Mono
 
 Task<Result<void>> PostgresConnection::Impl::connect_to(const PostgresTarget& target,
                                                         asio::ip::address address) {
-    const auto parameters = connection_parameters(target, address);
-    const PqParameters arrays(parameters);
-    may_send_clear_text_ = requires_encryption(parameters);
+    may_send_clear_text_ = requires_encryption(target.parameters);
     close();
-    session_.reset(PQconnectStartParams(arrays.keys.data(), arrays.values.data(), 0));
-    if (!session_) co_return std::unexpected(failure(Reason::unreachable, "out of memory"));
-    // libpq gives the SQLSTATE of a failed connect only in the text of a verbose error.
-    PQsetErrorVerbosity(session_.get(), PQERRORS_VERBOSE);
-    PQsetNoticeProcessor(session_.get(), [](void*, const char*) {}, nullptr);
-    login_step_ =
-        PQstatus(session_.get()) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
+    LoginStep start = [target, address](Session& session) {
+        const auto parameters = connection_parameters(target, address);
+        const PqParameters arrays(parameters);
+        session.reset(PQconnectStartParams(arrays.keys.data(), arrays.values.data(), 0));
+        // libpq gives the SQLSTATE of a failed connect only in the text of a verbose error.
+        PQsetErrorVerbosity(session.get(), PQERRORS_VERBOSE);
+        PQsetNoticeProcessor(session.get(), [](void*, const char*) {}, nullptr);
+        return PQstatus(session.get()) == CONNECTION_BAD ? PGRES_POLLING_FAILED
+                                                         : PGRES_POLLING_WRITING;
+    };
+    if (auto started = co_await run_login_step(std::move(start)); !started) co_return started;
     co_return co_await log_in();
+}
+
+/// Lends the session to a helper thread. During a login, libpq reads files, looks up the user, asks
+/// the KDC, and hashes the password as often as the server demands.
+Task<Result<void>> PostgresConnection::Impl::run_login_step(LoginStep step) {
+    const auto hangs =
+        std::unexpected(failure(Reason::local, "libpq waits for a file or for the KDC"));
+    if (!running_step_.expired()) co_return hangs;
+    if (socket_.is_open()) socket_.release();
+    auto shared = std::make_shared<const LoginStep>(std::move(step));
+    running_step_ = shared;
+    auto work = [shared = std::move(shared), session = std::move(session_)]() mutable {
+        const auto next = (*shared)(session);
+        shared.reset();
+        return std::pair(std::move(session), next);
+    };
+    auto done = co_await run_off_loop(loop_, std::max(deadline_, loop_.in(1s)), std::move(work));
+    if (!done) co_return hangs;
+    std::tie(session_, login_step_) = *std::move(done);
+    if (!session_) co_return std::unexpected(failure(Reason::local, "out of memory"));
+    co_return Result<void>{};
 }
 
 Task<Result<void>> PostgresConnection::Impl::log_in() {
@@ -239,7 +270,7 @@ Task<Result<void>> PostgresConnection::Impl::shake_hands() {
             co_return std::unexpected(failure(error.reason, std::move(error.answer)));
         }
         // At each step, because libpq may have opened another socket with the same number.
-        if (!borrow_socket()) co_return std::unexpected(failure(Reason::unreachable, "no socket"));
+        if (!borrow_socket()) co_return std::unexpected(failure(Reason::local, "no socket"));
         if (login_step_ == PGRES_POLLING_OK) co_return Result<void>{};
         const auto what = login_step_ == PGRES_POLLING_READING ? Wait::wait_read : Wait::wait_write;
         if (auto ready = co_await until_ready(what, AtDeadline::keep_waiting); !ready) {
@@ -253,7 +284,9 @@ Task<Result<void>> PostgresConnection::Impl::shake_hands() {
                         "the server asks for the password in clear text. The agent sends it so "
                         "only with sslmode=require or stricter"));
         }
-        login_step_ = PQconnectPoll(session_.get());
+        auto polled =
+            co_await run_login_step([](Session& session) { return PQconnectPoll(session.get()); });
+        if (!polled) co_return polled;
     }
 }
 
@@ -391,7 +424,9 @@ PostgresConnection::~PostgresConnection() {
 // before.
 Task<Result<void>> PostgresConnection::connect(PostgresTarget target, Monotonic deadline) {
     const auto impl = impl_;
-    co_return co_await impl->connect(std::move(target), deadline);
+    auto connected = co_await impl->connect(target, deadline);
+    if (!connected) remove_secret(connected.error().answer, target.password);
+    co_return connected;
 }
 
 Task<Result<Rows>> PostgresConnection::query(const std::string& sql,

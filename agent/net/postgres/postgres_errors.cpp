@@ -71,11 +71,15 @@ std::optional<PostgresError> server_error(std::string_view message) {
 // Translates the errors of libpq itself, as they read in the C locale. The first row that matches
 // decides, so "SSL" comes after the more exact texts.
 Reason reason_of_text(std::string_view message) {
-    static constexpr std::array<std::pair<std::string_view, Reason>, 19> known{{
+    static constexpr std::array<std::pair<std::string_view, Reason>, 23> known{{
+        {"Too many open files", Reason::local},
+        {"Cannot assign requested address", Reason::local},
+        {"No buffer space available", Reason::local},
+        {"could not create socket", Reason::local},
+        {"out of memory", Reason::local},
         {"Connection refused", Reason::refused},
         {"No route to host", Reason::unreachable},
         {"Network is unreachable", Reason::unreachable},
-        {"Cannot assign requested address", Reason::unreachable},
         {"could not translate host name", Reason::unreachable},
         {"Connection timed out", Reason::timed_out},
         {"Connection reset by peer", Reason::reset},

@@ -32,9 +32,12 @@ PqParameters::PqParameters(const std::map<std::string, std::string>& parameters)
 }
 
 bool requires_encryption(const std::map<std::string, std::string>& parameters) {
-    const auto& mode = parameters.at("sslmode");
+    const auto value = [&](const char* key) {
+        return parameters.contains(key) ? parameters.at(key) : "";
+    };
+    const auto mode = value("sslmode");
     return mode == "require" || mode.starts_with("verify") ||
-           parameters.at("gssencmode") == "require";
+           (mode.empty() && value("sslrootcert") == "system") || value("gssencmode") == "require";
 }
 
 std::map<std::string, std::string> connection_parameters(const PostgresTarget& target,

@@ -1,10 +1,17 @@
 #include "net/tls/system_authorities.hpp"
 
 #include <cstdlib>
+#include <filesystem>
+#include <ranges>
+#include <vector>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "config/read_file.hpp"
 
 namespace druidwatch::net {
 namespace {
@@ -14,26 +21,59 @@ std::string variable_or(const char* name, const char* otherwise) {
     return value ? value : otherwise;
 }
 
-}  // namespace
+/// The files that OpenSSL would look for in these folders, such as 5ed36f99.0. A colon separates
+/// the folders.
+std::vector<std::string> authorities_in(const std::string& folders) {
+    std::vector<std::string> files;
+    for (const auto folder : std::views::split(folders, ':')) {
+        std::error_code error;
+        for (const auto& entry : std::filesystem::directory_iterator(
+                 std::string_view(folder.begin(), folder.end()), error)) {
+            const auto name = entry.path().filename().string();
+            if (name.find('.') == 8 && name.find_first_not_of("0123456789abcdef.") == name.npos)
+                files.push_back(entry.path());
+        }
+    }
+    return files;
+}
 
-const std::string& system_authorities_file() {
+const std::string& main_file() {
     static const auto file =
         variable_or(X509_get_default_cert_file_env(), X509_get_default_cert_file());
     return file;
 }
 
-std::string system_authorities_folder() {
-    return variable_or(X509_get_default_cert_dir_env(), X509_get_default_cert_dir());
+/// Joins the authorities in a file in memory, and returns its path.
+std::string join_authorities() {
+    const auto text_of = [](const std::string& file) {
+        return config::read_file(file, 16 << 20).value_or("");
+    };
+    auto all = text_of(main_file());
+    for (const auto& file : authorities_in(
+             variable_or(X509_get_default_cert_dir_env(), X509_get_default_cert_dir()))) {
+        if (const auto one = text_of(file); !all.contains(one)) all += "\n" + one;
+    }
+    const int joined = memfd_create("authorities", MFD_CLOEXEC);
+    const auto path = "/proc/self/fd/" + std::to_string(joined);
+    const bool is_usable =
+        write(joined, all.data(), all.size()) == std::ssize(all) && access(path.c_str(), R_OK) == 0;
+    return is_usable ? path : main_file();
+}
+
+}  // namespace
+
+const std::string& system_authorities_file() {
+    static const auto file = join_authorities();
+    return file;
 }
 
 void trust_system_authorities(SSL_CTX* context) {
     SSL_CTX_load_verify_file(context, system_authorities_file().c_str());
-    SSL_CTX_set_default_verify_dir(context);
     ERR_clear_error();
 }
 
 void hide_system_authorities_from_libraries() {
-    system_authorities_file();  // remembers the variable's value
+    main_file();  // remembers the variable's value
     setenv(X509_get_default_cert_file_env(), "/dev/null", 1);
 }
 

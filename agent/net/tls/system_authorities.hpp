@@ -6,14 +6,13 @@
 
 namespace druidwatch::net {
 
-/// The file with the authorities that the system trusts: SSL_CERT_FILE, or else OpenSSL's default.
-/// In the connection parameters of PostgreSQL and MariaDB, `sslrootcert=system` means this file.
+/// One file with all authorities that the system trusts: those in SSL_CERT_FILE and SSL_CERT_DIR,
+/// or else in OpenSSL's default places. `sslrootcert=system` means this file. libpq takes no
+/// folder, and OpenSSL would read a folder during the handshake, on the loop. The first call reads
+/// the disk.
 const std::string& system_authorities_file();
 
-/// The folder with more such authorities: SSL_CERT_DIR, or else OpenSSL's default.
-std::string system_authorities_folder();
-
-/// Lets the context trust the authorities in that file and in that folder. Both may be missing.
+/// Lets the context trust these authorities. There may be none.
 void trust_system_authorities(SSL_CTX* context);
 
 /// Points SSL_CERT_FILE to an empty file, so that no library reads the authorities by itself. The

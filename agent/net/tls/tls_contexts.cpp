@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include "os/descriptors.hpp"
+
 namespace druidwatch::net {
 namespace {
 
@@ -23,15 +25,32 @@ std::string stamp_of(const TlsFiles& files) {
 
 }  // namespace
 
-std::expected<TlsContext, std::string> TlsContexts::of(const TlsFiles& files) {
+TlsContexts::Loaded TlsContexts::load(const TlsFiles& files, Loaded before) {
     auto stamp = stamp_of(files);
-    const auto known = std::ranges::find(kept_, files, &Kept::files);
-    if (known != kept_.end() && known->stamp == stamp) return known->context;
-
-    if (known != kept_.end()) kept_.erase(known);
+    if ((before.context && before.stamp == stamp) || !os::has_free_descriptor()) return before;
     auto made = make_tls_context(files);
-    if (made) kept_.push_back({files, std::move(stamp), *made});
-    return made;
+    if (!made) return {.context = std::unexpected(Failure{Reason::tls, {}, {}, made.error()})};
+    return {std::move(stamp), *std::move(made)};
+}
+
+Task<Result<TlsContext>> TlsContexts::of(TlsFiles files, Monotonic deadline) {
+    auto kept = std::ranges::find(kept_, files, &Kept::files);
+    if (kept == kept_.end()) kept = kept_.insert(kept, {files});
+    const auto now = wheel_.now().mono;
+    if (!kept->next.valid() && now >= kept->looked_at + fresh_for) {
+        std::packaged_task<Loaded()> task(std::bind_front(load, files, kept->loaded));
+        kept->next = task.get_future();
+        kept->looked_at = now;
+        background_.run(Background::Ending::must_finish, std::move(task));
+    }
+    if (kept->loaded.context) deadline = std::min(deadline, kept->looked_at + 100ms);
+    const auto is_loading = [&] {
+        return kept->next.valid() && kept->next.wait_for(0s) != std::future_status::ready;
+    };
+    while (is_loading() && wheel_.now().mono < deadline)
+        co_await wheel_.sleep_until(wheel_.now().mono + 1ms);
+    if (kept->next.valid() && !is_loading()) kept->loaded = kept->next.get();
+    co_return kept->loaded.context;
 }
 
 }  // namespace druidwatch::net

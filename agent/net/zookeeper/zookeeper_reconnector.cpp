@@ -148,7 +148,8 @@ std::optional<Endpoint> ZooKeeperReconnector::connected_member() const {
 std::optional<Failure> ZooKeeperReconnector::trouble() const {
     auto trouble = handle_ ? handle_->trouble() : std::nullopt;
     if (!trouble) return last_error_;
-    const bool lasting = trouble->reason == Reason::tls || trouble->reason == Reason::protocol ||
+    const bool lasting = trouble->reason == Reason::local || trouble->reason == Reason::tls ||
+                         trouble->reason == Reason::protocol ||
                          trouble->reason == Reason::too_large;
     return lasting ? std::move(trouble) : std::nullopt;
 }

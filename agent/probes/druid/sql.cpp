@@ -31,7 +31,7 @@ net::Task<std::optional<HttpExchange>> SqlEngine::ask_system_table(BlockingReque
 }
 
 QueryGate::QueryGate(net::Loop& loop, net::HttpClient& client, milliseconds pause)
-    : loop_(loop), client_(loop, {.own_servers = 0}, &client), pause_(pause) {}
+    : loop_(loop), client_(client), pause_(pause) {}
 
 bool QueryGate::may_send() {
     std::erase_if(open_, [](const Open& one) { return one.request->response.has_value(); });

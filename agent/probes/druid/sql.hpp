@@ -70,7 +70,7 @@ class QueryGate {
     };
 
     net::Loop& loop_;
-    net::HttpClient client_;
+    net::HttpClient& client_;
     milliseconds pause_;
     std::vector<Open> open_;  ///< those that have missed their deadline, oldest first
     std::string body_;        ///< of the open queries

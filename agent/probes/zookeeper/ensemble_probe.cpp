@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "os/descriptors.hpp"
 #include "probes/zookeeper/member_answers.hpp"
 #include "probes/zookeeper/znodes.hpp"
 
@@ -84,6 +85,8 @@ void EnsembleProbe::choose_members() {
 
 void EnsembleProbe::on_watch_event(const net::ZooKeeperEvent& event) {
     if (event.kind == net::ZooKeeperEvent::Kind::connected) first_session_due_ = {};
+    for (const auto& member : members_)
+        member.connections->reads_znodes = session_->connected_member() == member.endpoint;
     const bool everything = event.kind != net::ZooKeeperEvent::Kind::node_changed;
     for (std::size_t role = 0; role < latches_.size(); ++role) {
         if (everything || event.path == latch_paths_[role]) latches_[role]->ask_now(Trigger::watch);
@@ -161,6 +164,10 @@ Failure EnsembleProbe::not_connected() const {
         return std::move(*misunderstood);
     }
     if (auto trouble = session_->trouble()) return std::move(*trouble);
+    if (!os::has_free_descriptor()) return {Reason::local, "read", target(), "Too many open files"};
+    for (const auto& member : members_) {
+        if (member.connections->are_at_limit()) return OwnConnections::failure();
+    }
     return {Reason::unreachable, "read", target(), "no session with any member"};
 }
 

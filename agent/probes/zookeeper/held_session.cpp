@@ -20,7 +20,7 @@ HeldSession::HeldSession(net::Loop& loop, Member member, std::string base_path,
       wakeup_(loop.wheel()) {}
 
 void HeldSession::try_now() {
-    if (!held_) wakeup_.wake();
+    if (!member_.connections->is_held()) wakeup_.wake();
 }
 
 net::Task<void> HeldSession::keep() {
@@ -45,9 +45,9 @@ net::Task<void> HeldSession::keep() {
 net::Task<std::optional<Failure>> HeldSession::open_and_hold() {
     auto session = co_await Session::open(loop_, member_, wanted_timeout, loop_.in(timeout_));
     if (!session) co_return std::nullopt;
-    held_ = true;
+    member_.connections->set_held(true);
     auto lost = co_await hold(std::move(*session));
-    held_ = false;
+    member_.connections->set_held(false);
     co_return lost;
 }
 

@@ -51,7 +51,6 @@ class HeldSession {
     milliseconds timeout_;
     Listener listener_;
     net::Wakeup wakeup_;
-    bool held_ = false;
 };
 
 }  // namespace druidwatch::probes::zookeeper

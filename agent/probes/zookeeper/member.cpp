@@ -45,8 +45,14 @@ void record_answer(const Member& member, const Failure* failure) {
 net::Task<CommandAnswer> send_command(net::Loop& loop, const Member& member, std::string_view word,
                                       Monotonic deadline, std::size_t byte_limit) {
     CommandAnswer said{.asked = loop.now()};
+    OwnConnections::Attempt attempt(*member.connections);
     said.bytes = co_await converse(loop, member, word, deadline, byte_limit);
     said.answered = loop.now();
+    const bool was_closed =
+        said.bytes ? said.bytes->empty() : is_disconnect(said.bytes.error().reason);
+    if (was_closed && attempt.note_rejection())
+        said.bytes = std::unexpected(OwnConnections::failure());
+    if (said.bytes && !was_closed) attempt.note_answer();
     // An empty answer does not say what the port speaks: a member without free connections closes
     // like that on every port.
     if (!said.bytes || !said.bytes->empty()) {

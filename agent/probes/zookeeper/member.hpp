@@ -11,6 +11,7 @@
 #include "net/stream.hpp"
 #include "net/tls/tls_files.hpp"
 #include "net/zookeeper/digest.hpp"
+#include "probes/zookeeper/own_connections.hpp"
 #include "probes/zookeeper/port_protocol.hpp"
 
 namespace druidwatch::probes::zookeeper {
@@ -22,6 +23,7 @@ struct Member {
     std::optional<net::TlsFiles> tls = {};
     std::optional<net::Digest> digest = {};
     std::shared_ptr<PortProtocol> port_protocol = {};  ///< may be empty
+    std::shared_ptr<OwnConnections> connections = std::make_shared<OwnConnections>();
 
     const net::TlsFiles* tls_files() const { return tls ? &*tls : nullptr; }
 };

@@ -22,7 +22,7 @@ bool was_reached(const Result<bool>& answer) {
     if (answer) return true;
     const auto reason = answer.error().reason;
     return reason != Reason::refused && reason != Reason::unreachable &&
-           reason != Reason::timed_out && reason != Reason::tls;
+           reason != Reason::timed_out && reason != Reason::tls && reason != Reason::local;
 }
 
 }  // namespace

@@ -6,7 +6,13 @@ namespace druidwatch::probes::zookeeper {
 
 net::Task<Result<Session>> Session::open(net::Loop& loop, const Member& member,
                                          milliseconds wanted_timeout, Monotonic deadline) {
+    OwnConnections::Attempt attempt(*member.connections);
     auto session = co_await request_session(loop, member, wanted_timeout, deadline);
+    if (session) {
+        attempt.note_answer();
+    } else if (is_disconnect(session.error().reason) && attempt.note_rejection()) {
+        co_return std::unexpected(OwnConnections::failure());
+    }
     record_answer(member, session ? nullptr : &session.error());
     co_return session;
 }

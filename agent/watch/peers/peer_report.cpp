@@ -4,7 +4,9 @@
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value_to.hpp>
+#include <fmt/format.h>
 
+#include "base/json_fields.hpp"
 #include "config/values.hpp"
 
 namespace druidwatch::watch {
@@ -33,7 +35,7 @@ cluster::PeerReach probe_status_of(const json::object& cluster, WallTime taken) 
         for (const auto& node : tier.at("nodes").as_array()) {
             const auto answered = time(node.at("last_answer_at"));
             if (!answered || !is_reached(text(node.at("state")))) continue;
-            const std::chrono::nanoseconds ago = std::max(taken - *answered, WallTime::duration{});
+            const std::chrono::nanoseconds ago = taken - std::clamp(*answered, taken - 24h, taken);
             const auto& found =
                 reach.try_emplace(text(node.at("node")), ago + longest_age_of_a_view).first;
             found->second = std::min(found->second, ago + longest_age_of_a_view);
@@ -114,8 +116,11 @@ std::vector<config::Maintenance> windows_in(const json::value& maintenance) {
 }  // namespace
 
 std::expected<PeerReport, std::string> read_peer_report(std::string_view document) {
+    if (has_too_many_values(document))
+        return std::unexpected(fmt::format("its answer has more than {} values", max_json_values));
     try {
-        const auto root = json::parse(document).as_object();
+        const auto parsed = json::parse(document);
+        const auto& root = parsed.as_object();
         PeerReport report{.agent = text(root.at("agent")), .taken = text(root.at("taken"))};
         const auto taken = time(root.at("taken"));
         if (!taken) return std::unexpected("its view has no time");

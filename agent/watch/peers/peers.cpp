@@ -7,6 +7,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/url.hpp"
+#include "net/loop/off_loop.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -39,7 +40,7 @@ class Peers::Asker {
           http_(http),
           heard_(std::move(heard)),
           hurried_(hurried),
-          news_(loop.wheel()),
+
           turn_(loop.wheel()) {
         status_.peer = name_of_peer(url);
         status_.url = std::move(url);
@@ -59,11 +60,11 @@ class Peers::Asker {
             } else if (response->status != 200) {
                 self->failed(refusal(response->status));
             } else {
-                read(self, std::move(response->body));
-                while (!self->report_) {
-                    co_await self->news_.wait_until(self->loop_.in(deadline));
-                }
-                self->take(*std::exchange(self->report_, {}));
+                // With many nodes this takes milliseconds.
+                auto read = [body = std::move(response->body)] { return read_peer_report(body); };
+                auto report =
+                    co_await net::run_off_loop(self->loop_, Monotonic::max(), std::move(read));
+                if (report) self->take(*std::move(report));
             }
             while (self->loop_.now().mono < self->due()) {
                 co_await self->turn_.wait_until(self->due());
@@ -84,21 +85,6 @@ class Peers::Asker {
 
   private:
     using Report = std::expected<PeerReport, std::string>;
-
-    /// Reads the report in another thread. With many nodes this takes milliseconds, and the probes
-    /// must not wait for it.
-    static void read(const std::shared_ptr<Asker>& self, std::string body) {
-        self->loop_.background().run(
-            net::Background::Ending::must_finish,
-            [&loop = self->loop_, weak = std::weak_ptr(self), body = std::move(body)] {
-                loop.post([weak, report = read_peer_report(body)]() mutable {
-                    const auto asker = weak.lock();
-                    if (!asker) return;
-                    asker->report_ = std::move(report);
-                    asker->news_.wake();
-                });
-            });
-    }
 
     void take(Report report) {
         if (!report) {
@@ -140,10 +126,8 @@ class Peers::Asker {
     const Heard heard_;
     bool hurried_;
     std::shared_ptr<const net::HttpCredentials> credentials_;
-    net::Wakeup news_;  ///< wakes the coroutine when a report was read
     net::Wakeup turn_;  ///< wakes the coroutine when the peer may be due sooner
     Instant asked_{};
-    std::optional<Report> report_;
     std::string taken_;
     PeerStatus status_;
 };

@@ -14,6 +14,7 @@ void Agent::use_settings(SettingsPtr next, alerting::Heartbeat* heartbeat) {
     own_alerts_.set_flap_damping(settings_->config.alerting.flap_damping);
     set_peers();
     replace_clusters(plan);
+    if (!note_maintenance(loop_.now().wall)) pass_windows_to_clusters();
     own_alerts_.step(own_alert_inputs(), loop_.now());
     for (auto& cluster : clusters_) due_.insert(&cluster);
     evaluate_what_is_due();
@@ -81,6 +82,7 @@ void Agent::retire(std::list<ClusterMonitor> clusters) {
             clusters_, [&](const auto& one) { return one.name() == cluster.name(); });
         // The counter of all clusters never goes down.
         if (!goes_on) counters_.missed_rounds += cluster.snapshot()->counters.missed_rounds;
+        if (!goes_on) remember(cluster.name(), alerting::Lifecycle());
         // If another cluster took its alerts over, there are none left.
         resolve_removed_alerts(cluster.known().alerts());
     }

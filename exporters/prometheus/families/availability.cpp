@@ -47,7 +47,7 @@ void headroom(const ClusterScrape& cluster, Samples& samples) {
 /// the start with 0, so that Prometheus sees an alert as an increase.
 void active_alerts(const Scrape& scrape, Samples& samples) {
     std::map<std::tuple<std::string_view, Severity, AlertState>, int> counts;
-    for (const auto& alert : scrape.snapshot.alerts) {
+    for (const alerting::Alert& alert : scrape.snapshot.alerts()) {
         if (!alert.in_maintenance) ++counts[{alert.key.cluster, alert.severity, alert.state}];
     }
     for (const auto& cluster : scrape.clusters) {
@@ -62,7 +62,7 @@ void active_alerts(const Scrape& scrape, Samples& samples) {
 }
 
 void maintenance(const Scrape& scrape, Samples& samples) {
-    for (const auto& alert : scrape.snapshot.alerts) {
+    for (const alerting::Alert& alert : scrape.snapshot.alerts()) {
         if (alert.key.cluster.empty() || alert.state == AlertState::resolved) continue;
         samples.add({alert.key.cluster, alert.key.name, alert.key.node, name_of(alert.key.tier)},
                     alert.in_maintenance ? 1 : 0);
@@ -72,7 +72,7 @@ void maintenance(const Scrape& scrape, Samples& samples) {
 /// Resolved alerts have a series, too. So a rule that looks back some minutes for missed scrapes
 /// sees that the alert has ended.
 void kept(const Scrape& scrape, Samples& samples) {
-    for (const auto& alert : scrape.snapshot.alerts) {
+    for (const alerting::Alert& alert : scrape.snapshot.alerts()) {
         if (alert.key.cluster.empty() || alert.ends_elsewhere) continue;
         samples.add({alert.key.cluster, alert.key.name, alert.key.node, name_of(alert.key.tier)},
                     alert.state == AlertState::firing && alert.kept ? 1 : 0);

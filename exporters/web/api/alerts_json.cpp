@@ -42,7 +42,7 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
 json::array alerts_json(const watch::Snapshot& snapshot, const LinkBases& links) {
     const auto alertmanager = alertmanager_for_people(snapshot);
     json::array array;
-    for (const auto& alert : snapshot.alerts) {
+    for (const alerting::Alert& alert : snapshot.alerts()) {
         array.push_back(alert_json(alert, alertmanager, links));
     }
     return array;

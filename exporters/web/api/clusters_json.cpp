@@ -107,18 +107,16 @@ json::array refused_questions_json(const watch::ClusterSnapshot& cluster, Monoto
 
 /// The alerts of a cluster that this agent keeps although their verdicts hold. Its peers must not
 /// end them before.
-std::set<alerting::AlertKey> kept_alerts(const watch::Snapshot& snapshot,
-                                         std::string_view cluster) {
+std::set<alerting::AlertKey> kept_alerts(const watch::ClusterSnapshot& cluster) {
     std::set<alerting::AlertKey> kept;
-    for (const auto& alert : snapshot.alerts) {
-        if (alert.kept && alert.key.cluster == cluster) kept.insert(alert.key);
+    for (const auto& alert : cluster.alerts) {
+        if (alert.kept) kept.insert(alert.key);
     }
     return kept;
 }
 
-json::array invariants_json(const watch::Snapshot& snapshot,
-                            const watch::ClusterSnapshot& cluster) {
-    const auto kept = kept_alerts(snapshot, cluster.view.name);
+json::array invariants_json(const watch::ClusterSnapshot& cluster) {
+    const auto kept = kept_alerts(cluster);
     json::array array;
     for (const auto& [invariant, verdicts] : cluster.evaluated) {
         for (const auto& verdict : verdicts) {
@@ -154,7 +152,7 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
             {"complete", cluster.complete},
             {"headroom", headroom_json(cluster)},
             {"tiers", tiers_json(snapshot, cluster)},
-            {"invariants", invariants_json(snapshot, cluster)},
+            {"invariants", invariants_json(cluster)},
             {"refused_questions", refused_questions_json(cluster, snapshot.taken.mono)}};
 }
 

@@ -19,7 +19,7 @@ boost::json::object headed(const watch::Snapshot& snapshot) {
 boost::json::array sends_json(const watch::Snapshot& snapshot) {
     boost::json::array array;
     if (snapshot.alertmanagers.empty()) return array;
-    for (const auto& alert : snapshot.alerts) {
+    for (const alerting::Alert& alert : snapshot.alerts()) {
         if (!alerting::is_sent_as_firing(alert)) continue;
         array.push_back(boost::json::value_from(alerting::labels_of(alert)));
     }

@@ -65,6 +65,7 @@ std::string_view remedy(const cluster::CheckId& asked, Reason reason) {
         case Reason::unavailable:
         case Reason::protocol:
         case Reason::too_large:
+        case Reason::local:
             return {};
     }
     std::unreachable();

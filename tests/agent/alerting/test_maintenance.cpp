@@ -81,10 +81,10 @@ TEST_CASE("an alert that fires in a window is sent after the window") {
     auto alert = broker_down;
     alert.state = AlertState::firing;
     alert.in_maintenance = true;
-    outbox.update(std::array{alert}, {}, Instant{});
+    outbox.update("production", std::array{alert}, {}, Instant{});
     CHECK(!outbox.next(Instant{}));
     alert.in_maintenance = false;
-    outbox.update(std::array{alert}, {}, Instant{} + 1h);
+    outbox.update("production", std::array{alert}, {}, Instant{} + 1h);
     alert.firing_since = WallTime{} + 1h;
     CHECK(outbox.next(Instant{} + 1h) == std::vector{alert});
 }
@@ -93,11 +93,11 @@ TEST_CASE("Alertmanager gets the end of an alert when a window begins for it") {
     Outbox outbox;
     auto alert = broker_down;
     alert.state = AlertState::firing;
-    outbox.update(std::array{alert}, {}, Instant{});
+    outbox.update("production", std::array{alert}, {}, Instant{});
     REQUIRE(outbox.next(Instant{}));
     outbox.report(Delivery::accepted, Instant{});
     alert.in_maintenance = true;
-    outbox.update(std::array{alert}, {}, Instant{} + 10s);
+    outbox.update("production", std::array{alert}, {}, Instant{} + 10s);
     const auto sent = outbox.next(Instant{} + 10s);
     REQUIRE(sent);
     CHECK(sent->at(0).state == AlertState::resolved);

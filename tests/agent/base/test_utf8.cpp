@@ -24,4 +24,9 @@ TEST_CASE("each byte that is not UTF-8 is replaced, and the letters beside it st
     }
 }
 
+TEST_CASE("a text can neither control a terminal nor change the direction of writing") {
+    CHECK(druidwatch::without_control_characters("a\x1b[2J\nb\u009bc\u202ed\u202c\x9b\u00e4") ==
+          "a [2J b c d \ufffd\u00e4");
+}
+
 }  // namespace test_utf8

@@ -23,11 +23,4 @@ TEST_CASE("a character is a column, however many bytes it has") {
     CHECK(without_middle("up", 0).empty());
 }
 
-TEST_CASE("text from a server can't control the terminal") {
-    CHECK(without_control_characters("a\x1b[2Jb\r\nc\x7f") == "a [2Jb  c ");
-    CHECK(without_control_characters("\xc2\x9b"
-                                     "2J") == " 2J");
-    CHECK(without_control_characters("Größe · ●") == "Größe · ●");
-}
-
 }  // namespace test_terminal

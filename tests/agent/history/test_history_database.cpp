@@ -132,4 +132,25 @@ TEST_CASE("events older than the retention are deleted in steps") {
     CHECK(found(keeper) == std::vector{leader_changed(day(3))});
 }
 
+TEST_CASE("a damaged page costs only its own rows") {
+    const TemporaryFolder folder;
+    constexpr std::streamoff page = 4096;
+    const std::vector<Event> events(400, leader_changed(day(1)));
+    REQUIRE(keeper_of(folder.path()).write_last({events, {}}, day(1)));
+    std::filesystem::remove(folder / "druidwatch.db-wal");
+    std::fstream file(folder / "druidwatch.db");
+    const std::string bytes(std::istreambuf_iterator<char>(file), {});
+    // The header of a leaf page of a table begins with 13, and has the number of its rows.
+    std::vector<std::size_t> leaves;
+    for (std::size_t at = 0; at < bytes.size(); at += page) {
+        if (bytes[at] == 13 && bytes[at + 4] > 1) leaves.push_back(at);
+    }
+    const auto damaged = leaves.at(GENERATE(0U, 1U, 2U) * (leaves.size() - 1) / 2);
+    file.seekp(static_cast<std::streamoff>(damaged)) << std::string(page, '\0') << std::flush;
+
+    auto keeper = keeper_of(folder.path());
+    CHECK(std::ssize(found(keeper)) == std::ssize(events) - bytes[damaged + 4]);
+    CHECK(keeper.status().ok);
+}
+
 }  // namespace test_history_database

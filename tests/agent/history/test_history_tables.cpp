@@ -189,7 +189,7 @@ TEST_CASE("damaged pages are reported as corrupt") {
     auto anew = HistoryTables::open(folder.path(), day(2), true);
     REQUIRE(anew);
     CHECK(anew->set_aside().contains("corrupt-"));
-    CHECK(found(*anew).empty());
+    CHECK_FALSE(found(*anew).empty());
 }
 
 TEST_CASE("a locked database is waited for, and then reported as locked") {

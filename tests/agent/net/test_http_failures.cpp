@@ -161,43 +161,4 @@ TEST_CASE("localhost is asked at its second address if no process listens at the
     });
 }
 
-TEST_CASE("a cancelled request ends, and another one may take its place") {
-    Loop loop;
-    HttpClient client(loop, {.in_flight = 1});
-    Waiter asked;
-    const ScriptedServer silent(loop, [&](Socket& socket, int) -> Task<void> {
-        co_await hear(socket, request_end);
-        asked.wake();
-        co_await hear(socket, "bytes that never come");
-    });
-    const ScriptedServer server(loop, always(answer("yes")));
-    run(loop, [&]() -> Task<void> {
-        const auto asks = [&]() -> Task<void> { co_await get(client, silent.url("/")); };
-        auto handle = loop.start(asks());
-        co_await asked.wait();
-        handle.cancel();
-        CHECK(co_await get(client, server.url("/")));
-    });
-}
-
-TEST_CASE(
-    "requests beyond the limit wait; if one never gets its turn, that says nothing about the "
-    "server") {
-    Loop loop;
-    HttpClient client(loop, {.in_flight = 1});
-    const ScriptedServer silent(loop, [](Socket& socket, int) -> Task<void> {
-        co_await hear(socket, "bytes that never come");
-    });
-    const ScriptedServer server(loop, always(answer("yes")));
-    run(loop, [&]() -> Task<void> {
-        const auto takes_the_only_place = [&]() -> Task<void> {
-            co_await get(client, silent.url("/"), 60ms);
-        };
-        loop.spawn(takes_the_only_place());
-        CHECK(co_await reason_of_get(client, server.url("/"), 10ms) == Reason::unreachable);
-        CHECK(co_await get(client, server.url("/")));
-        CHECK(server.connections() == 1);
-    });
-}
-
 }  // namespace test_http_failures

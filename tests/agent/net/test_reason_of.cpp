@@ -19,7 +19,8 @@ TEST_CASE("each errno has its reason") {
     CHECK(reason_of_errno(ETIMEDOUT) == Reason::timed_out);
     CHECK(reason_of_errno(EHOSTUNREACH) == Reason::unreachable);
     CHECK(reason_of_errno(ENETUNREACH) == Reason::unreachable);
-    CHECK(reason_of_errno(EMFILE) == Reason::unreachable);
+    for (const int error : {EMFILE, ENFILE, ENOMEM, ENOBUFS, EADDRNOTAVAIL})
+        CHECK(reason_of_errno(error) == Reason::local);
 }
 
 TEST_CASE("the text of a timeout has whole milliseconds, rounded up") {

@@ -61,7 +61,8 @@ TEST_CASE("a replay knows the nodes, and which names are of one host, also from 
     const auto text = live.text(GENERATE(false, true));
     const auto view = replayed(text).clusters.front().view;
     CHECK(view.host_of(view.druid->brokers.back().node) == "hera");
-    CHECK(!recording::Anonymizer(text).applied_to(text).contains("hera"));
+    CHECK(recording::anonymize(recording::lines_of(text).front(),
+                               [](const auto& line) { CHECK(!line.contains("hera")); }));
 }
 
 TEST_CASE("a replica of MySQL is recorded as writable if it said so") {
@@ -90,7 +91,7 @@ TEST_CASE("in a replay, an alert goes on while a peer proves it") {
     live.state.apply(
         cluster::Answer(checks::broker_readiness, key.node, live.scene.at(41s).answer(true)),
         live.start);
-    const auto alerts = replayed(live.text()).alerts;
+    const auto alerts = replayed(live.text()).clusters.front().alerts;
     CHECK((std::ranges::find(alerts, key, &alerting::Alert::key)->state ==
            alerting::AlertState::firing) == is_proved);
 }
@@ -101,7 +102,7 @@ TEST_CASE("in a replay, a pause of the agent counts toward no hold") {
         live.broker_refuses(1s);
         live.state.apply(watch::Pause{pause}, live.start + 1500ms);
         for (auto at = 2s + pause; at <= 50s; ++at) live.broker_refuses(at);
-        const auto alerts = replayed(live.text()).alerts;
+        const auto alerts = replayed(live.text()).clusters.front().alerts;
         return std::ranges::find(alerts, "NodeDown", [](const auto& one) { return one.key.name; })
             ->firing_since;
     };

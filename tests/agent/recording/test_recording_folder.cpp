@@ -19,11 +19,11 @@ constexpr WallTime start{std::chrono::sys_days{std::chrono::year{2026} / 12 / 23
 
 std::string text_of(const std::string& path) {
     std::string text;
-    REQUIRE(for_each_line(path, [&](std::string_view line) {
+    const auto read = for_each_line(path, [&](std::string_view line) {
         text.append(line).append(";");
         return true;
-    }));
-    return text;
+    });
+    return read ? text : text + read.error();
 }
 
 }  // namespace
@@ -46,8 +46,7 @@ TEST_CASE("a file has all lines that were appended, also after a cut") {
     CHECK(text_of(files.front().path) == "one;two;three;");
     // The agent was killed while it wrote.
     std::filesystem::resize_file(files.front().path, files.front().bytes - 12);
-    CHECK(text_of(files.front().path).starts_with("one;two;"));
-    CHECK(!text_of(files.front().path).contains("three;"));
+    CHECK(text_of(files.front().path) == "one;two;the file is cut off");
 }
 
 TEST_CASE("the oldest files go when all are too large") {

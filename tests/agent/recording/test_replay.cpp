@@ -20,7 +20,7 @@ using Lines = std::vector<std::string>;
 /// What fires: "zookeeper QuorumLost: No member grants a new session."
 Names firing(const watch::Snapshot& snapshot) {
     Names names;
-    for (const auto& alert : snapshot.alerts) {
+    for (const alerting::Alert& alert : snapshot.alerts()) {
         if (alert.state != AlertState::firing) continue;
         names.push_back(fmt::to_string(alert.key.tier) + " " + alert.key.name + ": " +
                         alert.description);
@@ -30,10 +30,10 @@ Names firing(const watch::Snapshot& snapshot) {
 }
 
 alerting::Alert quorum_lost(const watch::Snapshot& snapshot) {
-    const auto found = std::ranges::find_if(snapshot.alerts, [](const alerting::Alert& alert) {
-        return alert.key.name == "QuorumLost";
-    });
-    REQUIRE(found != snapshot.alerts.end());
+    const auto found = std::ranges::find_if(
+        snapshot.clusters.front().alerts,
+        [](const alerting::Alert& alert) { return alert.key.name == "QuorumLost"; });
+    REQUIRE(found != snapshot.clusters.front().alerts.end());
     return *found;
 }
 
@@ -87,7 +87,7 @@ TEST_CASE("a recording tells which alerts fired, and why") {
     const auto again = replay.snapshot();
     CHECK(firing(again) == firing(live));
     CHECK(again.taken.wall - live.taken.wall < 1ms);
-    CHECK(again.alerts.size() == live.alerts.size());
+    CHECK(again.clusters.front().alerts.size() == live.clusters.front().alerts.size());
 }
 
 TEST_CASE("a moment in the past shows what was known then") {
@@ -106,7 +106,7 @@ TEST_CASE("a moment before the recording is told when it begins") {
     const auto lines = record(story, 10s);
     Replay replay({});
     const auto played =
-        recording::play(recording::lines_of(lines.front() + lines.back()), began - 1h, replay);
+        recording::play(recording::lines_of(lines[0] + lines[1]), began - 1h, replay);
     CHECK(played.error() == "the recording begins at " + rfc3339(began));
 }
 

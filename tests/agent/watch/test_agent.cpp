@@ -13,7 +13,7 @@ TEST_CASE("only a file without errors ends the alert about a bad one, a renewed 
     const auto settings = std::make_shared<const Settings>();
     Agent agent(loop, http, settings, {"agent:9095", "1"}, board);
     const auto state = [&] {
-        const auto alerts = board.latest()->alerts;
+        const auto alerts = board.latest()->other_alerts;
         const auto stale = std::ranges::find(alerts, "ConfigurationStale",
                                              [](const auto& alert) { return alert.key.name; });
         REQUIRE(stale != alerts.end());
@@ -107,7 +107,7 @@ TEST_CASE("a new alert is sent and shown, and one in a maintenance window is onl
     };
     const auto shown = [&] {
         const auto snapshot = board.latest();
-        return std::ranges::count_if(snapshot->alerts, [](const alerting::Alert& alert) {
+        return std::ranges::count_if(snapshot->alerts(), [](const alerting::Alert& alert) {
             return alert.key.name == "NodeDown" && alert.state == alerting::AlertState::firing;
         });
     };

@@ -20,8 +20,7 @@ namespace {
 
 Snapshot seen(const Scene& scene, std::vector<Alert> alerts = {}) {
     return {.taken = scene.instant(),
-            .clusters = {{.view = scene.view()}},
-            .alerts = std::move(alerts)};
+            .clusters = {{.view = scene.view(), .alerts = std::move(alerts)}}};
 }
 
 Scene healthy() {

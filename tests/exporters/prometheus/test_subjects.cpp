@@ -61,7 +61,7 @@ watch::Snapshot all_there_is() {
     enrich_zookeeper(scene);
     enrich_data(scene);
     test::change_first_cluster(snapshot, [&](auto& cluster) { cluster.view = scene.view(); });
-    snapshot.alerts.push_back({.key = {"production", Tier::broker, "NodeDown", "b1:8082"}});
+    snapshot.other_alerts.push_back({.key = {"production", Tier::broker, "NodeDown", "b1:8082"}});
     snapshot.history = history::HistoryStatus{.written = 3};
     snapshot.is_recording_written = true;
     snapshot.peers.push_back({.peer = "watch2:19105", .answers = true});
@@ -102,10 +102,10 @@ TEST_CASE("every declared metric is exported, and no other") {
 TEST_CASE("alerts are counted by cluster, severity and state, without those in maintenance") {
     auto snapshot = test::story("healthy").until(1s).snapshot();
     const auto add = [&](const char* cluster, alerting::AlertState state, bool in_maintenance) {
-        snapshot.alerts.push_back({.key = {cluster, Tier::broker, "NodeDown", "b1:8082"},
-                                   .severity = invariants::Severity::warning,
-                                   .state = state,
-                                   .in_maintenance = in_maintenance});
+        snapshot.other_alerts.push_back({.key = {cluster, Tier::broker, "NodeDown", "b1:8082"},
+                                         .severity = invariants::Severity::warning,
+                                         .state = state,
+                                         .in_maintenance = in_maintenance});
     };
     add("production", alerting::AlertState::firing, false);
     add("production", alerting::AlertState::firing, false);
@@ -128,9 +128,9 @@ TEST_CASE("an alert has a metric for its maintenance until it has resolved") {
     for (const auto& [node, muted, state] : {std::tuple{"b1:8082", true, AlertState::pending},
                                              std::tuple{"b2:8082", false, AlertState::firing},
                                              std::tuple{"b3:8082", true, AlertState::resolved}}) {
-        snapshot.alerts.push_back({.key = {"production", Tier::broker, "NodeDown", node},
-                                   .state = state,
-                                   .in_maintenance = muted});
+        snapshot.other_alerts.push_back({.key = {"production", Tier::broker, "NodeDown", node},
+                                         .state = state,
+                                         .in_maintenance = muted});
     }
     const auto text = exported(snapshot);
     const auto series = [](std::string_view node) {
@@ -150,13 +150,13 @@ TEST_CASE(
     for (const auto& [node, kept, state] : {std::tuple{"b1:8082", true, AlertState::firing},
                                             std::tuple{"b2:8082", false, AlertState::firing},
                                             std::tuple{"b3:8082", false, AlertState::resolved}}) {
-        snapshot.alerts.push_back(
+        snapshot.other_alerts.push_back(
             {.key = {"production", Tier::broker, "NodeDown", node}, .state = state, .kept = kept});
     }
     // If a cluster was removed and is watched again, its alerts are there twice.
-    snapshot.alerts.push_back({.key = {"production", Tier::broker, "NodeDown", "b1:8082"},
-                               .state = AlertState::resolved,
-                               .ends_elsewhere = true});
+    snapshot.other_alerts.push_back({.key = {"production", Tier::broker, "NodeDown", "b1:8082"},
+                                     .state = AlertState::resolved,
+                                     .ends_elsewhere = true});
     const auto text = exported(snapshot);
     const auto series = [](std::string_view node) {
         return fmt::format(R"(druid_ha_alert_kept{{druid_cluster="production",)"

@@ -27,11 +27,13 @@ def password_file(folder, password=DRUIDWATCH_PASSWORD, name="druidwatch.passwor
 class Agent(Server):
     nice = -15  # elsewhere, the watched servers have machines of their own; here, they would take the CPU from the agent
 
-    def __init__(self, lab, configuration, flags=(), name="druidwatch", binary=None, port=None, viewpoint=None, variables=None):
+    def __init__(self, lab, configuration, flags=(), name="druidwatch", binary=None, port=None, viewpoint=None, variables=None,
+                 wrapper=()):
         super().__init__(lab, name)
         self.configuration, self.flags, self.viewpoint = configuration, list(flags), viewpoint
         self.binary = Path(binary or default_binary()).resolve()  # an absolute path, because each server starts in its own folder
         self.variables = variables or {}
+        self.wrapper = list(wrapper)  # a command that starts the agent, such as prlimit
         self.port = port or lab.port(name)
         self.url = f"http://127.0.0.1:{self.port}"
         self.config_file = self.folder / "druidwatch.yml"
@@ -53,8 +55,8 @@ class Agent(Server):
         return (stolen_seconds() - stolen) / (time.monotonic() - began)
 
     def command(self):
-        command = [str(self.binary), "run", f"--config.file={self.config_file}", f"--web.listen-address=127.0.0.1:{self.port}",
-                   *self.flags]
+        command = [*self.wrapper, str(self.binary), "run", f"--config.file={self.config_file}",
+                   f"--web.listen-address=127.0.0.1:{self.port}", *self.flags]
         return self.viewpoint.inside(command) if self.viewpoint else command
 
     def environment(self):

@@ -71,7 +71,7 @@ TEST_CASE("every Alertmanager gets every alert") {
     auto& one = scene.alertmanager(Manner::accepts);
     auto& two = scene.alertmanager(Manner::accepts);
     auto& client = scene.client({one.url(), two.url() + "/prefix"});
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until([&] { return client.status()[0].sent + client.status()[1].sent == 2; }));
     CHECK(one.requests()[0].head.starts_with("POST /api/v2/alerts HTTP/1.1"));
     CHECK(two.requests()[0].head.starts_with("POST /prefix/api/v2/alerts HTTP/1.1"));
@@ -90,7 +90,7 @@ TEST_CASE("the agent logs in to Alertmanagers with the password of its current c
     const net::HttpCredentials credentials{"watch", "secret", {}};
     client.set_alertmanagers({alertmanager.url()},
                              std::make_shared<net::HttpCredentials>(credentials));
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until([&] { return client.status()[0].sent == 1; }));
     CHECK(alertmanager.requests()[0].head.contains("Authorization: Basic d2F0Y2g6c2VjcmV0\r\n"));
 }
@@ -100,10 +100,10 @@ TEST_CASE("an Alertmanager that hangs does not delay the others") {
     auto& hangs = scene.alertmanager(Manner::is_silent);
     auto& serves = scene.alertmanager(Manner::accepts);
     auto& client = scene.client({hangs.url(), serves.url()});
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until([&] { return client.status()[1].sent == 1; }));
     REQUIRE(scene.until([&] { return hangs.requests().size() == 1; }));
-    client.update(resolved);
+    client.update("production", resolved);
     REQUIRE(scene.until([&] { return client.status()[1].sent == 2; }));
     CHECK(hangs.requests().size() == 1);
     CHECK(client.status()[0].waiting == 1);
@@ -115,36 +115,35 @@ TEST_CASE("a reload keeps the waiting alerts of an Alertmanager, and sends all t
     auto& goes = scene.alertmanager(Manner::accepts);
     auto& comes = scene.alertmanager(Manner::accepts);
     auto& client = scene.client({goes.url(), stays.url()});
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until([&] { return client.status()[1].failed == 1; }));
     REQUIRE(scene.until([&] { return client.status()[0].sent == 1; }));
     client.set_alertmanagers({stays.url(), comes.url()});
     CHECK(client.status()[0].failed == 1);
     CHECK(client.status()[0].waiting == 1);
-    client.update(firing);
+    client.update("production", firing);
     stays.behave(Manner::accepts);
     REQUIRE(
         scene.until([&] { return client.status()[0].sent == 1 && client.status()[1].sent == 1; }));
-    client.update(resolved);
+    client.update("production", resolved);
     REQUIRE(
         scene.until([&] { return client.status()[0].sent == 2 && client.status()[1].sent == 2; }));
     CHECK(goes.requests().size() == 1);
 }
 
-TEST_CASE("an agent whose clock is slow sends its alerts by the clock of Alertmanager") {
+TEST_CASE("an agent with a wrong clock sends its alerts by the clock of Alertmanager") {
+    const std::string year = GENERATE("2003", "2098");
     Scene scene;
     auto& alertmanager = scene.alertmanager(Manner::accepts);
-    alertmanager.set_date("Wed, 01 Jan 2098 00:00:00 GMT");
+    alertmanager.set_date("Wed, 01 Jan " + year + " 00:00:00 GMT");
     auto& client = scene.client({alertmanager.url()});
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until([&] { return client.status()[0].failed == 1; }));
-    CHECK(client.status()[0].last_error == "the clock of this agent is slow");
+    CHECK(client.status()[0].last_error == "its clock and that of this agent differ");
     REQUIRE(scene.until([&] { return client.status()[0].sent == 1; }));
-    const auto ends = [&](std::size_t request) {
-        return std::string(alertmanager.requests()[request].body.at(0).at("endsAt").as_string());
-    };
-    CHECK(ends(0) < "2098");
-    CHECK(ends(1).starts_with("2098-01-01T00:04"));
+    const auto sent = alertmanager.requests()[1].body.at(0);
+    CHECK(sent.at("endsAt").as_string().starts_with(year + "-01-01T00:04"));
+    CHECK(std::string(sent.at("startsAt").as_string()) < year + "-01-01T00:01");
     CHECK(client.status()[0].last_error.empty());
 }
 
@@ -152,7 +151,7 @@ TEST_CASE("an alert is sent again until Alertmanager accepts it") {
     Scene scene;
     auto& alertmanager = scene.alertmanager(Manner::errs);
     auto& client = scene.client({alertmanager.url()});
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until([&] { return client.status()[0].failed == 1; }));
     CHECK(client.status()[0].last_error == "HTTP 500: \"out of disk\"");
     CHECK(client.status()[0].waiting == 1);
@@ -166,12 +165,12 @@ TEST_CASE("a refused alert shows in the status and does not delay the next chang
     Scene scene;
     auto& alertmanager = scene.alertmanager(Manner::refuses);
     auto& client = scene.client({alertmanager.url()});
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until([&] { return client.status()[0].failed == 1; }));
     CHECK(client.status()[0].last_error == "HTTP 400: \"start time must be before end time\"");
     CHECK(client.status()[0].waiting == 1);
     alertmanager.behave(Manner::accepts);
-    client.update(resolved);
+    client.update("production", resolved);
     REQUIRE(scene.until([&] { return client.status()[0].sent == 1; }));
     CHECK(alertmanager.requests().size() == 2);
 }
@@ -180,7 +179,7 @@ TEST_CASE("the status has the reason if a server does not speak HTTP or is not t
     Scene scene;
     auto& garbage = scene.alertmanager(Manner::talks_garbage);
     auto& client = scene.client({garbage.url(), nobody(scene.loop)});
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until(
         [&] { return client.status()[0].failed == 1 && client.status()[1].failed == 1; }));
     CHECK(client.status()[0].waiting == 1);
@@ -193,11 +192,11 @@ TEST_CASE("a client can be destroyed while a request is on its way") {
     Scene scene;
     auto& hangs = scene.alertmanager(Manner::is_silent);
     auto& serves = scene.alertmanager(Manner::accepts);
-    scene.client({hangs.url()}).update(firing);
+    scene.client({hangs.url()}).update("production", firing);
     REQUIRE(scene.until([&] { return hangs.requests().size() == 1; }));
     scene.destroy_client();
     auto& client = scene.client({serves.url()});
-    client.update(firing);
+    client.update("production", firing);
     REQUIRE(scene.until([&] { return client.status()[0].sent == 1; }));
     CHECK(hangs.requests().size() == 1);
 }

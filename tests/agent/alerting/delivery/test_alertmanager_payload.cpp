@@ -83,7 +83,8 @@ TEST_CASE("a resolved alert ended when it resolved") {
 TEST_CASE("an alert never ends before it starts, even if the clock was set back") {
     auto alert = leaders();
     const auto body = sent({alert}, quarter_past_eight - 1h);
-    CHECK(body.at(0).at("startsAt") == body.at(0).at("endsAt"));
+    CHECK(body.at(0).at("startsAt") == "2026-11-24T07:15:00.000Z");
+    CHECK(body.at(0).at("endsAt") == "2026-11-24T07:19:00.000Z");
 }
 
 TEST_CASE("empty labels and annotations are left out") {

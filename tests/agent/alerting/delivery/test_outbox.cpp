@@ -20,7 +20,7 @@ class Scene {
     Instant now{Monotonic{} + 1h, WallTime{} + 24h * 20'000};
 
     void pass(milliseconds time) { now = now + time; }
-    void update(std::vector<Alert> alerts) { outbox.update(alerts, of_peers, now); }
+    void update(std::vector<Alert> alerts) { outbox.update("production", alerts, of_peers, now); }
 
     /// The names of what is sent now, as "firing NoLeader".
     std::vector<std::string> sent() {
@@ -71,32 +71,18 @@ TEST_CASE("an alert that fires is sent at once, and then every ten seconds") {
     CHECK(scene.due_in() == 10s);
 }
 
-TEST_CASE("an added alert is sent at once, and the others go on firing") {
+TEST_CASE("an update of one cluster leaves the alerts of the others as they are") {
     Scene scene;
-    scene.update({firing("NoLeader")});
+    for (const std::string cluster : {"a", "production", "z"}) {
+        auto its = firing("In " + cluster);
+        its.key.cluster = cluster;
+        scene.outbox.update(cluster, std::array{its}, {}, scene.now);
+    }
+    CHECK(scene.outbox.waiting() == 3);
     scene.sent_and(Delivery::accepted);
-    scene.outbox.add_firing(std::vector{firing("NoStandby")}, scene.now);
-    CHECK(scene.sent_and(Delivery::accepted) == Names{"firing NoStandby"});
-    SECTION("the next update does not send it again") {
-        scene.update({firing("NoLeader"), firing("NoStandby")});
-        CHECK(scene.sent().empty());
-    }
-    SECTION("the next update ends it if it is missing") {
-        scene.update({firing("NoLeader")});
-        CHECK(scene.sent() == Names{"resolved NoStandby"});
-    }
-}
-
-TEST_CASE("only an alert that must be sent as firing is added") {
-    Scene scene;
-    auto in_maintenance = firing("NoLeader");
-    in_maintenance.in_maintenance = true;
-    auto unproved = firing("NoStandby");
-    unproved.unproved = true;
-    scene.outbox.add_firing(std::vector{in_maintenance, unproved, resolved("FailoverSlow"),
-                                        alert("LeadersDisagree", AlertState::pending)},
-                            scene.now);
-    CHECK(scene.sent().empty());
+    scene.update({});
+    CHECK(scene.outbox.waiting() == 1);
+    CHECK(scene.sent() == Names{"resolved In production"});
 }
 
 TEST_CASE("a pending alert is never sent") {

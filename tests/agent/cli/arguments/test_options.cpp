@@ -74,14 +74,17 @@ TEST_CASE("a flag of one value can't be given twice, and needs its value") {
     CHECK(error_of({"--config.file"}) == "--config.file has no value");
 }
 
-TEST_CASE("a flag with an empty value is refused, because a shell variable may be missing") {
-    CHECK(error_of({"run", "--config.file=a.yml", "--web.config.file", ""}) ==
-          "--web.config.file has no value");
-    CHECK(error_of({"--config.file="}) == "--config.file has no value");
-    CHECK(error_of({"--web.listen-address=:1", "--web.listen-address", ""}) ==
-          "--web.listen-address has no value");
-    CHECK(error_of({"replay", ""}).starts_with("replay needs a SOURCE"));
-    CHECK(error_of({"status", "--watch=yes"}).contains("--watch"));
+TEST_CASE("a flag without effect gives a warning if the first release took it") {
+    const auto warning_of = [](const std::vector<std::string>& arguments) {
+        return parse_options(arguments).value().warnings.at(0);
+    };
+    CHECK(warning_of({"run", "--web.config.file", ""}) ==
+          "--web.config.file has no value: the page has no TLS and no users");
+    CHECK(warning_of({"--config.file=", "check"}).starts_with("--config.file has no value"));
+    CHECK(warning_of({"check", "--web.route-prefix=/a"}) ==
+          "`check` does not use --web.route-prefix");
+    CHECK(error_of({"status", "--url="}) == "--url has no value");
+    CHECK(error_of({"--config.file"}) == "--config.file has no value");
 }
 
 TEST_CASE("the error for a word without its flag names that flag") {

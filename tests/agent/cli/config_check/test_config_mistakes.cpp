@@ -372,4 +372,15 @@ TEST_CASE("a copied cluster with the ZooKeeper or database of the first one is a
     CHECK(two_clusters(on_database("host=db"), on_database("host=db")).empty());
 }
 
+TEST_CASE("a certificate that is only in the working folder is used, with a warning") {
+    const auto before = std::filesystem::current_path();
+    std::filesystem::current_path(DRUIDWATCH_FIXTURES);
+    const Written file(
+        "clusters: [{name: a, metadata_store: {kind: postgresql, nodes: [host=pg1 "
+        "sslrootcert=tls/ca.pem]}}]");
+    std::filesystem::current_path(before);
+    CHECK(file.unusable().empty());
+    CHECK(file.mistakes().at(0).contains("`tls/ca.pem` is found only in the working folder"));
+}
+
 }  // namespace test_config_mistakes

@@ -46,8 +46,9 @@ TEST_CASE("a replay prints each alert with its evidence") {
 
 TEST_CASE("an alert that fires during the whole recording is printed with its start") {
     const Stretch later{.from = night + 70min, .to = night + 80min};
-    CHECK(cli::replay_text({.events = {fired(60min, 10s)}, .firing = {fired(60min, 10s)}}, later,
-                           {}) ==
+    CHECK(cli::replay_text(
+              {.events = {fired(60min, 10s)}, .firing = {fired(60min, 10s)}, .coverage = {{later}}},
+              later, {}) ==
           "Already firing at 2026-12-23T01:10:00.000Z:\n"
           "2026-12-23T01:00:10.000Z  warning DruidHaNodeDown (production broker b1:8082)\n"
           "    Broker b1:8082 is down.\n"

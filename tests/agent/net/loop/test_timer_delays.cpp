@@ -59,11 +59,12 @@ TEST_CASE("a process whose timers were late for a fifth of ten seconds is overlo
     TimerDelays delays;
     delays.due(start + 10s);
     delays.ran(start + 12s);
-    CHECK_FALSE(delays.is_overloaded(start + 12s));
+    CHECK_FALSE(delays.is_overloaded());
     delays.due(start + 13s);
     delays.ran(start + 13100ms);
-    CHECK(delays.is_overloaded(start + 14s));
-    CHECK_FALSE(delays.is_overloaded(start + 21s));
+    CHECK(delays.is_overloaded());
+    delays.ran(start + 21s);
+    CHECK_FALSE(delays.is_overloaded());
 }
 
 TEST_CASE("a delay of more than a minute ago is forgotten") {

@@ -1,5 +1,6 @@
 #include <filesystem>
 
+#include "agent/net/on_loop.hpp"
 #include "net/tls/tls_contexts.hpp"
 #include "support/catch.hpp"
 #include "support/temporary_folder.hpp"
@@ -12,6 +13,27 @@ namespace fs = std::filesystem;
 namespace {
 
 std::string fixture(const std::string& name) { return DRUIDWATCH_FIXTURES "/tls/" + name; }
+
+/// Asks each time when the last look at the files is old.
+class Contexts {
+  public:
+    druidwatch::Result<TlsContext> of(const TlsFiles& files) {
+        using namespace std::chrono_literals;
+        ahead_ += TlsContexts::fresh_for;
+        druidwatch::Result<TlsContext> found;
+        run(loop_, [&]() -> Task<void> {
+            co_await loop_.tls_contexts().of(files, loop_.in(5s));
+            co_await loop_.wheel().sleep_until(
+                loop_.in(300ms));  // a slow reading counts from the next call on
+            found = co_await loop_.tls_contexts().of(files, loop_.in(5s));
+        });
+        return found;
+    }
+
+  private:
+    druidwatch::milliseconds ahead_{};
+    Loop loop_{[this] { return druidwatch::system_now() + ahead_; }};
+};
 
 /// A copy of a CA file that a test can replace.
 class Authority {
@@ -36,7 +58,7 @@ class Authority {
 }  // namespace
 
 TEST_CASE("a context is kept until one of its files changes") {
-    TlsContexts contexts;
+    Contexts contexts;
     Authority authority;
     const auto first = contexts.of(authority.files());
     REQUIRE(first);
@@ -46,19 +68,19 @@ TEST_CASE("a context is kept until one of its files changes") {
 }
 
 TEST_CASE("the error names a missing file, and the file is read when it is back") {
-    TlsContexts contexts;
+    Contexts contexts;
     Authority authority;
     REQUIRE(contexts.of(authority.files()));
     authority.remove();
     const auto gone = contexts.of(authority.files());
     REQUIRE_FALSE(gone);
-    CHECK_THAT(gone.error(), Catch::StartsWith(authority.files().ca_file));
+    CHECK_THAT(gone.error().answer, Catch::StartsWith(authority.files().ca_file));
     authority.replace(fixture("ca.pem"));
     CHECK(contexts.of(authority.files()));
 }
 
 TEST_CASE("different files have different contexts") {
-    TlsContexts contexts;
+    Contexts contexts;
     const auto trusting = contexts.of({.ca_file = fixture("ca.pem")});
     const auto known =
         contexts.of({fixture("ca.pem"), fixture("client.pem"), fixture("client.key")});

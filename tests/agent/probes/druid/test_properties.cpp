@@ -150,11 +150,11 @@ TEST_CASE("a connection URI is kept without its credentials") {
     CHECK(without_credentials("jdbc:mysql://druid:diurd@h1,druid:diurd@h2:3306/druid") ==
           "jdbc:mysql://h1,h2:3306/druid");
     CHECK(without_credentials("jdbc:postgresql://h/druid?user=druid&password=x&ssl=true") ==
-          "jdbc:postgresql://h/druid?user=***&password=***&ssl=true");
+          "jdbc:postgresql://h/druid");
     CHECK(without_credentials("jdbc:postgresql://[::1]:5432/druid?sslkey=/x&SSLPassword=y") ==
-          "jdbc:postgresql://[::1]:5432/druid?sslkey=***&SSLPassword=***");
+          "jdbc:postgresql://[::1]:5432/druid");
     CHECK(without_credentials("jdbc:derby://localhost:1527/var/druid;create=true;password=x") ==
-          "jdbc:derby://localhost:1527/var/druid;create=true;password=***");
+          "jdbc:derby://localhost:1527/var/druid");
     CHECK(without_credentials("") == "");
 }
 

@@ -108,7 +108,8 @@ TEST_CASE("a consequence names its cause") {
 
 TEST_CASE("an alert in maintenance is shown, but not sent") {
     watch::Snapshot snapshot;
-    snapshot.alerts.push_back({.state = alerting::AlertState::firing, .in_maintenance = true});
+    snapshot.other_alerts.push_back(
+        {.state = alerting::AlertState::firing, .in_maintenance = true});
     const auto alert = json::parse(alerts_document(snapshot, {})).at("alerts").at(0);
     CHECK(alert.at("in_maintenance") == true);
 }
@@ -116,7 +117,7 @@ TEST_CASE("an alert in maintenance is shown, but not sent") {
 TEST_CASE("the document lists the alerts that this agent sends as firing") {
     using alerting::AlertState;
     watch::Snapshot snapshot;
-    snapshot.alerts = {
+    snapshot.other_alerts = {
         {.key = {"", Tier::agent, "PeerSilent", "watch2:19105"}, .state = AlertState::firing},
         {.key = {"a", Tier::broker, "NodeDown", "b1:8082"},
          .state = AlertState::firing,
@@ -149,7 +150,7 @@ TEST_CASE("the document lists the maintenance windows of this agent's own file")
 
 TEST_CASE("a resolved alert has the time of its end") {
     watch::Snapshot snapshot;
-    snapshot.alerts.push_back(
+    snapshot.other_alerts.push_back(
         {.state = alerting::AlertState::resolved, .resolved_at = WallTime{90s}});
     const auto alert = json::parse(alerts_document(snapshot, {})).at("alerts").at(0);
     CHECK(alert.at("resolved_at") == "1970-01-01T00:01:30.000Z");
