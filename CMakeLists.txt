@@ -24,7 +24,7 @@ add_module(cluster agent/cluster NEEDS config)
 add_module(os agent/os NEEDS base LINK PkgConfig::libsystemd)
 add_module(net agent/net NEEDS config os
                 LINK asio_parts Boost::url PkgConfig::libpq PkgConfig::libmariadb
-                     zookeeper_client Boost::json)
+                     PkgConfig::libcurl PkgConfig::gssapi zookeeper_client Boost::json)
 add_module(probes agent/probes NEEDS cluster net LINK Boost::json Boost::url ZLIB::ZLIB)
 add_module(invariants agent/invariants NEEDS cluster)
 add_module(alerting agent/alerting NEEDS invariants net LINK Boost::json)
@@ -32,7 +32,7 @@ add_module(history agent/history NEEDS cluster net LINK Boost::json SQLite::SQLi
 add_module(watch agent/watch NEEDS probes invariants alerting history)
 add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
 add_module(exporters exporters NO_OPTIMIZE NEEDS recording
-                LINK PkgConfig::cmark_gfm Boost::json Boost::url PkgConfig::libisal crypt)
+                LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url PkgConfig::libisal crypt)
 druidwatch_embed(druidwatch_exporters embedded_page exporters/web/page
                  index.html page.css runbook.css elements.js time.js node.js tiers.js alerts.js
                  unchecked.js lanes.js timeline.js past.js page.js)

@@ -2,18 +2,13 @@
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
-  # Prometheus adds `external_labels` to its alerts. Alertmanager would take such an alert for another one than
-  # the same alert from the agent. So `alert_relabel_configs` removes them.
-  external_labels:
-    prometheus: one
+  # If you have `external_labels`, write the same into `alerting.external_labels` of the agents. Otherwise
+  # Alertmanager takes an alert of Prometheus for another one than the same alert of an agent.
 
 rule_files:
   - druidwatch.rules.yml
 
 alerting:
-  alert_relabel_configs:
-    - action: labeldrop
-      regex: prometheus
   alertmanagers:
     - static_configs:
         - targets: [am1:9093, am2:9093]

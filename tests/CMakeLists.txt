@@ -139,7 +139,7 @@ function(druidwatch_python_tests label timeout)
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK ${name})
     elseif(name MATCHES "^(failover_managers|database_logins)$")
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK calm_databases)
-    elseif(name STREQUAL "notifications")
+    elseif(name MATCHES "^(notifications|webhooks|http_settings|own_troubles)$")
       # no lane
     elseif(name MATCHES "^(start|detection|outages)$")
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK "druid;zookeeper;servers")
@@ -169,10 +169,10 @@ foreach(document metrics configuration)
                    $<TARGET_FILE:print_${document}>)
   set_tests_properties(checks_${document}_reference PROPERTIES LABELS checks)
 endforeach()
-druidwatch_python_tests(checks 120 ${CMAKE_CURRENT_SOURCE_DIR}/checks ${CMAKE_CURRENT_SOURCE_DIR}/scripts
-                        ${CMAKE_CURRENT_SOURCE_DIR}/dashboards)
+druidwatch_python_tests(checks 120 ${CMAKE_CURRENT_SOURCE_DIR}/checks ${CMAKE_CURRENT_SOURCE_DIR}/scripts)
 # Each of these takes up to a minute of CPU time, and shares the cores with tests on real servers.
-druidwatch_python_tests(checks 400 ${CMAKE_CURRENT_SOURCE_DIR}/alerts ${CMAKE_CURRENT_SOURCE_DIR}/packaging)
+druidwatch_python_tests(checks 400 ${CMAKE_CURRENT_SOURCE_DIR}/alerts ${CMAKE_CURRENT_SOURCE_DIR}/packaging
+                        ${CMAKE_CURRENT_SOURCE_DIR}/dashboards)
 # The lab waits 300 s for a server. After that, it needs time to say what it has waited for.
 druidwatch_python_tests(lab 600 ${CMAKE_CURRENT_SOURCE_DIR}/lab/tests)
 set_tests_properties(lab_tests PROPERTIES COST 1000)  # the longest begin first

@@ -45,7 +45,7 @@ AlertInput peer_silent(const std::string& peer, const std::string& error, WallTi
 }
 
 AlertInput notifications_failing(const std::string& agent,
-                                 const std::vector<AlertmanagerStatus>& alertmanagers) {
+                                 const std::vector<ReceiverStatus>& alertmanagers) {
     auto input = about(agent, "NotificationsFailing", false);
     for (const auto& one : alertmanagers) {
         if (one.waiting == 0 || one.last_error.empty()) continue;

@@ -24,7 +24,7 @@ AlertInput peer_silent(const std::string& peer, const std::string& error, WallTi
 /// Violated while an Alertmanager does not take an alert. Only the other Alertmanagers can tell a
 /// person.
 AlertInput notifications_failing(const std::string& agent,
-                                 const std::vector<AlertmanagerStatus>& alertmanagers);
+                                 const std::vector<ReceiverStatus>& alertmanagers);
 
 /// The last time that the agent could not ask a question for a reason of its own.
 struct LocalFailure {

@@ -77,6 +77,8 @@ int main(int argc, char** argv) {
             return replay(options);
         case Command::record:
             return record(options);
+        case Command::test_alert:
+            return test_alert(options);
         case Command::rules:
             return rules(options);
         case Command::config_check:

@@ -111,7 +111,7 @@ class RunningAgent {
     watch::ReloadPlan change_settings(config::Config config, watch::Secrets secrets);
     net::Task<void> follow_secrets();
     void use_secrets(const watch::SettingsPtr& of, watch::Secrets secrets);
-    void set_alertmanagers(const watch::Settings& settings);
+    void set_receivers(const watch::Settings& settings);
     std::unique_ptr<alerting::Heartbeat> heartbeat_of(const watch::Settings& settings);
     void await_hangup();
     std::unique_ptr<exporters::WebServer> serve();
@@ -135,6 +135,8 @@ class RunningAgent {
     std::unique_ptr<exporters::WebServer> web_;
     const os::ServiceManager manager_;
     alerting::AlertmanagerClient alertmanagers_;
+    alerting::Webhooks webhooks_{loop_, alerting_http_, agent_links(options_),
+                                 std::bind_front(&history::HistoryWriter::remember, archive_)};
     std::unique_ptr<alerting::Heartbeat> heartbeat_;  ///< nullptr if no heartbeat is configured
     watch::Agent agent_;
     boost::asio::signal_set end_signals_{loop_.context(), SIGTERM, SIGINT};
@@ -170,8 +172,9 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const os::Lo
       heartbeat_(heartbeat_of(*settings_)),
       agent_(loop_, http_, settings_, agent_info(options), board_, listeners()) {
     probes_->use_settings(settings_);
-    set_alertmanagers(*settings_);
+    set_receivers(*settings_);
     agent_.restore(remembered_alerts(*archive_, loop_.now().wall));
+    webhooks_.restore(archive_->remembered());
 }
 
 /// Reads the failed logins of the last run, and keeps the file up to date from then on.
@@ -188,6 +191,7 @@ std::shared_ptr<probes::LoginMemory> RunningAgent::remembered_logins() {
 watch::Listeners RunningAgent::listeners() {
     watch::Listeners all{.alertmanagers = &alertmanagers_,
                          .heartbeat = heartbeat_.get(),
+                         .webhooks = &webhooks_,
                          .remember =
                              [this](const auto& cluster, const auto& alerts) {
                                  archive_->remember(documents_of(alerts), cluster);
@@ -298,7 +302,7 @@ watch::ReloadPlan RunningAgent::change_settings(config::Config config, watch::Se
         {.config = std::move(config), .secrets = std::move(secrets), .logins = logins_}));
     logins_->something_changed();
     auto plan = watch::plan_reload(*settings_, *next);
-    set_alertmanagers(*next);
+    set_receivers(*next);
     if (!same_heartbeat(*settings_, *next)) heartbeat_ = heartbeat_of(*next);
     probes_->use_settings(next);
     agent_.use_settings(next, heartbeat_.get());
@@ -329,8 +333,11 @@ void RunningAgent::use_secrets(const watch::SettingsPtr& of, watch::Secrets secr
     log_.info("a secret has changed: the agent uses the new one");
 }
 
-void RunningAgent::set_alertmanagers(const watch::Settings& settings) {
+void RunningAgent::set_receivers(const watch::Settings& settings) {
     const auto& alerting = settings.config.alerting;
+    const config::OwnLabels labels(settings.config);
+    webhooks_.set_targets(watch::webhooks_of(alerting, settings.secrets), labels);
+    alertmanagers_.set_labels(labels);
     alertmanagers_.set_alertmanagers(
         alerting.alertmanagers,
         watch::credentials_of(alerting.alertmanagers_client, settings.secrets));
@@ -341,7 +348,7 @@ std::unique_ptr<alerting::Heartbeat> RunningAgent::heartbeat_of(const watch::Set
     if (!beat) return nullptr;
     const auto secret = watch::secret(settings.secrets, beat->url_file);
     return std::make_unique<alerting::Heartbeat>(
-        loop_, alerting_http_, config::parse_heartbeat_url(secret).value_or(secret), beat->interval,
+        loop_, alerting_http_, config::parse_secret_url(secret).value_or(secret), beat->interval,
         watch::credentials_of(beat->client, settings.secrets));
 }
 

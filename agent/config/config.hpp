@@ -84,8 +84,9 @@ struct Tls {
     std::string ca_file;
     std::string cert_file;
     std::string key_file;
-    std::string server_name{};          ///< for HTTP clients only; empty: the host of the URL
-    bool insecure_skip_verify = false;  ///< for HTTP clients only
+    std::string server_name{};  ///< empty: the host that is asked
+    bool insecure_skip_verify = false;
+    bool verify_name = true;
 
     bool operator==(const Tls&) const = default;
 };
@@ -105,12 +106,64 @@ struct Authorization {
     bool operator==(const Authorization&) const = default;
 };
 
+using Labels = std::map<std::string, std::string>;
+
+struct Proxy {
+    std::string url{};  ///< may have a login; empty: no proxy
+    std::string password_file{};
+    std::string no_proxy{};
+    bool from_environment = false;
+
+    bool operator==(const Proxy&) const = default;
+};
+
+struct OAuth2 {
+    std::string client_id;
+    std::string client_secret_file;
+    std::string token_url;
+    std::vector<std::string> scopes;
+    std::map<std::string, std::string> endpoint_params;
+    std::optional<Tls> tls;
+    Proxy proxy;
+
+    bool operator==(const OAuth2&) const = default;
+};
+
+struct SigV4 {
+    std::string region;
+    std::string access_key;
+    std::string secret_key_file;
+    std::string session_token_file;
+    std::string service_name = "aps";
+
+    bool operator==(const SigV4&) const = default;
+};
+
+struct Kerberos {
+    std::string principal;
+    std::string keytab_file;
+
+    bool operator==(const Kerberos&) const = default;
+};
+
+struct Header {
+    std::vector<std::string> values;
+    std::vector<std::string> files;  ///< with secrets
+
+    bool operator==(const Header&) const = default;
+};
+
 /// How the agent reaches the servers of one kind: its login, TLS and a proxy.
 struct Client {
     std::optional<Credentials> basic_auth;
     std::optional<Authorization> authorization;
     std::optional<Tls> tls;
-    std::string proxy_url;  ///< http://host:port; empty: no proxy
+    std::optional<OAuth2> oauth2{};
+    std::optional<SigV4> sigv4{};
+    std::optional<Kerberos> kerberos{};
+    std::map<std::string, Header> http_headers{};
+    Proxy proxy{};
+    std::optional<bool> follow_redirects{};
 
     bool operator==(const Client&) const = default;
 };
@@ -180,8 +233,7 @@ struct Druid {
     std::vector<std::string> routers;
     std::vector<std::string> historicals{};
     std::vector<std::string> load_balancers;
-    std::optional<Credentials> basic_auth;
-    std::optional<Tls> tls;
+    Client client{.follow_redirects = false};
 
     /// Whether discovery also finds the kinds of processes that are not listed here.
     bool finds_all_kinds() const {
@@ -196,6 +248,7 @@ struct Cluster {
     std::optional<ZooKeeper> zookeeper;
     std::optional<MetadataStore> metadata_store;
     std::optional<Druid> druid;
+    Labels labels{};
 
     bool operator==(const Cluster&) const = default;
 };
@@ -242,6 +295,17 @@ struct Maintenance {
     bool operator==(const Maintenance&) const = default;
 };
 
+enum class WebhookFormat { alertmanager, slack };
+
+struct Webhook {
+    std::string url_file;
+    WebhookFormat format = WebhookFormat::alertmanager;
+    std::string min_severity = "warning";
+    Client client{};
+
+    bool operator==(const Webhook&) const = default;
+};
+
 struct Alerting {
     std::vector<std::string> alertmanagers;  ///< base URLs
     /// The URL by which a browser reaches Alertmanager; empty: the first of `alertmanagers`.
@@ -253,6 +317,8 @@ struct Alerting {
     std::vector<Override> overrides;
     std::vector<Maintenance> maintenance;
     FlapDamping flap_damping;
+    Labels external_labels{};
+    std::vector<Webhook> webhooks{};
 
     bool operator==(const Alerting&) const = default;
 };

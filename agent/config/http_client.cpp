@@ -19,7 +19,7 @@ std::expected<Client, std::vector<ConfigError>> load_http_client(const std::stri
     Problems problems(path);
     const auto document = parse_yaml(*text, problems);
     if (!document) return std::unexpected(problems.sorted());
-    auto read = client_section("the agent").read(*document, problems);
+    auto read = map_of(client_keys()).read(*document, problems);
     if (problems.count() > 0) return std::unexpected(problems.sorted());
     return *std::move(read);
 }

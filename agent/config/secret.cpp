@@ -138,21 +138,21 @@ Parsed<Secret> read_secret(const std::string& path) {
     return Secret{*std::move(secret), too_open(path)};
 }
 
-Parsed<std::string> parse_heartbeat_url(std::string_view text) {
+Parsed<std::string> parse_secret_url(std::string_view text) {
     constexpr std::string_view quotes = "\"'";
     if (text.size() > 1 && text.front() == text.back() && quotes.contains(text.front())) {
         text = text.substr(1, text.size() - 2);
     }
     auto url = with_lower_case_scheme(text);
     if (has_variable(url)) {
-        return complain("the URL of the heartbeat has a variable that was not replaced",
+        return complain("the URL has a variable that was not replaced",
                         "write the whole URL in its file");
     }
     const auto parsed = boost::urls::parse_uri(url);
     if (parsed && endpoint_of_url(url)) return url;
-    return complain("the secret for the heartbeat is not a URL",
-                    url.contains("://") ? "write https://host/path and nothing else"
-                                        : "write https:// before the host");
+    return complain("the secret is not a URL", url.contains("://")
+                                                   ? "write https://host/path and nothing else"
+                                                   : "write https:// before the host");
 }
 
 }  // namespace druidwatch::config

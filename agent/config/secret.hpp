@@ -24,6 +24,6 @@ Parsed<Secret> read_secret(const std::string& path);
 /// The complaint does not repeat the URL.
 ///
 ///     https://hc-ping.com/6a1c0c5e-8a1b-4c7e-9a53-1f1c9f4f0b11
-Parsed<std::string> parse_heartbeat_url(std::string_view text);
+Parsed<std::string> parse_secret_url(std::string_view text);
 
 }  // namespace druidwatch::config

@@ -88,8 +88,9 @@ struct Stream::Impl {
         }
         const auto reason = reason_of(error);
         if (reason == Reason::tls && tls) {
-            return failure(reason, describe_tls_failure(tls->stream.native_handle(), error,
-                                                        tls->files, tls->host));
+            return failure(reason,
+                           describe_tls_failure(SSL_get_verify_result(tls->stream.native_handle()),
+                                                error, tls->files, tls->host));
         }
         return failure(reason, error == asio::error::eof ? "connection closed" : error.message());
     }
@@ -142,9 +143,10 @@ Task<Result<void>> Stream::Impl::shake_hands(TlsFiles its_files, std::string its
                                              Monotonic deadline) {
     auto made = co_await loop.tls_contexts().of(its_files, deadline);
     if (!made) co_return std::unexpected(failure(made.error().reason, made.error().answer));
+    if (!its_files.server_name.empty()) its_host = its_files.server_name;
     tls =
         std::make_unique<Tls>(socket, std::move(*made), std::move(its_files), std::move(its_host));
-    expect_host(tls->stream.native_handle(), tls->host);
+    expect_host(tls->stream.native_handle(), tls->host, tls->files.verify_name);
     const Limit limit(*this, deadline);
     error_code error;
     co_await tls->stream.async_handshake(asio::ssl::stream_base::client, to_error(error));
@@ -272,5 +274,7 @@ void Stream::close() {
 }
 
 int Stream::descriptor() const { return impl_->socket.native_handle(); }
+
+int Stream::release() { return impl_->socket.release(); }
 
 }  // namespace druidwatch::net

@@ -72,6 +72,8 @@ class Stream {
     void close();
 
     int descriptor() const;
+    /// Gives the socket to the caller. The stream must be without TLS.
+    int release();
 
   private:
     struct Impl;

@@ -9,7 +9,10 @@
 namespace druidwatch::probes {
 
 net::HttpRequest HttpTarget::get(std::string_view path, milliseconds deadline) const {
-    return {.url = url + std::string(path), .deadline = deadline, .credentials = credentials};
+    return {.url = url + std::string(path),
+            .deadline = deadline,
+            .credentials = credentials,
+            .is_poll = is_polled};
 }
 
 net::HttpRequest HttpTarget::post_json(std::string_view path, std::string_view body,

@@ -21,6 +21,7 @@ struct HttpTarget {
     net::HttpClient& client;
     std::string url;  ///< http://host:port, without a slash at the end
     std::shared_ptr<const net::HttpCredentials> credentials;
+    bool is_polled = false;  ///< see `HttpRequest::is_poll`
 
     net::HttpRequest get(std::string_view path, milliseconds deadline) const;
     net::HttpRequest post_json(std::string_view path, std::string_view body,

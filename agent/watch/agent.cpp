@@ -156,6 +156,7 @@ void Agent::publish(bool changed) {
         snapshot->counters.missed_rounds += cluster.snapshot()->counters.missed_rounds;
     }
     if (listeners_.alertmanagers) snapshot->alertmanagers = listeners_.alertmanagers->status();
+    if (listeners_.webhooks) snapshot->webhooks = listeners_.webhooks->status();
     if (listeners_.archive) {
         listeners_.archive->record(event_detector_.new_events(*snapshot));
         snapshot->history = listeners_.archive->status();
@@ -184,6 +185,8 @@ void Agent::distribute_alerts(const ClusterMonitor& cluster) {
 void Agent::distribute_alerts() {
     auto* alertmanagers = listeners_.alertmanagers;
     if (alertmanagers) alertmanagers->update({}, other_alerts(), sent_by_peers_);
+    auto* webhooks = listeners_.webhooks;
+    if (webhooks) webhooks->update({}, other_alerts());
     remember({}, own_alerts_);
     const auto waits = [](const alerting::Alert& alert) {
         return (alert.state == alerting::AlertState::pending || fires_without_proof(alert)) &&
@@ -192,6 +195,7 @@ void Agent::distribute_alerts() {
     bool an_alert_waits = false;
     for (const auto& cluster : clusters_) {
         distribute_alerts(cluster);
+        if (webhooks) webhooks->update(cluster.name(), cluster.snapshot()->alerts);
         an_alert_waits = an_alert_waits || std::ranges::any_of(cluster.snapshot()->alerts, waits);
     }
     peers_.set_hurried(an_alert_waits || (alertmanagers && alertmanagers->waits_for_peers()));
@@ -287,8 +291,10 @@ std::vector<alerting::AlertInput> Agent::own_alert_inputs() const {
     own.push_back(alerting::configuration_stale(info_.agent, config_status_.errors,
                                                 config_status_.failed_at));
     if (listeners_.alertmanagers) {
-        own.push_back(
-            alerting::notifications_failing(info_.agent, listeners_.alertmanagers->status()));
+        auto receivers = listeners_.alertmanagers->status();
+        if (listeners_.webhooks)
+            std::ranges::move(listeners_.webhooks->status(), std::back_inserter(receivers));
+        own.push_back(alerting::notifications_failing(info_.agent, receivers));
     }
     for (const auto& peer : peers_.status()) {
         if (!peer.answers.has_value()) continue;  // not asked yet

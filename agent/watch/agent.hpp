@@ -8,6 +8,7 @@
 #include "alerting/delivery/alertmanager.hpp"
 #include "alerting/delivery/heartbeat.hpp"
 #include "alerting/delivery/sent_by_peers.hpp"
+#include "alerting/delivery/webhooks.hpp"
 #include "history/history_writer.hpp"
 #include "net/http/http.hpp"
 #include "net/loop/loop.hpp"
@@ -32,6 +33,7 @@ struct AgentInfo {
 struct Listeners {
     alerting::AlertmanagerClient* alertmanagers = nullptr;
     alerting::Heartbeat* heartbeat = nullptr;
+    alerting::Webhooks* webhooks = nullptr;
     /// Gets the alerts of a cluster that the agent needs after a restart, whenever they have
     /// changed. Must not block.
     std::function<void(const std::string& cluster, const std::vector<alerting::RememberedAlert>&)>

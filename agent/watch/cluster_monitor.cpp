@@ -216,7 +216,7 @@ void ClusterMonitor::look_for_nodes() {
         cluster::learn_names(draft, *reported->answer, same_host, now.mono);
         set_nodes(node_list(draft));
         const auto changes = cluster::find_changes(nodes, *reported->answer, same_host,
-                                                   druid->tls.has_value(), now.mono);
+                                                   druid->client.tls.has_value(), now.mono);
         half_compared_ = changes.names_compared ? std::nullopt : std::move(reported);
         if (!changes.empty()) set_nodes(changes.applied_to(node_list(nodes)));
     }

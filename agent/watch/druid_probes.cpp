@@ -70,8 +70,7 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
 void add_druid_probes(const ProbeSetup& setup, TierProbes& probes) {
     if (!setup.cluster.druid) return;
     const auto& druid = *setup.cluster.druid;
-    const auto credentials =
-        credentials_of({.basic_auth = druid.basic_auth, .tls = druid.tls}, setup.secrets);
+    const auto credentials = credentials_of(druid.client, setup.secrets);
     std::set<std::pair<Tier, std::string>> asked;
     for (const auto& one : probes) asked.emplace(one.tier, one.node);
     for_each_kind(*setup.view.druid, [&](const auto& nodes) {
@@ -84,7 +83,12 @@ void add_druid_probes(const ProbeSetup& setup, TierProbes& probes) {
         auto& within = spread.context.first_rounds_within;
         if (within > 0ms) within = std::max<milliseconds>(within, 30ms * std::ssize(added));
         for (const auto* node : added)
-            probes.push_back(make_http_probe(spread, {setup.http, node->url, credentials}, *node));
+            probes.push_back(make_http_probe(spread,
+                                             {.client = setup.http,
+                                              .url = node->url,
+                                              .credentials = credentials,
+                                              .is_polled = true},
+                                             *node));
     });
 }
 

@@ -12,7 +12,7 @@
 
 #include <boost/iterator/indirect_iterator.hpp>
 
-#include "alerting/delivery/alertmanager_status.hpp"
+#include "alerting/delivery/receiver_status.hpp"
 #include "alerting/evaluation.hpp"
 #include "history/status.hpp"
 #include "invariants/headroom.hpp"
@@ -126,7 +126,8 @@ struct Snapshot {
     std::vector<alerting::Alert> other_alerts;
     std::vector<config::Maintenance> maintenance;  ///< the windows that are open
     Counters counters;
-    std::vector<alerting::AlertmanagerStatus> alertmanagers;
+    std::vector<alerting::ReceiverStatus> alertmanagers;
+    std::vector<alerting::ReceiverStatus> webhooks{};
     std::optional<history::HistoryStatus> history{};  ///< nullopt if no storage is configured
     std::optional<bool> is_recording_written{};       ///< nullopt if nothing is recorded
     ConfigStatus config_status{};

@@ -4,6 +4,7 @@
 #include "probes/zookeeper/handshake_probe.hpp"
 #include "probes/zookeeper/member_probe.hpp"
 #include "watch/probe_setup.hpp"
+#include "watch/reload/credentials.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -44,11 +45,6 @@ struct Ensemble {
     }
 };
 
-std::optional<net::TlsFiles> tls_of(const config::ZooKeeper& zookeeper) {
-    if (!zookeeper.tls) return {};
-    return net::TlsFiles{zookeeper.tls->ca_file, zookeeper.tls->cert_file, zookeeper.tls->key_file};
-}
-
 std::vector<Member> members_of(const ProbeSetup& setup) {
     const auto& zookeeper = *setup.cluster.zookeeper;
     std::optional<net::Digest> digest;
@@ -59,7 +55,7 @@ std::vector<Member> members_of(const ProbeSetup& setup) {
     std::vector<Member> members;
     for (const auto& endpoint : zookeeper.ensemble) {
         members.push_back({.endpoint = endpoint,
-                           .tls = tls_of(zookeeper),
+                           .tls = zookeeper.tls.transform(files_of),
                            .digest = digest,
                            .port_protocol = std::make_shared<PortProtocol>(
                                setup.context.loop, endpoint, zookeeper.tls.has_value())});
@@ -70,7 +66,7 @@ std::vector<Member> members_of(const ProbeSetup& setup) {
 AdminLocation::Places admin_of(const ProbeSetup& setup, std::size_t index) {
     const auto& zookeeper = *setup.cluster.zookeeper;
     std::shared_ptr<net::HttpCredentials> credentials;
-    if (const auto files = tls_of(zookeeper)) {
+    if (const auto files = zookeeper.tls.transform(files_of)) {
         credentials = std::make_shared<net::HttpCredentials>(net::HttpCredentials{.tls = *files});
     }
     const auto at = [&](const std::string& url) -> std::optional<probes::HttpTarget> {

@@ -1,65 +1,13 @@
 #include "exporters/prometheus/family.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cmath>
 #include <stdexcept>
+#include <utility>
 
-#include <fmt/compile.h>
+#include <fmt/format.h>
+#include <prometheus/text_serializer.h>
 
 namespace druidwatch::exporters {
-namespace {
-
-constexpr bool must_be_escaped(char c) { return c == '\\' || c == '"' || c == '\n'; }
-
-bool needs_escapes(std::string_view value) {
-    static constexpr auto table = [] {
-        std::array<bool, 256> all{};
-        for (std::size_t c = 0; c < all.size(); ++c) all[c] = must_be_escaped(static_cast<char>(c));
-        return all;
-    }();
-    // Labels are short. So a table is faster than instructions that check many bytes at once.
-    bool needs = false;
-    for (const char c : value) needs |= table[static_cast<unsigned char>(c)];
-    return needs;
-}
-
-std::string_view contents_of(const auto& buffer) { return {buffer.data(), buffer.size()}; }
-
-/// Appends texts to a buffer of fmt. It looks only once whether they fit.
-void append(auto& buffer, const auto&... texts) {
-    const auto before = buffer.size();
-    buffer.resize((before + ... + std::string_view(texts).size()));
-    auto* end = buffer.data() + before;
-    ((end = std::ranges::copy(std::string_view(texts), end).out), ...);
-}
-
-std::string escape_label(std::string_view value) {
-    std::string text;
-    for (const char c : value) {
-        if (must_be_escaped(c)) text += '\\';
-        text += c == '\n' ? 'n' : c;
-    }
-    return text;
-}
-
-void append_number(auto& text, double value) {
-    if (value == 0 || value == 1) {
-        text.push_back(value == 0 ? '0' : '1');
-    } else if (std::isnan(value)) {
-        append(text, "NaN");
-    } else if (std::isinf(value)) {
-        append(text, value > 0 ? "+Inf" : "-Inf");
-    } else if (std::abs(value) < 1e15 && value == std::trunc(value)) {
-        // Most values are whole numbers, which are written much faster as such.
-        const fmt::format_int whole(static_cast<std::int64_t>(value));
-        append(text, std::string_view(whole.data(), whole.size()));
-    } else {
-        fmt::format_to(fmt::appender(text), FMT_COMPILE("{}"), value);
-    }
-}
-
-}  // namespace
 
 std::string_view name_of(Kind kind) {
     switch (kind) {
@@ -73,93 +21,83 @@ std::string_view name_of(Kind kind) {
     std::unreachable();
 }
 
-/// Writes one series. Joined together, `labels` are empty or end with a comma.
-void Samples::write_line(double value, std::string_view suffix, const auto&... labels) {
-    append(text_, declared_.name, suffix, "{", labels...);
-    const bool has_labels = contents_of(text_).ends_with(',');
-    text_.resize(text_.size() - 1);  // removes the last comma, or else the brace
-    if (has_labels) text_.push_back('}');
-    text_.push_back(' ');
-    append_number(text_, value);
-    text_.push_back('\n');
-    if (text_.size() >= part_size) flush();
+Samples::Samples(const Family& declared, const config::OwnLabels& own, const TakeLines& take)
+    : declared_(declared), own_(own), take_(take) {
+    using Type = prometheus::MetricType;
+    auto& family = part_.front();
+    family.name = declared.name;
+    family.help = declared.help;
+    if (!declared.absent.empty()) family.help += fmt::format(" Absent {}.", declared.absent);
+    family.type = declared.kind == Kind::gauge     ? Type::Gauge
+                  : declared.kind == Kind::counter ? Type::Counter
+                                                   : Type::Histogram;
 }
 
-void Samples::add(LabelValues values, double value) {
-    begin_series(values.size());
-    add_labels(values, 0);
-    write_line(value, "", contents_of(labels_));
+prometheus::ClientMetric& Samples::next_series(std::span<const std::string_view> values) {
+    constexpr std::size_t series_in_a_part = 128;
+    const auto& names = declared_.labels;
+    if (values.size() != names.size())
+        throw std::logic_error(fmt::format("{} has other labels than declared", declared_.name));
+    if (count_ == series_in_a_part) flush();
+    auto& all = part_.front().metric;
+    if (count_ == all.size()) all.emplace_back().label.reserve(names.size());
+    auto& series = all[count_++];
+    std::size_t used = 0;
+    const auto add_label = [&](std::string_view name, std::string_view value) {
+        if (used == series.label.size()) series.label.emplace_back();
+        series.label[used].name = name;
+        series.label[used++].value = value;
+    };
+    std::string_view cluster;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        if (names[i] == "druid_cluster") cluster = values[i];
+        if (!values[i].empty()) add_label(names[i], values[i]);
+    }
+    for (const auto& [name, value] : own_.of(cluster)) {
+        if (std::ranges::count(names, name) == 0) add_label(name, value);
+    }
+    series.label.resize(used);
+    return series;
 }
+
+void Samples::add_value(std::span<const std::string_view> values, double value) {
+    auto& series = next_series(values);
+    series.gauge.value = series.counter.value = value;
+}
+
+void Samples::add(LabelValues values, double value) { add_value(values, value); }
 
 void Samples::add(LabelValues values, const watch::Histogram& histogram) {
-    begin_series(values.size());
-    add_labels(values, 0);
-    const auto labels = contents_of(labels_);
-    const auto buckets = labels_of_buckets(histogram.bounds);
-    for (std::size_t i = 0; i < buckets.size(); ++i) {
+    auto& [count, sum, buckets] = next_series(values).histogram;
+    count = histogram.total;
+    sum = histogram.sum;
+    buckets.clear();
+    for (std::size_t i = 0; i < histogram.bounds.size(); ++i) {
         // A histogram without observations has bounds but no counts yet.
-        const auto count = i < histogram.counts.size() ? histogram.counts[i] : 0;
-        write_line(static_cast<double>(count), "_bucket", labels, buckets[i]);
+        buckets.push_back(
+            {i < histogram.counts.size() ? histogram.counts[i] : 0, histogram.bounds[i]});
     }
-    const auto total = static_cast<double>(histogram.total);
-    write_line(total, "_bucket", labels, R"(le="+Inf",)");
-    write_line(histogram.sum, "_sum", labels);
-    write_line(total, "_count", labels);
 }
 
 void Samples::add_states(LabelValues before, std::span<const std::string_view> states,
                          std::string_view current, LabelValues after) {
-    begin_series(before.size() + 1 + after.size());
-    add_labels(before, 0);
-    append(labels_, declared_.labels[before.size()], "=\"");
-    const auto state_at = labels_.size();
-    append(labels_, "\",");
-    add_labels(after, before.size() + 1);
-    const auto labels = contents_of(labels_);
+    std::vector<std::string_view> values(before.size() + 1 + after.size());
+    std::ranges::copy(after, std::ranges::copy(before, values.begin()).out + 1);
     for (const auto state : states) {
-        write_line(state == current ? 1 : 0, "", labels.substr(0, state_at), state,
-                   labels.substr(state_at));
+        values[before.size()] = state;
+        add_value(values, state == current ? 1 : 0);
     }
-}
-
-/// Before the first series, it writes the help and the type. So a family without series is not in
-/// the text.
-void Samples::begin_series(std::size_t label_count) {
-    const auto& [name, kind, unit, labels, help, absent, sample] = declared_;
-    if (label_count != labels.size()) {
-        throw std::logic_error(fmt::format("{} has other labels than declared", name));
-    }
-    labels_.clear();
-    if (std::exchange(has_series_, true)) return;
-    append(text_, "# HELP ", name, " ", help);
-    if (!absent.empty()) append(text_, " Absent ", absent, ".");
-    append(text_, "\n# TYPE ", name, " ", name_of(kind), "\n");
-}
-
-/// `first_label` is the index of the declared label that gets the first value.
-void Samples::add_labels(LabelValues values, std::size_t first_label) {
-    auto index = first_label;
-    for (const auto value : values) {
-        const auto name = declared_.labels[index++];
-        if (value.empty()) continue;
-        append(labels_, name, "=\"", needs_escapes(value) ? escape_label(value) : value, "\",");
-    }
-}
-
-/// Returns `le="0.005",` and so on. The histograms of a family mostly have the same bounds, so it
-/// keeps the last result.
-std::span<const std::string> Samples::labels_of_buckets(std::span<const double> bounds) {
-    if (!std::ranges::equal(bounds, bounds_)) {
-        bounds_.assign(bounds.begin(), bounds.end());
-        bucket_labels_.clear();
-        for (const auto bound : bounds) bucket_labels_.push_back(fmt::format(R"(le="{}",)", bound));
-    }
-    return bucket_labels_;
 }
 
 void Samples::flush() {
-    take_(contents_of(text_));
-    text_.clear();
+    if (count_ == 0) return;
+    part_.front().metric.resize(std::exchange(count_, 0));
+    const auto text = prometheus::TextSerializer().Serialize(part_);
+    std::string_view lines = text;
+    // HELP and TYPE may stand only once.
+    while (!is_first_part_ && lines.starts_with('#')) lines.remove_prefix(lines.find('\n') + 1);
+    is_first_part_ = false;
+    take_(lines);
 }
 
 }  // namespace druidwatch::exporters

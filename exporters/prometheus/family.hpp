@@ -7,8 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include <fmt/format.h>
+#include <prometheus/metric_family.h>
 
+#include "config/own_labels.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::exporters {
@@ -38,18 +39,12 @@ struct Family {
 /// Takes a part of a text. The part ends with a whole line.
 using TakeLines = std::function<void(std::string_view)>;
 
-/// Writes the series of one family in Prometheus's format 0.0.4:
-///
-///     # HELP druid_ha_leader Whether the node leads.
-///     # TYPE druid_ha_leader gauge
-///     druid_ha_leader{druid_cluster="production",node="m1:8081",tier="overlord"} 1
-///
-/// A thousand nodes have 60,000 series. A client library would make an object of each series first,
-/// which takes several times as much CPU time and memory.
+/// Collects the series of one family, and lets prometheus-cpp write them. It passes them on in
+/// parts and uses their objects again, so memory does not grow with the number of series.
 class Samples {
   public:
-    /// `take` gets the text in parts, and must outlive this object.
-    Samples(const Family& declared, const TakeLines& take) : declared_(declared), take_(take) {}
+    /// All three must outlive this object.
+    Samples(const Family& declared, const config::OwnLabels& own, const TakeLines& take);
 
     /// Passes on what was added since the last part. Call it after the last series.
     void flush();
@@ -61,8 +56,8 @@ class Samples {
     void add(LabelValues values, double value);
     void add(LabelValues values, const watch::Histogram& histogram);
 
-    /// Adds a series for each of `states`, which are the values of one label. They must need no
-    /// escapes. `current` gets 1, and the others get 0. `before` and `after` are the values of the
+    /// Adds a series for each of `states`, which are the values of one label.
+    /// `current` gets 1, and the others get 0. `before` and `after` are the values of the
     /// labels before and after that one.
     void add_states(LabelValues before, std::span<const std::string_view> states,
                     std::string_view current, LabelValues after);
@@ -74,21 +69,15 @@ class Samples {
     }
 
   private:
-    static constexpr std::size_t part_size = 16 * 1024;
-
-    void begin_series(std::size_t label_count);
-    void add_labels(LabelValues values, std::size_t first_label);
-    std::span<const std::string> labels_of_buckets(std::span<const double> bounds);
-    void write_line(double value, std::string_view suffix, const auto&... labels);
+    prometheus::ClientMetric& next_series(std::span<const std::string_view> values);
+    void add_value(std::span<const std::string_view> values, double value);
 
     const Family& declared_;
+    const config::OwnLabels& own_;
     const TakeLines& take_;
-    fmt::basic_memory_buffer<char, 2 * part_size> text_;
-    /// The labels that the current series share, each with a comma at its end.
-    fmt::memory_buffer labels_;
-    std::vector<double> bounds_;              ///< of the last histogram
-    std::vector<std::string> bucket_labels_;  ///< for `bounds_`
-    bool has_series_ = false;
+    std::vector<prometheus::MetricFamily> part_{1};
+    std::size_t count_ = 0;  ///< of the series in this part
+    bool is_first_part_ = true;
 };
 
 inline double to_seconds(std::chrono::nanoseconds duration) {

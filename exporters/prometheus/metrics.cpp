@@ -25,9 +25,11 @@ std::vector<Declared> families_by_name() {
 template <class IsWanted>
 void write_families(const Scrape& scrape, IsWanted is_wanted, const TakeLines& take) {
     static const auto all = families_by_name();
+    const auto& config = scrape.snapshot.config;
+    const auto own = config ? config::OwnLabels(*config) : config::OwnLabels();
     for (const auto& [about, family] : all) {
         if (!is_wanted(about, *family)) continue;
-        Samples samples(*family, take);
+        Samples samples(*family, own, take);
         family->sample(scrape, samples);
         samples.flush();
     }

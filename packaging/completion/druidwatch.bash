@@ -2,7 +2,7 @@
 
 _druidwatch() {
     local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}
-    local commands="run check status audit discover drill replay record rules version"
+    local commands="run check status audit discover drill replay record test-alert rules version"
     local every="--log.level= --log.format= --version --help"
     local configured="--config.file= --config.check"
     local served="--web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
@@ -39,6 +39,7 @@ _druidwatch() {
         drill) words+=" $asking --timeout=" ;;
         replay) words+=" --config.file= --http.config.file= --format= --from= --to=" ;;
         record) words+=" --url= --http.config.file= --from= --to= --out= --anonymous" ;;
+        test-alert) words+=" --config.file= --cluster.name= --severity=" ;;
         rules) words+=" $configured --rules.format= --rules.runbooks=" ;;
     esac
     [[ $COMP_CWORD -eq 1 ]] && words+=" $commands"

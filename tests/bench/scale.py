@@ -78,8 +78,11 @@ def clusters_of(masters, port):
     return [[[f"{address}:{port}" for address in addresses(number, role)] for role in (0, 1)] for number in range(masters // CLUSTER)]
 
 
-def configuration_of(masters, port, interval):
-    return json.dumps({"global": {"poll": {"master": interval}}, "clusters": contest.describe_clusters(clusters_of(masters, port))})
+def configuration_of(masters, port, interval, libcurl=False):
+    clusters = contest.describe_clusters(clusters_of(masters, port))
+    for cluster in clusters if libcurl else ():
+        cluster["druid"]["http_headers"] = {"X-Client": {"values": ["libcurl"]}}
+    return json.dumps({"global": {"poll": {"master": interval}}, "clusters": clusters})
 
 
 def scrape(agent):
@@ -100,10 +103,10 @@ def missed_rounds(metrics):
     return float(re.search(rb"\ndruidwatch_missed_rounds_total (\S+)", gzip.decompress(metrics))[1])
 
 
-def measure(masters, interval, settle, seconds):
+def measure(masters, interval, settle, seconds, libcurl):
     with Lab() as lab:
         druid = Masters(lab, "masters").start().await_ready()
-        agent = Agent(lab, configuration_of(masters, druid.port, f"{interval}s")).start().await_ready(60)
+        agent = Agent(lab, configuration_of(masters, druid.port, f"{interval}s", libcurl)).start().await_ready(60)
         wait.let_pass(settle)  # the agent asks all other questions once soon after its start
 
         def counters():
@@ -154,10 +157,11 @@ def main():
     parser.add_argument("--interval", type=int, default=1, metavar="SECONDS")
     parser.add_argument("--settle", type=int, default=15, metavar="SECONDS", help="from the start of the agent until it is measured")
     parser.add_argument("--seconds", type=int, default=20, help="how long it is measured")
+    parser.add_argument("--libcurl", action="store_true", help="with a header, so that the polls need libcurl")
     parser.add_argument("--storm", type=int, nargs=2, default=[8000, 1000], metavar=("MASTERS", "HISTORICALS"), help="0: no such storm")
     arguments = contest.arguments_of(parser, masters=[100], storm=[40, 0], settle=1, seconds=3)
     print(f"isLeader of every master every {arguments.interval} s, a scrape every {SCRAPE_SECONDS} s")
-    rows = [measure(masters, arguments.interval, arguments.settle, arguments.seconds) for masters in arguments.masters]
+    rows = [measure(masters, arguments.interval, arguments.settle, arguments.seconds, arguments.libcurl) for masters in arguments.masters]
     for row in rows:
         print(f"  {row['masters']:6} masters  {row['probes_per_second']:6.0f} probes/s  {row['cores']:5.0%} of a core  "
               f"{row['us_per_probe']:4.0f} µs a probe ({row['times_haproxy']:.1f}x HAProxy)  {row['missed_rounds']:.0f} rounds missed\n"

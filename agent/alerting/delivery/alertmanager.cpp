@@ -11,7 +11,7 @@ namespace druidwatch::alerting {
 namespace {
 
 /// The start of Alertmanager's answer on one line, short enough for the log.
-std::string excerpt(const std::string& body) {
+std::string one_line_of(const std::string& body) {
     constexpr std::size_t most = 200;
     std::string line = body.substr(0, most);
     for (auto& c : line) {
@@ -41,7 +41,10 @@ Outcome outcome_of(const Result<net::HttpResponse>& response, WallTime sent_at) 
         return {Delivery::failed, "its clock and that of this agent differ"};
     }
     return {is_refusal(response->status) ? Delivery::refused : Delivery::failed,
-            fmt::format("HTTP {}: {}", response->status, excerpt(response->body))};
+            fmt::format(
+                "HTTP {}: {}", response->status,
+                one_line_of(response->location.empty() ? response->body
+                                                       : "redirected to " + response->location))};
 }
 
 }  // namespace
@@ -86,7 +89,7 @@ class AlertmanagerClient::AlertmanagerSender {
 
     const std::string& url() const { return status_.url; }
 
-    AlertmanagerStatus status() const {
+    ReceiverStatus status() const {
         auto status = status_;
         status.waiting = outbox_.waiting();
         return status;
@@ -156,12 +159,12 @@ class AlertmanagerClient::AlertmanagerSender {
 
     net::Loop& loop_;
     net::HttpClient& http_;
-    const AgentLinks links_;
+    const AgentLinks& links_;
     std::shared_ptr<const net::HttpCredentials> credentials_;
     std::optional<Instant>
         its_clock_;  ///< when it last answered, and the time that it reported then
     bool clocks_differ_ = false;
-    AlertmanagerStatus status_;
+    ReceiverStatus status_;
     Outbox outbox_;
     net::Wakeup wakeup_;
 };
@@ -200,8 +203,8 @@ bool AlertmanagerClient::waits_for_peers() const {
         senders_, [](const RunningSender& running) { return running.sender->waits_for_peers(); });
 }
 
-std::vector<AlertmanagerStatus> AlertmanagerClient::status() const {
-    std::vector<AlertmanagerStatus> all;
+std::vector<ReceiverStatus> AlertmanagerClient::status() const {
+    std::vector<ReceiverStatus> all;
     for (const auto& running : senders_) all.push_back(running.sender->status());
     return all;
 }

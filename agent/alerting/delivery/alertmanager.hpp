@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "alerting/delivery/alertmanager_payload.hpp"
-#include "alerting/delivery/alertmanager_status.hpp"
+#include "alerting/delivery/receiver_status.hpp"
 #include "alerting/delivery/sent_by_peers.hpp"
 #include "net/http/http.hpp"
 #include "net/loop/loop.hpp"
@@ -31,6 +31,9 @@ class AlertmanagerClient {
         const std::vector<std::string>& urls,
         const std::shared_ptr<const net::HttpCredentials>& credentials = nullptr);
 
+    /// For Alertmanager, alerts with other labels are new ones. The old ones expire.
+    void set_labels(config::OwnLabels labels) { links_.labels = std::move(labels); }
+
     /// Takes the current alerts of one cluster, pending ones included. Sends what changed at once,
     /// but the end of an alert only when no other agent sends this alert as firing.
     void update(const std::string& cluster, std::span<const Alert> alerts,
@@ -39,7 +42,7 @@ class AlertmanagerClient {
     /// Whether the end of an alert waits for other agents.
     bool waits_for_peers() const;
 
-    std::vector<AlertmanagerStatus> status() const;
+    std::vector<ReceiverStatus> status() const;
 
     /// How long one request may take.
     static constexpr milliseconds deadline = 5s;

@@ -35,23 +35,6 @@ std::string link_to_cluster(const std::string& page, const std::string& cluster)
     return fmt::format("{}/#{}", page, boost::urls::encode(cluster, boost::urls::unreserved_chars));
 }
 
-json::object object_of(const Alert& alert, const AgentLinks& links, WallTime now) {
-    const bool resolved = alert.state == AlertState::resolved;
-    // If the clock was set back since, an end in the future would let the alert fire on.
-    const auto ends = resolved ? std::min(alert.resolved_at, now) : now + ends_ahead;
-    // Alertmanager refuses an alert that ends before it starts. That could happen if the clock was
-    // set back.
-    const auto starts = std::min({alert.firing_since, now, ends});
-    json::object object{{"labels", object_of(labels_of(alert))},
-                        {"annotations", object_of(annotations_of(alert, links))},
-                        {"startsAt", rfc3339(starts)},
-                        {"endsAt", rfc3339(ends)}};
-    if (!links.external_url.empty()) {
-        object.emplace("generatorURL", link_to_cluster(links.external_url, alert.key.cluster));
-    }
-    return object;
-}
-
 }  // namespace
 
 std::string link_to_runbook(std::string_view runbooks, std::string_view runbook) {
@@ -82,8 +65,27 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
 std::string alertmanager_payload(std::span<const Alert> alerts, const AgentLinks& links,
                                  WallTime now) {
     json::array array;
-    for (const auto& alert : alerts) array.push_back(object_of(alert, links, now));
+    for (const auto& alert : alerts) array.push_back(alert_object(alert, links, now));
     return as_utf8(json::serialize(array));
+}
+
+json::object alert_object(const Alert& alert, const AgentLinks& links, WallTime now) {
+    const bool resolved = alert.state == AlertState::resolved;
+    // If the clock was set back since, an end in the future would let the alert fire on.
+    const auto ends = resolved ? std::min(alert.resolved_at, now) : now + ends_ahead;
+    // Alertmanager refuses an alert that ends before it starts. That could happen if the clock was
+    // set back.
+    const auto starts = std::min({alert.firing_since, now, ends});
+    auto labels = links.labels.of(alert.key.cluster);
+    labels.merge(labels_of(alert));
+    json::object object{{"labels", object_of(labels)},
+                        {"annotations", object_of(annotations_of(alert, links))},
+                        {"startsAt", rfc3339(starts)},
+                        {"endsAt", rfc3339(ends)}};
+    if (!links.external_url.empty()) {
+        object.emplace("generatorURL", link_to_cluster(links.external_url, alert.key.cluster));
+    }
+    return object;
 }
 
 }  // namespace druidwatch::alerting

@@ -4,15 +4,20 @@
 #include <span>
 #include <string>
 
+#include <boost/json.hpp>
+
 #include "alerting/alert.hpp"
+#include "config/own_labels.hpp"
 
 namespace druidwatch::alerting {
 
-/// The name of the agent that sends the alerts, and the URLs that the alerts link to.
+/// The name of the agent that sends the alerts, the URLs that they link to, and the operator's
+/// labels.
 struct AgentLinks {
     std::string agent;         ///< host:port of the external URL
     std::string external_url;  ///< of the agent's page, without a slash at the end
     std::string runbooks;      ///< see `link_to_runbook`; empty: the alert gets no runbook_url
+    config::OwnLabels labels{};
 };
 
 /// The URL of a runbook, such as "zookeeper/QuorumLost". A `*` in `runbooks` stands for this name.
@@ -35,5 +40,8 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
 /// the violation, it would notify of a consequence before its cause.
 std::string alertmanager_payload(std::span<const Alert> alerts, const AgentLinks& links,
                                  WallTime now);
+
+/// One alert of that body.
+boost::json::object alert_object(const Alert& alert, const AgentLinks& links, WallTime now);
 
 }  // namespace druidwatch::alerting

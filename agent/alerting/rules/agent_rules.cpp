@@ -154,13 +154,13 @@ or 0 * (
 
 }  // namespace
 
-std::string agent_rules(std::string_view runbooks) {
+std::string agent_rules(std::string_view runbooks, const config::OwnLabels& labels) {
     auto text = group_head("druid-ha-agents");
     for (const auto& alert :
          {watchdog(), no_agent(), agent_down(), agent_stalled(), cluster_lately_unwatched(),
           cluster_long_unwatched(), notifications_failing(), rounds_missed(),
           resources_exhausted_rule(), history_stopped(), configuration_stale(), peer_silent()}) {
-        text += text_of(alert, runbooks);
+        text += text_of(alert, runbooks, labels);
     }
     return text;
 }

@@ -114,7 +114,7 @@ std::string rules_of(const Invariant& row, const config::Config& config,
                                 .summary = row.summary,
                                 .description = description(row),
                                 .runbook = invariants::runbook_of(row.id)};
-        text += text_of(rule, runbooks);
+        text += text_of(rule, runbooks, config::OwnLabels(config));
     }
     return text;
 }
@@ -131,7 +131,7 @@ std::string prometheus_rules(const config::Config& config, std::string_view runb
         }
         text += rules_of(row, config, runbooks);
     }
-    return text + agent_rules(runbooks) + availability_rules();
+    return text + agent_rules(runbooks, config::OwnLabels(config)) + availability_rules();
 }
 
 }  // namespace druidwatch::alerting

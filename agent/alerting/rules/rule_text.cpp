@@ -30,6 +30,29 @@ std::string duration_line(std::string_view key, milliseconds duration) {
     return fmt::format("        {}: {}\n", key, config::print_duration(duration));
 }
 
+/// One rule is for all clusters, so a template chooses the value. Prometheus drops an empty label.
+///
+///     team: '{{ if eq $labels.druid_cluster "eu" }}data{{ else }}platform{{ end }}'
+std::string lines_of_labels(const config::OwnLabels& labels) {
+    auto values = labels.of({});
+    std::map<std::string, std::string> cases;
+    for (const auto& [cluster, its] : labels.by_cluster()) {
+        for (const auto& [name, value] : its) {
+            if (value != values[name])
+                cases[name] += fmt::format("if eq $labels.druid_cluster {} }}}}{}{{{{ else ",
+                                           promql_quoted(cluster), value);
+        }
+    }
+    std::string lines;
+    for (const auto& [name, value] : values) {
+        lines += fmt::format(
+            "          {}: {}\n", name,
+            yaml_quoted(cases.contains(name) ? "{{ " + cases[name] + "}}" + value + "{{ end }}"
+                                             : value));
+    }
+    return lines;
+}
+
 }  // namespace
 
 std::string yaml_quoted(std::string_view text) {
@@ -62,12 +85,14 @@ std::string group_head(std::string_view name, milliseconds interval) {
     return head + "    rules:\n";
 }
 
-std::string text_of(const AlertingRule& rule, std::string_view runbooks) {
+std::string text_of(const AlertingRule& rule, std::string_view runbooks,
+                    const config::OwnLabels& labels) {
     auto text = fmt::format("      - alert: {}\n        expr: |-\n{}\n",
                             invariants::alert_name(rule.alert), indented(rule.expr, "          "));
     text += duration_line("for", rule.hold);
     text += fmt::format("        labels:\n          severity: {}\n          tier: {}\n",
                         rule.severity, rule.tier);
+    text += lines_of_labels(labels);
     text += fmt::format(
         "        annotations:\n"
         "          summary: {}\n"

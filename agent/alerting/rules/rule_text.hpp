@@ -5,6 +5,7 @@
 
 #include "base/tier.hpp"
 #include "base/time.hpp"
+#include "config/own_labels.hpp"
 
 // Writes the parts of a rule file for Prometheus. People read it, too, so it is text with comments.
 
@@ -37,7 +38,8 @@ std::string group_head(std::string_view name, milliseconds interval = millisecon
 /// Writes one rule. `runbooks` is as for `link_to_runbook`. If it is empty, the link leads to an
 /// agent that Prometheus scrapes, because every agent serves the runbooks. While Prometheus can
 /// scrape none, it leads to Prometheus itself.
-std::string text_of(const AlertingRule& rule, std::string_view runbooks);
+std::string text_of(const AlertingRule& rule, std::string_view runbooks,
+                    const config::OwnLabels& labels);
 std::string text_of(const RecordingRule& rule);
 
 }  // namespace druidwatch::alerting

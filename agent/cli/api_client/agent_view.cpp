@@ -100,14 +100,16 @@ std::optional<std::string> read_config_file(const json::object& state) {
 }
 
 /// Empty for agents that do not tell it yet.
-std::vector<ApiAlertmanager> read_undelivered(const json::object& alerts) {
-    std::vector<ApiAlertmanager> undelivered;
-    const auto* reported = alerts.if_contains("alertmanagers");
-    if (!reported) return undelivered;
-    for (const auto& element : reported->as_array()) {
-        ApiAlertmanager one{text_of(element.as_object(), "url"),
+std::vector<ApiReceiver> read_undelivered(const json::object& alerts) {
+    std::vector<ApiReceiver> undelivered;
+    for (const auto& [key, kind, name] :
+         {std::tuple("alertmanagers", "Alertmanager ", "url"), {"webhooks", "The ", "name"}}) {
+        if (!alerts.contains(key)) continue;
+        for (const auto& element : alerts.at(key).as_array()) {
+            ApiReceiver one{kind + text_of(element.as_object(), name),
                             text_of(element.as_object(), "error")};
-        if (!one.error.empty()) undelivered.push_back(std::move(one));
+            if (!one.error.empty()) undelivered.push_back(std::move(one));
+        }
     }
     return undelivered;
 }

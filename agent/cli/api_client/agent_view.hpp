@@ -91,8 +91,8 @@ struct ApiCluster {
 };
 
 /// An Alertmanager that does not take what is sent to it.
-struct ApiAlertmanager {
-    std::string url;
+struct ApiReceiver {
+    std::string name;
     std::string error;
 };
 
@@ -103,8 +103,8 @@ struct AgentView {
     std::optional<std::string> config_file{};
     WallTime taken;
     std::vector<ApiCluster> clusters;
-    std::vector<ApiAlert> alerts;                ///< worst first
-    std::vector<ApiAlertmanager> undelivered{};  ///< Alertmanagers that take no alerts
+    std::vector<ApiAlert> alerts;            ///< worst first
+    std::vector<ApiReceiver> undelivered{};  ///< Alertmanagers that take no alerts
 };
 
 /// Reads the answers of /api/v1/clusters and /api/v1/alerts. The error says why they are not an

@@ -62,6 +62,10 @@ constexpr std::array commands{
     NamedCommand{"record", Command::record,
                  "Saves what a running agent was told, for example for a bug report.", "[FLAGS]",
                  "Exit status: 0, or 1 if the agent has no recording of that time."},
+    NamedCommand{"test-alert", Command::test_alert,
+                 "Sends a harmless alert and its end to each receiver.", "[FLAGS]",
+                 "The alert DruidHaTest has the labels of a cluster. It goes to every Alertmanager "
+                 "and every webhook of the configuration. Exit status: 0 if all took it, else 1."},
     NamedCommand{"rules", Command::rules,
                  "Prints rules for Prometheus, or a configuration for Alertmanager.", "[FLAGS]",
                  "The rules follow the overrides and the failover_budget of the configuration. "
@@ -74,7 +78,7 @@ constexpr std::array known_flags{
          "The configuration file. Default /etc/druidwatch/druidwatch.yml. If that file does not "
          "exist, druidwatch watches a Druid quickstart on localhost. For `replay`, there is no "
          "default.",
-         configured | on(Command::replay)},
+         configured | on(Command::replay, Command::test_alert)},
     Flag{"config.check", "",
          "Reads the configuration, prints every error in it, and ends with 0 "
          "or 1.",
@@ -119,8 +123,12 @@ constexpr std::array known_flags{
          "The longest time until the report. Default for drill: 10m. Default for check: 2 times "
          "global.poll_timeout, plus 2s.",
          on(Command::drill, Command::check)},
-    Flag{"cluster.name", "NAME", "The name of the cluster in the configuration. Default druid.",
-         on(Command::discover)},
+    Flag{"cluster.name", "NAME",
+         "The name of the cluster in the configuration. Default druid; for test-alert, the first "
+         "one.",
+         on(Command::discover, Command::test_alert)},
+    Flag{"severity", "SEVERITY", "critical, warning or info. Default warning.",
+         on(Command::test_alert)},
     Flag{"format", "FORMAT", "text or json. Default text.",
          asking | on(Command::audit, Command::replay)},
     Flag{"rules.format", "FORMAT",

@@ -17,6 +17,7 @@ enum class Command {
     drill,
     replay,
     record,
+    test_alert,
     rules,
     version,
     config_check,

@@ -21,7 +21,7 @@ std::string help_of_all() {
         "druidwatch watches the high availability of Apache Druid clusters.\n\n"
         "Usage: druidwatch [COMMAND] [FLAGS]\n\nCommands:\n";
     for (const auto& known : named_commands()) {
-        text += fmt::format("  {:<10}{}\n", known.name, known.help);
+        text += fmt::format("  {:<12}{}\n", known.name, known.help);
     }
     text += "\n`druidwatch COMMAND --help` explains one command. All flags:\n";
     for (const auto& flag : all_flags()) text += flag_line(flag);

@@ -321,6 +321,12 @@ std::optional<std::string> read_asking(const po::variables_map& flags, Options& 
             read_value(flags, "cluster.name", config::parse_cluster_name, options.cluster_name)) {
         return wrong;
     }
+    if (flags.contains("severity")) {
+        options.severity = invariants::parse_severity(given(flags, "severity"))
+                               .value_or(invariants::Severity::none);
+        if (options.severity == invariants::Severity::none)
+            return "--severity: write critical, warning or info";
+    }
     if (!flags.contains("format")) return {};
     const auto format = given(flags, "format");
     if (format != "text" && format != "json") return "--format: write text or json";

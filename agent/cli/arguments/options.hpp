@@ -8,6 +8,7 @@
 #include "base/endpoint.hpp"
 #include "base/time.hpp"
 #include "cli/arguments/flags.hpp"
+#include "invariants/catalog.hpp"
 #include "os/log.hpp"
 
 namespace druidwatch::cli {
@@ -49,7 +50,8 @@ struct Options {
     std::optional<WallTime> to{};
     std::string out = "druidwatch.recording";
     bool anonymous = false;
-    std::string cluster_name = "druid";
+    std::optional<std::string> cluster_name{};
+    invariants::Severity severity = invariants::Severity::warning;  ///< for `test-alert`
     os::LogLevel log_level = os::LogLevel::info;
     os::LogFormat log_format = os::LogFormat::logfmt;
     std::vector<std::string> warnings{};  ///< about flags that have no effect

@@ -126,9 +126,8 @@ std::vector<AuditAnswers> inquire(const Startup& startup, const watch::Snapshot&
         if (!druid || !snapshot.clusters[i].view.druid) continue;
         inquiry = std::make_unique<Inquiry>(
             loop, http, snapshot.clusters[i], snapshot.taken,
-            watch::credentials_of({.basic_auth = druid->basic_auth, .tls = druid->tls},
-                                  startup.secrets.values),
-            druid->tls.has_value(), startup.config.global.poll_timeout);
+            watch::credentials_of(druid->client, startup.secrets.values),
+            druid->client.tls.has_value(), startup.config.global.poll_timeout);
         ++left;
         loop.spawn(inquiry->run([&] {
             if (--left == 0) loop.stop();

@@ -43,4 +43,7 @@ int record(const Options& options);
 /// with every error of the configuration.
 int rules(const Options& options);
 
+/// Sends a harmless alert and its end to each receiver. Exit status: 0 if all took both, else 1.
+int test_alert(const Options& options);
+
 }  // namespace druidwatch::cli

@@ -20,7 +20,7 @@ int discover(const Options& options) {
     const auto found = discovering::search(*address, options.address);
     for (const auto& gap : found.gaps) print_message(fmt::format("{}; {}", gap.what, gap.remedy));
     if (found.asked_members.empty() && !found.properties_from && found.processes.empty()) return 1;
-    const auto text = as_utf8(discovering::yaml_of(found, options.cluster_name));
+    const auto text = as_utf8(discovering::yaml_of(found, options.cluster_name.value_or("druid")));
     fmt::print("{}", text);
     // This fails if a name from the network is not valid, for example.
     const auto loaded = config::parse_config(text, "the configuration");

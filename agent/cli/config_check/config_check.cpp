@@ -95,9 +95,12 @@ std::string summary_of(const config::Config& config, WallTime now) {
         }
     }
     const auto alertmanagers = config.alerting.alertmanagers.size();
-    text += alertmanagers == 0
-                ? std::string("  no alerts are sent: alerting.alertmanagers is missing\n")
-                : fmt::format("  alerts are sent to {}\n", count(alertmanagers, "Alertmanager"));
+    const auto webhooks = config.alerting.webhooks.size();
+    if (alertmanagers + webhooks == 0)
+        text += "  no alerts are sent: alerting.alertmanagers is missing\n";
+    if (alertmanagers > 0)
+        text += fmt::format("  alerts are sent to {}\n", count(alertmanagers, "Alertmanager"));
+    if (webhooks > 0) text += fmt::format("  alerts are sent to {}\n", count(webhooks, "webhook"));
     for (const auto& window : config.alerting.maintenance) text += describe(window, now);
     return text;
 }

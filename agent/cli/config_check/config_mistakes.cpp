@@ -61,6 +61,15 @@ class TlsFileChecker {
         if (std::ranges::find(errors_, error) == errors_.end()) errors_.push_back(std::move(error));
     }
 
+    void try_out(const config::Client& client) {
+        try_out(client.tls);
+        if (client.oauth2) try_out(client.oauth2->tls);
+        if (!client.kerberos || ::access(client.kerberos->keytab_file.c_str(), R_OK) == 0) return;
+        errors_.push_back(config::error_of_named_file(
+            file_.name, file_.document, client.kerberos->keytab_file,
+            {"the keytab can't be read", "correct its path or its permissions"}));
+    }
+
     void try_out(const config::DatabaseTarget& target, config::DatabaseKind kind,
                  const Value& written) {
         const auto word = [&](const char* name) {
@@ -163,27 +172,31 @@ std::vector<ConfigError> unusable_tls_files(const ConfigFile& file, WallTime now
     TlsFileChecker checker(file, now);
     for (const auto& cluster : file.config.clusters) {
         if (cluster.zookeeper) checker.try_out(cluster.zookeeper->tls);
-        if (cluster.druid) checker.try_out(cluster.druid->tls);
+        if (cluster.druid) checker.try_out(cluster.druid->client);
         if (const auto& store = cluster.metadata_store; store && store->failover_manager)
-            checker.try_out(store->failover_manager->client.tls);
+            checker.try_out(store->failover_manager->client);
     }
     for_each_database(file, [&](const auto& target, auto kind, const Value& written) {
         checker.try_out(target, kind, written);
     });
-    checker.try_out(file.config.alerting.alertmanagers_client.tls);
-    checker.try_out(file.config.alerting.peers_client.tls);
-    if (const auto& heartbeat = file.config.alerting.heartbeat)
-        checker.try_out(heartbeat->client.tls);
+    checker.try_out(file.config.alerting.alertmanagers_client);
+    checker.try_out(file.config.alerting.peers_client);
+    if (const auto& heartbeat = file.config.alerting.heartbeat) checker.try_out(heartbeat->client);
+    for (const auto& webhook : file.config.alerting.webhooks) checker.try_out(webhook.client);
     return checker.take();
 }
 
-std::vector<ConfigError> unusable_heartbeat(const ConfigFile& file, const watch::Secrets& secrets) {
-    const auto& heartbeat = file.config.alerting.heartbeat;
-    if (!heartbeat || !secrets.contains(heartbeat->url_file)) return {};
-    const auto url = config::parse_heartbeat_url(watch::secret(secrets, heartbeat->url_file));
-    if (url) return {};
-    return {
-        config::error_of_named_file(file.name, file.document, heartbeat->url_file, url.error())};
+std::vector<ConfigError> unusable_urls(const ConfigFile& file, const watch::Secrets& secrets) {
+    std::vector<ConfigError> errors;
+    const auto check = [&](const std::string& path) {
+        if (!secrets.contains(path)) return;
+        if (const auto url = config::parse_secret_url(secrets.at(path)); !url)
+            errors.push_back(
+                config::error_of_named_file(file.name, file.document, path, url.error()));
+    };
+    if (const auto& heartbeat = file.config.alerting.heartbeat) check(heartbeat->url_file);
+    for (const auto& webhook : file.config.alerting.webhooks) check(webhook.url_file);
+    return errors;
 }
 
 /// A node in the configuration.
@@ -203,7 +216,7 @@ std::vector<Listed> all_nodes(const ConfigFile& file) {
     std::vector<Listed> all;
     const auto& clusters = file.document.find("clusters")->items;
     for (std::size_t i = 0; i < clusters.size(); ++i) {
-        const auto& [name, zookeeper, store, druid] = file.config.clusters[i];
+        const auto& [name, zookeeper, store, druid, labels] = file.config.clusters[i];
         if (druid) {
             for (const auto& [key, place, list] : clusters[i].find("druid")->entries) {
                 for (const auto& url : list.items)
@@ -319,7 +332,7 @@ std::vector<ConfigError> unusable_parts(const ConfigFile& file, const watch::Sec
                                         WallTime now) {
     auto unusable = unusable_tls_files(file, now);
     std::ranges::move(parameters_that_libpq_refuses(file), std::back_inserter(unusable));
-    std::ranges::move(unusable_heartbeat(file, secrets), std::back_inserter(unusable));
+    std::ranges::move(unusable_urls(file, secrets), std::back_inserter(unusable));
     std::ranges::move(unusable_matches(file, now), std::back_inserter(unusable));
     return unusable;
 }

@@ -43,8 +43,8 @@ std::string status_screen(const AgentView& view, const Look& look) {
     if (const auto own = alert_list(view, "", look); !own.empty()) {
         text += "The agent itself:\n" + own + "\n";
     }
-    for (const auto& [url, error] : view.undelivered) {
-        const auto said = fmt::format("Alertmanager {} does not accept alerts: {}", url, error);
+    for (const auto& [name, error] : view.undelivered) {
+        const auto said = fmt::format("{} does not accept alerts: {}", name, error);
         text +=
             painted(wrapped(without_control_characters(said), 0, look.columns), Colour::red, look) +
             "\n\n";

@@ -24,20 +24,30 @@ Codec<std::string> severity() {
 }
 
 Codec<Heartbeat> heartbeat_section() {
-    const auto client = client_keys("the service behind the URL");
     Section<Heartbeat> section{
         "a map with url_file",
         {required(key("url_file", &Heartbeat::url_file, secret_file(),
                       "The file with the URL that the agent calls. Keep the URL secret: anybody "
                       "who knows it can send false heartbeats.")),
          key("interval", &Heartbeat::interval, duration(1s, 24h),
-             "How often the agent calls the URL.")},
-        [check = client.check](Heartbeat& heartbeat, const Value& map, Problems& problems) {
-            check(heartbeat.client, map, problems);
-        }};
-    std::ranges::move(keys_of_member(&Heartbeat::client, client.keys),
-                      std::back_inserter(section.keys));
-    return map_of(std::move(section));
+             "How often the agent calls the URL.")}};
+    return map_of(with_keys(std::move(section), &Heartbeat::client, client_keys()));
+}
+
+Codec<Webhook> webhook_section() {
+    Section<Webhook> section{
+        "a map with url_file, format and min_severity",
+        {required(key("url_file", &Webhook::url_file, secret_file(),
+                      "The file with the URL. Anybody who knows it can send messages.")),
+         key("format", &Webhook::format,
+             one_of<WebhookFormat>(
+                 {{"alertmanager", WebhookFormat::alertmanager}, {"slack", WebhookFormat::slack}}),
+             "The JSON of Alertmanager's webhooks, or a message for Slack."),
+         key("min_severity", &Webhook::min_severity,
+             one_of<std::string>(
+                 {{"critical", "critical"}, {"warning", "warning"}, {"info", "info"}}),
+             "The least severity that is sent.")}};
+    return map_of(with_keys(std::move(section), &Webhook::client, client_keys()));
 }
 
 Codec<Override> override_section() {
@@ -109,14 +119,18 @@ Codec<Alerting> alerting_section() {
          key("alertmanagers_external_url", &Alerting::alertmanagers_external_url, url(),
              "The URL by which people reach Alertmanager in a browser. The page uses it for the "
              "link `silence`. Without this key, it uses the first URL of `alertmanagers`."),
-         key("alertmanagers_client", &Alerting::alertmanagers_client,
-             client_section("every Alertmanager"),
+         key("alertmanagers_client", &Alerting::alertmanagers_client, map_of(client_keys()),
              "The login, TLS and proxy for the Alertmanagers."),
+         key("webhooks", &Alerting::webhooks,
+             list_of(webhook_section(), std::mem_fn(&Webhook::url_file)),
+             "Receivers that get messages without an Alertmanager."),
+         key("external_labels", &Alerting::external_labels, labels(),
+             "Labels for all alerts, metrics and rules."),
          key("heartbeat", &Alerting::heartbeat, heartbeat_section(),
              "A URL that the agent calls as long as it completes its rounds of questions."),
          key("peers", &Alerting::peers, urls({"/metrics"}),
              "The other agents that watch the same clusters."),
-         key("peers_client", &Alerting::peers_client, client_section("every peer"),
+         key("peers_client", &Alerting::peers_client, map_of(client_keys()),
              "The login, TLS and proxy for the peers. The user must be in their "
              "--web.config.file."),
          key("overrides", &Alerting::overrides, list_of(override_section(), by_what_it_matches),

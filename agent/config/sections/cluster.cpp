@@ -40,6 +40,9 @@ Codec<Cluster> cluster_section() {
         {required(key(
              "name", &Cluster::name, cluster_name(),
              "The name of the cluster. Alerts and metrics have it in the label druid_cluster.")),
+         key("labels", &Cluster::labels, labels(),
+             "Labels for the alerts, metrics and rules of this cluster. They replace "
+             "`external_labels` of the same name."),
          key("zookeeper", &Cluster::zookeeper, zookeeper_section(),
              "The ZooKeeper ensemble. Not needed if Druid uses Kubernetes for discovery."),
          key("metadata_store", &Cluster::metadata_store, metadata_store_section(),

@@ -10,7 +10,8 @@ bool lists_no_process(const Druid& druid) {
            druid.routers.empty() && druid.load_balancers.empty();
 }
 
-void check_druid(const Druid& druid, const Value& map, Problems& problems) {
+void check_druid(Druid& druid, const Value& map, Problems& problems) {
+    druid.client.follow_redirects = false;  // a standby's redirect is its answer
     if (druid.discovery == Discovery::coordinator && druid.coordinators.empty()) {
         problems.add(map.place, "discovery by the Coordinator needs a list of Coordinators",
                      "add coordinators: [http://host:8081]");
@@ -46,7 +47,7 @@ Codec<Discovery> discovery() {
 
 Codec<Druid> druid_section() {
     const std::vector<std::string_view> pages{"/status"};
-    return map_of(Section<Druid>{
+    Section<Druid> section{
         "a map with discovery, coordinators, brokers, ...",
         {key("discovery", &Druid::discovery, discovery(),
              "How the agent finds processes that are not listed here. `zookeeper`: it reads their "
@@ -64,12 +65,9 @@ Codec<Druid> druid_section() {
          key("historicals", &Druid::historicals, urls(pages),
              "Each Historical. The Coordinator reports lost segments also without this list."),
          key("load_balancers", &Druid::load_balancers, urls(pages),
-             "The addresses in front of the Brokers."),
-         key("basic_auth", &Druid::basic_auth, credentials_section("username"),
-             "The agent's login at every process of Druid."),
-         key("tls", &Druid::tls, tls_section(),
-             "TLS for https URLs. Without this key, the agent trusts the CAs of the system.")},
-        check_druid});
+             "The addresses in front of the Brokers.")},
+        check_druid};
+    return map_of(with_keys(std::move(section), &Druid::client, client_keys()));
 }
 
 }  // namespace druidwatch::config

@@ -97,7 +97,7 @@ Codec<FailoverManager> failover_manager_section() {
                                             {"patroni", ManagerKind::patroni},
                                             {"repmgr", ManagerKind::repmgr},
                                             {"external", ManagerKind::external}});
-    const auto client = client_keys("Patroni");
+
     Section<FailoverManager> section{
         "a kind, or a map with kind, port and tls",
         {key("kind", &FailoverManager::kind, kinds,
@@ -111,13 +111,8 @@ Codec<FailoverManager> failover_manager_section() {
              "Instead of `port`: the URL of each node's Patroni, in the order of `nodes`."),
          key("dbname", &FailoverManager::dbname, free_text("a database name"),
              "The database with the extension repmgr. Without this key, it is the one that repmgrd "
-             "uses, or else `repmgr`. The login is that of `nodes`.")},
-        [client](FailoverManager& manager, const Value& map, Problems& problems) {
-            client.check(manager.client, map, problems);
-        }};
-    std::ranges::move(keys_of_member(&FailoverManager::client, client.keys),
-                      std::back_inserter(section.keys));
-    auto codec = map_of(std::move(section));
+             "uses, or else `repmgr`. The login is that of `nodes`.")}};
+    auto codec = map_of(with_keys(std::move(section), &FailoverManager::client, client_keys()));
     codec.read = [kinds, read_map = codec.read](const Value& value, Problems& problems) {
         if (value.kind != Value::Kind::scalar) return read_map(value, problems);
         return kinds.read(value, problems).transform([](auto kind) {

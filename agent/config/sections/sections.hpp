@@ -15,11 +15,11 @@ Codec<Cluster> cluster_section();
 Codec<Alerting> alerting_section();
 Codec<Storage> storage_section();
 
-/// These and `credentials_section` are declared in login.cpp.
+/// In http.cpp: how the agent reaches an HTTP server, with the keys of Prometheus's HTTP clients.
+Section<Client> client_keys();
+
+/// This and `credentials_section` are declared in login.cpp.
 Codec<Tls> tls_section();
-/// How the agent reaches `servers`, with the keys that Prometheus's HTTP clients have.
-Section<Client> client_keys(const std::string& servers);
-Codec<Client> client_section(const std::string& servers);
 /// `name_key` is the key with the user's name: `username` or `user`.
 Codec<Credentials> credentials_section(std::string name_key);
 

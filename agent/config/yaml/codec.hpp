@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -98,6 +99,32 @@ Codec<std::vector<M>> list_of(Codec<M> item, Identity identity) {
         return list(std::move(items));
     };
     return {std::move(expected), std::move(read), std::move(write), item.keys};
+}
+
+/// A codec for a map whose keys the user chooses. `name` reads each key.
+template <class M>
+Codec<std::map<std::string, M>> named(const std::string& expected, Codec<std::string> name,
+                                      Codec<M> item) {
+    using Map = std::map<std::string, M>;
+    auto read = [=](const Value& value, Problems& problems) -> std::optional<Map> {
+        if (!expect_kind(Value::Kind::map, value, expected, problems)) return {};
+        Map members;
+        for (const auto& entry : value.entries) {
+            const auto key = name.read(
+                {.kind = Value::Kind::scalar, .place = entry.place, .text = entry.key}, problems);
+            const auto member = item.read(entry.value, problems);
+            if (key && member && !members.emplace(*key, *member).second)
+                problems.add(entry.place, "`" + *key + "` is there twice", "remove one");
+        }
+        return members;
+    };
+    auto write = [item](const Map& members) {
+        auto map = empty_map();
+        for (const auto& [key, member] : members)
+            map.entries.push_back({key, {}, item.write(member)});
+        return map;
+    };
+    return {expected, std::move(read), std::move(write)};
 }
 
 /// The same codec, but an empty list is an error.

@@ -3,12 +3,14 @@
 #include <charconv>
 #include <filesystem>
 #include <ranges>
+#include <regex>
 #include <set>
 
 #include <boost/url/grammar/ci_string.hpp>
 #include <fmt/format.h>
 
 #include "base/url.hpp"
+#include "base/utf8.hpp"
 #include "config/conninfo.hpp"
 #include "config/yaml/nearest.hpp"
 #include "config/yaml/section.hpp"
@@ -202,18 +204,18 @@ Codec<std::string> free_text(std::string expected) {
 }
 
 Codec<std::map<std::string, std::string>> label_match() {
-    static constexpr std::array<std::string_view, 5> labels{"alertname", "severity",
-                                                            "druid_cluster", "tier", "node"};
-    using Labels = std::map<std::string, std::string>;
+    static constexpr std::array<std::string_view, 5> known{"alertname", "severity", "druid_cluster",
+                                                           "tier", "node"};
+
     const std::string expected =
         "a map of labels, such as {druid_cluster: production, tier: broker}";
     auto read = [expected](const Value& value, Problems& problems) -> std::optional<Labels> {
         if (!expect_kind(Value::Kind::map, value, expected, problems)) return {};
         Labels match;
         for (const auto& [name, place, wanted] : value.entries) {
-            if (std::ranges::find(labels, name) == labels.end()) {
+            if (std::ranges::find(known, name) == known.end()) {
                 problems.add(place, fmt::format("alerts have no label `{}`", name),
-                             did_you_mean(name, labels));
+                             did_you_mean(name, known));
             } else if (expect_kind(Value::Kind::scalar, wanted,
                                    "the value that the label must have", problems) &&
                        !match.emplace(name, wanted.text).second) {
@@ -228,6 +230,35 @@ Codec<std::map<std::string, std::string>> label_match() {
         return map;
     };
     return {expected, std::move(read), std::move(write)};
+}
+
+Codec<std::string> one_line() {
+    auto parse = [](std::string_view text) -> Parsed<std::string> {
+        if (!text.empty() && without_control_characters(text) == text) return std::string(text);
+        return std::unexpected(
+            Complaint{"the text is empty, or has a control character", "write one line of text"});
+    };
+    return scalar_codec<std::string>("a text", parse, std::identity());
+}
+
+Codec<Labels> labels() {
+    auto parse = [](std::string_view text) -> Parsed<std::string> {
+        static const std::regex valid("(?!__)[a-zA-Z_][a-zA-Z0-9_]{0,99}");
+        // The rules and Prometheus give these a meaning.
+        constexpr std::string_view taken[] = {
+            "alertname", "alertstate", "severity", "druid_cluster", "tier",     "node",
+            "invariant", "state",      "agent",    "job",           "instance", "le"};
+        if (std::ranges::count(taken, text) > 0)
+            return std::unexpected(
+                Complaint{fmt::format("druidwatch needs the label `{}` itself", text),
+                          "choose another name"});
+        if (std::regex_match(text.begin(), text.end(), valid)) return std::string(text);
+        return std::unexpected(
+            Complaint{fmt::format("`{}` is not the name of a label", text),
+                      "begin with a letter, and use only letters, digits and _"});
+    };
+    return named("a map of labels, such as {team: data, env: production}",
+                 scalar_codec<std::string>("a name", parse, std::identity()), one_line());
 }
 
 }  // namespace druidwatch::config

@@ -41,6 +41,11 @@ Codec<bool> boolean();
 /// Any text that is not empty.
 Codec<std::string> free_text(std::string expected);
 
+/// The same without control characters.
+Codec<std::string> one_line();
+/// The operator's own labels.
+Codec<Labels> labels();
+
 /// The labels that an alert must have, each with its value.
 Codec<std::map<std::string, std::string>> label_match();
 

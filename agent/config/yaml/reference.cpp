@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.hpp"
 #include "config/sections/sections.hpp"
 
 namespace druidwatch::config {
@@ -147,7 +148,7 @@ std::string place_of(const std::string& parent, const KeyDescription& key) {
 /// "clustersdruid".
 std::string anchor_of(const std::string& place) {
     std::string anchor;
-    for (const char letter : place) {
+    for (const char letter : lower_case(place)) {
         if (letter != '.' && letter != '[' && letter != ']') anchor += letter;
     }
     return anchor;
@@ -177,7 +178,10 @@ void describe(std::string& text, const std::string& place, const std::vector<Key
     text += place.empty() ? "\n## The file\n\n" : fmt::format("\n### `{}`\n\n", place);
     text += "| key | value | default | what for |\n| --- | --- | --- | --- |\n";
     std::vector<const KeyDescription*> maps;
-    for (const auto& key : keys) {
+    // Many maps end with the same keys for HTTP.
+    const auto http =
+        place == "HTTP" ? keys.end() : std::ranges::find(keys, "basic_auth", &KeyDescription::name);
+    for (const auto& key : std::ranges::subrange(keys.begin(), http)) {
         const auto inside = place_of(place, key);
         auto table = std::ranges::find(tables, key.keys, &Tables::value_type::first);
         if (!key.keys.empty() && table == tables.end()) {
@@ -188,6 +192,7 @@ void describe(std::string& text, const std::string& place, const std::vector<Key
                             value_of(inside, key, table == tables.end() ? "" : table->second),
                             fallback_of(key), key.help);
     }
+    if (http != keys.end()) text += "\nIt also has the keys of [`HTTP`](#http).\n";
     for (const auto* map : maps) describe(text, place_of(place, *map), map->keys, tables);
 }
 
@@ -195,8 +200,10 @@ void describe(std::string& text, const std::string& place, const std::vector<Key
 
 std::string configuration_reference() {
     std::string text(preface);
-    Tables tables;
+    const auto http = descriptions(client_keys());
+    Tables tables{{http, "HTTP"}};
     describe(text, "", config_codec().keys, tables);
+    describe(text, "HTTP", http, tables);
     return text;
 }
 

@@ -74,19 +74,23 @@ Key<T> another_name(std::string name, Key<T> key) {
     return key;
 }
 
-/// The keys of an `Inner` for a map of the file that has more keys than these.
+/// Adds the keys of an `Inner`, which stand in the same map of the file.
 template <class T, class Inner>
-std::vector<Key<T>> keys_of_member(Inner T::* member, const std::vector<Key<Inner>>& keys) {
-    std::vector<Key<T>> all;
-    for (const auto& key : keys) {
-        all.push_back(
+Section<T> with_keys(Section<T> section, Inner T::* member, const Section<Inner>& inner) {
+    for (const auto& key : inner.keys) {
+        section.keys.push_back(
             {key.description,
              [member, read = key.read](T& owner, const Value& value, Problems& problems) {
                  read(owner.*member, value, problems);
              },
              [member, write = key.write](const T& owner) { return write(owner.*member); }});
     }
-    return all;
+    section.check = [member, own = section.check, its = inner.check](T& owner, const Value& map,
+                                                                     Problems& problems) {
+        its(owner.*member, map, problems);
+        if (own) own(owner, map, problems);
+    };
+    return section;
 }
 
 template <class T>

@@ -10,8 +10,10 @@
 
 #include "base/endpoint.hpp"
 #include "base/url.hpp"
-#include "net/http/http_connection.hpp"
+#include "net/http/curl_connection.hpp"
+#include "net/http/http_logins.hpp"
 #include "net/http/http_request.hpp"
+#include "net/http/lean_connection.hpp"
 #include "net/loop/loop.hpp"
 #include "net/reason_of.hpp"
 
@@ -42,7 +44,11 @@ bool connect_alike(const HttpCredentials* a, const HttpCredentials* b, bool is_h
     static const HttpCredentials defaults;
     const auto& one = a ? *a : defaults;
     const auto& other = b ? *b : defaults;
-    return one.proxy == other.proxy && (!is_https || one.tls == other.tls);
+    return one.proxies == other.proxies && (!is_https || one.tls == other.tls);
+}
+
+bool is_lean(const HttpRequest& request) {
+    return request.is_poll && (!request.credentials || request.credentials->is_plain());
 }
 
 /// One server, for all requests with the same TLS files and the same proxy.
@@ -101,6 +107,7 @@ struct Origin {
     Endpoint host;
     const Watcher* watcher;                                ///< nullptr after `forget`
     std::shared_ptr<const HttpCredentials> credentials{};  ///< of the last request
+    bool is_lean = false;
     IdleCloseDetector close_detector{};
     std::optional<boost::asio::ip::address> last_good{};
     milliseconds connect_time{};  ///< of the newest connection, without TLS
@@ -144,6 +151,7 @@ class HttpClient::Impl {
         servers_[name].watcher = std::move(on_lost);
     }
     void forget(const std::string& name) { servers_.erase(name); }
+    HttpLogins& logins() { return shared_pool_ ? shared_pool_->logins_ : logins_; }
     void forget_all() { servers_.clear(); }
 
   private:
@@ -153,7 +161,6 @@ class HttpClient::Impl {
         std::shared_ptr<Origin> origin;
         Monotonic deadline;
         std::optional<Endpoint> proxy{};
-        std::string bytes{};
         bool may_be_dying = false;  ///< the server has closed a connection, and not answered since
         bool was_accepted = false;  ///< the host of the server has accepted a new connection
 
@@ -173,6 +180,12 @@ class HttpClient::Impl {
         std::unexpected<Failure> failure(const Failure& cause) const {
             return failure(cause.reason, cause.answer);
         }
+        /// If the first hop is a proxy, nothing is known of the server.
+        std::unexpected<Failure> failure_of_first_hop(const Failure& cause) const {
+            if (!proxy || cause.reason == Reason::local) return failure(cause);
+            return failure(Reason::not_allowed,
+                           fmt::format("the proxy {}: {}", to_string(*proxy), cause.answer));
+        }
     };
 
     struct Attempt {
@@ -190,13 +203,16 @@ class HttpClient::Impl {
     Task<Result<std::shared_ptr<HttpConnection>>> open(PendingRequest& pending,
                                                        boost::asio::ip::address address);
     Task<Result<Stream>> connect(PendingRequest& pending, boost::asio::ip::address address);
-    Task<Result<void>> start_tls(PendingRequest& pending, Stream& stream);
+    Task<Result<std::shared_ptr<HttpConnection>>> begin_http(PendingRequest& pending,
+                                                             Stream stream);
 
     /// Returns nullptr if the URL is not http or https.
     std::shared_ptr<Origin> origin(const HttpRequest& request);
 
     Loop& loop_;
     HttpLimits limits_;
+    HttpLogins logins_{loop_};
+    std::shared_ptr<CurlMulti> curl_;  ///< made for the first use
     std::shared_ptr<Impl> shared_pool_;
     std::unordered_map<std::string, KnownServer> servers_;  ///< by `origin_of_url`
 };
@@ -210,17 +226,19 @@ Task<Result<HttpResponse>> HttpClient::Impl::send(std::shared_ptr<Impl> self, Ht
     const auto deadline = self->loop_.in(request.deadline);
     PendingRequest pending{std::move(request), std::move(origin), deadline};
     if (const auto& credentials = pending.request.credentials) {
-        pending.proxy = endpoint_of_url(credentials->proxy);
+        const auto proxy = credentials->proxies.for_url(pending.request.url);
+        if (!proxy.empty()) pending.proxy = endpoint_of_proxy(proxy);
+        if (!proxy.empty() && !pending.proxy)
+            co_return pending.failure(Reason::not_allowed, "the proxy is not a URL");
     }
-    pending.bytes =
-        write_request(pending.request, pending.origin->host, pending.proxy && !pending.is_https());
     // A new connection must show where the name leads now, for example to which load balancer.
     const auto max_age =
         pending.request.new_connection ? Resolver::fresh_for : Resolver::renew_after;
     auto addresses = co_await self->loop_.resolver().resolve(pending.first_hop().host,
                                                              pending.deadline, max_age);
     if (!addresses) {
-        co_return pending.failure(addresses.error().reason, "look up: " + addresses.error().answer);
+        addresses.error().answer.insert(0, "look up: ");
+        co_return pending.failure_of_first_hop(addresses.error());
     }
     auto result = co_await self->ask_each_address(pending, std::move(*addresses));
     if (result) {
@@ -253,7 +271,7 @@ Task<Result<HttpResponse>> HttpClient::Impl::ask_each_address(PendingRequest& pe
         if (loop_.now().mono >= pending.deadline) break;
     }
     loop_.resolver().connection_failed(pending.first_hop().host);
-    co_return std::move(*first);
+    co_return pending.failure_of_first_hop(first->error());
 }
 
 Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask_address(PendingRequest& pending,
@@ -302,8 +320,7 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask(PendingRequest& pending,
     }
 
     const auto asked = loop_.now();
-    HttpAnswerReader reader(pending.request.method == "HEAD", pending.request.max_body);
-    auto response = co_await connection->ask(pending.bytes, std::move(reader), pending.deadline);
+    auto response = co_await connection->ask(pending.request, origin->host, pending.deadline);
     if (!response) co_return Attempt{pending.failure(response.error()), is_reused};
     response->asked = asked;
     response->answered = loop_.now();
@@ -322,12 +339,9 @@ Task<Result<std::shared_ptr<HttpConnection>>> HttpClient::Impl::open(
     auto stream = co_await connect(pending, address);
     pending.was_accepted = stream && !pending.proxy;
     if (!stream) co_return pending.failure(stream.error());
-    if (pending.is_https()) {
-        const auto started = co_await start_tls(pending, *stream);
-        if (!started) co_return pending.failure(started.error());
-    }
-    auto connection = std::make_shared<HttpConnection>(loop_, std::move(*stream));
-    connection->start([&loop = loop_, kept_by = std::weak_ptr(pending.origin)] {
+    auto connection = co_await begin_http(pending, *std::move(stream));
+    if (!connection) co_return pending.failure(connection.error());
+    (*connection)->start([&loop = loop_, kept_by = std::weak_ptr(pending.origin)] {
         if (const auto origin = kept_by.lock()) origin->report_idle_close(loop.now().mono);
     });
     co_return connection;
@@ -352,31 +366,26 @@ Task<Result<Stream>> HttpClient::Impl::connect(PendingRequest& pending,
     }
 }
 
-/// Begins TLS with the server. If there is a proxy, it first connects to the server.
-Task<Result<void>> HttpClient::Impl::start_tls(PendingRequest& pending, Stream& stream) {
-    const auto& origin = *pending.origin;
-    if (pending.proxy) {
-        auto sent = co_await stream.write_all(write_connect_request(origin.host), pending.deadline);
-        if (!sent) co_return sent;
-        HttpAnswerReader reader(true, 0);
-        std::optional<Result<HttpResponse>> answer;
-        char bytes[1024];
-        while (!answer) {
-            const auto count = co_await stream.read_some(bytes, pending.deadline);
-            if (!count) co_return std::unexpected(count.error());
-            answer = reader.take({bytes, *count});
+/// Gives the stream to one of the two kinds of connections.
+Task<Result<std::shared_ptr<HttpConnection>>> HttpClient::Impl::begin_http(PendingRequest& pending,
+                                                                           Stream stream) {
+    const auto& credentials = pending.request.credentials;
+    const auto tls = credentials ? credentials->tls : TlsFiles{};
+    if (pending.origin->is_lean) {
+        if (pending.is_https()) {
+            const auto started =
+                co_await stream.start_tls(tls, pending.origin->host.host, pending.deadline);
+            if (!started) co_return std::unexpected(started.error());
         }
-        if (!*answer) co_return std::unexpected(answer->error());
-        if ((*answer)->status != 200) {
-            const auto description =
-                fmt::format("the proxy answers {} to CONNECT", (*answer)->status);
-            co_return pending.failure(Reason::unreachable, description);
-        }
+        co_return std::make_shared<LeanConnection>(loop_, std::move(stream));
     }
-    const auto tls = origin.credentials ? origin.credentials->tls : TlsFiles{};
-    const auto& name = tls.server_name;
-    co_return co_await stream.start_tls(tls, name.empty() ? origin.host.host : name,
-                                        pending.deadline);
+    Result<TlsContext> context;
+    if (pending.is_https() ||
+        (pending.proxy && credentials->proxies.for_http.starts_with("https:")))
+        context = co_await loop_.tls_contexts().of(tls, pending.deadline);
+    if (!context) co_return std::unexpected(context.error());
+    if (!curl_) curl_ = std::make_shared<CurlMulti>(loop_);
+    co_return std::make_shared<CurlConnection>(curl_, std::move(stream), *std::move(context));
 }
 
 std::shared_ptr<Origin> HttpClient::Impl::origin(const HttpRequest& request) {
@@ -391,13 +400,15 @@ std::shared_ptr<Origin> HttpClient::Impl::origin(const HttpRequest& request) {
     }
     auto& [watcher, origins] = server->second;
     auto found = std::ranges::find_if(origins, [&](const auto& one) {
-        return connect_alike(one->credentials.get(), request.credentials.get(),
+        return one->is_lean == is_lean(request) &&
+               connect_alike(one->credentials.get(), request.credentials.get(),
                              name.starts_with("https:"));
     });
     if (found == origins.end()) {
         const auto host = endpoint_of_url(request.url);
         if (!host) return nullptr;
         found = origins.insert(found, std::make_shared<Origin>(*host, watcher));
+        (*found)->is_lean = is_lean(request);
     }
     (*found)->credentials = request.credentials;
     return *found;
@@ -409,7 +420,8 @@ HttpClient::HttpClient(Loop& loop, HttpLimits limits, HttpClient* shared_pool)
 HttpClient::~HttpClient() { impl_->forget_all(); }
 
 Task<Result<HttpResponse>> HttpClient::send(HttpRequest request) {
-    return Impl::send(impl_, std::move(request));
+    if (!HttpLogins::is_needed_for(request)) return Impl::send(impl_, std::move(request));
+    return impl_->logins().send(std::move(request), std::bind_front(Impl::send, impl_));
 }
 
 void HttpClient::watch_connection(std::string origin, std::function<void(Loss)> on_lost) {

@@ -10,6 +10,7 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "net/http/http_credentials.hpp"
 #include "net/idle_close_detector.hpp"
 #include "net/loop/task.hpp"
 #include "net/tls/tls_files.hpp"
@@ -19,14 +20,7 @@ namespace druidwatch::net {
 
 class Loop;
 
-/// Login, TLS files and proxy for a request. Without a username, no user and password are sent.
-struct HttpCredentials {
-    std::string username;
-    std::string password;
-    TlsFiles tls;
-    std::string authorization{};  ///< value of that header, such as "Bearer ..."; empty: not sent
-    std::string proxy{};          ///< http://host:port; empty: no proxy
-};
+inline constexpr std::size_t max_header_bytes = 64 << 10;
 
 struct HttpRequest {
     std::string method{"GET"};
@@ -38,15 +32,19 @@ struct HttpRequest {
     std::size_t max_body{64 * 1024};   ///< bytes
     bool new_connection{false};        ///< uses a new connection and closes it afterwards
     std::shared_ptr<const HttpCredentials> credentials;
+    /// A regular question to Druid. With plain credentials, it takes a `LeanConnection` instead of
+    /// libcurl.
+    bool is_poll = false;
 };
 
 struct HttpResponse {
     int status = 0;
     std::string body;
-    std::string location;  ///< where a redirect leads; it is never followed
+    std::string location;  ///< where a redirect leads that was not followed
     std::string content_type;
-    std::optional<WallTime> date;  ///< the time by the server's clock, in whole seconds
-    Instant asked;                 ///< just before the request that got the answer was sent
+    std::optional<WallTime>
+        date;       ///< the time by the server's clock, in whole seconds; not for polls
+    Instant asked;  ///< just before the request that got the answer was sent
     Instant answered;
     bool reused_connection = false;
 };
@@ -61,7 +59,9 @@ struct HttpLimits {
 
 /// Sends HTTP/1.1 requests to many servers, and keeps connections to each of them open. Every HTTP
 /// status is an answer. The failures are refused, unreachable (no route, or no such name), local,
-/// timed_out, reset, closed, tls, protocol (the answer is not HTTP) and too_large.
+/// timed_out, reset, closed, tls, protocol (the answer is not HTTP) and too_large. Trouble with a
+/// proxy is not_allowed, and with a token service or KDC authentication: it says nothing about the
+/// server.
 ///
 /// If a request fails because the server had closed the kept connection, the client sends it again
 /// on a new connection. If the server also closes the new connection, its process may be ending.

@@ -14,17 +14,8 @@ namespace {
 
 namespace http = boost::beast::http;
 
-constexpr std::size_t max_header_bytes = 64 * 1024;
-
 std::unexpected<Failure> failure(Reason reason, std::string answer) {
     return std::unexpected(Failure{reason, {}, {}, std::move(answer)});
-}
-
-/// Reads the header `Date`: Tue, 24 Nov 2026 08:15:00 GMT.
-std::optional<WallTime> parse_date(const std::string& text) {
-    std::tm parts{};
-    if (::strptime(text.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &parts) == nullptr) return {};
-    return WallTime{std::chrono::seconds{::timegm(&parts)}};
 }
 
 }  // namespace
@@ -64,8 +55,7 @@ struct HttpAnswerReader::Impl {
         return {.status = static_cast<int>(message.result_int()),
                 .body = std::move(message.body()),
                 .location = header(http::field::location),
-                .content_type = header(http::field::content_type),
-                .date = parse_date(header(http::field::date))};
+                .content_type = header(http::field::content_type)};
     }
 
     bool without_body;

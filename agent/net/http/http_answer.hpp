@@ -13,7 +13,7 @@ namespace druidwatch::net {
 /// protocol and too_large.
 class HttpAnswerReader {
   public:
-    /// `without_body`: the request was HEAD or CONNECT. `max_body`: bytes.
+    /// `without_body`: the request was HEAD. `max_body`: bytes.
     HttpAnswerReader(bool without_body, std::size_t max_body);
     ~HttpAnswerReader();
     HttpAnswerReader(HttpAnswerReader&&) noexcept;

@@ -10,15 +10,6 @@
 namespace druidwatch::net {
 namespace {
 
-std::string to_base64(const std::string& text) {
-    std::string encoded((text.size() + 2) / 3 * 4 + 1, '\0');  // OpenSSL ends it with a zero
-    const int length = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
-                                       reinterpret_cast<const unsigned char*>(text.data()),
-                                       static_cast<int>(text.size()));
-    encoded.resize(static_cast<std::size_t>(length));
-    return encoded;
-}
-
 /// Returns "user:password": of the credentials, or else of the URL. Empty if there is no user.
 std::string login_of(const HttpRequest& request) {
     const auto& credentials = request.credentials;
@@ -40,21 +31,19 @@ std::string host_header(const HttpRequest& request, const Endpoint& host) {
 
 }  // namespace
 
-std::string write_request(const HttpRequest& request, const Endpoint& host, bool for_proxy) {
+std::string write_request(const HttpRequest& request, const Endpoint& host) {
     const auto written = path_of_url(request.url);
     auto path = std::string(written.substr(0, written.find('#')));
     if (!path.starts_with('/')) path.insert(path.begin(), '/');
     const auto named = host_header(request, host);
     auto text =
-        fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\nUser-Agent: druidwatch\r\nAccept: */*\r\n",
-                    request.method, for_proxy ? "http://" + named : "", path, named);
+        fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: druidwatch\r\nAccept: */*\r\n",
+                    request.method, path, named);
     const auto add = [&](std::string_view name, std::string_view value) {
         text.append(name).append(": ").append(value).append("\r\n");
     };
     if (const auto login = login_of(request); !login.empty()) {
         add("Authorization", "Basic " + to_base64(login));
-    } else if (request.credentials && !request.credentials->authorization.empty()) {
-        add("Authorization", request.credentials->authorization);
     }
     for (const auto& header : request.headers) text.append(header).append("\r\n");
     if (!request.content_type.empty()) add("Content-Type", request.content_type);
@@ -62,12 +51,6 @@ std::string write_request(const HttpRequest& request, const Endpoint& host, bool
         add("Content-Length", std::to_string(request.body.size()));
     }
     return text.append("\r\n").append(request.body);
-}
-
-std::string write_connect_request(const Endpoint& host) {
-    const auto named = to_string(host);
-    return fmt::format("CONNECT {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: druidwatch\r\n\r\n", named,
-                       named);
 }
 
 std::string redirect_of(std::string_view url, std::string location) {
@@ -86,12 +69,48 @@ void remove_secrets(HttpResponse& response, const HttpRequest& request) {
         header.empty() ? to_base64(login_of(request)) : header.substr(header.find(' ') + 1);
     remove_secret(response.body, sent);
     remove_secret(response.location, sent);
+    for (const auto& secret : request.credentials->secrets) {
+        if (response.status != 200) remove_secret(response.body, secret);
+    }
     // A password may be a word such as "druid", which the names in a regular answer have, too.
     const auto& body = response.body;
     const bool is_regular =
         response.status == 200 &&
         (body.starts_with('{') || body.starts_with('[') || body.starts_with("http"));
     if (!is_regular) remove_secret(response.body, request.credentials->password);
+}
+
+std::string to_base64(const std::string& text) {
+    std::string encoded((text.size() + 2) / 3 * 4 + 1, '\0');  // OpenSSL ends it with a zero
+    const int length = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
+                                       reinterpret_cast<const unsigned char*>(text.data()),
+                                       static_cast<int>(text.size()));
+    encoded.resize(static_cast<std::size_t>(length));
+    return encoded;
+}
+
+bool follow_redirect(HttpRequest& request, const HttpResponse& response) {
+    const auto status = response.status;
+    const auto& url = response.location;
+    const bool has_moved = status == 301 || status == 307 || status == 308;
+    if (!has_moved && status != 302 && status != 303) return false;
+    const auto& old = *request.credentials;
+    const auto next = endpoint_of_url(url);
+    const bool was_https = request.url.starts_with("https:");
+    if (!next || (was_https && !url.starts_with("https:")) ||
+        old.redirects < (has_moved ? FollowedRedirects::to_new_address : FollowedRedirects::all))
+        return false;
+    const bool adds_tls =
+        !was_https && url.starts_with("https:") && next->host == endpoint_of_url(request.url)->host;
+    if (!adds_tls && origin_of_url(url) != origin_of_url(request.url)) {
+        request.credentials =
+            std::make_shared<HttpCredentials>(HttpCredentials{.tls = {.ca_file = old.tls.ca_file},
+                                                              .proxies = old.proxies,
+                                                              .redirects = old.redirects});
+    }
+    // A POST stays one. As a GET, it would succeed without its alerts.
+    request.url = url;
+    return true;
 }
 
 }  // namespace druidwatch::net

@@ -46,7 +46,9 @@ const std::string& main_file() {
 /// Joins the authorities in a file in memory, and returns its path.
 std::string join_authorities() {
     const auto text_of = [](const std::string& file) {
-        return config::read_file(file, 16 << 20).value_or("");
+        std::error_code error;
+        const auto size = std::filesystem::file_size(file, error);
+        return error ? "" : config::read_file(file, size).value_or("");
     };
     auto all = text_of(main_file());
     for (const auto& file : authorities_in(

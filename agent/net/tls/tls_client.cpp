@@ -63,7 +63,7 @@ std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files) {
     error_code error;
     ERR_clear_error();
     if (files.ca_file.empty()) {
-        trust_system_authorities(context->native_handle());
+        if (files.verify) trust_system_authorities(context->native_handle());
     } else {
         context->load_verify_file(files.ca_file, error);
         if (error) {
@@ -81,21 +81,32 @@ std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files) {
     return context;
 }
 
-void expect_host(SSL* tls, const std::string& host) {
+void expect_host(SSL* tls, std::string host, bool verify_name) {
+    if (host.ends_with('.')) host.pop_back();  // the dot is only for the name server
     error_code no_address;
     asio::ip::make_address(host, no_address);
-    if (!no_address) {
+    if (no_address) SSL_set_tlsext_host_name(tls, host.c_str());
+    if (!verify_name) return;
+    if (no_address) {
+        SSL_set1_host(tls, host.c_str());
+    } else {
         X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls), host.c_str());
-        return;
     }
-    SSL_set_tlsext_host_name(tls, host.c_str());
-    SSL_set1_host(tls, host.c_str());
 }
 
-std::string describe_tls_failure(SSL* tls, const error_code& error, const TlsFiles& files,
+void copy_certificates(const TlsContext& from, SSL_CTX* to) {
+    auto* context = from->native_handle();
+    SSL_CTX_set1_cert_store(to, SSL_CTX_get_cert_store(context));
+    auto* certificate = SSL_CTX_get0_certificate(context);
+    if (!certificate) return;
+    STACK_OF(X509)* chain = nullptr;
+    SSL_CTX_get0_chain_certs(context, &chain);
+    SSL_CTX_use_cert_and_key(to, certificate, SSL_CTX_get0_privatekey(context), chain, 1);
+}
+
+std::string describe_tls_failure(long verified, const error_code& error, const TlsFiles& files,
                                  const std::string& host) {
-    const auto verified = SSL_get_verify_result(tls);
-    if (verified != X509_V_OK) return of_verification(verified, files, host);
+    if (files.verify && verified != X509_V_OK) return of_verification(verified, files, host);
     const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
     if (reason == SSL_R_WRONG_VERSION_NUMBER)
         return "the server does not use TLS: " + error.message();

@@ -12,6 +12,7 @@ namespace boost::asio::ssl {
 class context;  // NOLINT(readability-identifier-naming): Asio's, whose header is for .cpp files
 }
 struct ssl_st;
+struct ssl_ctx_st;
 
 namespace druidwatch::net {
 
@@ -26,11 +27,16 @@ void never_ask_for_pass_phrases();
 std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files);
 
 /// Makes the server show a certificate for `host`, which is a name or a numeric address.
-void expect_host(ssl_st* tls, const std::string& host);
+void expect_host(ssl_st* tls, std::string host, bool verify_name);
+
+/// Gives the authorities and the client's certificate to the context of a library, which then reads
+/// no file.
+void copy_certificates(const TlsContext& from, ssl_ctx_st* to);
 
 /// Says what failed in a TLS handshake or in the first read after it, and which file or name to
-/// check. With TLS 1.3 only that read tells that the server refused our certificate.
-std::string describe_tls_failure(ssl_st* tls, const boost::system::error_code& error,
+/// check. With TLS 1.3 only that read tells that the server refused our certificate. `verified` is
+/// from SSL_get_verify_result.
+std::string describe_tls_failure(long verified, const boost::system::error_code& error,
                                  const TlsFiles& files, const std::string& host);
 
 }  // namespace druidwatch::net

@@ -43,6 +43,7 @@ Task<Result<TlsContext>> TlsContexts::of(TlsFiles files, Monotonic deadline) {
         kept->looked_at = now;
         background_.run(Background::Ending::must_finish, std::move(task));
     }
+    deadline = now + (deadline - now) / 2;  // the server needs time, too
     if (kept->loaded.context) deadline = std::min(deadline, kept->looked_at + 100ms);
     const auto is_loading = [&] {
         return kept->next.valid() && kept->next.wait_for(0s) != std::future_status::ready;

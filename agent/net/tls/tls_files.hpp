@@ -14,6 +14,7 @@ struct TlsFiles {
     /// The name that the certificate must have; empty: the host of the URL.
     std::string server_name{};
     bool verify = true;
+    bool verify_name = true;  ///< false: only the chain is checked
 
     bool operator==(const TlsFiles&) const = default;
 };

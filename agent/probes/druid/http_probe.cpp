@@ -52,7 +52,8 @@ net::Task<std::optional<HttpExchange>> HttpProbe::send(const cluster::CheckInfo&
 
     auto went = co_await exchange(loop(), http_.client, std::move(request));
     if (check.is_liveness) {
-        co_await scheme_.explain(http_.url, went);
+        if (!http_.credentials || http_.credentials->proxies.for_url(http_.url).empty())
+            co_await scheme_.explain(http_.url, went);
         if (limiter_ && went.response) limiter_->node_answered();
         // Behind a proxy, this answer and the open queries may be of different processes.
         if (queries_ && !is_proxy_) queries_->note_liveness(went.response.has_value());

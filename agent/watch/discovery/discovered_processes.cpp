@@ -261,7 +261,7 @@ Reported by_routers(const ClusterView& view, const config::Druid& druid, net::Re
     auto best = by_coordinator(view, resolver, now);
     for (const auto& router : view.druid->routers) {
         if ((best && best->answer->whole) || may_soon_list(router, now.mono)) continue;
-        auto its = within_reach(through_router(router, druid.tls.has_value(), now), view,
+        auto its = within_reach(through_router(router, druid.client.tls.has_value(), now), view,
                                 router.node, resolver);
         const bool has_more =
             its && (!best || its->answer->processes.size() > best->answer->processes.size());

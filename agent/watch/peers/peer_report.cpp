@@ -25,6 +25,12 @@ std::optional<WallTime> time(const json::value& value) {
     return at ? std::optional(*at) : std::nullopt;
 }
 
+alerting::LabelSet labels_in(const json::value& object) {
+    alerting::LabelSet labels;
+    for (const auto& field : object.as_object()) labels.emplace(field.key(), text(field.value()));
+    return labels;
+}
+
 bool is_reached(std::string_view state) {
     return state == "up" || state == "leading" || state == "degraded";
 }
@@ -81,7 +87,7 @@ alerting::PeerVerdicts::Proved proved_by(const json::object& cluster) {
 std::set<alerting::LabelSet> alerts_in(const json::value& sends) {
     std::set<alerting::LabelSet> alerts;
     for (const auto& labels : sends.as_array()) {
-        alerts.insert(json::value_to<alerting::LabelSet>(labels));
+        alerts.insert(labels_in(labels));
     }
     return alerts;
 }
@@ -106,7 +112,7 @@ std::set<alerting::LabelSet> alerts_of_older_agent(const PeerReport& report) {
 std::vector<config::Maintenance> windows_in(const json::value& maintenance) {
     std::vector<config::Maintenance> windows;
     for (const auto& window : maintenance.as_array()) {
-        windows.push_back({.match = json::value_to<alerting::LabelSet>(window.at("match")),
+        windows.push_back({.match = labels_in(window.at("match")),
                            .from = time(window.at("from")).value(),
                            .to = time(window.at("to")).value()});
     }

@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "alerting/delivery/webhook_request.hpp"
 #include "config/config.hpp"
 #include "net/http/http.hpp"
 #include "watch/reload/secrets.hpp"
@@ -12,5 +13,10 @@ namespace druidwatch::watch {
 /// configured.
 std::shared_ptr<const net::HttpCredentials> credentials_of(const config::Client& client,
                                                            const Secrets& secrets);
+
+net::TlsFiles files_of(const config::Tls& tls);
+
+std::vector<alerting::WebhookTarget> webhooks_of(const config::Alerting& alerting,
+                                                 const Secrets& secrets);
 
 }  // namespace druidwatch::watch

@@ -13,6 +13,10 @@ std::set<std::string> named_in(const config::Config& config) {
         paths.merge(secret_files(*client));
     }
     if (config.alerting.heartbeat) paths.merge(secret_files(*config.alerting.heartbeat));
+    for (const auto& webhook : config.alerting.webhooks) {
+        paths.insert(webhook.url_file);
+        paths.merge(secret_files(webhook.client));
+    }
     paths.erase("");
     return paths;
 }
@@ -44,9 +48,7 @@ std::set<std::string> secret_files(const config::Cluster& cluster) {
         paths.insert(store->password_file);
         if (store->failover_manager) paths.merge(secret_files(store->failover_manager->client));
     }
-    if (cluster.druid && cluster.druid->basic_auth) {
-        paths.insert(cluster.druid->basic_auth->password_file);
-    }
+    if (cluster.druid) paths.merge(secret_files(cluster.druid->client));
     return paths;
 }
 
@@ -54,6 +56,14 @@ std::set<std::string> secret_files(const config::Client& client) {
     std::set<std::string> paths;
     if (client.basic_auth) paths.insert(client.basic_auth->password_file);
     if (client.authorization) paths.insert(client.authorization->credentials_file);
+    if (client.oauth2)
+        paths.insert({client.oauth2->client_secret_file, client.oauth2->proxy.password_file});
+    if (client.sigv4)
+        paths.insert({client.sigv4->secret_key_file, client.sigv4->session_token_file});
+    for (const auto& [name, header] : client.http_headers)
+        paths.insert(header.files.begin(), header.files.end());
+    paths.insert(client.proxy.password_file);
+    paths.erase("");
     return paths;
 }
 

@@ -5,7 +5,7 @@
 namespace druidwatch::exporters {
 namespace {
 
-using alerting::AlertmanagerStatus;
+using alerting::ReceiverStatus;
 
 template <class Value>
 auto per_alertmanager(Value value) {
@@ -88,7 +88,7 @@ Subject notification_metrics() {
                  .labels = {"alertmanager"},
                  .help =
                      "Alerts that were sent to an Alertmanager, whether it accepted them or not.",
-                 .sample = per_alertmanager([](const AlertmanagerStatus& one) {
+                 .sample = per_alertmanager([](const ReceiverStatus& one) {
                      return static_cast<double>(one.sent + one.failed);
                  })},
                 {.name = "druidwatch_notification_failures_total",
@@ -96,22 +96,20 @@ Subject notification_metrics() {
                  .unit = "alerts",
                  .labels = {"alertmanager"},
                  .help = "Alerts that an Alertmanager did not accept.",
-                 .sample = per_alertmanager([](const AlertmanagerStatus& one) {
-                     return static_cast<double>(one.failed);
-                 })},
+                 .sample = per_alertmanager(
+                     [](const ReceiverStatus& one) { return static_cast<double>(one.failed); })},
                 {.name = "druidwatch_notifications_waiting",
                  .unit = "alerts",
                  .labels = {"alertmanager"},
                  .help = "Alerts whose current state an Alertmanager has not accepted yet.",
-                 .sample = per_alertmanager([](const AlertmanagerStatus& one) {
-                     return static_cast<double>(one.waiting);
-                 })},
+                 .sample = per_alertmanager(
+                     [](const ReceiverStatus& one) { return static_cast<double>(one.waiting); })},
                 {.name = "druidwatch_alertmanager_up",
                  .unit = "0 or 1",
                  .labels = {"alertmanager"},
                  .help = "Whether an Alertmanager accepted the last alerts that were sent to it.",
                  .absent = "before the first alert was sent to it",
-                 .sample = per_alertmanager([](const AlertmanagerStatus& one) {
+                 .sample = per_alertmanager([](const ReceiverStatus& one) {
                      return one.sent + one.failed == 0 ? std::nullopt
                                                        : std::optional(one.last_error.empty());
                  })},

@@ -67,9 +67,7 @@ Aimed aim_druid(config::Cluster& cluster, const std::string& target) {
     auto url = config::parse_url(has_scheme ? target : "http://" + target);
     if (!url) return std::unexpected(url.error().message);
     const auto configured = cluster.druid.value_or(config::Druid{});
-    config::Druid druid{.discovery = config::Discovery::fixed,
-                        .basic_auth = configured.basic_auth,
-                        .tls = configured.tls};
+    config::Druid druid{.discovery = config::Discovery::fixed, .client = configured.client};
     druid.*Nodes = {*std::move(url)};
     cluster = {.name = cluster.name, .druid = std::move(druid)};
     return {};

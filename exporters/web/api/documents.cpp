@@ -75,6 +75,10 @@ std::optional<std::string> cluster_document(const watch::Snapshot& snapshot,
 std::string alerts_document(const watch::Snapshot& snapshot, const LinkBases& links) {
     auto document = headed(snapshot);
     document["alerts"] = alerts_json(snapshot, links);
+    auto& webhooks = document["webhooks"].emplace_array();
+    for (const auto& one : snapshot.webhooks)
+        webhooks.push_back(boost::json::object{
+            {"name", one.url}, {"waiting", one.waiting}, {"error", one.last_error}});
     auto& alertmanagers = document["alertmanagers"].emplace_array();
     for (const auto& one : snapshot.alertmanagers) {
         alertmanagers.push_back(boost::json::object{

@@ -31,7 +31,8 @@ std::string_view credentials(Tier tier) {
     if (tier == Tier::metadata) {
         return "Check user and password_file of metadata_store, and pg_hba.conf on PostgreSQL.";
     }
-    return "Check basic_auth of druid: its user name and password_file.";
+    return "Check basic_auth of druid: its user name and password_file. If Druid uses Kerberos or "
+           "tokens, check kerberos or oauth2.";
 }
 
 std::string_view tls_files(Tier tier) {

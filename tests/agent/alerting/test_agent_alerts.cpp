@@ -49,12 +49,12 @@ TEST_CASE("PeerSilent fires after a minute, or after the hold of an override") {
 TEST_CASE(
     "NotificationsFailing is sent to the other Alertmanagers, and has the same labels as "
     "Prometheus's rule") {
-    const AlertmanagerStatus well{.url = "http://am1:9093", .sent = 7};
-    const AlertmanagerStatus errs{.url = "http://am2:9093",
-                                  .failed = 3,
-                                  .waiting = 2,
-                                  .last_error = "HTTP 404: not found",
-                                  .failed_at = WallTime{} + 1h};
+    const ReceiverStatus well{.url = "http://am1:9093", .sent = 7};
+    const ReceiverStatus errs{.url = "http://am2:9093",
+                              .failed = 3,
+                              .waiting = 2,
+                              .last_error = "HTTP 404: not found",
+                              .failed_at = WallTime{} + 1h};
     const auto failing = notifications_failing("watch1:19105", {well, errs});
     CHECK(failing.state == State::violated);
     CHECK(failing.key == AlertKey{"", Tier::agent, "NotificationsFailing", "watch1:19105"});

@@ -47,10 +47,10 @@ TEST_CASE("a client's file has the keys of Prometheus's HTTP clients") {
     CHECK(config->authorization->credentials_file.ends_with("/token"));
     CHECK(config->tls->server_name == "am.example");
     CHECK(config->tls->insecure_skip_verify);
-    CHECK(config->proxy_url == "http://proxy:3128");
+    CHECK(config->proxy.url == "http://proxy:3128");
 }
 
-TEST_CASE("two logins, two names of one section, or a proxy with https are errors") {
+TEST_CASE("two logins, two names of one section, or an unknown kind of proxy are errors") {
     const auto error_of = [](std::string_view text) {
         const Written file(text);
         const auto config = load_http_client(file.path());
@@ -61,9 +61,10 @@ TEST_CASE("two logins, two names of one section, or a proxy with https are error
                    "authorization: {credentials_file: c}\n")
               .find("`basic_auth` and `authorization` can't be used together") !=
           std::string::npos);
-    CHECK(error_of("tls: {ca_file: a}\ntls_config: {ca_file: b}\n").find("mean the same") !=
-          std::string::npos);
-    CHECK(error_of("proxy_url: https://proxy:3128\n").find("must not use https") !=
+    CHECK(
+        error_of("tls: {ca_file: a}\ntls_config: {ca_file: b}\n").find("can't be used together") !=
+        std::string::npos);
+    CHECK(error_of("proxy_url: ftp://proxy:3128\n").find("not the URL of a proxy") !=
           std::string::npos);
 }
 

@@ -67,7 +67,7 @@ TEST_CASE("every section and key of the format is read") {
     const auto& druid = *config->clusters[0].druid;
     CHECK(druid.discovery == Discovery::zookeeper);
     CHECK(druid.coordinators.back() == "http://master2:8081");
-    CHECK(druid.basic_auth == Credentials{"monitor", "env:DRUID_PASSWORD"});
+    CHECK(druid.client.basic_auth == Credentials{"monitor", "env:DRUID_PASSWORD"});
 
     CHECK(config->alerting.alertmanagers.back() == "https://am2/prefix");
     CHECK(config->alerting.alertmanagers_external_url == "https://alerts.example");

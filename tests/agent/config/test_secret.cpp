@@ -104,16 +104,16 @@ TEST_CASE("the URL of a heartbeat may have quotes, and an error does not repeat 
     const std::string url = "https://hc-ping.com/6a1c?rid=1";
     for (const auto* text : {"https://hc-ping.com/6a1c?rid=1", "\"https://hc-ping.com/6a1c?rid=1\"",
                              "HTTPS://hc-ping.com/6a1c?rid=1"}) {
-        CHECK(parse_heartbeat_url(text) == url);
+        CHECK(parse_secret_url(text) == url);
     }
     for (const auto* text : {"hc-ping.com/6a1c", "https://hc-ping.com/6a 1c", "ftp://h/6a1c", ""}) {
-        const auto parsed = parse_heartbeat_url(text);
+        const auto parsed = parse_secret_url(text);
         REQUIRE(!parsed);
         CHECK(!parsed.error().message.contains("6a"));
         CHECK(parsed.error().remedy.contains("https://"));
     }
     for (const auto* text : {"https://hc-ping.com/$UUID", "https://hc-ping.com/${UUID}"}) {
-        const auto parsed = parse_heartbeat_url(text);
+        const auto parsed = parse_secret_url(text);
         REQUIRE(!parsed);
         CHECK(parsed.error().message.ends_with("has a variable that was not replaced"));
     }

@@ -6,6 +6,7 @@
 
 #include "net/http/http.hpp"
 #include "on_loop.hpp"
+#include "support/catch.hpp"
 
 namespace druidwatch::net {
 
@@ -24,7 +25,23 @@ inline ScriptedServer::Script always(std::string bytes) {
     };
 }
 
-inline Task<Result<HttpResponse>> get(HttpClient& client, std::string url,
+/// Runs its test twice: with the lean connection, and with libcurl.
+class EachClient : public HttpClient {
+  public:
+    using HttpClient::HttpClient;
+
+    Task<Result<HttpResponse>> send(HttpRequest request) {
+        request.is_poll = is_poll;
+        return HttpClient::send(std::move(request));
+    }
+
+    const bool is_poll = each_kind();
+
+  private:
+    static bool each_kind() { return GENERATE(true, false); }
+};
+
+inline Task<Result<HttpResponse>> get(EachClient& client, std::string url,
                                       milliseconds deadline = milliseconds(10s)) {
     return client.send({.url = std::move(url), .deadline = deadline});
 }

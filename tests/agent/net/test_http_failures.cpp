@@ -10,7 +10,7 @@ using Socket = ScriptedServer::Socket;
 
 namespace {
 
-Task<Reason> reason_of_get(HttpClient& client, std::string url,
+Task<Reason> reason_of_get(EachClient& client, std::string url,
                            milliseconds deadline = milliseconds(10s)) {
     const auto response = co_await get(client, std::move(url), deadline);
     REQUIRE_FALSE(response);
@@ -21,7 +21,7 @@ Task<Reason> reason_of_get(HttpClient& client, std::string url,
 
 TEST_CASE("a failure says what was asked, which server was asked, and what came back") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const auto port = deserted_port(loop);
     run(loop, [&]() -> Task<void> {
         const auto response = co_await get(
@@ -34,7 +34,7 @@ TEST_CASE("a failure says what was asked, which server was asked, and what came 
 
 TEST_CASE("each kind of failure has its reason") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const auto asked_then = [&](auto then) {
         return ScriptedServer(loop, [then](Socket& socket, int) -> Task<void> {
             co_await hear(socket, request_end);
@@ -74,7 +74,7 @@ TEST_CASE("each kind of failure has its reason") {
 
 TEST_CASE("a silent server and an endless slow answer both time out at the deadline") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const ScriptedServer silent(loop, [](Socket& socket, int) -> Task<void> {
         co_await hear(socket, "bytes that never come");
     });
@@ -99,7 +99,7 @@ TEST_CASE(
     "a connect without an answer times out, and never closes the socket of another connection") {
     namespace asio = boost::asio;
     Loop loop;
-    std::optional<HttpClient> client(loop);
+    std::optional<EachClient> client(loop);
     asio::ip::tcp::acceptor full(loop.context(), asio::ip::tcp::v4());
     full.bind({asio::ip::address_v4::loopback(), 0});
     full.listen(0);
@@ -121,7 +121,7 @@ TEST_CASE(
     "if a kept connection ends during the next request, the request is sent again on a new one") {
     const bool within_the_answer = GENERATE(false, true);
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const ScriptedServer one_each(loop, [=](Socket& socket, int connection) -> Task<void> {
         co_await hear(socket, request_end);
         co_await say(socket, answer("yes"));
@@ -144,7 +144,7 @@ TEST_CASE(
 
 TEST_CASE("localhost is asked at its second address if no process listens at the first") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     boost::asio::ip::tcp::acceptor six(loop.context(),
                                        {boost::asio::ip::address_v6::loopback(), 0});
     const auto url = fmt::format("http://localhost:{}/", six.local_endpoint().port());

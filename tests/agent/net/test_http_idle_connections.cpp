@@ -43,7 +43,7 @@ struct Losses {
 TEST_CASE("if a server closes or resets an idle connection, the client reports it at once") {
     const bool by_reset = GENERATE(false, true);
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     EndableServer endable(loop);
     endable.by_reset = by_reset;
     Losses losses;
@@ -59,7 +59,7 @@ TEST_CASE("if a server closes or resets an idle connection, the client reports i
 
 TEST_CASE("the end of a connection is reported once, and not after `forget`") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     EndableServer endable(loop);
     Losses losses;
     run(loop, [&]() -> Task<void> {
@@ -77,7 +77,7 @@ TEST_CASE("the end of a connection is reported once, and not after `forget`") {
 
 TEST_CASE("`forget` closes the connections to one server only") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const auto answer_all = [](Socket& socket, int) -> Task<void> {
         while (co_await hear(socket, "\r\n\r\n")) co_await say(socket, yes);
     };
@@ -96,7 +96,7 @@ TEST_CASE("`forget` closes the connections to one server only") {
 
 TEST_CASE("if a server closes idle connections again and again but answers, that is a habit") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     EndableServer endable(loop);
     Losses losses;
     run(loop, [&]() -> Task<void> {
@@ -115,7 +115,7 @@ TEST_CASE("if a server closes idle connections again and again but answers, that
 TEST_CASE(
     "a dying process first resets new connections, then refuses them: the client asks until then") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     Waiter end;
     Losses losses;
     std::optional<ScriptedServer> dying;
@@ -144,7 +144,7 @@ TEST_CASE(
 
 TEST_CASE("if a dying process drops the SYN, the client does not wait a second for the next one") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     Waiter end;
     Losses losses;
     ScriptedServer dying(loop, [&](Socket& socket, int) -> Task<void> {
@@ -169,7 +169,7 @@ TEST_CASE("if a dying process drops the SYN, the client does not wait a second f
 TEST_CASE("the end of a connection during a request is reported only if the server is gone") {
     const bool is_gone = GENERATE(false, true);
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     Losses losses;
     std::optional<ScriptedServer> server;
     server.emplace(loop, [&](Socket& socket, int) -> Task<void> {
@@ -189,7 +189,7 @@ TEST_CASE("the end of a connection during a request is reported only if the serv
 
 TEST_CASE("if a server resets every connection, the client gives up after six attempts") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const ScriptedServer server(loop, [](Socket& socket, int connection) -> Task<void> {
         if (connection == 1) {
             co_await hear(socket, "\r\n\r\n");
@@ -213,7 +213,7 @@ TEST_CASE("if a server resets every connection, the client gives up after six at
 
 TEST_CASE("unexpected bytes on an idle connection are not reported, but the end after them is") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     Waiter may_send;
     Waiter end;
     const ScriptedServer server(loop, [&](Socket& socket, int) -> Task<void> {
@@ -229,7 +229,9 @@ TEST_CASE("unexpected bytes on an idle connection are not reported, but the end 
         co_await client.send({.url = server.url("/")});
         may_send.wake();
         co_await loop.wheel().sleep_until(loop.in(30ms));
-        CHECK(losses.seen.empty());
+        // Beside libcurl, the agent can't tell these bytes from the end of TLS. It reports them at
+        // once.
+        if (client.is_poll) CHECK(losses.seen.empty());
         end.wake();
         co_await losses.next.wait();
         CHECK(losses.seen.size() == 1);
@@ -238,7 +240,7 @@ TEST_CASE("unexpected bytes on an idle connection are not reported, but the end 
 
 TEST_CASE("a callback may call `forget`, and a client may be destroyed with idle connections") {
     Loop loop;
-    auto client = std::make_unique<HttpClient>(loop);
+    auto client = std::make_unique<EachClient>(loop);
     EndableServer endable(loop);
     Waiter reported;
     run(loop, [&]() -> Task<void> {

@@ -28,10 +28,10 @@ Result<HttpResponse> read(HttpAnswerReader& reader, std::string_view bytes, std:
     }
 }
 
-std::string text_of(HttpRequest request, bool for_proxy = false) {
+std::string text_of(HttpRequest request) {
     const auto host = endpoint_of_url(request.url);
     REQUIRE(host);
-    return write_request(request, *host, for_proxy);
+    return write_request(request, *host);
 }
 
 }  // namespace
@@ -44,7 +44,7 @@ TEST_CASE("an answer is read from parts of any size") {
         REQUIRE(answer);
         CHECK(answer->status == 200);
         CHECK(answer->body == "[{\"a\":1}]");
-        CHECK(answer->date == WallTime{std::chrono::seconds{1'795'508'100}});
+
         CHECK(reader.keeps_connection());
     }
 }
@@ -96,19 +96,16 @@ TEST_CASE("a body of one byte more than the limit is too large") {
     }
 }
 
-TEST_CASE("a request has what servers and proxies need") {
+TEST_CASE("a request has what servers need") {
     CHECK(text_of({.url = "http://m1:8081/status?full#x"}) ==
           "GET /status?full HTTP/1.1\r\nHost: m1:8081\r\nUser-Agent: druidwatch\r\n"
           "Accept: */*\r\n\r\n");
     CHECK_THAT(text_of({.url = "http://[::1]"}),
                Catch::StartsWith("GET / HTTP/1.1\r\nHost: [::1]\r\n"));
     CHECK_THAT(text_of({.url = "https://m1:443/x"}), Catch::Contains("\r\nHost: m1\r\n"));
-    CHECK_THAT(text_of({.url = "http://m1:8081/x"}, true),
-               Catch::StartsWith("GET http://m1:8081/x HTTP/1.1\r\n"));
+
     CHECK_THAT(text_of({.method = "POST", .url = "http://m1/x"}),
                Catch::Contains("\r\nContent-Length: 0\r\n"));
-    CHECK_THAT(write_connect_request({"m1", 8281}),
-               Catch::StartsWith("CONNECT m1:8281 HTTP/1.1\r\n"));
 }
 
 TEST_CASE("the login comes from the credentials, or else from the URL") {

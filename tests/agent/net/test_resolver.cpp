@@ -184,7 +184,7 @@ TEST_CASE("every client tells the resolver if no connection to an address is pos
             if (client == "stream") {
                 CHECK(!co_await Stream::connect(loop, moved, nullptr, loop.in(10s), "ask"));
             } else if (client == "http") {
-                HttpClient http(loop);
+                EachClient http(loop);
                 CHECK(!co_await http.send({.url = "http://" + to_string(moved) + "/"}));
             } else {
                 PostgresConnection postgres(loop);

@@ -66,7 +66,7 @@ Task<Result<std::string>> ask(Loop& loop, Endpoint endpoint, TlsFiles files) {
     co_return co_await stream->read_to_end(loop.in(10s), 100);
 }
 
-Task<Result<HttpResponse>> get(HttpClient& client, std::string url, TlsFiles files) {
+Task<Result<HttpResponse>> get(EachClient& client, std::string url, TlsFiles files) {
     HttpRequest request{.url = std::move(url), .deadline = 10s};
     request.credentials =
         std::make_shared<HttpCredentials>(HttpCredentials{.tls = std::move(files)});
@@ -77,7 +77,7 @@ Task<Result<HttpResponse>> get(HttpClient& client, std::string url, TlsFiles fil
 
 TEST_CASE("a server is trusted if its certificate has a known CA and the right name") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const TlsServer server(loop, false);
     run(loop, [&]() -> Task<void> {
         CHECK(co_await ask(loop, server.by_name(), trusting) == "imok");
@@ -89,7 +89,7 @@ TEST_CASE("a server is trusted if its certificate has a known CA and the right n
 
 TEST_CASE("a certificate for another name works with `server_name`, or without verification") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const TlsServer server(loop, false);
     const TlsServer unverified(loop, false);
     run(loop, [&]() -> Task<void> {
@@ -109,7 +109,7 @@ TEST_CASE("a certificate for another name works with `server_name`, or without v
 
 TEST_CASE("an unknown CA or a wrong name is a failure of TLS") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const TlsServer server(loop, false);
     run(loop, [&]() -> Task<void> {
         const auto reason_of_stream = [&](Endpoint endpoint, TlsFiles files) -> Task<Reason> {
@@ -131,7 +131,7 @@ TEST_CASE("an unknown CA or a wrong name is a failure of TLS") {
 
 TEST_CASE("a server can demand the certificate of the client") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     const TlsServer server(loop, true);
     run(loop, [&]() -> Task<void> {
         CHECK(co_await ask(loop, server.by_name(), known) == "imok");
@@ -144,7 +144,7 @@ TEST_CASE("a server can demand the certificate of the client") {
 
 TEST_CASE("a request without a certificate does not use the connection of one with a certificate") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     TlsServer server(loop, true);
     run(loop, [&]() -> Task<void> {
         const auto url = server.url(server.by_name());
@@ -189,7 +189,7 @@ TEST_CASE("a server without TLS gives a failure of TLS, or `closed` if it hangs 
         char hello[2048];
         co_await socket.async_read_some(boost::asio::buffer(hello), boost::asio::use_awaitable);
     });
-    HttpClient client(loop);
+    EachClient client(loop);
     run(loop, [&]() -> Task<void> {
         CHECK((co_await ask(loop, plain.endpoint(), trusting)).error().reason == Reason::tls);
         CHECK((co_await ask(loop, closes.endpoint(), trusting)).error().reason == Reason::closed);
@@ -201,7 +201,7 @@ TEST_CASE("a server without TLS gives a failure of TLS, or `closed` if it hangs 
 TEST_CASE("https goes through a proxy, unless the proxy refuses it") {
     const bool is_allowed = GENERATE(true, false);
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     ssl::context context(ssl::context::tls_server);
     context.use_certificate_chain_file(file("server.pem"));
     context.use_private_key_file(file("server.key"), ssl::context::pem);
@@ -220,7 +220,7 @@ TEST_CASE("https goes through a proxy, unless the proxy refuses it") {
                                           boost::asio::use_awaitable);
     });
     HttpRequest request{.url = "https://nowhere.invalid:8281/", .deadline = 10s};
-    HttpCredentials credentials{.tls = trusting, .proxy = proxy.url("")};
+    HttpCredentials credentials{.tls = trusting, .proxies = {proxy.url(""), proxy.url("")}};
     credentials.tls.server_name = "localhost";
     request.credentials = std::make_shared<HttpCredentials>(credentials);
     run(loop, [&]() -> Task<void> {
@@ -234,7 +234,7 @@ TEST_CASE("https goes through a proxy, unless the proxy refuses it") {
 
 TEST_CASE("the client reports the end of an idle TLS connection") {
     Loop loop;
-    HttpClient client(loop);
+    EachClient client(loop);
     TlsServer server(loop, false);
     Waiter lost;
     run(loop, [&]() -> Task<void> {

@@ -54,7 +54,8 @@ TEST_CASE("a family is written with its help, its type and its series") {
         .name = "druid_ha_lag", .labels = {"node", "slot"}, .help = "The lag.", .absent = "if new"};
     std::string text;
     const TakeLines take = [&](std::string_view lines) { text += lines; };
-    Samples samples(declared, take);
+    const config::OwnLabels none;
+    Samples samples(declared, none, take);
     samples.flush();
     CHECK(text.empty());  // a family without series has no lines
     samples.add({"pg1:5432", ""}, 166969344);
@@ -75,7 +76,8 @@ TEST_CASE("each state has a series, and only the current one is 1") {
     constexpr std::string_view states[] = {"up", "down"};
     std::string text;
     const TakeLines take = [&](std::string_view lines) { text += lines; };
-    Samples samples(declared, take);
+    const config::OwnLabels none;
+    Samples samples(declared, none, take);
     samples.add_states({"a\"b"}, states, "down", {"broker"});
     samples.add_states({""}, states, "up", {""});
     samples.flush();
@@ -95,7 +97,8 @@ TEST_CASE("each histogram of a family has its own bounds") {
     constexpr double long_times[] = {60};
     std::string text;
     const TakeLines take = [&](std::string_view lines) { text += lines; };
-    Samples samples(declared, take);
+    const config::OwnLabels none;
+    Samples samples(declared, none, take);
     samples.add({"a"}, watch::Histogram{.bounds = short_times});
     samples.add({""}, watch::Histogram{.bounds = long_times});
     samples.flush();
@@ -234,6 +237,25 @@ TEST_CASE("the metrics of the process come from the kernel") {
     CHECK(usage.open_descriptors.value() >= 3);
     CHECK(usage.max_descriptors.value() >= usage.open_descriptors.value());
     CHECK(usage.started.value() > 1.6e9);
+}
+
+TEST_CASE("a series has the operator's labels, and its own come first") {
+    const config::OwnLabels own(
+        {.clusters = {{.name = "eu", .labels = {{"team", "data"}}}},
+         .alerting = {.external_labels = {{"team", "all"}, {"version", "x"}}}});
+    const Family declared{.name = "m", .labels = {"druid_cluster", "version"}, .help = "Help."};
+    std::string text;
+    const TakeLines take = [&](std::string_view lines) { text += lines; };
+    Samples samples(declared, own, take);
+    for (const auto* cluster : {"eu", "us"}) {
+        samples.add({cluster, "1"}, 1);
+        samples.flush();
+    }
+    CHECK(text == R"(# HELP m Help.
+# TYPE m gauge
+m{druid_cluster="eu",version="1",team="data"} 1
+m{druid_cluster="us",version="1",team="all"} 1
+)");
 }
 
 }  // namespace test_metrics

@@ -112,7 +112,8 @@ TEST_CASE(
     auto snapshot = *healthy_snapshot();
     config::Config config;
     config.clusters.push_back(small_cluster());
-    config.clusters[0].druid->basic_auth = config::Credentials{"monitor", "/etc/druid.password"};
+    config.clusters[0].druid->client.basic_auth =
+        config::Credentials{"monitor", "/etc/druid.password"};
     snapshot.config = std::make_shared<const config::Config>(config);
     board.publish(std::make_shared<const watch::Snapshot>(std::move(snapshot)));
     server.start();

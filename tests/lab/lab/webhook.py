@@ -22,7 +22,8 @@ class Received:
 
 
 class Webhook:
-    """`status` is the status of its answers: a number, or a function of the request. It can be changed at any time."""
+    """`status` is the status of its answers: a number, or a function of the request. It can be changed at any time. The function may
+    also return the status, the body and the headers."""
 
     def __init__(self, lab, name="webhook", status=200):
         self.port = lab.port(name)
@@ -44,10 +45,12 @@ class Webhook:
                 request = Received(time.monotonic(), self.command, self.path, dict(self.headers), body)
                 status = webhook.status(request) if callable(webhook.status) else webhook.status
                 webhook.received.append(request)
+                status, body, headers = status if isinstance(status, tuple) else (status, b"{}", {})
                 self.send_response(status)
-                self.send_header("Content-Length", "2")
+                for header in {"Content-Length": len(body), **headers}.items():
+                    self.send_header(*header)
                 self.end_headers()
-                self.wfile.write(b"{}")
+                self.wfile.write(body)
 
             do_GET = do_POST = do_PUT = answer
 

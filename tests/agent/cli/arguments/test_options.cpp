@@ -56,7 +56,7 @@ TEST_CASE("the error for an unknown command or flag names the nearest one, or al
     CHECK(error_of({"chekc"}) == "unknown command `chekc`: did you mean `check`?");
     CHECK(error_of({"install"}) ==
           "unknown command `install`: write one of run, check, status, audit, discover, drill, "
-          "replay, record, rules, version");
+          "replay, record, test-alert, rules, version");
     CHECK(error_of({"--confg.file=a"}) == "unknown flag --confg.file: did you mean --config.file?");
     CHECK(error_of({"--kafka"}) == "unknown flag --kafka: see --help");
     CHECK(error_of({"--log=debug"}).find("unknown flag --log") == 0);
@@ -220,7 +220,7 @@ TEST_CASE("discovery begins with one address") {
     CHECK(options.command == Command::discover);
     CHECK(options.address == "zk1:2181");
     CHECK(options.cluster_name == "production");
-    CHECK(options_of({"discover", "zk1:2181"}).cluster_name == "druid");
+    CHECK(options_of({"discover", "zk1:2181"}).cluster_name == std::nullopt);
     CHECK(error_of({"discover"}) ==
           "discover needs an ADDRESS, such as zk1:2181 or http://master1:8081");
     CHECK(error_of({"discover", "zk1:2181", "--cluster.name=my cluster"})

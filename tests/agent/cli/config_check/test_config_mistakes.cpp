@@ -273,7 +273,7 @@ TEST_CASE("a wrong heartbeat URL is an error that does not repeat it") {
         "alerting: {heartbeat: {url_file: beat}}\n");
     const auto secret = file.folder().write("beat", "");
     CHECK(file.unusable({{secret, "hc-ping.com/hunter2"}}) ==
-          Lines{"druidwatch.yml:2:34: the secret for the heartbeat is not a URL: write https:// "
+          Lines{"druidwatch.yml:2:34: the secret is not a URL: write https:// "
                 "before the host"});
     CHECK(file.unusable({{secret, "\"HTTPS://hc-ping.com/hunter2?a=b\""}}).empty());
 }

@@ -25,7 +25,7 @@ net::Task<void> serve_tls(net::ScriptedServer::Socket& socket, int) {
 /// Asks the URL for `/status/health` and returns the explained failure.
 net::Task<Failure> failure_of(net::Loop& loop, UrlScheme& scheme, const std::string& url) {
     net::HttpClient client(loop);
-    auto went = co_await exchange(loop, client, {.url = url + "/status/health"});
+    auto went = co_await exchange(loop, client, {.url = url + "/status/health", .deadline = 10s});
     co_await scheme.explain(url, went);
     REQUIRE(!went.response);
     co_return went.response.error();

@@ -41,7 +41,8 @@ TEST_CASE("another interval or time-out changes every cluster") {
 
 TEST_CASE("another password in the same file changes the cluster that uses it") {
     auto with_password = cluster("a");
-    with_password.druid = config::Druid{.basic_auth = config::Credentials{"monitor", "/secret"}};
+    with_password.druid =
+        config::Druid{.client = {.basic_auth = config::Credentials{"monitor", "/secret"}}};
     auto running = of({with_password, cluster("b")});
     running.secrets = {{"/secret", "old"}, {"/other", "x"}};
     auto next = running;

@@ -13,7 +13,7 @@ namespace {
 config::Config configured() {
     config::Config config;
     config.clusters.push_back(test::small_cluster());
-    config.clusters.front().druid->basic_auth = config::Credentials{"monitor", "/secret"};
+    config.clusters.front().druid->client.basic_auth = config::Credentials{"monitor", "/secret"};
     config.clusters.front().zookeeper->digest = config::Credentials{"druid", "/secret"};
     return config;
 }
@@ -69,7 +69,7 @@ TEST_CASE("without `cluster`, no password is sent") {
     const auto broker = asked_for("target=other:8082&module=broker").clusters.front();
     CHECK(broker.name.empty());
     CHECK(broker.druid->brokers == std::vector<std::string>{"http://other:8082"});
-    CHECK_FALSE(broker.druid->basic_auth);
+    CHECK_FALSE(broker.druid->client.basic_auth);
     CHECK_FALSE(broker.zookeeper);
     CHECK_FALSE(broker.metadata_store);
 }
@@ -78,7 +78,7 @@ TEST_CASE("with `cluster`, its passwords are sent only to its own nodes") {
     const auto broker =
         asked_for("target=b1:8082&module=broker&cluster=production").clusters.front();
     CHECK(broker.name == "production");
-    CHECK(broker.druid->basic_auth->username == "monitor");
+    CHECK(broker.druid->client.basic_auth->username == "monitor");
     const auto member = asked_for("target=zk2:2181&module=zookeeper&cluster=production");
     CHECK(member.clusters.front().zookeeper->ensemble == std::vector<Endpoint>{{"zk2", 2181}});
     CHECK(member.clusters.front().zookeeper->digest->username == "druid");

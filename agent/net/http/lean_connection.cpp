@@ -1,15 +1,16 @@
-#include "net/http/http_connection.hpp"
+#include "net/http/lean_connection.hpp"
 
 #include <optional>
 #include <utility>
 
+#include "net/http/http_request.hpp"
 #include "net/loop/loop.hpp"
 #include "net/loop/waiter.hpp"
 
 namespace druidwatch::net {
 
-struct HttpConnection::Request {
-    HttpConnection& connection;
+struct LeanConnection::Request {
+    LeanConnection& connection;
     HttpAnswerReader reader;
     std::optional<Result<HttpResponse>> outcome{};
     Waiter ended{};
@@ -22,12 +23,12 @@ struct HttpConnection::Request {
     }
 };
 
-void HttpConnection::start(std::move_only_function<void()> on_idle_closed) {
+void LeanConnection::start(std::move_only_function<void()> on_idle_closed) {
     on_idle_closed_ = std::move(on_idle_closed);
     stream_.read_into(shared_from_this());
 }
 
-void HttpConnection::take(std::string_view bytes) {
+void LeanConnection::take(std::string_view bytes) {
     if (!request_) {
         // Nobody has asked. It may be a complaint, such as 408, and would be taken for the next
         // answer.
@@ -41,7 +42,7 @@ void HttpConnection::take(std::string_view bytes) {
     }
 }
 
-void HttpConnection::take_end(Failure failure) {
+void LeanConnection::take_end(Failure failure) {
     is_usable_ = false;
     if (request_) {
         const bool is_closed = failure.reason == Reason::closed;
@@ -53,29 +54,30 @@ void HttpConnection::take_end(Failure failure) {
     stream_.close();
 }
 
-void HttpConnection::end_request(Result<HttpResponse> outcome) {
+void LeanConnection::end_request(Result<HttpResponse> outcome) {
     auto* request = std::exchange(request_, nullptr);
     if (!request) return;
     request->outcome = std::move(outcome);
     request->ended.wake();
 }
 
-Task<Result<HttpResponse>> HttpConnection::ask(const std::string& request, HttpAnswerReader reader,
+Task<Result<HttpResponse>> LeanConnection::ask(const HttpRequest& request, const Endpoint& host,
                                                Monotonic deadline) {
-    Request waiting{*this, std::move(reader)};
+    const auto bytes = write_request(request, host);
+    Request waiting{*this, HttpAnswerReader(request.method == "HEAD", request.max_body)};
     request_ = &waiting;
     const Timer late(loop_.wheel(), deadline, [this] {
         end_request(std::unexpected(Failure{Reason::timed_out, {}, {}, {}}));
         close();
     });
-    const auto written = co_await stream_.write_all(request, no_deadline);
+    const auto written = co_await stream_.write_all(bytes, no_deadline);
     if (!written) end_request(std::unexpected(written.error()));
     while (!waiting.outcome) co_await waiting.ended.wait();
     waiting.has_answer = waiting.outcome->has_value();
     co_return *std::move(waiting.outcome);
 }
 
-void HttpConnection::close() {
+void LeanConnection::close() {
     is_usable_ = false;
     on_idle_closed_ = nullptr;
     stream_.close();
