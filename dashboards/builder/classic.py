@@ -10,6 +10,7 @@ Json = dict[str, Any]
 
 SCHEMA_VERSION = 39
 COLUMNS = 24
+ENDLESS = 10**9  # for the open end of a range, because Grafana 10 reads null as 0
 DATASOURCE = {"type": "prometheus", "uid": "${datasource}"}
 KINDS = {Stat: "stat", Lines: "timeseries", Timeline: "state-timeline", Table: "table"}
 
@@ -102,6 +103,10 @@ def _defaults(panel: Panel) -> Json:
         "links": [_link(link) for link in panel.links],
         "custom": _custom(panel),
     }
+    if isinstance(panel, Timeline):
+        # With the mode "thresholds", a timeline ignores its mappings.
+        defaults["color"] = {"mode": "fixed", "fixedColor": UNKNOWN.color.value}
+        defaults["mappings"] += _ranges(panel.steps, len(panel.states))
     if isinstance(panel, (Stat, Table)):
         defaults["noValue"] = UNKNOWN.word if isinstance(panel, Stat) else panel.silent
     if isinstance(panel, Lines) and panel.floor is not None:
@@ -116,9 +121,17 @@ def _mappings(states: tuple[State, ...]) -> list[Json]:
               for index, state in enumerate(states) if not state.or_less}
     mappings: list[Json] = [{"type": "value", "options": values}] if values else []
     return mappings + [
-        {"type": "range", "options": {"from": None, "to": state.value, "result": {
+        {"type": "range", "options": {"from": -ENDLESS, "to": state.value, "result": {
             "text": state.word, "color": state.color.value, "index": index}}}
         for index, state in enumerate(states) if state.or_less]
+
+
+def _ranges(steps: tuple[Step, ...], first_index: int) -> list[Json]:
+    """Steps as mappings that give only a colour. Grafana takes the first one that fits."""
+    return [{"type": "range", "options": {
+                "from": -ENDLESS if step.value is None else step.value, "to": ENDLESS,
+                "result": {"color": step.color.value, "index": index}}}
+            for index, step in enumerate(reversed(steps), first_index)]
 
 
 def _nothing() -> Json:
@@ -197,7 +210,7 @@ def _override(column: Column) -> Json:
     if column.decimals is not None:
         properties.append(("decimals", column.decimals))
     if column.states:
-        properties.append(("mappings", _mappings(column.states)))
+        properties.append(("mappings", _mappings(column.states) + [_nothing()]))
     if column.steps:
         properties.append(("thresholds", _thresholds(column.steps)))
     if column.states or column.steps:
@@ -207,8 +220,7 @@ def _override(column: Column) -> Json:
         properties.append(("links", [_link(column.link)]))
     if column.width:
         properties.append(("custom.width", column.width))
-    if column.silent is not None:
-        properties.append(("noValue", column.silent))
+    properties.append(("noValue", column.silent))
     if column.hidden:
         properties.append(("custom.hidden", True))
     return {"matcher": {"id": "byName", "options": column.title},

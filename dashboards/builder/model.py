@@ -124,7 +124,7 @@ class Column:
     width: int | None = None
     decimals: int | None = None
     hidden: bool = False
-    silent: str | None = None  # the text of a cell without a value; by default that of the table
+    silent: str = "unknown"  # the text of a cell without a value
 
 
 @dataclass(frozen=True, kw_only=True)

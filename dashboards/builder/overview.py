@@ -103,7 +103,7 @@ def now() -> Section:
               silent="everything was checked, and nothing is violated",
               columns=(Column("Value #A", "State", states=TROUBLES, width=90),
                        Column("tier", "Tier", width=110),
-                       Column("invariant", "Invariant", link=page), Column("node", "Node"),
+                       Column("invariant", "Invariant", link=page), Column("node", "Node", silent="–"),
                        Column("runbook", "Runbook", hidden=True)),
               sort="State"),
         Table(title="Who leads",

@@ -20,15 +20,15 @@ const mapped = (value, mappings = []) => {
     if (type === "special" && value === null) return options.result;
     if (value === null) continue;
     if (type === "value" && options[value]) return options[value];
-    if (type === "range" && value <= options.to) return options.result;
+    if (type === "range" && options.from <= value && value <= options.to) return options.result;
   }
 };
 
-// A value that no mapping names, coloured by the step that it is on.
-const plain = (value, { thresholds }) => ({ text: trimmed(value, 2), color: threshold(value, thresholds) });
+// A value that no mapping of a timeline names.
+const plain = (value, { color }) => ({ text: trimmed(value, 2), color: color.fixedColor });
 
 const words = ({ mappings, thresholds }) => [
-  ...mappings.flatMap(({ type, options }) => type === "value" ? Object.values(options) : [options.result]),
+  ...mappings.flatMap(({ type, options }) => type === "value" ? Object.values(options) : [options.result]).filter(word => word.text),
   ...thresholds.steps.slice(thresholds.steps.length > 1 ? 1 : 99).map(({ color, value }) => ({ color, text: `${value}` }))];
 
 const threshold = (value, { steps }) => steps.filter(step => step.value === null || value >= step.value).at(-1).color;
@@ -169,7 +169,7 @@ function timeline(body, panel, view) {
     for (const piece of pieces(points, view.step)) {
       const changes = piece.filter((point, n) => n === 0 || point[1] !== piece[n - 1][1]);
       changes.forEach(([time, value], n) => {
-        const end = changes[n + 1]?.[0] ?? piece.at(-1)[0] + view.step, word = mapped(value, panel.defaults.mappings) ?? plain(value, panel.defaults);
+        const end = changes[n + 1]?.[0] ?? piece.at(-1)[0] + view.step, word = { ...plain(value, panel.defaults), ...mapped(value, panel.defaults.mappings) };
         make("rect", svg, { x: x(time), y: row * at + row * 0.08, width: Math.max(1, x(Math.min(end, view.end)) - x(time)), height: row * 0.84, fill: COLORS[word.color] });
         if (row > 11 && x(end) - x(time) > 8 * word.text.length)
           make("text", svg, { x: x(time) + 4, y: row * at + row / 2 + 4, style: "fill:#fff" }, word.text);
@@ -188,10 +188,10 @@ function timeline(body, panel, view) {
 const KINDS = { stat, table, timeseries: lines, "state-timeline": timeline };
 
 function show(view) {
-  document.querySelector("h1").textContent = view.title;
+  document.querySelector("h1").textContent = `${view.title} (not drawn by Grafana)`;
   document.querySelector("header p").textContent =
     `Druid cluster ${view.cluster}, ${Math.round(view.end - view.start)} s from ${view.since}. ` +
-    "Not Grafana: the panels of the dashboard, drawn simply from a real Prometheus' data for this documentation.";
+    "A test drew these panels from the data of a real Prometheus. In Grafana they look different.";
   const grid = document.querySelector("#grid"), column = grid.clientWidth / 24;
   let bottom = 0;
   for (const panel of view.panels) {
