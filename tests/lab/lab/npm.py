@@ -7,6 +7,8 @@ from .download import Unavailable
 
 PACKAGES = {
     "axe-core": ("axe-core", "4.10.2"),
+    "grafana-10": ("@grafana/data", "10.4.19"),
+    "grafana-12": ("@grafana/data", "12.0.2"),
     "prometheus-operator": ("@kubernetes-models/prometheus-operator", "6.0.0"),
 }
 
