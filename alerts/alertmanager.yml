@@ -94,6 +94,7 @@ receivers:
   #   pagerduty_configs:
   #     - routing_key: YOUR_INTEGRATION_KEY
   #       description: '{{ template "druidwatch.title" . }}'
+  #       severity: '{{ or .CommonLabels.severity "critical" }}'
   #       details: {text: '{{ template "druidwatch.text" . }}'}
   #       client: druidwatch
   #       client_url: '{{ template "druidwatch.page" . }}'
