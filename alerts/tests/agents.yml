@@ -123,8 +123,9 @@ tests:
       - series: druid_ha_invariant{druid_cluster="production",tier="cluster",invariant="Unreachable",state="holds",job="druidwatch",instance="watch1:19105"}
         values: 1 1 1 stale
     alert_rule_test:
-      - {eval_time: 4m, alertname: DruidHaNoAgent}
-      - eval_time: 4m
+      # Not 4m: a value at the very start of a range counts in Prometheus 2, but not in Prometheus 3.
+      - {eval_time: 3m30s, alertname: DruidHaNoAgent}
+      - eval_time: 3m30s
         alertname: DruidHaQuorumLost
         exp_alerts:
           - exp_labels: {severity: critical, tier: zookeeper, druid_cluster: production}

@@ -62,7 +62,7 @@ class PrometheusRules(unittest.TestCase):
         series = 'druid_ha_invariant{druid_cluster="renamed",tier="cluster",invariant="Unreachable",state="holds"}'
         story = {"interval": "1m", "input_series": [{"series": series, "values": "1x5 _x1500"}],  # watched until 0:05
                  "alert_rule_test": [{"eval_time": at, "alertname": "DruidHaClusterUnwatched", "exp_alerts": alerts(*severities)}
-                                     for at, *severities in (("8m",), ("10m", "critical"), ("65m", "critical"), ("66m", "warning"),
+                                     for at, *severities in (("8m",), ("10m", "critical"), ("64m", "critical"), ("66m", "warning"),
                                                              ("23h", "warning"), ("25h",))]}
         with tempfile.TemporaryDirectory() as folder:
             rules = "".join(promtool.rules_of("agent", "ClusterUnwatched"))
