@@ -137,8 +137,8 @@ def storm_of_masters(masters, settle, seconds):
         clusters = contest.describe_clusters([nodes[server][number] for number, server in enumerate(servers)])
         waves = [(dying.kill, [cluster["name"] for cluster, server in zip(clusters, servers, strict=True) if server is dying])
                  for dying in (half, last)]
-        return storm.measure(lab, {"clusters": clusters}, waves, lambda labels: labels["severity"] == "critical" and labels["druid_cluster"],
-                             settle, seconds)
+        return storm.measure(lab, {"clusters": clusters}, waves,
+                             lambda labels: labels["severity"] == "critical" and labels["druid_cluster"], settle, seconds)
 
 
 def storm_of_historicals(historicals, settle, seconds):

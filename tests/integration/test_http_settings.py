@@ -1,4 +1,4 @@
-"""Tries each key of the HTTP section. Proxies, Alertmanager, Apache and the KDC are real. Druid, the token service and AWS are stand-ins."""
+"""Tries each key for HTTP. Proxies, Alertmanager, Apache and the KDC are real. Druid, the token service and AWS are stand-ins."""
 import base64
 import hashlib
 import hmac
@@ -31,7 +31,8 @@ def has_signature_of_aws(request):
     canonical = "\n".join([request.method, *request.path.partition("?")[::2], *(f"{name}:{headers[name]}" for name in names.split(";")),
                            "", names, hashlib.sha256(request.body).hexdigest()])
     key = f"AWS4{SECRET}".encode()
-    for part in [*scope.split("/"), f"AWS4-HMAC-SHA256\n{headers['x-amz-date']}\n{scope}\n{hashlib.sha256(canonical.encode()).hexdigest()}"]:
+    signed = ["AWS4-HMAC-SHA256", headers["x-amz-date"], scope, hashlib.sha256(canonical.encode()).hexdigest()]
+    for part in [*scope.split("/"), "\n".join(signed)]:
         key = hmac.digest(key, part.encode(), "sha256")
     return key.hex() == signature and {"host", "x-amz-security-token"} <= set(names.split(";"))
 
@@ -69,13 +70,15 @@ class HttpSettings(unittest.TestCase):
         plain = Gateway(self.lab, "tinyproxy", "tinyproxy -d -c {file}", "Listen 127.0.0.1\nPort {port}\nBasicAuth user word\n")
         socks = Gateway(self.lab, "socks", f"microsocks -i 127.0.0.1 -p {{port}} -u user -P {SECRET}")
         secure, secure_target = (Gateway(self.lab, f"tls-{one.name}", "/usr/sbin/haproxy -db -n 100 -f {file}", f"listen tls\n"
-                                         f" bind 127.0.0.1:{{port}} ssl crt {authority.sign(one.name).both}\n server one 127.0.0.1:{one.port}\n")
+                                         f" bind 127.0.0.1:{{port}} ssl crt {authority.sign(one.name).both}\n"
+                                         f" server one 127.0.0.1:{one.port}\n")
                                  for one in (plain, target))
         druid = StandInDruid(self.lab, brokers=1)
         in_parallel([lambda one=one: one.start().await_ready() for one in self.lab.servers])
         tls, closed = {"tls_config": {"ca_file": str(authority.pem)}}, f"http://127.0.0.1:{self.lab.port('closed')}"
         by_socks = {"proxy_url": f"socks5://user@{socks.address}", "proxy_password_file": self.secret}
-        proxies = [{"proxy_url": f"http://user:word@localhost:{plain.port}"}, {"proxy_url": f"https://user:word@{secure.address}"}, by_socks]
+        proxies = [{"proxy_url": f"http://user:word@localhost:{plain.port}"}, {"proxy_url": f"https://user:word@{secure.address}"},
+                   by_socks]
         self.assert_results(*(("^ok", url, proxy | tls)
                               for url in (target.url, f"https://{secure_target.address}") for proxy in proxies),
                             ("the proxy answers 407", target.url, {"proxy_url": f"http://{plain.address}"}),
@@ -100,9 +103,11 @@ class HttpSettings(unittest.TestCase):
                  "chain": trusted | {"verify_name": False}, "any": {"insecure_skip_verify": True},
                  "wrong-name": trusted, "wrong-ca": {"ca_file": str(other.pem), "verify_name": False}}
         clusters = {name + client: {"brokers": [f"https://127.0.0.2:{druid.tls_ports[druid.brokers[0]]}"], "tls_config": tls, **more}
-                    for name, tls in cases.items() for client, more in (("-lean", {}), ("-curl", {"http_headers": {"X": {"values": ["y"]}}}))}
+                    for name, tls in cases.items()
+                    for client, more in (("-lean", {}), ("-curl", {"http_headers": {"X": {"values": ["y"]}}}))}
         agent = self.watch(clusters)
-        self.assertEqual({name for name in clusters if broker_of(agent, name)["state"] != "up"}, {name for name in clusters if "wrong" in name})
+        self.assertEqual({name for name in clusters if broker_of(agent, name)["state"] != "up"},
+                         {name for name in clusters if "wrong" in name})
 
     def test_headers_redirects_and_signatures(self):
         elsewhere = self.enterContext(Webhook(self.lab, "elsewhere"))

@@ -55,7 +55,8 @@ class OwnTroubles(unittest.TestCase):
         ensemble, store = Ensemble(self.lab, 1), Replication(self.lab, 0)
         maria = MariaDB(self.lab, "maria", {"ssl_cert": server.pem, "ssl_key": server.key})
         druid, alertmanager = StandInDruid(self.lab, brokers=1, tls=server), Alertmanager(self.lab)
-        in_parallel([store.start, maria.initialize, *(lambda one=one: one.start().await_ready() for one in (ensemble, druid, alertmanager))])
+        in_parallel([store.start, maria.initialize,
+                     *(lambda one=one: one.start().await_ready() for one in (ensemble, druid, alertmanager))])
         login = {"password_file": str(password_file(self.lab.root))}
         trace = self.lab.root / "trace"
         agent = Agent(self.lab, yaml.dump({

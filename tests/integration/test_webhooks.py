@@ -65,10 +65,12 @@ class Webhooks(unittest.TestCase):
         (self.agent.folder / "rules.yml").write_text(self.run_command("rules").stdout)
         (self.agent.folder / "test.yml").write_text(json.dumps({"rule_files": ["rules.yml"], "tests": [{
             "interval": "1m",
-            "input_series": [{"series": f'druid_ha_invariant{{druid_cluster="{name}",invariant="NoneServing",state="violated",tier="broker"}}',
-                              "values": "1 1 1"} for name in ("eu", "us")],
-            "promql_expr_test": [{"expr": 'count by (druid_cluster, team) (ALERTS{env="lab",tier="broker"})', "eval_time": "2m", "exp_samples": [
-                {"labels": '{druid_cluster="eu",team="data"}', "value": 1}, {"labels": '{druid_cluster="us",team="platform"}', "value": 1}]}]}]}))
+            "input_series": [
+                {"series": f'druid_ha_invariant{{druid_cluster="{name}",invariant="NoneServing",state="violated",tier="broker"}}',
+                 "values": "1 1 1"} for name in ("eu", "us")],
+            "promql_expr_test": [{"expr": 'count by (druid_cluster, team) (ALERTS{env="lab",tier="broker"})', "eval_time": "2m",
+                                  "exp_samples": [{"labels": '{druid_cluster="eu",team="data"}', "value": 1},
+                                                  {"labels": '{druid_cluster="us",team="platform"}', "value": 1}]}]}]}))
         subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=self.agent.folder, check=True)
 
 

@@ -82,7 +82,8 @@ class OtherFiles(unittest.TestCase):
         def archive(kind):
             return Path(shutil.make_archive(str(self.file), kind, RECORDINGS, "member-down.recording")).read_bytes()
 
-        self.assert_refused({"zip": archive("zip"), "tar": archive("gztar"), "xz": archive("xztar"), "cut off": gzip.compress(self.text)[:-500],
+        self.assert_refused({"zip": archive("zip"), "tar": archive("gztar"), "xz": archive("xztar"),
+                             "cut off": gzip.compress(self.text)[:-500],
                              "UTF-16": self.text.decode().encode("utf-16"), "twice": gzip.compress(gzip.compress(self.text))})
 
     def test_a_refusal_names_the_limit(self):

@@ -60,7 +60,7 @@ LAB.TEST = {{
 
     def guard(self, url: str) -> Gateway:
         """An Apache that passes requests on to this URL, after a login by SPNEGO."""
-        modules = "mpm_event authn_core authz_core authz_user auth_gssapi proxy proxy_http".split()
+        modules = ["mpm_event", "authn_core", "authz_core", "authz_user", "auth_gssapi", "proxy", "proxy_http"]
         loaded = "\n".join(f"LoadModule {name}_module /usr/lib/apache2/modules/mod_{name}.so" for name in modules)
         return Gateway(self.lab, "apache", "/usr/sbin/apache2 -X -d {folder} -f {file}", loaded + f"""
 ServerName localhost
