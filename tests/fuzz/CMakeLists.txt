@@ -1,5 +1,5 @@
-# Fuzz targets, by the preset `fuzz`: one program per fuzz_<parser>.cpp. Only parsers are compiled,
-# so that this stays a matter of seconds; whatever else a new target needs is listed here.
+# Fuzz targets, by the preset `fuzz`: one program per fuzz_<parser>.cpp. Only parsers are instrumented,
+# so that the build stays short; whatever else a new target needs is listed here.
 foreach(source
         base/endpoint base/result base/time base/url
         cluster/metadata/connect_uri cluster/metadata/database_state cluster/metadata/gtid_set cluster/zookeeper/zookeeper_answers
@@ -18,13 +18,23 @@ endforeach()
 
 file(GLOB_RECURSE config CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/agent/config/*.cpp)  # a recording has a configuration
 add_library(fuzz_parsers STATIC target.cpp ${parsers} ${config})
-# The linker drops the functions that no parser calls, so these need no further sources.
+# The linker drops the functions that no parser calls.
 target_compile_options(fuzz_parsers PUBLIC -ffunction-sections -fdata-sections)
 target_link_options(fuzz_parsers PUBLIC -Wl,--gc-sections)
 target_include_directories(fuzz_parsers PUBLIC ${PROJECT_SOURCE_DIR}/agent
                                                ${PROJECT_SOURCE_DIR}/tests)
 target_precompile_headers(fuzz_parsers PRIVATE ${PROJECT_SOURCE_DIR}/cmake/standard.hpp)
 target_link_libraries(fuzz_parsers PUBLIC fmt::fmt Boost::headers Boost::json Boost::url ZLIB::ZLIB yaml-cpp)
+
+# The catalog and the checks refer to these modules. No target runs them, so they are built the fast way.
+foreach(module invariants cluster)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/agent/${module}/*.cpp)
+  list(REMOVE_ITEM sources ${parsers})
+  add_library(linked_${module} STATIC ${sources})
+  target_include_directories(linked_${module} PRIVATE ${PROJECT_SOURCE_DIR}/agent)
+  target_compile_options(linked_${module} PRIVATE -O0 -g0 -fno-sanitize=all)
+  target_link_libraries(fuzz_parsers INTERFACE linked_${module})
+endforeach()
 
 # Seeds are what real servers answered: tests/fixtures, in the form that each target reads.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -29,7 +29,7 @@ def help_of(*command):
 
 def commands():
     listed = help_of().split("Commands:\n")[1].split("\n\n")[0]
-    return re.findall(r"^  (\w+) ", listed, re.MULTILINE)
+    return re.findall(r"^  ([\w-]+) ", listed, re.MULTILINE)
 
 
 def flags(*command):
@@ -73,7 +73,7 @@ class Messages(unittest.TestCase):
 class ManPage(unittest.TestCase):
     def test_has_every_command_and_no_other(self):
         section = MAN.read_text().split(".SH COMMANDS")[1].split(".SH FLAGS")[0]
-        self.assertEqual(re.findall(r"^\.TP\n\.BI? (\w+)", section, re.MULTILINE), commands())
+        self.assertEqual(re.findall(r"^\.TP\n\.BI? ([\w-]+)", section, re.MULTILINE), commands())
 
     def test_has_every_flag_and_no_other(self):
         section = MAN.read_text().replace("\\-", "-").split(".SH FLAGS")[1].split(".SH ENVIRONMENT")[0]
@@ -107,7 +107,7 @@ class Bash(unittest.TestCase):
 class Zsh(unittest.TestCase):
     def test_knows_every_command_and_flag_and_no_other(self):
         text = ZSH.read_text()
-        listed = re.findall(r"^        '(\w+):", text, re.MULTILINE)
+        listed = re.findall(r"^        '([\w-]+):", text, re.MULTILINE)
         self.assertEqual(listed, commands())
         self.assertEqual(set(re.findall(rf"'\*?({FLAG}=?)\[", text)) | {"--help"}, flags())
         self.assertIn("{-h,--help}", text)

@@ -100,7 +100,7 @@ void copy_certificates(const TlsContext& from, SSL_CTX* to) {
     auto* certificate = SSL_CTX_get0_certificate(context);
     if (!certificate) return;
     STACK_OF(X509)* chain = nullptr;
-    SSL_CTX_get0_chain_certs(context, &chain);
+    SSL_CTX_get0_chain_certs(context, static_cast<void*>(&chain));
     SSL_CTX_use_cert_and_key(to, certificate, SSL_CTX_get0_privatekey(context), chain, 1);
 }
 
