@@ -24,9 +24,9 @@ from stage import Agent, Lab, alerting, wait, yaml
 SOON = 30  # seconds
 # The system calls that can't wait. Those that read or write can't if their descriptor is a socket or an eventfd.
 NEVER_WAIT = re.compile(r"(read|write|recv\w+|send\w+|connect|accept4?|close|dup|ioctl|fcntl)\(\d+<(socket|anon_inode):|poll\(.*, 0\)|"
-                        r"(epoll_\w+|timerfd_settime|eventfd2|socket|bind|listen|shutdown|[gs]etsockopt|get(sock|peer)name|prlimit64|"
+                        r"(epoll_\w+|timerfd_settime|eventfd2|socket(pair)?|bind|listen|shutdown|[gs]etsockopt|get(sock|peer)name|"
                         r"mmap|munmap|mprotect|madvise|brk|clone3?|futex|sched_\w+|rt_sig\w+|get(pid|tid|e?uid|e?gid|random)|clock_gettime)\(|"
-                        r"(openat|read|close)\(.*/dev/urandom|---|\+\+\+")
+                        r"prlimit64\(|(openat|read|close)\(.*/dev/urandom|---|\+\+\+")
 
 
 def zookeeper(ensemble):
