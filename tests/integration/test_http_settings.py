@@ -88,7 +88,9 @@ class HttpSettings(unittest.TestCase):
                             ("the proxy .* refused", target.url, {"proxy_from_environment": True}, ("HTTP_PROXY", closed)),
                             ("^ok", target.url, {}, ("http_proxy", closed)))
         agent = self.watch({"lab": {"brokers": druid.brokers, **by_socks}, "other": {"brokers": druid.brokers, **proxies[0]}})
-        self.assertEqual([broker_of(agent, name)["state"] for name in ("lab", "other")], ["up", "up"])
+        wait.let_pass(2)  # for further requests, which must pass the proxy, too
+        self.assertEqual([path for path in druid.asked(druid.brokers[0]) if not path.startswith("/")], [])
+        self.assertEqual([broker_of(agent, name)["state"] for name in ("lab", "other")], ["up", "up"], broker_of(agent, "other"))
         self.assertNotIn(":word", ask.get(agent.url + "/config").text)
         plain.kill()
         druid.kill()

@@ -230,6 +230,9 @@ Task<Result<HttpResponse>> HttpClient::Impl::send(std::shared_ptr<Impl> self, Ht
         if (!proxy.empty()) pending.proxy = endpoint_of_proxy(proxy);
         if (!proxy.empty() && !pending.proxy)
             co_return pending.failure(Reason::not_allowed, "the proxy is not a URL");
+        // After the first request, tinyproxy passes all bytes on as they are. A second request
+        // would bring the proxy's login to the server.
+        if (proxy.starts_with("http") && !pending.is_https()) pending.request.new_connection = true;
     }
     // A new connection must show where the name leads now, for example to which load balancer.
     const auto max_age =
