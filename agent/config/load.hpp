@@ -21,7 +21,8 @@ struct ConfigFile {
 };
 
 /// Reads the configuration in `text`. Returns it, or every error in the order of the file. Relative
-/// paths start at the folder of `file_name`. Opens no file.
+/// paths start at the folder of `file_name`. Opens no file, but looks where a database's
+/// certificates are.
 std::expected<Config, std::vector<ConfigError>> parse_config(std::string_view text,
                                                              std::string file_name);
 

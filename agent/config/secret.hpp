@@ -20,8 +20,8 @@ struct Secret {
 /// its file belongs.
 Parsed<Secret> read_secret(const std::string& path);
 
-/// Checks the URL of the heartbeat. Removes quotes around it, and keeps all that follows the host.
-/// The complaint does not repeat the URL.
+/// Checks the URL of the heartbeat or of a webhook. Removes quotes around it, and keeps all that
+/// follows the host. The complaint does not repeat the URL.
 ///
 ///     https://hc-ping.com/6a1c0c5e-8a1b-4c7e-9a53-1f1c9f4f0b11
 Parsed<std::string> parse_secret_url(std::string_view text);

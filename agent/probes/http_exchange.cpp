@@ -45,8 +45,7 @@ net::Task<HttpExchange> exchange(net::Loop& loop, net::HttpClient& client,
     went.response = co_await client.send(std::move(request));
     went.answered = loop.now();
     if (went.response) {
-        // These times are more exact: ours include the time in which the request waited for its
-        // turn.
+        // These times are more exact: ours include the look-up, the connection and the login.
         went.asked = went.response->asked;
         went.answered = went.response->answered;
     }

@@ -10,7 +10,7 @@
 namespace druidwatch::watch {
 
 /// Login, token, TLS files and proxy for requests to HTTP servers; nullptr if none of these is
-/// configured.
+/// configured and no redirect is followed.
 std::shared_ptr<const net::HttpCredentials> credentials_of(const config::Client& client,
                                                            const Secrets& secrets);
 
