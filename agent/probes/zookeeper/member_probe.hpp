@@ -50,7 +50,7 @@ class MemberProbe final : public Probe {
     Poller& conf_;
     Poller& admin_search_;
     bool wants_admin_ = false;
-    bool serves_ = false;  ///< by its last answer
+    bool serves_ = true;  ///< false only if its last answer said so
     bool membership_known_ = false;
     unsigned sessions_lost_ = 0;
     std::optional<cluster::ServerMode> mode_;  ///< the mode in which it last served
