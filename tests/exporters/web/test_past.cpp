@@ -83,19 +83,20 @@ TEST_CASE("two moments can be looked up at the same time, until their clients le
     WithPast past;
     const auto now = system_now().wall;
     record_nonsense(past.folder.path(), now - 1min);
-    std::optional<Client> first(past.started());
-    std::optional<Client> second(past.server);
-    first->send(get("/api/v1/alerts?at=" + rfc3339(now)));
-    second->send(get("/api/v1/alerts?at=" + rfc3339(now)));
+    Client late(past.started());
+    {
+        // The server may read the requests in any order. It refuses the last one.
+        std::array three{Client(past.server), Client(past.server), Client(past.server)};
+        for (auto& client : three) client.send(get("/api/v1/alerts?at=" + rfc3339(now)));
+        const auto has_answer = [](Client& client) { return client.stream().available() > 0; };
+        await([&] { return std::ranges::any_of(three, has_answer); });
+        CHECK(std::ranges::find_if(three, has_answer)->answer().contains("Retry-After: 1"));
+        CHECK(std::ranges::none_of(three, has_answer));
+    }
     // This one is answered at once if there is room: nothing was recorded so long ago.
-    Client third(past.server);
-    third.send(get("/api/v1/alerts?at=" + rfc3339(now - 24h)));
-    CHECK(third.answer().contains("Retry-After: 1"));
-    first.reset();
-    second.reset();
     await([&] {
-        third.send(get("/api/v1/alerts?at=" + rfc3339(now - 24h)));
-        return third.answer().contains("the recording begins at");
+        late.send(get("/api/v1/alerts?at=" + rfc3339(now - 24h)));
+        return late.answer().contains("the recording begins at");
     });
 }
 
