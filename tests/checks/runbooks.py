@@ -53,7 +53,7 @@ class Row(NamedTuple):
 
     tiers: tuple[str, ...]
     severity: str
-    hold: int  # seconds
+    holds: tuple[int, int]  # the shortest and the longest, in seconds
     lasts: tuple[int, ...]  # for how many seconds it fires after the end of the fault
     summary: str
 
@@ -69,7 +69,8 @@ def catalog(program):
         summary = told["summary"]
         if len(tiers) > 1:
             summary = re.sub(r"\b(Coordinator|Overlord)(s?)\b", r"Coordinator\2 or Overlord\2", summary)
-        rows[page] = Row(tiers, told["severity"], told["hold"], tuple(told["lasts"]), summary)
+        holds = (told.get("shortest_hold", told["hold"]), told.get("longest_hold", told["hold"]))
+        rows[page] = Row(tiers, told["severity"], holds, tuple(told["lasts"]), summary)
     return rows
 
 
@@ -102,9 +103,15 @@ def in_words(length):
     return "at once"
 
 
+def range_in_words(shortest, longest):
+    if shortest == longest:
+        return in_words(longest)
+    return f"{in_words(shortest) if shortest else 0} to {in_words(longest)}"
+
+
 def list_of_alerts(rows):
     """The lines of the index, in the order of the catalog."""
-    return [f"| [DruidHa{name}]({folder}/{name}.md) | {', '.join(row.tiers)} | {row.severity} | {in_words(row.hold)} | "
+    return [f"| [DruidHa{name}]({folder}/{name}.md) | {', '.join(row.tiers)} | {row.severity} | {range_in_words(*row.holds)} | "
             f"{row.summary.removesuffix('.')} |" for (folder, name), row in rows.items()]
 
 

@@ -70,6 +70,13 @@ The end.
         self.assertEqual(self.objections(), [])
         self.assertEqual(self.main(), 0)
 
+    def test_an_alert_with_several_holds_is_listed_with_their_range(self):
+        self.replace(self.program, '"hold":3,', '"hold":3,"shortest_hold":0,')
+        self.replace(self.program, '"hold":10,', '"hold":10,"longest_hold":60,')
+        self.main("--write")
+        self.assertIn("| critical | 0 to 3 s |", self.index.read_text())
+        self.assertIn("| warning | 10 s to 1 min |", self.index.read_text())
+
     def test_a_row_without_a_runbook(self):
         self.down.rename(self.root / "elsewhere.md")
         self.assert_objects("zookeeper/MemberDown.md: missing",
