@@ -6,7 +6,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 
-# The alerts of the released version: tier, name, severity. † marks alerts about single nodes. They must stay.
+# The alerts of the released versions: tier, name, severity. † marks alerts about single nodes. They must stay.
 RELEASED = """
 cluster      Unreachable              critical
 zookeeper    QuorumLost               critical
@@ -19,6 +19,8 @@ zookeeper    EnsembleSizeUnsafe       warning
 zookeeper    LearnersOutOfSync †      warning
 zookeeper    RequestsBacklogged †     warning
 zookeeper    SessionUnusable †        critical
+zookeeper    HostDown †               warning
+zookeeper    MemberRemoved †          warning
 metadata     NoPrimary                critical
 metadata     SplitBrain               critical
 metadata     NodeDown †               warning
@@ -32,9 +34,15 @@ metadata     DruidOnStandby †         critical
 metadata     CommitsStalled           critical
 metadata     RetainedWalGrowing †     warning
 metadata     FailedOver               info
+metadata     ManagerStoreLost         critical
+metadata     HostDown †               warning
+metadata     ErrantTransactions †     warning
 master       NoneServing              critical
 master       NodeDown †               warning
 master       ConfigurationDiverges    critical
+master       HostDown †               warning
+master       NoneFound                warning
+master       HostIsLocalhost          warning
 role         NoLeader                 critical
 role         MultipleLeaders          critical
 role         LeaderUnhealthy †        critical
@@ -48,19 +56,30 @@ role         LeaderFlapping           warning
 role         FailoverSlow             warning
 role         FailedOver               info
 coordinator  DutiesStale †            warning
+coordinator  SegmentsUnavailable      warning
+overlord     NoWorkers                critical
+historical   SegmentsUnavailable      critical
+historical   SegmentsUnderReplicated  warning
+historical   HostDown †               warning
+historical   NodeDown †               warning
 broker       NoneServing              critical
 broker       NoRedundancy             warning
 broker       NodeDown †               warning
 broker       NotReady †               warning
 broker       QueryFails †             warning
 broker       ViewDiverges †           warning
+broker       HostDown †               warning
 balancer     Down †                   critical
 balancer     RoutesToDead †           warning
 balancer     Skewed †                 warning
 balancer     SinglePoint              info
 router       NodeDown †               warning
 router       NoLeaderRoute †          warning
+router       NoneServing              critical
+router       HostDown †               warning
+router       NoBrokerRoute †          warning
 agent        TargetUnknown †          warning
+agent        AddressOfOthers †        info
 """
 
 ROLES = ("coordinator", "overlord")
