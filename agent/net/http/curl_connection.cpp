@@ -128,11 +128,13 @@ void CurlConnection::set_request(const HttpRequest& request, const HttpCredentia
         headers.push_back("Host: " + to_string(host));
     }
     set(CURLOPT_URL, url.c_str());
-    set(CURLOPT_HTTPGET, 1L);
+    // Also for a GET. Otherwise libcurl would sign the body of the request before, which is freed.
+    set(CURLOPT_POSTFIELDSIZE, std::ssize(request.body));
+    set(CURLOPT_POSTFIELDS, request.body.c_str());
     if (request.method == "POST") {
-        set(CURLOPT_POSTFIELDSIZE, std::ssize(request.body));
-        set(CURLOPT_POSTFIELDS, request.body.c_str());
         headers.push_back("Content-Type: " + request.content_type);
+    } else {
+        set(CURLOPT_HTTPGET, 1L);
     }
     const bool has_user = !credentials.username.empty();
     const bool signs = !credentials.sigv4.empty();
