@@ -190,6 +190,8 @@ class Stage(Watched):
         except Unavailable as reason:
             raise unittest.SkipTest(f"real Druid can't be had: {reason}")
         cls.addClassCleanup(cls.cluster.down)
+        if cls.cluster.data:
+            cls.cluster.data.load()
         cls.alertmanager = Alertmanager(cls.cluster.lab)
         settings = merged({"alerting": alerting()}, cls.settings)
         if RECORDINGS:

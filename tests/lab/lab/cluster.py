@@ -5,6 +5,7 @@ from .agent import Agent, password_file
 from .artifacts import druid_classpath
 from .data import FAST_COORDINATOR, Data, Indexer
 from .druid import SESSION_TIMEOUT_MS, Broker, Historical, Master, Router, shared_properties
+from .druid_releases import DEFAULT
 from .haproxy import Balancer, Endpoint
 from .path import Path
 from .place import Lab, in_parallel
@@ -21,19 +22,21 @@ class DruidCluster:
 
     Without `root`, the cluster is in a temporary folder. If it is `lasting`, another process can open it again with the same `root`;
     the other arguments are then read from the folder. With `tls`, Druid's processes use mutual TLS. Only the masters then have a port
-    without TLS, too. With `data`, it has three Historicals and an Indexer; `data.load()` ingests segments.
+    without TLS, too. With `data`, it has three Historicals and an Indexer; `data.load()` ingests segments. `release` is the major
+    version of Druid.
     """
 
     def __init__(self, root=None, *, zookeepers=3, masters=2, brokers=2, router=True, historical=False, standbys=1,
                  session_timeout_ms=SESSION_TIMEOUT_MS, watched_through_paths=False, tls=False, agent_port=None, lasting=False,
-                 name="lab", data=False):
+                 name="lab", data=False, release=DEFAULT):
         self.lab = lab = Lab(root, lasting=lasting)
         self.root = lab.root
         shape = dict(zookeepers=zookeepers, masters=masters, brokers=brokers, router=router, historical=historical,
                      standbys=standbys, session_timeout_ms=session_timeout_ms, watched_through_paths=watched_through_paths,
-                     tls=tls, agent_port=agent_port, name=name, data=data)
+                     tls=tls, agent_port=agent_port, name=name, data=data, release=release)
         shape = lab.remembered().get("shape", shape)
         self.name, self.session_timeout = shape["name"], shape["session_timeout_ms"] / 1000
+        self.release = shape.get("release", DEFAULT)
 
         self.ensemble = Ensemble(lab, shape["zookeepers"])
         self.zookeepers = self.ensemble.members
@@ -54,8 +57,8 @@ class DruidCluster:
             return {**shared, "druid.zk.service.host": path.connect_string} if path else shared
 
         self.tls = tls = DruidTls(Authority(lab)) if shape["tls"] else None
-        others = {"tls": tls, "plaintext": not tls}
-        self.masters = [Master(lab, name, with_own_path(name), tls=tls) for name in masters]
+        others = {"tls": tls, "plaintext": not tls, "release": self.release}
+        self.masters = [Master(lab, name, with_own_path(name), tls=tls, release=self.release) for name in masters]
         # Only with druid.host does a Broker tell who it is when it is asked through the balancer.
         self.brokers = [Broker(lab, name, with_own_path(name), {"druid.host": "127.0.0.1"}, **others) for name in brokers]
         self.routers = [Router(lab, "router", shared, **others)] if shape["router"] else []
@@ -100,7 +103,7 @@ class DruidCluster:
         """Starts every server that does not run yet. The database must answer before the masters start: a master that is elected
         without it says that it leads, but never works."""
         try:
-            druid_classpath()  # first, because it may fail, and then no server has to be ended
+            druid_classpath(self.release)  # first, because it may fail, and then no server has to be ended
             in_parallel([self.ensemble.start, self.replication.start, self.endpoint.start, self.balancer.start,
                          *(path.start for path in self.zookeeper_paths.values()),
                          *(viewpoint.start for viewpoint in self._viewpoints)])

@@ -2,6 +2,7 @@
 from . import ask, class_archives
 from .artifacts import druid_classpath
 from .druid_hosts import as_seen_on_loopback
+from .druid_releases import DEFAULT, RELEASES
 from .postgresql import DRUID_PASSWORD
 from .server import Ended, Server
 
@@ -46,8 +47,9 @@ class Druid(Server):
     role = service = heap = None
     nice_until_ready = 5
 
-    def __init__(self, lab, name, shared, properties=None, *, tls=None, plaintext=True, hosts=None):
+    def __init__(self, lab, name, shared, properties=None, *, tls=None, plaintext=True, hosts=None, release=DEFAULT):
         super().__init__(lab, name)
+        self.release = release
         self.options = []  # options of the JVM
         self.host_options = hosts.as_seen_on(name) if hosts else as_seen_on_loopback(self.folder)
         self.variables = {}  # environment variables
@@ -93,7 +95,7 @@ class Druid(Server):
         return self.variables
 
     def command(self):
-        jars = druid_classpath()
+        jars = druid_classpath(self.release)
         return ["java", *self.options, *self.host_options, *class_archives.java_options(self.role, jars),
                 f"-Xmx{self.heap}", "-Xms64m", "-Xss512k", "-XX:-UsePerfData",
                 "-XX:MaxDirectMemorySize=200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", *JAVA_DOORS,
@@ -157,7 +159,7 @@ class Broker(Druid):
         return {"druid.broker.http.numConnections": 5, **_processing(self.folder)}
 
     def ready(self):
-        has_sql = self.properties.get("druid.sql.enable") != "false"
+        has_sql = RELEASES[self.release].has_sql and self.properties.get("druid.sql.enable") != "false"
         return (ask.says_ok(self.url + "/druid/broker/v1/readiness", context=self.context)
                 and (not has_sql or ask.post(self.url + "/druid/v2/sql", {"query": "SELECT 1"}, context=self.context).status == 200))
 
