@@ -33,6 +33,11 @@ struct AnswerRecorder {
                        const Observation<Duties>& seen) {
         return master.record_duties(seen);
     }
+    bool record(Master& master, const Check<Master, LoadQueues>&,
+                const Observation<LoadQueues>& seen) const {
+        if (seen.answer) effects.suspect.reset();  // queues come and go with each task
+        return master.record_load_queues(seen);
+    }
 
     /// When a Historical comes or leaves, each Broker has a new list. That is no sign of trouble,
     /// and can wait for the next regular evaluation.

@@ -246,7 +246,7 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
         if (std::ranges::any_of(view.druid->brokers, invariants::broker::is_sql_off))
             titles.emplace_back("queries (SQL is switched off)");
         if (invariants::role::lists_no_duties(view, input.now.mono))
-            titles.emplace_back("the Coordinator's duties (before Druid 32)");
+            titles.emplace_back("single runs of the Coordinator's duties (before Druid 32)");
     }
     return titles.empty() ? "" : fmt::format(" Not watched: {}.", invariants::enumerate(titles));
 }

@@ -6,6 +6,11 @@ namespace druidwatch::fuzz {
 
 void examine(std::string_view bytes) {
     for (const int status : http_statuses) {
+        const auto queues =
+            parsed([&] { return cluster::parse_load_queues(status, bytes); }, http_failures);
+        if (queues) {
+            for (const auto& server : queues->servers) require_one_line(server);
+        }
         const auto duties =
             parsed([&] { return cluster::parse_duties(status, bytes); }, http_failures);
         if (!duties) continue;

@@ -104,15 +104,19 @@ Result<ServersSeen> read(int status, std::string_view body, Permission needed,
 
     std::map<std::string, const json::object*> historicals;
     std::vector<std::string> brokers;
+    std::vector<std::string> others;
+    const bool is_of_coordinator = !columns.tier.empty();
     for (const auto& value : *rows) {
         const auto* row = value.if_object();
         auto server = row ? text_of(*row, columns.name) : std::string{};
         if (server.empty()) return std::unexpected(unreadable(body));
         const auto type = text_of(*row, columns.type);
         if (type == "broker") brokers.push_back(server);
+        if (type != "historical" && is_of_coordinator) others.push_back(server);
         if (type == "historical") historicals.emplace(std::move(server), row);
     }
     sort_without_doubles(brokers);
+    sort_without_doubles(others);
 
     std::vector<std::string> names;
     std::vector<std::string> empty;
@@ -123,10 +127,10 @@ Result<ServersSeen> read(int status, std::string_view body, Permission needed,
         names.push_back(name);
         bytes.push_back(size && size->is_int64() ? size->get_int64() : -1);
         if (bytes.back() == 0) empty.push_back(name);
-        if (!columns.tier.empty()) tiers.push_back(text_of(*row, columns.tier));
+        if (is_of_coordinator) tiers.push_back(text_of(*row, columns.tier));
     }
-    return ServersSeen{std::move(names), std::move(empty), std::move(brokers), std::move(bytes),
-                       std::move(tiers)};
+    return ServersSeen{std::move(names), std::move(empty), std::move(brokers),
+                       std::move(bytes), std::move(tiers), std::move(others)};
 }
 
 }  // namespace

@@ -48,13 +48,15 @@ struct ServersSeen {
     // In the order of `historicals`. Older recordings lack both.
     SharedList<std::int64_t> bytes{};  ///< of the known segments; -1 if not reported
     SharedList<std::string> tiers{};   ///< only the Coordinator reports them
+    /// The servers in the Coordinator's list that are no Historicals, such as running tasks.
+    SharedList<std::string> others{};
 
     std::int64_t bytes_at(std::size_t index) const {
         return index < bytes.size() ? bytes[index] : -1;
     }
     bool operator==(const ServersSeen&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(ServersSeen, (), (historicals, empty, brokers, bytes, tiers))
+BOOST_DESCRIBE_STRUCT(ServersSeen, (), (historicals, empty, brokers, bytes, tiers, others))
 
 /// The sizes are left out, because they change with each new segment.
 inline bool same_meaning(const ServersSeen& a, const ServersSeen& b) {

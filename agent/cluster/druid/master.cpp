@@ -4,6 +4,25 @@
 
 namespace druidwatch::cluster {
 
+namespace {
+
+/// In the order of the servers' names.
+std::vector<QueueMismatch> mismatches_of(const ServersSeen& listed, const LoadQueues& queues) {
+    using std::ranges::binary_search;
+    std::vector<QueueMismatch> found;
+    for (const auto& server : listed.historicals) {
+        if (!binary_search(queues.servers, server)) found.push_back({.server = server});
+    }
+    for (const auto& server : queues.servers) {
+        if (!binary_search(listed.historicals, server) && !binary_search(listed.others, server))
+            found.push_back({.server = server, .has_queue = true});
+    }
+    std::ranges::sort(found, {}, &QueueMismatch::server);
+    return found;
+}
+
+}  // namespace
+
 std::vector<Role> Master::role_list() const {
     std::vector<Role> all;
     std::ranges::copy_if(both_roles, std::back_inserter(all), [&](Role one) { return role(one); });
@@ -54,6 +73,38 @@ bool Master::record_duties(Observation<Duties> observation) {
         duty_progress = std::move(progress);
     }
     return duties.record(std::move(observation));
+}
+
+Epoch Master::coordinator_term() const {
+    const auto& answers = *role(Role::coordinator);
+    return answers.term() & answers.leads.timeline().since_restart();
+}
+
+bool Master::record_load_queues(Observation<LoadQueues> observation) {
+    if (!observation.answer || !role(Role::coordinator))
+        return load_queues.record(std::move(observation));
+    const auto now = observation.asked.mono;
+    const auto* before = load_queues.last_answer();
+    const auto* config = dynamic_config.current(now);
+    const auto* listed = servers.current(now, coordinator_term());
+    const bool is_paused = config && config->is_paused;
+    // Other queues prove a run, whatever is known of the servers. But all go when the duties stop.
+    const bool has_run =
+        before && *before->answer != *observation.answer && !observation.answer->servers.empty();
+    if (is_paused || has_run || !before || !coordinator_term().contains(*before))
+        queue_mismatches.clear();
+    if (config && listed && !is_paused) {
+        const auto watched = before && load_queues.current(now) ? now - before->asked.mono : 0ms;
+        auto found = mismatches_of(*listed, *observation.answer);
+        for (auto& one : found) {
+            for (const auto& old : std::ranges::equal_range(queue_mismatches, one.server, {},
+                                                            &QueueMismatch::server)) {
+                if (old.has_queue == one.has_queue) one.lasted = old.lasted + watched;
+            }
+        }
+        queue_mismatches = std::move(found);
+    }
+    return load_queues.record(std::move(observation));
 }
 
 }  // namespace druidwatch::cluster

@@ -36,6 +36,16 @@ struct DutyProgress {
     Instant moved;  ///< the first answer with this `last_run_end`
 };
 
+/// A Historical without a load queue, or a load queue without its server. Each run of the duties
+/// first mends both, and a Coordinator that stops its duties drops all queues
+/// (DruidCoordinator.java of Druid 25, LoadQueueTaskMaster.java of 28). So no run has begun while a
+/// mismatch lasts.
+struct QueueMismatch {
+    std::string server;
+    bool has_queue = false;
+    Monotonic::duration lasted{};  ///< without the time in which the agent had no answers
+};
+
 struct Master : Process {
     static constexpr NodeKind kind{.tier = Tier::master,
                                    .announced_as = {"COORDINATOR", "OVERLORD"}};
@@ -55,6 +65,8 @@ struct Master : Process {
     ObservationHistory<MissingCopies> missing_copies{};
     ObservationHistory<bool> autoscales{};  ///< of the leading Overlord, while its workers are gone
     std::vector<DutyProgress> duty_progress{};
+    ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
+    std::vector<QueueMismatch> queue_mismatches{};
     Boxed<PeerObservation> peer_observation{};
 
     const RoleAnswers* role(Role which) const {
@@ -78,6 +90,11 @@ struct Master : Process {
     /// Records the answer, also in `duty_progress`. True if it means something else than the one
     /// before.
     bool record_duties(Observation<Duties> observation);
+    /// Does the same with `queue_mismatches`.
+    bool record_load_queues(Observation<LoadQueues> observation);
+
+    /// Since this process leads as Coordinator. Call it only for a master with that role.
+    Epoch coordinator_term() const;
 };
 
 /// For `Check::history`: the answers are in this member of the master's role.
@@ -139,6 +156,18 @@ inline constexpr Check<Master, Duties> duties{{.tier = Tier::coordinator,
                                                .schedule = Schedule::by_probe},
                                               stored_in<&Master::duties>,
                                               parse_duties};
+inline constexpr Check<Master, LoadQueues> load_queues{
+    {.tier = Tier::coordinator,
+     .id = "loadqueue",
+     .title = "load queues",
+     .interval = &config::Poll::duties,
+     .request = {.path = "/druid/coordinator/v1/loadqueue?simple",
+                 .max_body = leader_request_limit},
+     .may_block = true,
+     .schedule = Schedule::by_probe,
+     .answers_kept = 2},
+    stored_in<&Master::load_queues>,
+    parse_load_queues};
 inline constexpr Check<Master, ServersSeen> coordinator_servers{
     {.tier = Tier::coordinator,
      .id = "servers",
@@ -230,6 +259,6 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::named_leader<Role::overlord>, checks::leaders_work<Role::overlord>,
     checks::master_properties, checks::duties, checks::coordinator_servers,
     checks::coordinator_processes, checks::dynamic_config, checks::rules, checks::loaded_shares,
-    checks::unavailable_segments, checks::missing_copies, checks::autoscaling);
+    checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues);
 
 }  // namespace druidwatch::cluster

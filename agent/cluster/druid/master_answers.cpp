@@ -43,6 +43,10 @@ bool same_meaning(const Duties& a, const Duties& b) {
     });
 }
 
+std::string describe(const LoadQueues& queues) {
+    return fmt::format("load queues: {}", queues.servers.size());
+}
+
 // isLeader
 
 namespace {
@@ -211,6 +215,20 @@ Result<Duties> parse_duties(int status, std::string_view body) {
         duties.groups.push_back(std::move(*group));
     }
     return duties;
+}
+
+Result<LoadQueues> parse_load_queues(int status, std::string_view body) {
+    if (status != 200)
+        return std::unexpected(failure_of_answer(status, body, Permission::state_read));
+    const auto document = parse_json(body);
+    if (!document.is_object()) return std::unexpected(unreadable(body));
+    std::vector<std::string> servers;
+    for (const auto& [server, queue] : document.get_object()) {
+        if (!queue.is_object()) return std::unexpected(unreadable(body));
+        servers.push_back(excerpt(server));
+    }
+    std::ranges::sort(servers);
+    return LoadQueues{std::move(servers)};
 }
 
 }  // namespace druidwatch::cluster

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/shared_list.hpp"
 #include "cluster/druid/process.hpp"
 
 namespace druidwatch::cluster {
@@ -58,6 +59,15 @@ std::string describe(const Duties& duties);
 /// Compares the names, the periods and the pauses of the groups. The ends of their runs are left
 /// out, because they change all the time; `DutyProgress` keeps them.
 bool same_meaning(const Duties& a, const Duties& b);
+
+/// The servers for which the leading Coordinator has a load queue, in ascending order.
+struct LoadQueues {
+    SharedList<std::string> servers;
+
+    bool operator==(const LoadQueues&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(LoadQueues, (), (servers))
+std::string describe(const LoadQueues& queues);
 
 // isLeader
 
@@ -124,5 +134,10 @@ Result<bool> parse_autoscaling(int status, std::string_view body);
 /// Druid before 32 does not have this path and answers 404. A group that has not run yet has no
 /// `lastRunEnd`.
 Result<Duties> parse_duties(int status, std::string_view body);
+
+/// Reads which servers have a load queue:
+///
+///     {"h1:8083":{"segmentsToLoad":0,"segmentsToDrop":0}}
+Result<LoadQueues> parse_load_queues(int status, std::string_view body);
 
 }  // namespace druidwatch::cluster

@@ -219,6 +219,7 @@ Result<DruidProperties> parse_properties(int status, std::string_view body) {
         reported.session_timeout = 2 * ttl + lock_delay + interval;
     }
     reported.start_delay = duration("druid.coordinator.startDelay", reported.start_delay);
+    reported.coordinator_period = duration("druid.coordinator.period", reported.coordinator_period);
     constexpr std::string_view coordinator_path = "druid.zk.paths.coordinatorPath";
     if (is_reference(*properties, coordinator_path)) {
         reported.coordinator_path.reset();

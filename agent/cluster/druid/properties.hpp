@@ -28,14 +28,15 @@ struct DruidProperties {
     std::optional<int> plaintext_port;
     std::optional<int> tls_port;
     bool has_tls = false;
-    std::string database_user{};  ///< druid.metadata.storage.connector.user
+    std::string database_user{};             ///< druid.metadata.storage.connector.user
+    milliseconds coordinator_period = 1min;  ///< of the duties that manage the Historicals
 
     bool operator==(const DruidProperties&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(DruidProperties, (),
                       (session_timeout, zookeeper, base_path, connect_uri, storage_type,
                        tables_base, discovery, time_zone, start_delay, coordinator_path, host,
-                       plaintext_port, tls_port, has_tls, database_user))
+                       plaintext_port, tls_port, has_tls, database_user, coordinator_period))
 std::string describe(const DruidProperties& properties);
 
 /// What a Broker's properties say about its place among the Brokers.

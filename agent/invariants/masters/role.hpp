@@ -29,7 +29,8 @@ Verdicts standby_not_candidate(const cluster::ClusterView& view, Role role, Mono
 Verdicts leader_not_initialized(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdicts duties_stale(const cluster::ClusterView& view, Role role, Monotonic now);
 
-/// Whether the leading Coordinator is older than Druid 32. Then DutiesStale has no verdict.
+/// Whether the leading Coordinator is older than Druid 32. Then nothing shows that its duties
+/// run, and DutiesStale has a verdict only after its load queues have shown that they don't.
 bool lists_no_duties(const cluster::ClusterView& view, Monotonic now);
 
 // In role_failovers.cpp: how the role went from one node to another.

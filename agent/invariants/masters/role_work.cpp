@@ -21,6 +21,8 @@ constexpr int runs_tolerated = 3;
 constexpr milliseconds least_tolerated = 30s;
 // A first run may be long, and its usual time is not known yet.
 constexpr milliseconds first_run_tolerated = 5min;
+// Before Druid 32 the usual time of a run is never known.
+constexpr milliseconds unseen_run_tolerated = 10min;
 
 /// What a leader answers instead of doing its work; nullopt if it does it.
 std::optional<std::string> what_it_lacks(const Result<LeaderRequest>& result) {
@@ -210,6 +212,33 @@ Verdict duties_of(const Master& master, Monotonic now) {
         .proved_by(master.duties);
 }
 
+/// For a leader that does not list its duties. Queues that match prove nothing, because they stay
+/// as they are while a run hangs.
+std::optional<Verdict> stopped_runs_of(const Master& master, Monotonic now) {
+    const auto* properties = master.properties.last_answer();
+    const auto* seen = master.load_queues.last_answer();
+    if (!properties || !seen || !master.coordinator_term().contains(*seen)) return {};
+    // The start delay always counts: the agent may have missed that this master was elected again.
+    const auto runs = runs_tolerated * properties->answer->coordinator_period;
+    const auto limit = std::max(unseen_run_tolerated,
+                                start_delay_of(master) + std::max(runs, first_run_tolerated));
+    const auto oldest =
+        std::ranges::max_element(master.queue_mismatches, {}, &cluster::QueueMismatch::lasted);
+    if (oldest == master.queue_mismatches.end() || oldest->lasted <= limit) return {};
+    if (!master.load_queues.current(now) || !master.servers.current(now) ||
+        !master.dynamic_config.current(now))
+        return unknown(
+            fmt::format("It is not known whether {} runs its duties again.", master.node));
+    const auto sign = oldest->has_queue
+                          ? fmt::format("has a load queue for {}, which is gone", oldest->server)
+                          : fmt::format("has no load queue for the Historical {}", oldest->server);
+    return violated(fmt::format("The leading Coordinator {} has not begun to run its duties for "
+                                "more than {}: it {}.",
+                                master.node, human(limit), sign),
+                    {said(master.node, *seen, sign)})
+        .proved_by(master.load_queues);
+}
+
 }  // namespace
 
 Verdicts leader_not_initialized(const ClusterView& view, Role role, Monotonic now) {
@@ -226,7 +255,14 @@ bool lists_no_duties(const ClusterView& view, Monotonic now) {
 }
 
 Verdicts duties_stale(const ClusterView& view, Role role, Monotonic now) {
-    if (lists_no_duties(view, now)) return {};
+    if (lists_no_duties(view, now)) {
+        Verdicts stopped;
+        for (const auto* leader : view.druid->claimants(role, now)) {
+            if (auto verdict = stopped_runs_of(*leader, now))
+                stopped.push_back(std::move(*verdict).of(leader->node));
+        }
+        return stopped;
+    }
     return evaluate_each_master(
         view, role, [&](const cluster::Master& master) { return duties_of(master, now); });
 }

@@ -163,8 +163,12 @@ net::Task<void> MasterProbe::ask_duties(Round& round) {
     if (seen->answer && config->answer) {
         for (auto& group : seen->answer->groups) group.paused = config->answer->is_paused;
     }
+    const bool is_before_32 = seen->answer && !seen->answer->are_listed;
     report(checks::duties, round, *std::move(seen));
     data_->ask_now();
+    if (!is_before_32) co_return;
+    if (auto queues = co_await ask_if_leading(checks::load_queues))
+        report(checks::load_queues, round, *std::move(queues));
 }
 
 net::Task<void> MasterProbe::ask_about_data(Round& round) {

@@ -113,8 +113,8 @@ TEST_CASE("the sentence names what is not watched") {
     scene.master("m1").record_duties(scene.answer(cluster::Duties{.are_listed = false}));
     CHECK(health(scene).is_healthy == true);
     CHECK(health(scene).sentence.ends_with(
-        "Not watched: the metadata store, queries (SQL is switched off) and the Coordinator's "
-        "duties (before Druid 32)."));
+        "Not watched: the metadata store, queries (SQL is switched off) and single runs of the "
+        "Coordinator's duties (before Druid 32)."));
     scene.view().druid.reset();
     CHECK(health(scene).is_healthy == true);
     CHECK(health(scene).sentence ==

@@ -56,7 +56,7 @@ struct MasterStage {
                       overlord_leader.sink(checks::named_leader<overlord>),
                       overlord_request.sink(checks::leaders_work<overlord>),
                       properties.sink(checks::master_properties), duties.sink(checks::duties),
-                      servers.sink(checks::coordinator_servers),
+                      servers.sink(checks::coordinator_servers), queues.sink(checks::load_queues),
                       listed.sink(checks::coordinator_processes)},
                      {{&Poll::master, leads},
                       {&Poll::master_slow, slow},
@@ -84,6 +84,7 @@ struct MasterStage {
     Heard<cluster::LeaderRequest> overlord_request;
     Heard<cluster::DruidProperties> properties;
     Heard<cluster::Duties> duties;
+    Heard<cluster::LoadQueues> queues;
     Heard<cluster::ServersSeen> servers;
     Heard<cluster::Announcements> listed;
 };

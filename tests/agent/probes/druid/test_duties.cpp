@@ -47,6 +47,15 @@ TEST_CASE("it is no failure that Druid before 32 does not have this endpoint") {
     CHECK(parse_duties(404, "<title>Error 404 Not Found</title>")->are_listed == false);
 }
 
+TEST_CASE("the load queues are read as the sorted names of their servers") {
+    CHECK(parse_load_queues(200, R"({"h2:8083":{"segmentsToLoad":3},"h1:8083":{}})") ==
+          LoadQueues{{"h1:8083", "h2:8083"}});
+    CHECK(parse_load_queues(200, "{}") == LoadQueues{});
+    CHECK(parse_load_queues(403, "{}").error().reason == Reason::not_allowed);
+    for (const auto* body : {"", "[]", R"({"error":"busy"})", R"({"h1:8083":{)"})
+        CHECK(parse_load_queues(200, body).error().reason == Reason::protocol);
+}
+
 TEST_CASE("a Coordinator that has stopped its duties has an empty list") {
     CHECK(parse_duties(200, R"({"dutyGroups":[]})") == Duties{.groups = {}, .are_listed = true});
 }

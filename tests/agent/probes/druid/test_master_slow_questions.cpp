@@ -205,6 +205,17 @@ TEST_CASE("the duties are not reported if it is unknown whether they are paused"
     CHECK(stage.master->asked(coordinator + "duties") == 0);
 }
 
+TEST_CASE("a leader that does not list its duties is asked for its load queues") {
+    MasterStage stage;
+    stage.master->answer(coordinator + "duties", 404, "");
+    stage.master->answer(coordinator + "loadqueue?simple", 200, R"({"h1:8083":{}})");
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        const auto probe = stage.start({Role::coordinator}, often);
+        const auto queues = co_await stage.queues.next();
+        CHECK(queues.answer == cluster::LoadQueues{{"h1:8083"}});
+    });
+}
+
 TEST_CASE("a redirect is never followed") {
     MasterStage stage;
     stage.master->redirect("/druid/indexer/v1/workers", stage.master->url() + "/followed");

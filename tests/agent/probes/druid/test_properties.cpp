@@ -127,6 +127,9 @@ TEST_CASE(
     const auto reported = parse_properties(200, R"({"druid.coordinator.startDelay":"PT10S",
         "druid.zk.paths.coordinatorPath":"druid/leaders/"})");
     CHECK(reported->start_delay == 10s);
+    CHECK(reported->coordinator_period == 1min);
+    CHECK(parse_properties(200, R"({"druid.coordinator.period":"PT30M"})")->coordinator_period ==
+          30min);
     CHECK(reported->coordinator_path == "/druid/leaders");
     CHECK(parse_properties(200, "{}")->coordinator_path == "");
     CHECK(!parse_properties(200, R"({"druid.zk.paths.coordinatorPath":"${env:LATCH}"})")

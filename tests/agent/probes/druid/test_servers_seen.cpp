@@ -25,7 +25,7 @@ TEST_CASE("a Coordinator lists Historicals and other servers with segments") {
     CHECK(parse_coordinator_servers(200, R"([{"host":"h2:8083","type":"historical"},)"
                                          R"({"host":"h1:8083","type":"historical"},)"
                                          R"({"host":"mm:8100","type":"indexer-executor"}])") ==
-          ServersSeen{{"h1:8083", "h2:8083"}, {}, {}, {-1, -1}, {"", ""}});
+          ServersSeen{{"h1:8083", "h2:8083"}, {}, {}, {-1, -1}, {"", ""}, {"mm:8100"}});
 }
 
 TEST_CASE("a Broker lists the same servers, in any order, and all Brokers") {
