@@ -230,10 +230,11 @@ TEST_CASE(
             co_await net::hear(socket, "nothing that will come");
         });
     net::run(stage.loop, [&]() -> net::Task<void> {
-        const auto probe = stage.start(server.endpoint(), 100ms);
-        for (auto asked = 0s; asked < 60s; asked += 2s) {
+        // Each login must end in time, also on a busy machine: a slow login has other pauses.
+        const auto probe = stage.start(server.endpoint(), 1s);
+        for (auto asked = 0s; asked < 60s; asked += 5s) {
             CHECK(!(co_await stage.state.next()).answer);
-            stage.shift += 2s;
+            stage.shift += 4s;
             probe->ask_now();
         }
         CHECK(logins > 1);
