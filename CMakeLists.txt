@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(druidwatch VERSION 0.1.0 LANGUAGES CXX
+project(druidwatch VERSION 0.2.0 LANGUAGES CXX
         DESCRIPTION "Watches the high availability of Apache Druid clusters")
 
 include(cmake/toolchain.cmake)
@@ -32,7 +32,11 @@ add_module(history agent/history NEEDS cluster net LINK Boost::json SQLite::SQLi
 add_module(watch agent/watch NEEDS probes invariants alerting history)
 add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
 add_module(exporters exporters NO_OPTIMIZE NEEDS recording
-                LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url PkgConfig::libisal crypt)
+                LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url crypt)
+if(TARGET PkgConfig::libisal)
+  target_link_libraries(druidwatch_exporters PRIVATE PkgConfig::libisal)
+  target_compile_definitions(druidwatch_exporters PRIVATE DRUIDWATCH_ISAL)
+endif()
 druidwatch_embed(druidwatch_exporters embedded_page exporters/web/page
                  index.html page.css runbook.css elements.js time.js node.js tiers.js alerts.js
                  unchecked.js lanes.js timeline.js past.js page.js)
@@ -46,8 +50,8 @@ target_include_directories(druidwatch_cli PRIVATE ${PROJECT_BINARY_DIR})
 
 add_executable(druidwatch agent/main.cpp)
 target_link_libraries(druidwatch PRIVATE druidwatch_cli)
-# With 10,000 masters, glibc's malloc took a quarter of the CPU time. Sanitizers have their own.
-if(jemalloc_FOUND AND NOT DRUIDWATCH_SANITIZE)
+# With 10,000 masters, glibc's malloc took a quarter of the CPU time.
+if(TARGET PkgConfig::jemalloc)
   target_link_libraries(druidwatch PRIVATE PkgConfig::jemalloc)
 endif()
 apply_common_options(druidwatch)

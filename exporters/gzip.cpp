@@ -5,7 +5,12 @@
 #include <stdexcept>
 
 #include <boost/beast/http/rfc7230.hpp>
+
+#ifdef DRUIDWATCH_ISAL
 #include <isa-l/igzip_lib.h>
+#else
+#include <zlib.h>
+#endif
 
 namespace druidwatch::exporters {
 namespace {
@@ -34,6 +39,8 @@ bool accepts_gzip(std::string_view accept_encoding) {
     return any.value_or(false);
 }
 
+#ifdef DRUIDWATCH_ISAL
+
 struct Gzip::State {
     isal_zstream stream;
     std::uint8_t tables[ISAL_DEF_LVL1_SMALL];
@@ -49,8 +56,6 @@ Gzip::Gzip(std::size_t expected_bytes) : state_(std::make_unique_for_overwrite<S
     stream.level_buf = state_->tables;
     stream.level_buf_size = sizeof state_->tables;
 }
-
-Gzip::~Gzip() = default;
 
 void Gzip::add(std::string_view text) {
     auto& [stream, tables, output] = *state_;
@@ -70,6 +75,46 @@ std::string Gzip::finish() && {
     add("");
     return std::move(packed_);
 }
+
+#else
+
+struct Gzip::State {
+    ~State() { deflateEnd(&stream); }
+
+    z_stream stream{};
+    int flush = Z_NO_FLUSH;
+    char output[16 * 1024];
+};
+
+Gzip::Gzip(std::size_t expected_bytes) : state_(std::make_unique<State>()) {
+    packed_.reserve(expected_bytes);
+    constexpr int with_gzip_header = 16;
+    if (deflateInit2(&state_->stream, Z_BEST_SPEED, Z_DEFLATED, MAX_WBITS + with_gzip_header,
+                     MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY) != Z_OK)
+        throw std::bad_alloc();
+}
+
+void Gzip::add(std::string_view text) {
+    auto& [stream, flush, output] = *state_;
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));
+    stream.avail_in = static_cast<uInt>(text.size());
+    do {
+        stream.next_out = reinterpret_cast<Bytef*>(output);
+        stream.avail_out = sizeof output;
+        deflate(&stream, flush);
+        packed_.append(output, sizeof output - stream.avail_out);
+    } while (stream.avail_out == 0);
+}
+
+std::string Gzip::finish() && {
+    state_->flush = Z_FINISH;
+    add("");
+    return std::move(packed_);
+}
+
+#endif
+
+Gzip::~Gzip() = default;
 
 std::string gzip(std::string_view text) {
     Gzip packer;

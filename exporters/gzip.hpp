@@ -9,8 +9,9 @@ namespace druidwatch::exporters {
 /// Whether an Accept-Encoding header allows gzip: by its name or by *, and without q=0.
 bool accepts_gzip(std::string_view accept_encoding);
 
-/// Compresses a text piece by piece, so that the whole text need not be in memory. It uses ISA-L,
-/// because zlib takes as long to compress metrics as the agent takes to write them.
+/// Compresses a text piece by piece, so that the whole text need not be in memory. It uses ISA-L if
+/// the build has it, because zlib takes as long to compress metrics as the agent takes to write
+/// them.
 class Gzip {
   public:
     /// If the result has at most `expected_bytes`, it is never moved to a larger place in memory.

@@ -17,11 +17,11 @@ add_executable(page_server browser/page_server.cpp browser/told_day.cpp)
 target_link_libraries(page_server PRIVATE druidwatch_exporters druidwatch_test_stories)
 apply_common_options(page_server)
 
-# A whole cluster and its agent in simulated time, see docs/developing.md.
+# A whole cluster and its agent in simulated time, see docs/simulation.md.
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/simulation/*.cpp)
 add_executable(simulate ${sources})
 target_link_libraries(simulate PRIVATE druidwatch_recording druidwatch_test_support Boost::program_options)
-if(jemalloc_FOUND AND NOT DRUIDWATCH_SANITIZE)
+if(TARGET PkgConfig::jemalloc)
   target_link_libraries(simulate PRIVATE PkgConfig::jemalloc)
 endif()
 apply_common_options(simulate)
@@ -90,7 +90,7 @@ add_test(NAME simulation COMMAND simulate --seeds 2000)
 set_tests_properties(simulation PROPERTIES LABELS simulation TIMEOUT 600 PROCESSORS 2)
 add_test(NAME simulation_promises COMMAND simulate --promises)
 set_tests_properties(simulation_promises PROPERTIES LABELS simulation TIMEOUT 600)
-# Seeds that once had a mistake.
+# Seeds that once had a mistake. Those from 3000001 on were never played.
 foreach(seed 3757 4087 5199 6238 13515 18751 31850 34950 35500 36655 39939 40647 73498 93553 109254
              111368 122750 131865 134657 152854 154813 172122 184629 188172 221077 241801 244674
              250973 254579 269284 270000 277388 304889 306516 319700 322370 323553 325226 332550
@@ -137,7 +137,7 @@ function(druidwatch_python_tests label timeout)
         COST 2000 RESOURCE_LOCK "druid;zookeeper;servers;calm;calm_databases")
     elseif(name MATCHES "^calm")
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK ${name})
-    elseif(name MATCHES "^(failover_managers|database_logins)$")
+    elseif(name MATCHES "^(failover_managers|database_logins|first_look)$")
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK calm_databases)
     elseif(name MATCHES "^(notifications|webhooks|http_settings|own_troubles)$")
       # no lane

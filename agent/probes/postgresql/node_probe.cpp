@@ -79,8 +79,9 @@ net::Task<Result<net::Rows>> NodeProbe::statement_on_session(Instant& asked, Mon
         if (!connected) co_return std::unexpected(std::move(connected.error()));
     }
     asked = loop().now();
-    co_return co_await session_.query(statement_of(extent_),
-                                      {settings_.druid_user, std::string(application_name)}, until);
+    // GCC 14 crashes if this list is a part of the co_await.
+    std::vector parameters{settings_.druid_user, std::string(application_name)};
+    co_return co_await session_.query(statement_of(extent_), std::move(parameters), until);
 }
 
 }  // namespace druidwatch::probes::postgresql
