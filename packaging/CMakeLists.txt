@@ -25,8 +25,12 @@ install(FILES ${PROJECT_SOURCE_DIR}/exporters/prometheus/METRICS.md DESTINATION 
 file(CREATE_LINK ../../druidwatch/alerts ${CMAKE_CURRENT_BINARY_DIR}/alerts SYMBOLIC)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/alerts DESTINATION ${doc})
 
+add_executable(launcher EXCLUDE_FROM_ALL tarball/launcher.cpp)
+target_include_directories(launcher PRIVATE ${PROJECT_SOURCE_DIR}/agent)
+target_link_options(launcher PRIVATE -static -s -Wl,--gc-sections)
+
 # What scripts/package builds.
-add_custom_target(packaged DEPENDS druidwatch)
+add_custom_target(packaged DEPENDS druidwatch launcher)
 
 # Prometheus's rules as Prometheus Operator takes them. Without --config.file, a configuration in /etc would change them.
 add_custom_command(OUTPUT prometheus-rule.yaml

@@ -6,6 +6,7 @@
 #include <string>
 
 #include <fmt/format.h>
+#include <nss.h>
 
 #include "cli/arguments/help.hpp"
 #include "cli/arguments/options.hpp"
@@ -20,6 +21,7 @@
 #include "net/postgres/postgres.hpp"
 #include "net/tls/system_authorities.hpp"
 #include "net/tls/tls_client.hpp"
+#include "os/bundled_libraries.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -31,6 +33,14 @@ int tell(const ConfigCheck& checked) {
 
 void use_variables(const std::map<std::string, std::string>& variables) {
     for (const auto& [name, value] : variables) ::setenv(name.c_str(), value.c_str(), 1);
+}
+
+/// The modules that nsswitch.conf names are made for the system's glibc, not for a bundled one.
+/// These sources need no module.
+void use_builtin_name_services() {
+    __nss_configure_lookup("hosts", "files dns");
+    __nss_configure_lookup("passwd", "files");
+    __nss_configure_lookup("group", "files");
 }
 
 int report_misuse(const UsageError& error) {
@@ -47,6 +57,7 @@ int report_misuse(const UsageError& error) {
 
 int main(int argc, char** argv) {
     block_hangup(true);
+    if (os::bundled_libraries()) use_builtin_name_services();
     const auto parsed = parse_options({argv + 1, argv + argc});
     if (!parsed) return report_misuse(parsed.error());
     const auto options = with_default_config(*parsed);

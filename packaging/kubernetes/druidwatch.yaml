@@ -51,7 +51,7 @@ spec:
                 matchLabels: {app.kubernetes.io/name: druidwatch}
       containers:
         - name: druidwatch
-          image: druidwatch:0.1.0
+          image: druidwatch:0.2.0
           args:
             - run
             - --config.file=/etc/druidwatch/druidwatch.yml

@@ -18,9 +18,9 @@ def run(*command, **options):
     return done.stdout
 
 
-def build():
+def build(*flags):
     """Makes the package from the build to which DRUIDWATCH_BINARY belongs."""
-    return Path(run(ROOT / "scripts/package", "--build", default_binary().resolve().parent).strip())
+    return Path(run(ROOT / "scripts/package", *flags, "--build", default_binary().resolve().parent).strip())
 
 
 def next_version(package, folder):

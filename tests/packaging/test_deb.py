@@ -26,7 +26,7 @@ class Contents(unittest.TestCase):
                       for line in run("dpkg-deb", "--contents", PACKAGE).splitlines()}
 
     def test_it_has_the_files_for_prometheus_alertmanager_and_grafana(self):
-        for file in ("alerts/druidwatch.rules.yml", "alerts/alertmanager.yml", "alerts/druidwatch.tmpl",
+        for file in ("alerts/druidwatch.rules.yml", "alerts/alertmanager.yml", "alerts/alertmanager-short.yml", "alerts/druidwatch.tmpl",
                      "alerts/runbooks/role/NoLeader.md", "dashboards/overview.json", "provisioning/dashboards.yml",
                      "kubernetes/druidwatch.yaml", "kubernetes/monitoring.yaml",
                      "kubernetes/prometheus-rule.yaml"):

@@ -109,8 +109,13 @@ class Setup(unittest.TestCase):
         machine.setup()
         self.assertEqual(machine.calls("systemctl"), ["systemctl --quiet disable prometheus"])
 
+    def test_it_takes_ubuntu(self):
+        machine = Machine(self, system="ID=ubuntu\nVERSION_ID=24.04\n")
+        self.assertEqual(machine.setup("--build-only").returncode, 0)
+        self.assertIn(" libboost1.83-dev ", machine.calls("apt-get")[-1])
+
     def test_on_another_system_it_prints_the_packages(self):
-        for system, name in (("ID=ubuntu\nVERSION_ID=24.04\n", "ubuntu 24.04"), ("ID=debian\nVERSION_ID=11\n", "debian 11")):
+        for system, name in (("ID=ubuntu\nVERSION_ID=22.04\n", "ubuntu 22.04"), ("ID=debian\nVERSION_ID=11\n", "debian 11")):
             machine = Machine(self, system=system)
             done = machine.setup()
             self.assertNotEqual(done.returncode, 0)

@@ -9,6 +9,7 @@
 
 #include "net/mariadb/mariadb_certificate.hpp"
 #include "net/tls/system_authorities.hpp"
+#include "os/bundled_libraries.hpp"
 
 namespace druidwatch::net {
 namespace {
@@ -93,6 +94,7 @@ std::string set_options(MYSQL* session, const MariadbTarget& target) {
     auto plugins = fmt::format("{}", fmt::join(login_plugins, ","));
     if (tls_of(target) >= MariadbTls::require) plugins += ",mysql_clear_password";
     set_text(session, MARIADB_OPT_RESTRICTED_AUTH, plugins.c_str());
+    set_text(session, MYSQL_PLUGIN_DIR, os::bundled_libraries());
     return set_tls(session, target);
 }
 
@@ -124,6 +126,7 @@ void load_mariadb_library() {
     system_authorities_file();
     const std::unique_ptr<MYSQL, decltype(&mysql_close)> session(mysql_init(nullptr), mysql_close);
     if (!session) return;
+    set_text(session.get(), MYSQL_PLUGIN_DIR, os::bundled_libraries());
     // MYSQL_CLIENT_AUTHENTICATION_PLUGIN. Its header needs another one, which Debian 12 does not
     // install.
     constexpr int for_logins = 2;

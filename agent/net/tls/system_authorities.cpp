@@ -37,9 +37,21 @@ std::vector<std::string> authorities_in(const std::string& folders) {
     return files;
 }
 
+/// OpenSSL knows only the place of the system that it was built for, and the tarball runs on
+/// others.
+const char* file_of_this_system() {
+    for (const auto* file : {X509_get_default_cert_file(),
+                             "/etc/ssl/certs/ca-certificates.crt",  // Debian, Ubuntu, Alpine
+                             "/etc/pki/tls/certs/ca-bundle.crt",    // RHEL, Amazon Linux
+                             "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // Fedora
+                             "/etc/ssl/ca-bundle.pem"}) {                          // SUSE
+        if (access(file, R_OK) == 0) return file;
+    }
+    return X509_get_default_cert_file();
+}
+
 const std::string& main_file() {
-    static const auto file =
-        variable_or(X509_get_default_cert_file_env(), X509_get_default_cert_file());
+    static const auto file = variable_or(X509_get_default_cert_file_env(), file_of_this_system());
     return file;
 }
 

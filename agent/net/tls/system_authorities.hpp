@@ -7,7 +7,7 @@
 namespace druidwatch::net {
 
 /// One file with all authorities that the system trusts: those in SSL_CERT_FILE and SSL_CERT_DIR,
-/// or else in OpenSSL's default places. `sslrootcert=system` means this file. libpq takes no
+/// or else in the system's usual places. `sslrootcert=system` means this file. libpq takes no
 /// folder, and OpenSSL would read a folder during the handshake, on the loop. The first call reads
 /// the disk.
 const std::string& system_authorities_file();

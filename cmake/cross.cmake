@@ -1,0 +1,12 @@
+# A toolchain file for another processor. scripts/package sets CMAKE_SYSROOT and CMAKE_CXX_COMPILER_TARGET.
+set(CMAKE_SYSTEM_NAME Linux)
+string(REGEX MATCH "^[^-]+" CMAKE_SYSTEM_PROCESSOR "${CMAKE_CXX_COMPILER_TARGET}")
+set(CMAKE_EXE_LINKER_FLAGS_INIT -fuse-ld=mold)  # it links for every processor
+set(CMAKE_CROSSCOMPILING_EMULATOR qemu-${CMAKE_SYSTEM_PROCESSOR}-static -L ${CMAKE_SYSROOT})
+
+set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
+foreach(kind LIBRARY INCLUDE PACKAGE)
+  set(CMAKE_FIND_ROOT_PATH_MODE_${kind} ONLY)
+endforeach()
+set(ENV{PKG_CONFIG_SYSROOT_DIR} ${CMAKE_SYSROOT})
+set(ENV{PKG_CONFIG_LIBDIR} ${CMAKE_SYSROOT}/usr/lib/${CMAKE_CXX_COMPILER_TARGET}/pkgconfig:${CMAKE_SYSROOT}/usr/share/pkgconfig)
