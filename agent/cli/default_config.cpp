@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/url.hpp"
 #include "cli/terminal.hpp"
 
 namespace druidwatch::cli {
@@ -13,7 +14,7 @@ Options with_default_config(Options options, const std::string& packaged) {
     // A file that this user may not see is there, too: reading it says what is wrong.
     const bool is_there =
         std::filesystem::exists(packaged, error) || error == std::errc::permission_denied;
-    if (options.config_file.empty() && is_there) {
+    if (options.config_file.empty() && options.address.empty() && is_there) {
         options.config_file = packaged;
         options.config_file_is_default = true;
     }
@@ -21,6 +22,12 @@ Options with_default_config(Options options, const std::string& packaged) {
 }
 
 std::string describe_config(const Options& options) {
+    if (!options.address.empty()) {
+        return fmt::format(
+            "configuration: found from {}. For the metadata store and for alerts, write a file "
+            "with `druidwatch discover`",
+            without_login(options.address));
+    }
     if (options.config_file.empty()) {
         return "configuration: a Druid quickstart on localhost. To use your own file, give "
                "--config.file";

@@ -63,7 +63,8 @@ alerting::AgentLinks agent_links(const Options& options) {
 watch::AgentInfo agent_info(const Options& options) {
     const auto& file = options.config_file;
     return {agent_name(options), std::string(version()), options.external_url,
-            file.empty() ? file : std::filesystem::absolute(file).lexically_normal().string()};
+            file.empty() ? options.address
+                         : std::filesystem::absolute(file).lexically_normal().string()};
 }
 
 /// The folder of the recording; empty if nothing is recorded.

@@ -10,8 +10,11 @@
 
 #include "base/endpoint.hpp"
 #include "base/url.hpp"
+#include "base/utf8.hpp"
 #include "cli/config_check/config_check.hpp"
 #include "cli/config_check/config_mistakes.hpp"
+#include "cli/discover/search.hpp"
+#include "cli/discover/yaml.hpp"
 #include "exporters/web/access/access.hpp"
 #include "net/http/http.hpp"
 #include "net/mariadb/mariadb.hpp"
@@ -24,6 +27,30 @@ constexpr rlim_t most_descriptors = 65'536;
 std::string host_name() {
     char name[256] = {};
     return gethostname(name, sizeof name - 1) == 0 && name[0] != '\0' ? name : "localhost";
+}
+
+/// Finds the cluster by the address on the command line.
+std::expected<Startup, std::vector<std::string>> with_found_cluster(Startup startup,
+                                                                    const Options& options) {
+    const auto address = discovering::parse_address(options.address);
+    if (!address)
+        return std::unexpected(
+            std::vector{address.error().message + ": " + address.error().remedy});
+    auto login = read_http_config_file(options.http_config_file);
+    if (!login) return std::unexpected(std::vector{login.error()});
+    const auto found = discovering::search(*address, options.address, *login, options.timeout);
+    for (const auto& [what, remedy] : found.gaps)
+        startup.gaps.push_back(without_control_characters(fmt::format("{}; {}", what, remedy)));
+    auto config = discovering::config_of(found, options.cluster_name.value_or("druid"));
+    if (!config) {
+        startup.gaps.push_back(
+            fmt::format("{} leads to no process of Druid: give the URL of a Router or a master",
+                        options.address));
+        return std::unexpected(std::move(startup.gaps));
+    }
+    startup.config = *std::move(config);
+    startup.secrets.values = std::move(login->secrets);
+    return startup;
 }
 
 }  // namespace
@@ -43,6 +70,7 @@ std::expected<Startup, std::vector<std::string>> prepare(const Options& options)
     for (const auto& warning : warnings_of((*web)->config)) {
         startup.warnings.push_back(fmt::format("{}: {}", options.web_config_file, warning));
     }
+    if (!options.address.empty()) return with_found_cluster(std::move(startup), options);
     if (!file) return startup;
     auto secrets = watch::read_secrets(startup.config);
     if (!secrets) return std::unexpected(lines_of(errors_of(*file, secrets.error())));

@@ -16,9 +16,11 @@ struct Startup {
     watch::ReadSecrets secrets;
     std::vector<std::string> warnings;  ///< one line each
     bool https = false;                 ///< the agent serves over TLS
+    std::vector<std::string> gaps{};    ///< what the search from an address could not find out
 };
 
-/// Reads the configuration and its secrets. If there are errors: all of them, one line each.
+/// Reads the configuration and its secrets, or finds the cluster by an address. If there are
+/// errors: all of them, one line each.
 std::expected<Startup, std::vector<std::string>> prepare(const Options& options);
 
 /// Raises the soft limit of open files up to the hard limit, but to no more than 65536: the agent

@@ -24,4 +24,15 @@ std::expected<Client, std::vector<ConfigError>> load_http_client(const std::stri
     return *std::move(read);
 }
 
+std::string client_as_yaml(const Client& client, const Client& defaults) {
+    const auto codec = map_of(client_keys());
+    const auto usual = codec.write(defaults);
+    auto written = codec.write(client);
+    std::erase_if(written.entries, [&](const Entry& entry) {
+        const auto* other = usual.find(entry.key);
+        return other && to_yaml(*other) == to_yaml(entry.value);
+    });
+    return written.entries.empty() ? "" : to_yaml(written);
+}
+
 }  // namespace druidwatch::config

@@ -17,4 +17,7 @@ namespace druidwatch::config {
 ///       password_file: password
 std::expected<Client, std::vector<ConfigError>> load_http_client(const std::string& path);
 
+/// Writes the keys that differ from those of `defaults`; empty if there are none.
+std::string client_as_yaml(const Client& client, const Client& defaults);
+
 }  // namespace druidwatch::config

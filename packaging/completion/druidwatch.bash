@@ -6,6 +6,7 @@ _druidwatch() {
     local every="--log.level= --log.format= --version --help"
     local configured="--config.file= --config.check"
     local served="--web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
+    local searching="--http.config.file= --cluster.name="
     local asking="--url= --http.config.file= --format="
     local command=run each flag
 
@@ -31,11 +32,11 @@ _druidwatch() {
 
     local words=$every
     case $command in
-        run) words+=" $configured $served" ;;
-        check) words+=" $configured --timeout=" ;;
+        run) words+=" $configured $searching $served" ;;
+        check) words+=" $configured $searching --timeout=" ;;
         status) words+=" $asking --watch --at=" ;;
-        audit) words+=" $configured --format=" ;;
-        discover) words+=" --cluster.name=" ;;
+        audit) words+=" $configured $searching --format=" ;;
+        discover) words+=" $searching" ;;
         drill) words+=" $asking --timeout=" ;;
         replay) words+=" --config.file= --http.config.file= --format= --from= --to=" ;;
         record) words+=" --url= --http.config.file= --from= --to= --out= --anonymous" ;;

@@ -1,17 +1,14 @@
 #include "cli/api_client/agent_api.hpp"
 
 #include <csignal>
-#include <fstream>
 #include <iterator>
 
 #include <boost/asio/signal_set.hpp>
 #include <fmt/format.h>
 
 #include "cli/api_client/reading.hpp"
+#include "cli/http_config_file.hpp"
 #include "cli/terminal.hpp"
-#include "config/http_client.hpp"
-#include "config/named_file.hpp"
-#include "config/secret.hpp"
 #include "watch/reload/credentials.hpp"
 
 namespace druidwatch::cli {
@@ -32,32 +29,7 @@ std::string refusal(const net::HttpResponse& response) {
                        without_control_characters(error_in(response.body).substr(0, enough)));
 }
 
-/// Reads the file again, to find the place of an error in it.
-config::Value yaml_of_file(const std::string& path) {
-    std::ifstream file(path, std::ios::binary);
-    const std::string text(std::istreambuf_iterator<char>(file), {});
-    return config::parse_yaml(text).value_or(config::Value{});
-}
-
 }  // namespace
-
-std::expected<std::shared_ptr<const net::HttpCredentials>, std::string> credentials_for(
-    const Options& options) {
-    if (options.http_config_file.empty()) return nullptr;
-    const auto config = config::load_http_client(options.http_config_file);
-    if (!config) return std::unexpected(to_string(config.error().front()));
-    watch::Secrets secrets;
-    for (const auto& file : watch::secret_files(*config)) {
-        auto read = config::read_secret(file);
-        if (!read) {
-            return std::unexpected(to_string(config::error_of_named_file(
-                options.http_config_file, yaml_of_file(options.http_config_file), file,
-                read.error())));
-        }
-        secrets.emplace(file, std::move(read->value));
-    }
-    return watch::credentials_of(*config, secrets);
-}
 
 AgentApi::AgentApi(net::HttpClient& client, std::string url,
                    std::shared_ptr<const net::HttpCredentials> credentials)
@@ -105,11 +77,11 @@ net::Task<std::expected<AgentView, std::string>> AgentApi::view(std::optional<Wa
 
 void ask_agent(const Options& options,
                const std::function<net::Task<void>(net::Loop& loop, AgentApi& agent)>& work) {
-    const auto credentials = credentials_for(options);
-    if (!credentials) return print_message(credentials.error());
+    const auto file = read_http_config_file(options.http_config_file);
+    if (!file) return print_message(file.error());
     net::Loop loop;
     net::HttpClient http(loop);
-    AgentApi agent(http, options.url, *credentials);
+    AgentApi agent(http, options.url, watch::credentials_of(file->client, file->secrets));
     boost::asio::signal_set signals(loop.context(), SIGTERM, SIGINT);
     signals.async_wait([&loop](const boost::system::error_code& error, int) {
         if (!error) loop.stop();

@@ -13,11 +13,6 @@
 
 namespace druidwatch::cli {
 
-/// How the agent is asked, as the options say: certificate authorities, our certificate, and our
-/// login. The error is one line for a person.
-std::expected<std::shared_ptr<const net::HttpCredentials>, std::string> credentials_for(
-    const Options& options);
-
 /// Asks the API of a running agent. Every error is one line for a person and names the URL.
 class AgentApi {
   public:

@@ -17,16 +17,19 @@ constexpr auto every = ~0U;
 constexpr auto watching = on(Command::run, Command::check);
 constexpr auto serving = on(Command::run);
 constexpr auto asking = on(Command::status, Command::drill);
+constexpr auto searching = watching | on(Command::audit, Command::discover);
 constexpr auto configured = watching | on(Command::audit, Command::rules);
 
 constexpr std::array commands{
     NamedCommand{
         "run", Command::run,
-        "Watches the clusters, sends alerts and serves the status page. The default.", "[FLAGS]",
+        "Watches the clusters, sends alerts and serves the status page. The default.",
+        "[ADDRESS] [FLAGS]",
         "Asks every node of the configured clusters, raises alerts in Alertmanager, and serves the "
         "page, metrics and API. Exit status: 0 if you stopped it, 1 if it could not start."},
     NamedCommand{"check", Command::check,
-                 "Checks everything once, and ends with an exit status for Nagios.", "[FLAGS]",
+                 "Checks everything once, and ends with an exit status for Nagios.",
+                 "[ADDRESS] [FLAGS]",
                  "Exit status: 0 every cluster is healthy, 1 warning, 2 critical, 3 something "
                  "could not be checked. A fault counts at once: `check` does not wait for the hold "
                  "of an alert. It uses the severities in `overrides`. A fault in a maintenance "
@@ -38,14 +41,14 @@ constexpr std::array commands{
                  "not answer or does not know.",
                  3},
     NamedCommand{"audit", Command::audit,
-                 "Compares a cluster with Druid's documentation of high availability.", "[FLAGS]",
+                 "Compares a cluster with Druid's documentation of high availability.",
+                 "[ADDRESS] [FLAGS]",
                  "Exit status: 0 the cluster has everything, 1 something is broken, 3 something "
                  "could not be checked.",
                  3},
     NamedCommand{"discover", Command::discover,
                  "Asks one address, and prints a configuration for its cluster.", "ADDRESS [FLAGS]",
-                 "ADDRESS is a ZooKeeper member, such as zk1:2181, or a process of Druid, such as "
-                 "http://master1:8081. Exit status: 0, or 1 if nothing was found."},
+                 "Exit status: 0, or 1 if nothing was found."},
     NamedCommand{"drill", Command::drill,
                  "Reports what a running agent detects while you break something.", "[FLAGS]",
                  "It ends when everything is healthy again, at --timeout, or on Ctrl-C. Exit "
@@ -102,8 +105,9 @@ constexpr std::array known_flags{
     Flag{"url", "URL", "The agent to ask. Default http://localhost:19105.",
          asking | on(Command::record)},
     Flag{"http.config.file", "FILE",
-         "TLS and login for the agent, in the format of Prometheus's HTTP clients.",
-         asking | on(Command::replay, Command::record)},
+         "TLS and login for the agent or for Druid at ADDRESS, with keys of Prometheus's HTTP "
+         "clients.",
+         asking | searching | on(Command::replay, Command::record)},
     Flag{"watch", "", "Updates the table every second, until Ctrl-C.", on(Command::status)},
     Flag{"at", "TIME",
          "Shows what the agent knew at that time, such as 2026-12-23T03:12:00Z, or 30m for half an "
@@ -126,7 +130,7 @@ constexpr std::array known_flags{
     Flag{"cluster.name", "NAME",
          "The name of the cluster in the configuration. Default druid; for test-alert, the first "
          "one.",
-         on(Command::discover, Command::test_alert)},
+         searching | on(Command::test_alert)},
     Flag{"severity", "SEVERITY", "critical, warning or info. Default warning.",
          on(Command::test_alert)},
     Flag{"format", "FORMAT", "text or json. Default text.",
@@ -158,6 +162,8 @@ std::optional<Command> find_command(std::string_view name) {
 const NamedCommand& named(Command command) {
     return *std::ranges::find(commands, command, &NamedCommand::command);
 }
+
+bool takes_address(Command command) { return (searching & on(command)) != 0; }
 
 std::vector<Flag> flags_of(Command command) {
     std::vector<Flag> of_it;

@@ -64,6 +64,9 @@ std::optional<Command> find_command(std::string_view name);
 /// `command` must be one that has a name.
 const NamedCommand& named(Command command);
 
+/// Whether the command can find a cluster by an address.
+bool takes_address(Command command);
+
 std::vector<Flag> flags_of(Command command);
 
 }  // namespace druidwatch::cli

@@ -19,7 +19,8 @@ std::string flag_line(const Flag& flag) {
 std::string help_of_all() {
     std::string text =
         "druidwatch watches the high availability of Apache Druid clusters.\n\n"
-        "Usage: druidwatch [COMMAND] [FLAGS]\n\nCommands:\n";
+        "Usage: druidwatch [COMMAND] [FLAGS]\n"
+        "A first look: druidwatch check http://router:8888\n\nCommands:\n";
     for (const auto& known : named_commands()) {
         text += fmt::format("  {:<12}{}\n", known.name, known.help);
     }
@@ -35,6 +36,14 @@ std::string help_text(std::optional<Command> command) {
     const auto& it = named(*command);
     auto text = fmt::format("{}\n\nUsage: druidwatch {} {}\n", wrapped(it.help, 0, help_columns),
                             it.name, it.usage);
+    if (takes_address(*command))
+        text += "\n" +
+                wrapped(
+                    "ADDRESS is the URL of any Druid process (http://router:8888), a ZooKeeper "
+                    "member (zk1:2181), or Druid's folder conf or its common.runtime.properties. "
+                    "druidwatch finds the cluster from there, and needs no configuration file.",
+                    0, help_columns) +
+                "\n";
     if (!it.detail.empty()) text += "\n" + wrapped(it.detail, 0, help_columns) + "\n";
     text += "\nFlags:\n";
     for (const auto& flag : flags_of(*command)) text += flag_line(flag);

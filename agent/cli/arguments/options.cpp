@@ -43,6 +43,7 @@ std::string unknown_command(std::string_view name) {
     if (is_yaml(name)) {
         return fmt::format("`{}` is not a command: write --config.file={}", name, name);
     }
+    if (name.contains("://")) return "a URL is not a command: write `check` or `run` before it";
     std::vector<std::string_view> names;
     for (const auto& known : named_commands()) names.push_back(known.name);
     return fmt::format("unknown command `{}`: {}", name, config::did_you_mean(name, names));
@@ -352,6 +353,20 @@ std::optional<std::string> not_its_own(const po::variables_map& flags, Command c
     return {};
 }
 
+/// A cluster comes from an address or from a file. The flags of the other way would have no effect.
+std::optional<std::string> mixed_sources(const po::variables_map& flags, const Options& options) {
+    if (!options.address.empty()) {
+        if (!flags.contains("config.file") && !flags["config.check"].as<bool>()) return {};
+        return "give either an ADDRESS or a configuration file";
+    }
+    for (const auto* name : {"http.config.file", "cluster.name"}) {
+        if (flags.contains(name))
+            return fmt::format(
+                "--{} needs an ADDRESS: a configuration file has its own keys for that", name);
+    }
+    return {};
+}
+
 /// Says what to do with a word that the command does not take. A file or an address lacks its flag:
 /// without it, the command would use another file, or ask another agent.
 std::string remedy_for(const std::string& word, Command command) {
@@ -375,7 +390,9 @@ std::optional<std::string> read_words(std::span<const std::string> words, Comman
     if (command == Command::replay && is_empty) {
         return "replay needs a SOURCE, such as http://localhost:19105 or a file";
     }
-    if (command == Command::discover || command == Command::replay) {
+    const bool is_address = !is_empty && takes_address(command) && !is_yaml(words.front()) &&
+                            !find_command(words.front());
+    if (is_address || command == Command::replay) {
         options.address = words.front();
         // A replay can ask a running agent. Any other source is a path.
         const auto agent = config::parse_agent_url(options.address);
@@ -412,6 +429,8 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
             return Usage({*std::move(wrong), command});
         }
         if (auto wrong = not_its_own(flags, command, options))
+            return Usage({*std::move(wrong), command});
+        if (auto wrong = mixed_sources(flags, options); wrong && takes_address(command))
             return Usage({*std::move(wrong), command});
     }
     for (const auto& read :

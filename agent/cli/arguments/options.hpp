@@ -42,8 +42,7 @@ struct Options {
     std::string http_config_file;
     bool watch = false;
     std::optional<milliseconds> timeout{};  ///< for `drill` and `check`; nullopt: their default
-    /// For `discover`, the address to begin with; for `replay`, where the recording is. Never empty
-    /// there.
+    /// The address from which the cluster is found; for `replay`, where the recording is.
     std::string address;
     std::optional<WallTime> at{};  ///< for `status`; nullopt: now
     std::optional<WallTime> from{};

@@ -10,6 +10,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/default_config.hpp"
 #include "cli/look_once.hpp"
+#include "cli/terminal.hpp"
 
 namespace druidwatch::cli {
 
@@ -20,6 +21,7 @@ int audit(const Options& options) {
         for (const auto& line : startup.error()) fmt::print(stderr, "{}\n", line);
         return 3;
     }
+    for (const auto& gap : startup->gaps) print_message(gap);
     const auto snapshot = look_once(*startup, options);
     const auto answers = auditing::inquire(*startup, *snapshot);
     std::vector<auditing::ClusterAudit> audits;

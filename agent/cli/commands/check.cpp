@@ -20,10 +20,14 @@ int tell(const NagiosResult& result) {
 
 }  // namespace
 
-int check(const Options& options) {
+int check(const Options& given) {
+    auto options = given;
+    // The search and the questions each get one half.
+    if (options.timeout && !options.address.empty()) *options.timeout /= 2;
     const auto startup = prepare(options);
     if (!startup) return tell(nagios_unknown(startup.error()));
     auto result = nagios_result(*look_once(*startup, options));
+    for (const auto& gap : startup->gaps) result.text += "not found: " + gap + "\n";
     result.text += describe_config(options) + "\n";
     return tell(result);
 }

@@ -17,9 +17,14 @@ int discover(const Options& options) {
         print_message(fmt::format("{}: {}", address.error().message, address.error().remedy));
         return 2;
     }
-    const auto found = discovering::search(*address, options.address);
+    const auto login = read_http_config_file(options.http_config_file);
+    if (!login) {
+        print_message(login.error());
+        return 2;
+    }
+    const auto found = discovering::search(*address, options.address, *login);
     for (const auto& gap : found.gaps) print_message(fmt::format("{}; {}", gap.what, gap.remedy));
-    if (found.asked_members.empty() && !found.properties_from && found.processes.empty()) return 1;
+    if (found.is_empty()) return 1;
     const auto text = as_utf8(discovering::yaml_of(found, options.cluster_name.value_or("druid")));
     fmt::print("{}", text);
     // This fails if a name from the network is not valid, for example.

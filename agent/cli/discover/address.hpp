@@ -4,6 +4,7 @@
 #include <string_view>
 #include <variant>
 
+#include "cli/discover/conf_folder.hpp"
 #include "config/ensemble.hpp"
 #include "config/values.hpp"
 
@@ -19,10 +20,10 @@ struct Process {
     bool operator==(const Process&) const = default;
 };
 
-using Address = std::variant<Ensemble, Process>;
+using Address = std::variant<Ensemble, Process, ConfFile>;
 
-/// Reads the address with which `discover` begins. A URL is a Druid process, everything else is
-/// ZooKeeper.
+/// Reads the address with which a search begins. A URL is a Druid process, and a path is Druid's
+/// configuration. Everything else is ZooKeeper.
 config::Parsed<Address> parse_address(std::string_view text);
 
 }  // namespace druidwatch::cli::discovering

@@ -7,6 +7,7 @@
 #include "base/endpoint.hpp"
 #include "cluster/druid/process.hpp"
 #include "cluster/zookeeper/zookeeper_answers.hpp"
+#include "config/config.hpp"
 
 namespace druidwatch::cli::discovering {
 
@@ -20,7 +21,7 @@ struct Gap {
 
 /// A Druid process, and the properties that it reported.
 struct ProcessProperties {
-    std::string node;  ///< host:port
+    std::string node;  ///< host:port, or the path of a file
     cluster::DruidProperties properties;
 };
 
@@ -36,6 +37,16 @@ struct Found {
     std::optional<ProcessProperties> properties_from{};
     std::vector<cluster::Announcement> processes{};
     std::vector<Gap> gaps{};
+    bool reaches_zookeeper = false;  ///< a member has replied in any way, or its host has refused
+    config::Client client{};         ///< how Druid was asked
+    /// The process with which the search began, and its roles as Druid announces them.
+    std::string first_url{};
+    std::vector<std::string> first_roles{};
+
+    bool is_empty() const {
+        return asked_members.empty() && !properties_from && processes.empty() &&
+               first_roles.empty();
+    }
 };
 
 }  // namespace druidwatch::cli::discovering

@@ -8,67 +8,126 @@
 #include "cli/discover/tree.hpp"
 #include "cluster/discovery/discovery.hpp"
 #include "cluster/druid/answers.hpp"
+#include "cluster/druid/druid_view.hpp"
 #include "cluster/druid/properties.hpp"
+#include "cluster/probe_status.hpp"
 #include "probes/http_exchange.hpp"
 #include "probes/zookeeper/member.hpp"
 #include "probes/zookeeper/member_answers.hpp"
+#include "watch/reload/credentials.hpp"
 
 namespace druidwatch::cli::discovering {
 namespace {
 
 constexpr milliseconds question{3s};
 constexpr milliseconds session_timeout{6s};
-constexpr milliseconds max_wait{30s};
+constexpr milliseconds whole_tree{15s};
 constexpr std::size_t conf_limit = 64 * 1024;
 constexpr std::string_view config_path = "/zookeeper/config";
 constexpr std::string_view by_zookeeper = "curator";
 
+/// Only a process with this role answers this question.
+struct RoleQuestion {
+    std::string_view role;
+    std::string_view path;
+    Result<bool> (*parse)(int, std::string_view);
+};
+
+constexpr RoleQuestion role_questions[] = {
+    {"COORDINATOR", "/druid/coordinator/v1/isLeader", cluster::parse_is_leader},
+    {"OVERLORD", "/druid/indexer/v1/isLeader", cluster::parse_is_leader},
+    {"BROKER", cluster::readiness_path, cluster::parse_readiness}};
+
 /// Follows what each server tells about others, and writes it into `found`.
 class Search {
   public:
-    Search(net::Loop& loop, net::HttpClient& http, Found& found)
-        : loop_(loop), http_(http), found_(found) {}
+    Search(net::Loop& loop, net::HttpClient& http, Found& found, const watch::Secrets& secrets)
+        : loop_(loop),
+          http_(http),
+          found_(found),
+          credentials_(watch::credentials_of(found.client, secrets)) {}
 
     net::Task<void> run(Address address) {
         if (const auto* process = std::get_if<Process>(&address)) {
             co_await from_process(process->url);
+        } else if (const auto* file = std::get_if<ConfFile>(&address)) {
+            found_.gaps = file->gaps;
+            found_.properties_from = ProcessProperties{file->path, file->properties};
+            co_await search_its_zookeeper(file->properties);
         } else {
-            co_await from_zookeeper(std::get<Ensemble>(address), {});
-            co_await ask_masters();
+            const auto& ensemble = std::get<Ensemble>(address);
+            co_await from_zookeeper(ensemble, {});
+            if (found_.is_empty()) co_await try_as_process(ensemble.members.front());
         }
+        co_await ask_masters();
         loop_.stop();
     }
 
-    net::Task<void> give_up() {
-        co_await loop_.wheel().sleep_until(loop_.in(max_wait));
-        gap(fmt::format("the search took longer than {}", human(max_wait)),
+    net::Task<void> give_up(milliseconds limit) {
+        co_await loop_.wheel().sleep_until(loop_.in(limit));
+        gap(fmt::format("the search took longer than {}", human(limit)),
             "check which of these addresses answer, and start with one of them");
         loop_.stop();
     }
 
   private:
+    /// People leave out http:// before the address of a process.
+    net::Task<void> try_as_process(Endpoint endpoint) {
+        const auto url = (found_.client.tls ? "https://" : "http://") + to_string(endpoint);
+        if (!co_await ask(url, cluster::health_path, conf_limit, cluster::parse_health)) co_return;
+        found_.gaps.clear();
+        co_await from_process(url);
+    }
+
+    /// A Router passes the questions for other roles on, so it must be recognised first.
+    net::Task<void> ask_roles(std::string url) {
+        const auto brokers = co_await ask(url, "/druid/router/v1/brokers", conf_limit,
+                                          cluster::parse_router_brokers);
+        // A gateway may hide that list. Druid's own files call the service druid/router.
+        const auto settings = co_await ask(url, cluster::properties_path, cluster::properties_limit,
+                                           cluster::parse_broker_settings);
+        if (brokers || (settings && settings->service.ends_with("router"))) {
+            found_.first_roles = {"ROUTER"};
+            co_return;
+        }
+        const auto status = brokers.error().http_status;
+        if (status == 0 || status == 401 || status == 403) co_return;  // it may be a Router
+        for (const auto& [role, path, parse] : role_questions) {
+            if (co_await ask(url, path, conf_limit, parse)) found_.first_roles.emplace_back(role);
+        }
+    }
+
     net::Task<void> from_process(std::string url) {
+        found_.first_url = url;
         auto reported = co_await ask<cluster::DruidProperties>(
             url, cluster::properties_path, cluster::properties_limit, cluster::parse_properties);
-        if (!reported) {
-            gap(to_string(reported.error()),
-                "start with a ZooKeeper member, or allow READ on the resource CONFIG");
+        if (reported) {
+            found_.properties_from = ProcessProperties{address_of_url(url), *reported};
+        } else if (reported.error().http_status == 0) {
+            gap(reported.error(),
+                "check the address, or start with another process or with a ZooKeeper member");
+            co_return;
         } else {
-            found_.properties_from = ProcessProperties{address_of_url(url), *std::move(reported)};
-            co_await search_its_zookeeper(found_.properties_from->properties);
+            gap(reported.error(),
+                "start with a ZooKeeper member, or allow READ on the resource CONFIG");
         }
+        co_await ask_roles(url);
+        if (reported) co_await search_its_zookeeper(*reported);
         if (found_.processes.empty()) co_await ask_listing(url);
-        co_await ask_masters();
     }
 
     net::Task<void> search_its_zookeeper(cluster::DruidProperties properties) {
-        if (properties.discovery != by_zookeeper) co_return;
+        if (properties.discovery != by_zookeeper || properties.zookeeper.empty()) co_return;
         auto ensemble = parse_ensemble(properties.zookeeper);
-        if (!ensemble) co_return;
+        if (!ensemble) {
+            gap("druid.zk.service.host is not a list of host:port",
+                "start with a ZooKeeper member");
+            co_return;
+        }
         for (auto& member : ensemble->members) {
             member = as_seen_from_here(std::move(member), found_.properties_from->node);
         }
-        auto path = ensemble->chroot + properties.base_path;
+        auto path = properties.base_path.empty() ? "" : ensemble->chroot + properties.base_path;
         co_await from_zookeeper(*std::move(ensemble), std::move(path));
     }
 
@@ -83,7 +142,7 @@ class Search {
             base_path = co_await choose_base_path(session, std::move(ensemble.chroot));
         }
         if (base_path.empty()) co_return;
-        auto announced = co_await read_announcements(session, base_path, loop_.in(max_wait / 2));
+        auto announced = co_await read_announcements(session, base_path, loop_.in(whole_tree));
         if (!announced) {
             gap(to_string(announced.error()),
                 "if ACLs protect Druid's znodes, add zookeeper.digest to the configuration");
@@ -108,11 +167,15 @@ class Search {
                                                                  loop_.in(question), conf_limit);
             auto seen = probes::zookeeper::observe(std::move(said), probes::zookeeper::parse_conf);
             if (seen.answer) {
+                found_.reaches_zookeeper = true;
                 found_.asked_members = {endpoint};
                 found_.membership = *std::move(seen.answer);
                 co_return std::vector<Gap>{};
             }
             auto failure = seen.answer.error();
+            found_.reaches_zookeeper |=
+                !is_disconnect(failure.reason) &&
+                cluster::probe_status_of(failure.reason) != cluster::ProbeStatus::no_response;
             failure.attempted = "conf";
             failure.target = to_string(endpoint);
             why.push_back({to_string(failure),
@@ -139,7 +202,7 @@ class Search {
     }
 
     net::Task<std::string> choose_base_path(net::ZooKeeperSession& session, std::string root) {
-        auto paths = co_await find_base_paths(session, std::move(root), loop_.in(max_wait / 2));
+        auto paths = co_await find_base_paths(session, std::move(root), loop_.in(whole_tree));
         if (!paths) {
             gap(to_string(paths.error()), "start with another member, or with a master's URL");
             co_return std::string{};
@@ -157,13 +220,13 @@ class Search {
     net::Task<void> ask_masters() {
         std::vector<cluster::Process> masters;
         for (const auto& announced : found_.processes) {
-            auto process = cluster::process_of(announced, false);
+            auto process = cluster::process_of(announced, found_.client.tls.has_value());
             if (!process || announced.role != "COORDINATOR") continue;
             if (found_.properties_from && process->is_called(found_.properties_from->node))
                 co_return;
             masters.push_back(*std::move(process));
         }
-        std::vector<Gap> why;
+        std::vector<Failure> why;
         for (const auto& process : masters) {
             auto reported = co_await ask<cluster::DruidProperties>(
                 process.url, cluster::properties_path, cluster::properties_limit,
@@ -173,35 +236,54 @@ class Search {
                     ProcessProperties{address_of_url(process.url), *std::move(reported)};
                 co_return;
             }
-            why.push_back(
-                {to_string(reported.error()),
-                 "copy the metadata store from druid.metadata.storage.connector.* of a master"});
+            why.push_back(reported.error());
         }
-        std::ranges::move(why, std::back_inserter(found_.gaps));
+        for (const auto& failure : why)
+            gap(failure,
+                "copy the metadata store from druid.metadata.storage.connector.* of a master");
     }
 
     net::Task<void> ask_listing(std::string url) {
         auto listed = co_await ask<cluster::Announcements>(
             url, cluster::cluster_path, cluster::cluster_limit, cluster::parse_cluster_listing);
+        // A standby redirects to its leader. Over plain HTTP, the leader gets no login that was
+        // meant for TLS.
+        if (!listed && listed.error().http_status == 307) {
+            const auto leader = co_await ask(url, "/druid/coordinator/v1/leader", conf_limit,
+                                             cluster::parse_named_leader);
+            if (leader && (url.starts_with("http:") || leader->url.starts_with("https:")))
+                listed = co_await ask(leader->url, cluster::cluster_path, cluster::cluster_limit,
+                                      cluster::parse_cluster_listing);
+        }
         if (listed) {
             found_.processes = std::move(listed->processes);
             std::erase_if(found_.processes, [](const auto& one) { return one.role == "PEON"; });
         } else {
-            gap(to_string(listed.error()), "start with the URL of the leading Coordinator");
+            gap(listed.error(), "start with the URL of a Coordinator");
         }
     }
 
     template <class T>
     net::Task<Result<T>> ask(std::string url, std::string_view path, std::size_t limit,
                              Result<T> (*read)(int, std::string_view)) {
-        probes::HttpTarget target{http_, std::move(url), nullptr};
+        probes::HttpTarget target{http_, std::move(url), credentials_};
         auto seen =
             co_await probes::ask_once(loop_, std::move(target), path, limit, question, read);
-        if (seen.answer) co_return std::move(*seen.answer);
-        auto& failure = seen.answer.error();
-        // The usual text names a key of the configuration, but this command reads none.
-        if (failure.http_status == 401) failure.answer = "HTTP 401, and `discover` can't log in";
-        co_return std::unexpected(std::move(failure));
+        co_return std::move(seen.answer);
+    }
+
+    void gap(Failure failure, std::string remedy) {
+        // The usual text names a key of the configuration, but there is none.
+        if (failure.http_status == 401) {
+            failure.answer = "HTTP 401";
+            remedy =
+                "give a login that Druid accepts, in the file of --http.config.file: `basic_auth: "
+                "{username: USER, password_file: FILE}`";
+        } else if (failure.reason == Reason::tls) {
+            remedy = "set TLS in the file of --http.config.file: `tls_config: {ca_file: FILE}`";
+        }
+        if (std::ranges::count(found_.gaps, remedy, &Gap::remedy) == 0)
+            gap(to_string(failure), std::move(remedy));
     }
 
     void gap(std::string what, std::string remedy) {
@@ -211,17 +293,24 @@ class Search {
     net::Loop& loop_;
     net::HttpClient& http_;
     Found& found_;
+    std::shared_ptr<const net::HttpCredentials> credentials_;
 };
 
 }  // namespace
 
-Found search(const Address& address, std::string begun_with) {
-    Found found{.begun_with = std::move(begun_with), .asked_members = {}};
+Found search(const Address& address, std::string begun_with, const HttpConfigFile& login,
+             std::optional<milliseconds> limit) {
+    Found found{.begun_with = std::move(begun_with), .client = login.client};
+    found.client.follow_redirects = false;
+    // With `tls`, the agent asks the other processes at their TLS ports, too.
+    const auto* process = std::get_if<Process>(&address);
+    if (process && process->url.starts_with("https:") && !found.client.tls)
+        found.client.tls.emplace();
     net::Loop loop;
     net::HttpClient http(loop);
-    Search searching(loop, http, found);
+    Search searching(loop, http, found, login.secrets);
     loop.spawn(searching.run(address));
-    loop.spawn(searching.give_up());
+    loop.spawn(searching.give_up(limit.value_or(30s)));
     loop.run();
     return found;
 }

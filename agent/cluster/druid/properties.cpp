@@ -173,12 +173,16 @@ Result<DruidProperties> parse_properties(int status, std::string_view body) {
     const auto properties = parse_object(status, body);
     if (!properties) return std::unexpected(properties.error());
 
+    return properties_of(*properties);
+}
+
+DruidProperties properties_of(const json::object& properties) {
     const auto value = [&](std::string_view key, std::string_view otherwise) {
-        return value_of(*properties, key, otherwise);
+        return value_of(properties, key, otherwise);
     };
     // Masters are compared by these. Druid's default is no answer where only Druid knows the value.
     const auto value_if_reported = [&](std::string_view key, std::string_view otherwise) {
-        return is_reference(*properties, key) ? std::string() : value(key, otherwise);
+        return is_reference(properties, key) ? std::string() : value(key, otherwise);
     };
     const auto base_path = value_if_reported("druid.zk.paths.base", "druid");
     DruidProperties reported{
@@ -221,7 +225,7 @@ Result<DruidProperties> parse_properties(int status, std::string_view body) {
     reported.start_delay = duration("druid.coordinator.startDelay", reported.start_delay);
     reported.coordinator_period = duration("druid.coordinator.period", reported.coordinator_period);
     constexpr std::string_view coordinator_path = "druid.zk.paths.coordinatorPath";
-    if (is_reference(*properties, coordinator_path)) {
+    if (is_reference(properties, coordinator_path)) {
         reported.coordinator_path.reset();
     } else if (const auto path = value(coordinator_path, ""); !path.empty()) {
         reported.coordinator_path = normalised_path(path);
@@ -233,7 +237,7 @@ Result<DruidProperties> parse_properties(int status, std::string_view body) {
     reported.has_tls = value("druid.enableTlsPort", "false") == "true";
     // Others know the process by its host and port together.
     const bool is_port_hidden = std::ranges::any_of(
-        settings_of_ports, [&](auto key) { return is_reference(*properties, key); });
+        settings_of_ports, [&](auto key) { return is_reference(properties, key); });
     if (is_port_hidden) reported.host.clear();
     if (reported.has_tls) reported.tls_port = port(value("druid.tlsPort", ""));
     return reported;

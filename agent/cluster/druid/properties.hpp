@@ -3,6 +3,8 @@
 #include <optional>
 #include <string_view>
 
+#include <boost/json/object.hpp>
+
 #include "base/result.hpp"
 #include "base/time.hpp"
 
@@ -58,6 +60,7 @@ inline constexpr std::size_t properties_limit = 1 << 20;
 ///
 ///     {"druid.zk.service.host":"zk1:2181,zk2:2181","druid.zk.paths.base":"/druid"}
 Result<DruidProperties> parse_properties(int status, std::string_view body);
+DruidProperties properties_of(const boost::json::object& properties);
 
 /// Reads the settings of a Broker.
 ///

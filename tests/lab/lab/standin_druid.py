@@ -67,6 +67,16 @@ class StandInDruid(Server):
         """Sets the answer for a path, until `relent`. The path has no query. For SQL about sys.servers, `path` is "sys.servers"."""
         self._tell(url, said={path: {"status": status, "body": body, "location": location}})
 
+    def open_routers(self):
+        """Makes the Routers list the Brokers and pass on queries and the list of processes. Otherwise they pass on only isLeader."""
+        listed = ask.get(self.leader + "/druid/coordinator/v1/cluster").text
+        brokers = json.dumps({"druid/broker": [url.removeprefix("http://") for url in self.brokers]})
+        for router in self.routers:
+            self.say(router, "/druid/router/v1/brokers", body=brokers)
+            self.say(router, "/druid/coordinator/v1/cluster", body=listed)
+            self.say(router, "/druid/v2/sql", body=ask.post(self.brokers[0] + "/druid/v2/sql", {"query": "SELECT 1"}).text)
+        return self
+
     def hang(self, url, path):
         """Makes it leave this path without an answer until `relent`, with the connection open."""
         self._tell(url, said={path: {}})

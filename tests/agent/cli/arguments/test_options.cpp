@@ -253,4 +253,12 @@ TEST_CASE("flags may have one dash, and `help` is a command") {
     CHECK(parse_options({"help", "status"})->help_of == Command::status);
 }
 
+TEST_CASE("a cluster comes from an address or from a file") {
+    for (const auto* command : {"run", "check", "audit"}) {
+        CHECK(options_of({command, "conf", "--http.config.file=a.yml"}).address == "conf");
+        CHECK(error_of({command, "conf", "--config.file=a.yml"}).starts_with("give either"));
+        CHECK(error_of({command, "--http.config.file=a.yml"}).contains("needs an ADDRESS"));
+    }
+}
+
 }  // namespace test_options

@@ -1,3 +1,5 @@
+#include <regex>
+
 #include "cli/discover/yaml.hpp"
 #include "config/load.hpp"
 #include "support/catch.hpp"
@@ -119,6 +121,26 @@ TEST_CASE("text from the network can't end a comment or a value") {
     found.properties_from->node = "m1:8081\nrogue: true";
     const auto config = loaded(yaml_of(found, "production"));
     CHECK(config.clusters.at(0).zookeeper->base_path == "/dr\"uid\\?#");
+}
+
+TEST_CASE("alerting and storage only need their comment signs removed") {
+    const auto config =
+        loaded(std::regex_replace(yaml_of(whole(), "druid"), std::regex("\n#(\\w|  )"), "\n$1"));
+    CHECK(config.alerting.webhooks.size() == 1);
+    CHECK(config.storage);
+}
+
+TEST_CASE(
+    "a first look leaves out a ZooKeeper only if it is out of reach while Druid has a leader") {
+    auto found = whole();
+    CHECK(!config_of(found, "druid").value().clusters.at(0).metadata_store);
+    found.base_path.clear();
+    found.reaches_zookeeper = true;
+    CHECK(config_of(found, "druid").value().clusters.at(0).zookeeper);
+    found.reaches_zookeeper = false;
+    CHECK(!config_of(found, "druid").value().clusters.at(0).zookeeper);
+    found.processes.clear();
+    CHECK(config_of(found, "druid").value().clusters.at(0).zookeeper);
 }
 
 }  // namespace test_yaml

@@ -1,0 +1,77 @@
+"""Commands that get an address instead of a file. ZooKeeper is real, and Druid's processes are stand-ins."""
+import subprocess
+import unittest
+
+from lab.agent import default_binary, password_file
+from lab.standin_druid import StandInDruid
+from lab.tls import Authority
+from lab.zookeeper import Ensemble
+from stage import Lab
+
+PASSWORD = "hunter2"
+
+
+class FirstLook(unittest.TestCase):
+    def setUp(self):
+        self.lab = self.enterContext(Lab())
+
+    def druid(self, properties, **more):
+        return StandInDruid(self.lab, masters=2, brokers=2, routers=1, properties=properties, **more).start().await_ready().open_routers()
+
+    def says(self, status, *arguments):
+        done = subprocess.run([default_binary().resolve(), *arguments], cwd=self.lab.root, capture_output=True, text=True, timeout=60)
+        self.assertEqual(done.returncode, status, done)
+        self.assertNotIn(PASSWORD, done.stdout + done.stderr)
+        return done.stdout
+
+    def test_each_kind_of_address_gives_a_verdict_also_in_an_outage(self):
+        ensemble = Ensemble(self.lab, 3)
+        ensemble.start()
+        ensemble.await_ready()
+        properties = {"druid.zk.service.host": ensemble.connect_string, "druid.metadata.storage.type": "postgresql",
+                      "druid.metadata.storage.connector.connectURI": f"jdbc:postgresql://127.0.0.1/druid?password={PASSWORD}"}
+        druid = self.druid(properties)
+        druid.announce(ensemble.await_leader())
+        (self.lab.folder("conf") / "common.runtime.properties").write_text("".join(f"{k} : {v}\r\n" for k, v in properties.items()))
+        router = druid.routers[0]
+        for address in (router, druid.brokers[0], ensemble.members[0].address, "conf"):
+            self.assertRegex(self.says(0, "check", address), "^DRUID OK - druid is healthy.*1 ZooKeeper member")
+        for address in ("conf", router.removeprefix("http://")):
+            self.assertIn("kind: postgresql", self.says(0, "discover", address))
+
+        druid.lead("")
+        for member in ensemble.members[:2]:
+            member.kill()
+        for address in (router, "conf"):
+            self.assertIn("quorum", self.says(2, "check", address))
+        druid.kill()
+        self.assertRegex(self.says(3, "check", router), "^DRUID UNKNOWN - .*refused")
+
+    def test_a_router_is_no_master_although_it_says_that_it_leads(self):
+        druid = self.druid({"druid.discovery.type": "k8s"})
+        druid.relent()
+        printed = self.says(0, "discover", druid.routers[0])
+        self.assertIn("discovery: router", printed)
+        self.assertNotIn("coordinators:", printed)
+
+    def test_a_standby_leads_to_its_leader(self):
+        druid = self.druid({"druid.discovery.type": "k8s"})
+        self.assertIn(druid.brokers[1], self.says(0, "discover", druid.masters[1]))
+
+    def test_the_login_and_the_ca_come_from_a_file_and_go_into_the_printed_one(self):
+        authority = Authority(self.lab)
+        druid = self.druid({"druid.discovery.type": "k8s"}, tls=authority.sign("druid"))
+        druid.know(users={"monitor": (PASSWORD, ["STATE", "CONFIG"])})
+        router = f"https://127.0.0.1:{druid.tls_ports[druid.routers[0]]}"
+        for address, key in ((router, "ca_file"), (druid.routers[0], "basic_auth")):
+            self.assertRegex(self.says(3, "check", address), f"--http.config.file.*{key}")
+        password_file(self.lab.folder("login"), PASSWORD, "password")
+        (self.lab.root / "login/http.yml").write_text(
+            f"basic_auth: {{username: monitor, password_file: password}}\ntls_config: {{ca_file: {authority.pem}}}")
+        self.says(0, "check", router, "--http.config.file=login/http.yml")
+        (self.lab.root / "found.yml").write_text(self.says(0, "discover", router, "--http.config.file=login/http.yml"))
+        self.says(0, "check", "--config.file=found.yml")
+
+
+if __name__ == "__main__":
+    unittest.main()
