@@ -26,6 +26,7 @@ boost::json::object reported(const Invariant& row) {
             {"runbook", invariants::runbook_of(row.id)},
             {"severity", name_of(row.severity)},
             {"hold", seconds_of(row.hold)},
+            {"shortest_hold", seconds_of(row.shortest_hold.value_or(row.hold))},
             {"longest_hold", seconds_of(std::max(row.hold, row.longest_hold.value_or(row.hold)))},
             {"keep_firing", seconds_of(row.keep_firing)},
             {"lasts", std::move(lasts)},

@@ -1,20 +1,21 @@
-"""Runs the commands of README.md and docs/getting-started.md exactly as they are written there. Those of docs/getting-started.md run on a
-copy of this machine, and must lead to an alert in Alertmanager."""
-import os
+"""Runs the commands of docs/getting-started.md and alerts/README.md as they are written there. Druid and Slack are stand-ins."""
 import re
+import shutil
 import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
 from lab import wait
-from lab.agent import default_binary
+from lab.place import Lab
+from lab.standin_druid import StandInDruid
+from lab.webhook import Webhook
 from packages import ROOT, Machine, build
 
-README, GUIDE = ROOT / "README.md", ROOT / "docs/getting-started.md"
+ALERTS, GUIDE = ROOT / "alerts/README.md", ROOT / "docs/getting-started.md"
 STANDIN_SYSTEMD = Path(__file__).resolve().parent / "standin_systemd.py"
 # A systemctl for a machine without systemd. The stand-in of systemd ends with its service when its pipe is closed.
 SYSTEMCTL = f"""#!/bin/bash
+[[ $1 != enable ]] || exit 0
 [[ $1 == restart ]] || exit 1
 for service in "${{@:2}}"; do
     case $service in
@@ -38,26 +39,29 @@ def blocks(document):
     return re.findall(r"^```sh\n(.*?)^```$", document.read_text(encoding="utf-8"), re.MULTILINE | re.DOTALL)
 
 
-class Readme(unittest.TestCase):
-    def test_its_lines_write_a_configuration_that_is_ok(self):
-        writing, running = blocks(README)
-        with tempfile.TemporaryDirectory() as folder:
-            os.symlink(default_binary().resolve(), Path(folder, "druidwatch"))
-            done = subprocess.run(["bash"], input=writing, cwd=folder, env={**os.environ, "PATH": f"{folder}:{os.environ['PATH']}"},
-                                  capture_output=True, text=True, timeout=60)
-            self.assertIn("druidwatch.yml: ok\n  production: 3 ZooKeeper members, 2 database nodes", done.stdout, done.stderr)
-            self.assertTrue(Path(folder, "druidwatch.yml").read_text().endswith("alertmanager2:9093]\n"))
-        self.assertIn("druidwatch run --config.file=druidwatch.yml", running)
+def follow_first_steps(test, lab, tarball, router):
+    """Gets a verdict and a message. Returns the folder of the user."""
+    folder, webhook = lab.folder("user"), test.enterContext(Webhook(lab))
+    shutil.copy(tarball, folder)
+    lines = re.sub(r"https://hooks[^;]+", webhook.url, "".join(blocks(GUIDE)[:3])).replace("http://router:8888", router)
+    done = subprocess.run(["bash", "-ec", lines], cwd=folder, capture_output=True, text=True, timeout=120)
+    test.assertEqual(done.returncode, 0, done)
+    test.assertRegex(done.stdout, "^DRUID OK - druid is healthy")
+    test.assertIn("[FIRING] production", webhook.received[0].json["text"])
+    return folder
 
 
 class GettingStarted(unittest.TestCase):
     def setUp(self):
+        lab = self.enterContext(Lab())
+        druid = StandInDruid(lab, masters=2, brokers=2, routers=1, properties={"druid.discovery.type": "k8s"}).start().await_ready()
+        folder = follow_first_steps(self, lab, build("--tarball"), druid.open_routers().routers[0])
         self.machine = Machine.of(self)
-        self.machine.run("dpkg", "--install", build())
-        self.machine.shell("mkdir -p /etc/grafana/provisioning/dashboards")
+        self.machine.run("mkdir", "/home/operator")
+        subprocess.run(self.machine.inside("tar", "xC", "/home/operator"), input=subprocess.check_output(["tar", "cC", folder, "."]),
+                       check=True)
         self.write("/usr/local/bin/systemctl", SYSTEMCTL)
         self.machine.shell("chmod 755 /usr/local/bin/systemctl")
-        self.machine.shell("echo '127.0.0.1 zk1 zk2 zk3 pg1 pg2 pg-vip brokers.example' >>/etc/hosts")
 
     def write(self, path, text):
         self.machine.run("python3", "-c", f"open({path!r}, 'w').write({text!r})")
@@ -66,15 +70,13 @@ class GettingStarted(unittest.TestCase):
         return self.machine.run("bash", "-c", f"set -e\n{lines}")
 
     def test_its_lines_lead_to_an_alert(self):
-        first, *others, seeing = blocks(GUIDE)
-        self.assertIn("scripts/package", first)  # what setUp does
-        for block in others:
-            with self.subTest(block.splitlines()[0]):
-                if "druidwatch check" in block:  # no server of that cluster runs here, so the status is 2 or 3
-                    self.bash(f"{{ {block.strip()}; }} && exit 1 || [[ $? == [23] ]]")
-                else:
-                    self.bash(block)
-        found = wait.until(lambda: re.search("DruidHaUnreachable|DruidHa\\w+Down|DruidHaQuorumLost", self.seen(seeing)), 90,
+        *_, installing, starting = blocks(GUIDE)
+        self.bash(f"cd /home/operator; export WEBHOOK=http://localhost:1\n{installing}{starting}")
+        self.bash("cd /usr/share/druidwatch/alerts\n" + "".join(blocks(ALERTS)))
+        self.bash("sed -i 's|^alerting: {|&alertmanagers: [http://localhost:9093], |' /etc/druidwatch/druidwatch.yml\n"
+                  "systemctl restart druidwatch")
+        seeing = "amtool alert query --alertmanager.url=http://localhost:9093"  # Druid does not run on the copy
+        found = wait.until(lambda: re.search("DruidHaUnreachable|DruidHa\\w+Down|DruidHaNoneServing", self.seen(seeing)), 90,
                            "Alertmanager has an alert about the cluster")
         self.assertTrue(found)
 
