@@ -111,6 +111,7 @@ class Released(unittest.TestCase):
                 self.assertEqual((process["user"]["uid"], (root / "var/lib/druidwatch").stat().st_uid), (65532, 65532))
                 self.assertEqual(sorted(file.name for file in root.glob("**/*bin/*")), ["druidwatch", "sh"])
                 self.assertIn("druidwatch.yml: ok", run(*self.inside(root, arch), *process["args"], "--config.check"))
+                shutil.chown(root / "var/lib/druidwatch", root.stat().st_uid)  # inside, the user of this test is 65532
                 script = self.lab.root / "entrypoint"
                 script.write_text(f'#!/bin/sh\nkill -0 $$ && exec {process["args"][0]} "$@"\n')
                 script.chmod(0o755)

@@ -59,7 +59,7 @@ std::optional<std::string> take_until(JavaText& text, JavaText ends) {
                     digits.data() !=
                 4)
                 return {};
-            taken += unit;
+            taken += static_cast<char16_t>(unit);
             text.remove_prefix(5);
         } else if (text.front() == '\\' && text.size() > 1) {
             text.remove_prefix(1);

@@ -132,7 +132,7 @@ TEST_CASE("each new session reads the latches again and watches them") {
         member.session = 0x300;
         CHECK((co_await Stage::answer(stage.coordinator)).contenders.size() == 2);
         constexpr std::int32_t children_changed = 4;
-        member.children = {{}};
+        member.children.emplace();
         co_await member.fire(children_changed, "/druid/coordinator/_COORDINATOR");
         CHECK((co_await Stage::answer(stage.coordinator)).contenders.empty());
     });

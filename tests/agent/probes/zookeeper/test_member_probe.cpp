@@ -504,7 +504,8 @@ TEST_CASE("the session may be lost while the AdminServer is asked") {
         std::string told_by;
         const auto asking =
             stage.loop.start([](auto& its, auto& admin, auto& by) -> net::Task<void> {
-                by = (co_await its.ask(&admin)).answer->told_by;
+                const auto seen = co_await its.ask(&admin);
+                by = seen.answer->told_by;
             }(question, *stage.admin, told_by));
         co_await wait([&] { return stage.admin_server.asked("/commands/monitor") == 1; });
         question.forget_whitelist();
