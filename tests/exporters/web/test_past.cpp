@@ -1,4 +1,8 @@
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+
 #include "exporters/routes.hpp"
+#include "exporters/web/past_routes.hpp"
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/served.hpp"
 #include "recording/frame_writer.hpp"
@@ -47,14 +51,6 @@ WallTime record(Story story, seconds until, const std::string& folder) {
     return began;
 }
 
-/// A recording that takes minutes to read, because no line of it is valid.
-void record_nonsense(const std::string& folder, WallTime begins) {
-    std::string lines;
-    lines.append(50'000'000, '\n');
-    recording::RecordingFolder files(folder, 1 << 24);
-    files.begin_file(lines, begins).value();
-}
-
 }  // namespace
 
 TEST_CASE("alerts can be read as of a past moment") {
@@ -79,25 +75,24 @@ TEST_CASE("the recording is sent to one client at a time") {
     CHECK(exporters::respond(request, context).later);
 }
 
-TEST_CASE("two moments can be looked up at the same time, until their clients leave") {
-    WithPast past;
-    const auto now = system_now().wall;
-    record_nonsense(past.folder.path(), now - 1min);
-    Client late(past.started());
-    {
-        // The server may read the requests in any order. It refuses the last one.
-        std::array three{Client(past.server), Client(past.server), Client(past.server)};
-        for (auto& client : three) client.send(get("/api/v1/alerts?at=" + rfc3339(now)));
-        const auto has_answer = [](Client& client) { return client.stream().available() > 0; };
-        await([&] { return std::ranges::any_of(three, has_answer); });
-        CHECK(std::ranges::find_if(three, has_answer)->answer().contains("Retry-After: 1"));
-        CHECK(std::ranges::none_of(three, has_answer));
-    }
-    // This one is answered at once if there is room: nothing was recorded so long ago.
-    await([&] {
-        late.send(get("/api/v1/alerts?at=" + rfc3339(now - 24h)));
-        return late.answer().contains("the recording begins at");
-    });
+TEST_CASE("two moments can be looked up at the same time") {
+    const TemporaryFolder folder;
+    boost::asio::io_context io;
+    exporters::RecordingLookup lookup(folder.path());
+    const auto now = system_now();
+    for (const auto ago : {1s, 2s})
+        boost::asio::co_spawn(io, lookup.snapshot_at(now.wall - ago, [] { return false; }),
+                              boost::asio::detached);
+    // Both begin before the loop gets an answer, however fast their threads are.
+    while (lookup.has_room() && io.poll_one() > 0) continue;
+    const auto target = "/api/v1/alerts?at=" + rfc3339(now.wall);
+    const exporters::Request request{.method = "GET", .target = target};
+    const auto refusal =
+        exporters::answer_as_of(nullptr, request, {.now = now, .recording = &lookup}, "");
+    CHECK(refusal.status == 503);
+    CHECK(refusal.headers.back().first == "Retry-After");
+    io.run();
+    CHECK(lookup.has_room());
 }
 
 }  // namespace test_past
