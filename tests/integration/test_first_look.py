@@ -2,6 +2,7 @@
 import subprocess
 import unittest
 
+from lab import wait
 from lab.agent import default_binary, password_file
 from lab.standin_druid import StandInDruid
 from lab.tls import Authority
@@ -46,6 +47,17 @@ class FirstLook(unittest.TestCase):
             self.assertIn("quorum", self.says(2, "check", address))
         druid.kill()
         self.assertRegex(self.says(3, "check", router), "^DRUID UNKNOWN - .*refused")
+
+    def test_audit_and_run_take_an_address(self):
+        druid = self.druid({"druid.discovery.type": "k8s"})
+        self.assertIn("The metadata store is Derby", self.says(1, "audit", druid.routers[0]))
+        listen = f"127.0.0.1:{self.lab.port('agent')}"
+        with subprocess.Popen([default_binary().resolve(), "run", druid.routers[0], f"--web.listen-address={listen}"]) as agent:
+            try:
+                status = [default_binary(), "status", f"--url=http://{listen}"]
+                wait.until(lambda: b"druid is healthy" in subprocess.run(status, capture_output=True).stdout, 30, "the verdict")
+            finally:
+                agent.terminate()
 
     def test_a_router_is_no_master_although_it_says_that_it_leads(self):
         druid = self.druid({"druid.discovery.type": "k8s"})

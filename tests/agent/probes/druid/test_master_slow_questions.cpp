@@ -106,9 +106,10 @@ TEST_CASE("only the leading Coordinator is asked for duties and servers") {
         CHECK(stage.master->asked(duties) == 0);
         CHECK(stage.master->asked(servers) == 0);
         stage.master->answer(coordinator + "isLeader", 200, R"({"leader":true})");
-        CHECK((co_await stage.duties.next()).answer == cluster::Duties{{{"x", 5s, ""}}});
-        CHECK((co_await stage.servers.next()).answer ==
-              cluster::ServersSeen{{"h1:8083"}, {}, {}, {-1}, {""}});
+        const auto groups = co_await stage.duties.next();
+        CHECK(groups.answer == cluster::Duties{{{"x", 5s, ""}}});
+        const auto seen = co_await stage.servers.next();
+        CHECK(seen.answer == cluster::ServersSeen{{"h1:8083"}, {}, {}, {-1}, {""}});
     });
     CHECK(stage.master->asked(coordinator + "cluster") == 0);
 }

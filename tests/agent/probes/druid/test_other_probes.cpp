@@ -100,7 +100,8 @@ TEST_CASE("a Broker is asked for its servers only if it answers and there is a q
         co_await listen();  // there is no quorum
         CHECK(stage.sys_servers_asked() == 0);
         stage.quorum = true;
-        CHECK((co_await servers.next()).answer == cluster::ServersSeen{{"h2:8083"}, {}, {}, {-1}});
+        const auto seen = co_await servers.next();
+        CHECK(seen.answer == cluster::ServersSeen{{"h2:8083"}, {}, {}, {-1}});
     });
     CHECK(stage.sys_servers_asked() == 1);
 }
