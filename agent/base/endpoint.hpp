@@ -38,6 +38,14 @@ std::string one_name_of_address(std::string_view address);
 /// The same as `is_same_host`, for host:port.
 bool is_same_address(std::string_view a, std::string_view b);
 
+/// Ends the host name of a pod that has no address. No real name ends so (RFC 6761).
+inline constexpr std::string_view pod_without_address = ".pod.invalid";
+
+/// Whether this is a name in the DNS of Kubernetes: db.druid.svc, db.druid.svc.cluster.local.
+inline bool is_kubernetes_name(std::string_view host) {
+    return host.ends_with(".svc") || host.contains(".svc.");
+}
+
 /// Whether the host is a numeric address, not a name.
 bool is_numeric(std::string_view host);
 

@@ -110,7 +110,7 @@ class RunningAgent {
     void take(std::expected<Startup, std::vector<std::string>> read);
     void use_settings(Startup startup);
     watch::ReloadPlan change_settings(config::Config config, watch::Secrets secrets);
-    net::Task<void> follow_secrets();
+    net::Task<void> follow_files();
     void use_secrets(const watch::SettingsPtr& of, watch::Secrets secrets);
     void set_receivers(const watch::Settings& settings);
     std::unique_ptr<alerting::Heartbeat> heartbeat_of(const watch::Settings& settings);
@@ -148,6 +148,7 @@ class RunningAgent {
     std::vector<ReloadRequests::WhenDone> running_reloads_;
     bool reading_ = false;
     bool reading_secrets_ = false;
+    std::string config_text_;  ///< see `watched_text`; empty after a reload has failed
 };
 
 RunningAgent::RunningAgent(const Options& options, Startup startup, const os::Log& log)
@@ -171,7 +172,8 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const os::Lo
       web_(serve()),
       alertmanagers_(loop_, alerting_http_, agent_links(options)),
       heartbeat_(heartbeat_of(*settings_)),
-      agent_(loop_, http_, settings_, agent_info(options), board_, listeners()) {
+      agent_(loop_, http_, settings_, agent_info(options), board_, listeners()),
+      config_text_(std::move(startup.config_text)) {
     probes_->use_settings(settings_);
     set_receivers(*settings_);
     agent_.restore(remembered_alerts(*archive_, loop_.now().wall));
@@ -233,7 +235,7 @@ void RunningAgent::run() {
                            {"version", std::string(version())}});
     manager_.ready(status());
     loop_.spawn(keep_alive(manager_, loop_.wheel()));
-    loop_.spawn(follow_secrets());
+    loop_.spawn(follow_files());
     block_hangup(false);
     loop_.run();
     block_hangup(true);
@@ -280,6 +282,7 @@ void RunningAgent::take(std::expected<Startup, std::vector<std::string>> read) {
                        {{"error", error}});
         }
         agent_.reload_failed(errors);
+        config_text_.clear();
     }
     manager_.ready(status());
     for (const auto& done : std::exchange(running_reloads_, {})) done(errors);
@@ -288,6 +291,7 @@ void RunningAgent::take(std::expected<Startup, std::vector<std::string>> read) {
 }
 
 void RunningAgent::use_settings(Startup startup) {
+    config_text_ = std::move(startup.config_text);
     for (const auto& warning : startup.warnings) log_.warn(warning);
     for (const auto& line : watch::waits_for_a_start(settings_->config, startup.config)) {
         log_.warn(line);
@@ -311,17 +315,20 @@ watch::ReloadPlan RunningAgent::change_settings(config::Config config, watch::Se
     return plan;
 }
 
-/// Reads the secrets again and again, on another thread. One that can't be read now may just be
-/// written, so the old ones stay.
-net::Task<void> RunningAgent::follow_secrets() {
+/// Reads the secrets and the configuration again and again, on another thread. A secret that can't
+/// be read now may just be written, so the old ones stay.
+net::Task<void> RunningAgent::follow_files() {
     for (;;) {
         co_await loop_.wheel().sleep_until(loop_.now().mono + secrets_read_every);
         if (std::exchange(reading_secrets_, true)) continue;
         loop_.background().run(net::Background::Ending::must_finish, [this, of = settings_] {
             auto read = watch::read_secrets(of->config);
-            loop_.post([this, of, read = std::move(read)]() mutable {
+            loop_.post([this, of, read = std::move(read), text = watched_text(options_)]() mutable {
                 reading_secrets_ = false;
                 if (read) use_secrets(of, std::move(read->values));
+                // A reload that has failed is tried again: a new Secret may come after its
+                // ConfigMap.
+                if (text != config_text_) request_reload([](const ReloadRequests::Errors&) {});
             });
         });
     }

@@ -15,6 +15,7 @@
 #include "cli/config_check/config_mistakes.hpp"
 #include "cli/discover/search.hpp"
 #include "cli/discover/yaml.hpp"
+#include "config/read_file.hpp"
 #include "exporters/web/access/access.hpp"
 #include "net/http/http.hpp"
 #include "net/mariadb/mariadb.hpp"
@@ -56,7 +57,7 @@ std::expected<Startup, std::vector<std::string>> with_found_cluster(Startup star
 }  // namespace
 
 std::expected<Startup, std::vector<std::string>> prepare(const Options& options) {
-    Startup startup{.config = config::default_config()};
+    Startup startup{.config = config::default_config(), .config_text = watched_text(options)};
     std::optional<config::ConfigFile> file;
     if (!options.config_file.empty()) {
         auto loaded = load_checked(options.config_file);
@@ -87,6 +88,12 @@ std::expected<Startup, std::vector<std::string>> prepare(const Options& options)
     };
     if (std::ranges::any_of(startup.config.clusters, has_mysql)) net::load_mariadb_library();
     return startup;
+}
+
+std::string watched_text(const Options& options) {
+    return options.auto_reload
+               ? config::read_file(options.config_file, config::max_text_bytes).value_or("")
+               : "";
 }
 
 std::size_t use_all_descriptors() {

@@ -17,11 +17,15 @@ struct Startup {
     std::vector<std::string> warnings;  ///< one line each
     bool https = false;                 ///< the agent serves over TLS
     std::vector<std::string> gaps{};    ///< what the search from an address could not find out
+    std::string config_text{};          ///< only with --config.auto-reload
 };
 
 /// Reads the configuration and its secrets, or finds the cluster by an address. If there are
 /// errors: all of them, one line each.
 std::expected<Startup, std::vector<std::string>> prepare(const Options& options);
+
+/// With --config.auto-reload, the text of the configuration file now. Else empty.
+std::string watched_text(const Options& options);
 
 /// Raises the soft limit of open files up to the hard limit, but to no more than 65536: the agent
 /// serves 2000 clients and has its probes. Returns the limit that is then in force.

@@ -53,7 +53,13 @@ bool is_same_place(const DatabaseEndpoint& a, const DatabaseEndpoint& b) {
 
 }  // namespace
 
+bool ClusterView::is_pod_unready(std::string_view node) const {
+    const auto* pod = pod_of(node);
+    return pod && pod->state != PodState::ready && kubernetes->is_current();
+}
+
 std::string ClusterView::host_of(const std::string& node) const {
+    if (const auto* pod = pod_of(node)) return pod->worker;
     const auto endpoint = parse_endpoint(node);
     if (!endpoint) return {};
     auto host = one_name_of_host(endpoint->host);

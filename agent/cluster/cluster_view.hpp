@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/boxed.hpp"
+#include "cluster/discovery/server_list.hpp"
 #include "cluster/druid/druid_view.hpp"
 #include "cluster/evidence.hpp"
 #include "cluster/metadata/metadata_view.hpp"
@@ -44,8 +45,18 @@ struct ClusterView {
     /// announces names.
     std::map<std::string, std::string> same_hosts{};
     std::map<std::string, LostHost> lost_hosts{};  ///< by the name of the host
+    CopyOnWrite<ServerList> servers{ServerList()};
+    CopyOnWrite<KubernetesView> kubernetes{};  ///< empty if the agent does not ask the API server
 
-    /// Returns the same name for every way to write one host. Empty if `node` is no host:port.
+    /// nullptr if the node is no pod.
+    const Pod* pod_of(std::string_view node) const {
+        return kubernetes ? kubernetes->pod_of(node) : nullptr;
+    }
+    /// Whether the API server says now that the node's pod is not ready.
+    bool is_pod_unready(std::string_view node) const;
+
+    /// Returns the same name for every way to write one host. For a pod it is its worker. Empty if
+    /// `node` is no host:port.
     std::string host_of(const std::string& node) const;
 };
 
@@ -57,6 +68,10 @@ ClusterView empty_view(const config::Cluster& cluster, const config::Global& glo
 /// same means. What belongs to another ZooKeeper tree or another kind of database is dropped.
 void reconfigure(ClusterView& view, const config::Cluster& was, const config::Cluster& is,
                  const config::Global& global);
+
+/// Makes the view have exactly these members and database nodes. Those that stay keep their
+/// answers.
+void set_servers(ClusterView& view, ServerList servers, const config::Global& global);
 
 /// How long a role may stay without a leader: as configured, or else Druid's session timeout plus 5
 /// s.

@@ -12,21 +12,35 @@ bool has_node(const Nodes& nodes, const std::string& name) {
     return std::ranges::any_of(nodes, [&](const auto& one) { return one.node == name; });
 }
 
-/// Makes `nodes` have exactly these addresses. Returns whether any node stays.
-template <class Node, class Endpoints>
-bool set_addresses(std::vector<Node>& nodes, const Endpoints& endpoints) {
+template <class Node>
+void set_addresses(std::vector<Node>& nodes, const std::vector<ServerAddress>& servers) {
     const auto before = std::exchange(nodes, {});
-    for (const auto& endpoint : endpoints) {
-        const auto old = std::ranges::find(before, to_string(endpoint), &Node::node);
-        nodes.push_back(old == before.end() ? Node{.node = to_string(endpoint)} : *old);
+    for (const auto& server : servers) {
+        const auto old = std::ranges::find(before, server.node, &Node::node);
+        nodes.push_back(old == before.end() ? Node{.node = server.node} : *old);
     }
-    return std::ranges::any_of(nodes, [&](const Node& one) { return has_node(before, one.node); });
+}
+
+template <class Node>
+bool does_any_stay(const std::vector<Node>& nodes, const std::vector<ServerAddress>& servers) {
+    return std::ranges::any_of(nodes, [&](const Node& one) { return has_node(servers, one.node); });
+}
+
+/// Those of the file, or the discovered ones if the agent finds them as before.
+ServerList servers_after_reload(const ServerList& known, const config::Cluster& was,
+                                const config::Cluster& is) {
+    auto servers = configured_servers(is);
+    if (was.kubernetes != is.kubernetes) return servers;
+    if (has_pods(was.zookeeper) && has_pods(is.zookeeper)) servers.members = known.members;
+    if (was.metadata_store && is.metadata_store &&
+        was.metadata_store->discovery == is.metadata_store->discovery &&
+        configured_servers(was).databases == servers.databases)
+        servers.databases = known.databases;
+    return servers;
 }
 
 void configure(ZooKeeperView& view, const config::ZooKeeper& zookeeper,
                const config::Global& global) {
-    const bool is_same_ensemble = set_addresses(view.members, zookeeper.ensemble);
-    if (!is_same_ensemble) view = {.members = std::move(view.members)};
     if (view.base_path != zookeeper.base_path) {
         view = {.members = std::move(view.members),
                 .config_node = view.config_node,
@@ -38,29 +52,13 @@ void configure(ZooKeeperView& view, const config::ZooKeeper& zookeeper,
     view.max_latency = zookeeper.max_latency;
     view.has_oracle = zookeeper.oracle;
     set_intervals(view, checks_of<ZooKeeperView>, global);
-    // The members are asked for a new session one after the other, so each waits for a whole round.
-    auto of_member = global;
-    of_member.poll.zookeeper_session.interval *= std::ssize(view.members);
-    for (auto& member : view.members) set_intervals(member, checks_of<ZooKeeperMember>, of_member);
 }
 
 void configure(MetadataView& view, const config::MetadataStore& store,
                const config::Global& global) {
-    auto nodes = std::move(view.nodes);
-    if (!set_addresses(nodes,
-                       store.nodes | std::views::transform(&config::DatabaseTarget::endpoint)))
-        view = {};
-    view.nodes = std::move(nodes);
-    for (auto& node : view.nodes) {
-        set_intervals(node, checks_of<DatabaseNode>, global);
-        node.state.configure(global.poll.database.interval, global.poll_timeout,
-                             ObservationHistory<DatabaseState>::depth);
-    }
-    std::erase_if(view.writable,
-                  [&](const Claim& claim) { return !has_node(view.nodes, claim.node); });
     auto hosts = std::exchange(view.endpoint, {}).value_or(DatabaseEndpoint{}).hosts;
     if (store.endpoint) {
-        set_addresses(hosts, std::array{store.endpoint->endpoint});
+        set_addresses(hosts, {{.node = to_string(store.endpoint->endpoint)}});
         set_intervals(hosts.front(), std::tie(checks::database_endpoint), global);
         view.endpoint = {.hosts = std::move(hosts)};
     }
@@ -116,20 +114,50 @@ void configure(DruidView& view, const config::Druid& druid, bool keeps_discovere
 
 }  // namespace
 
+void set_servers(ClusterView& view, ServerList servers, const config::Global& global) {
+    if (view.zookeeper) {
+        auto& members = view.zookeeper->members;
+        set_addresses(members, servers.members);
+        // The members are asked for a new session one after the other, so each waits for a whole
+        // round.
+        auto of_member = global;
+        of_member.poll.zookeeper_session.interval *= std::ssize(members);
+        for (auto& member : members) set_intervals(member, checks_of<ZooKeeperMember>, of_member);
+    }
+    if (view.metadata) {
+        auto& nodes = view.metadata->nodes;
+        set_addresses(nodes, servers.databases);
+        for (auto& node : nodes) {
+            set_intervals(node, checks_of<DatabaseNode>, global);
+            node.state.configure(global.poll.database.interval, global.poll_timeout,
+                                 ObservationHistory<DatabaseState>::depth);
+        }
+        std::erase_if(view.metadata->writable,
+                      [&](const Claim& claim) { return !has_node(nodes, claim.node); });
+    }
+    view.servers = CopyOnWrite(std::move(servers));
+}
+
 void reconfigure(ClusterView& view, const config::Cluster& was, const config::Cluster& is,
                  const config::Global& global) {
     const auto old_or_new = [](auto& part) -> auto& { return part ? *part : part.emplace(); };
     const auto& store = is.metadata_store;
     view.failover_budget = global.failover_budget;
-    if (!is.zookeeper) view.zookeeper.reset();
-    if (!store || !was.metadata_store || was.metadata_store->kind != store->kind)
+    auto servers = servers_after_reload(*view.servers, was, is);
+    if (view.zookeeper && !does_any_stay(view.zookeeper->members, servers.members))
+        view.zookeeper.reset();
+    if (!store || !was.metadata_store || was.metadata_store->kind != store->kind ||
+        !does_any_stay(view.metadata->nodes, servers.databases))
         view.metadata.reset();
+    if (!is.asks_kubernetes() || was.kubernetes != is.kubernetes) view.kubernetes = {};
+    if (is.asks_kubernetes()) view.kubernetes.edit();
     if (!is.druid) view.druid.reset();
     if (is.zookeeper) configure(old_or_new(view.zookeeper), *is.zookeeper, global);
     if (store) configure(old_or_new(view.metadata), *store, global);
     if (is.druid)
         configure(old_or_new(view.druid), *is.druid,
                   was.druid && was.druid->discovery == is.druid->discovery, global);
+    set_servers(view, std::move(servers), global);
     follow_database_user(view);
     follow_connect_uri(view, global);
 }

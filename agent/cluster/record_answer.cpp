@@ -91,6 +91,7 @@ struct AnswerRecorder {
             before && seen.answer && seen.answer->binlog_readers > before->binlog_readers;
         const bool changed = store.record(index_in(store.nodes, node), seen);
         note_druid_sessions(store, node, now);
+        effects.server_seen_twice = &store.first_address_of(node, now) != &node;
         const bool is_new =
             !store.failovers.empty() && store.failovers.front().first_proof_of_new.mono == now;
         effects.primary_found = is_new || (was_missing && store.primary(now));

@@ -14,10 +14,11 @@ struct Effects {
     bool primary_found = false;        ///< the metadata store has a new primary, or has one again
     bool manager_wanted = false;       ///< its failover manager may have news
     bool replica_connected = false;    ///< to a server of MySQL or MariaDB
+    bool server_seen_twice = false;    ///< two database nodes lead to one server
 
     bool concerns_probes() const {
         return leader_in_doubt || properties_reported || primary_found || manager_wanted ||
-               replica_connected;
+               replica_connected || server_seen_twice;
     }
 };
 

@@ -168,6 +168,17 @@ struct Client {
     bool operator==(const Client&) const = default;
 };
 
+/// `fixed` is `static` in the file.
+enum class Discovery { zookeeper, coordinator, router, dns, fixed, kubernetes };
+
+/// Where the pods of a cluster are. An empty text means the default.
+struct Kubernetes {
+    std::string pod_namespace;
+    std::string kubeconfig_file;
+    std::string context;
+    bool operator==(const Kubernetes&) const = default;
+};
+
 struct ZooKeeper {
     std::vector<Endpoint> ensemble;
     std::string base_path = "/druid";  ///< empty: the agent reads no latches and no announcements
@@ -180,6 +191,8 @@ struct ZooKeeper {
     int max_outstanding_requests = 10;
     milliseconds max_latency{100};  ///< limit of the mean latency between two polls
 
+    Discovery discovery = Discovery::fixed;
+    std::string selector{};
     bool operator==(const ZooKeeper&) const = default;
 };
 
@@ -219,11 +232,10 @@ struct MetadataStore {
     std::int64_t max_retained_bytes = 10LL << 30;
     std::optional<FailoverManager> failover_manager{};
 
+    Discovery discovery = Discovery::fixed;
+    std::string selector{};
     bool operator==(const MetadataStore&) const = default;
 };
-
-/// `fixed` is `static` in the file.
-enum class Discovery { zookeeper, coordinator, router, dns, fixed };
 
 struct Druid {
     Discovery discovery = Discovery::zookeeper;
@@ -234,6 +246,7 @@ struct Druid {
     std::vector<std::string> historicals{};
     std::vector<std::string> load_balancers;
     Client client{.follow_redirects = false};
+    std::string selector{};
 
     /// Whether discovery also finds the kinds of processes that are not listed here.
     bool finds_all_kinds() const {
@@ -243,6 +256,12 @@ struct Druid {
     bool operator==(const Druid&) const = default;
 };
 
+/// For the sections `zookeeper`, `metadata_store` and `druid`.
+template <class Section>
+bool has_pods(const std::optional<Section>& section) {
+    return section && section->discovery == Discovery::kubernetes;
+}
+
 struct Cluster {
     std::string name;
     std::optional<ZooKeeper> zookeeper;
@@ -250,6 +269,11 @@ struct Cluster {
     std::optional<Druid> druid;
     Labels labels{};
 
+    std::optional<Kubernetes> kubernetes{};
+
+    bool asks_kubernetes() const {
+        return has_pods(zookeeper) || has_pods(metadata_store) || has_pods(druid);
+    }
     bool operator==(const Cluster&) const = default;
 };
 

@@ -18,6 +18,7 @@
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/metadata/failover_manager.hpp"
 #include "invariants/metadata/metadata.hpp"
+#include "invariants/pods.hpp"
 #include "invariants/queries/balancer.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/queries/router.hpp"
@@ -94,10 +95,11 @@ bool needs_leader(const ClusterView& view) {
     return has_role<Which>(view) ||
            (view.druid && (view.druid->looks_for_masters || !view.druid->routers.empty()));
 }
-/// Without a `zookeeper` section, the latch is out of sight. Druid may also elect without one.
+/// Without a `zookeeper` section, the latch is out of sight. On Kubernetes, a lock may take its
+/// place.
 template <Role Which>
 bool has_latch(const ClusterView& view) {
-    return has_role<Which>(view) && view.zookeeper;
+    return has_role<Which>(view) && (view.zookeeper || !holder_of_lock(view, Which).empty());
 }
 bool has_brokers(const ClusterView& view) { return view.druid && !view.druid->brokers.empty(); }
 
@@ -155,6 +157,7 @@ std::vector<Invariant> of_zookeeper() {
         {.id = {Tier::zookeeper, "QuorumAtRisk"},
          .severity = warning,
          .hold = zookeeper::quorum_at_risk_hold,
+         .counts_spares = true,
          .because_of = {host_of_member},
          .summary = "If one more ZooKeeper member fails, there is no quorum.",
          .phrase = "loses its ZooKeeper quorum if one more member fails",
@@ -291,6 +294,7 @@ std::vector<Invariant> of_metadata() {
         {.id = {Tier::metadata, "NoFailoverCandidate"},
          .severity = warning,
          .hold = 15s,
+         .counts_spares = true,
          .because_of = {host_of_database, no_primary},
          .summary = "No metadata store standby would be promoted without data loss.",
          .phrase = "has no metadata store standby that can be promoted",
@@ -468,6 +472,7 @@ std::vector<Invariant> of_role() {
         {.id = {tier, "NoStandby"},
          .severity = warning,
          .hold = 15s,
+         .counts_spares = true,
          .because_of = {no_leader, several, host_of_master, master_down, not_candidate},
          .summary = "No standby can take over from the leader.",
          .phrase = fmt::format("has no standby {}", named),
@@ -593,6 +598,7 @@ std::vector<Invariant> of_broker() {
         {.id = {Tier::broker, "NoRedundancy"},
          .severity = warning,
          .hold = 15s,
+         .counts_spares = true,
          .because_of = {host_of_broker, no_broker},
          .summary = "Only one Broker serves.",
          .phrase = "has one serving Broker left",
@@ -835,7 +841,13 @@ Verdicts Invariant::evaluate(const ClusterView& view, Monotonic now) const {
 Verdicts Invariant::evaluate(const EvaluationContext& context) const {
     const auto& view = context.view;
     if (applies_to != nullptr && !applies_to(view)) return {};
+    if (auto none =
+            view.kubernetes ? verdicts_without_pods(*this, view, context.now) : std::nullopt)
+        return *std::move(none);
     auto verdicts = rule(context);
+    if (view.kubernetes) {
+        for (auto& verdict : verdicts) add_pods(verdict, *this, view, context.now);
+    }
     if (!compares_nodes || !view.druid || view.druid->names_compared) return verdicts;
     for (auto& verdict : verdicts) {
         if (verdict.state != State::violated) continue;

@@ -50,7 +50,8 @@ struct Invariant {
     /// past, so an alert from before the restart is kept for this time.
     milliseconds looks_back{0};
 
-    bool of_a_node = false;  ///< its verdicts and its alert are about single nodes
+    bool of_a_node = false;      ///< its verdicts and its alert are about single nodes
+    bool counts_spares = false;  ///< it is violated if the next failure stops the tier
     /// The first of these that is violated is named as the cause.
     std::vector<InvariantId> because_of{};
     std::string summary;  ///< a sentence, with a full stop

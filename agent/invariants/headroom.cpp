@@ -39,7 +39,7 @@ std::optional<int> of_role(const ClusterView& view, cluster::Role which, Monoton
 std::optional<int> of_metadata(const cluster::MetadataView& view, Monotonic now) {
     const auto* primary = view.primary(now);
     const auto spare = standbys(view, now);
-    if (!spare) return {};
+    if (!spare || view.nodes.empty()) return {};
     if (!primary) return -1;
     const auto& group = primary->state.current(now)->group;
     if (!group) return spare;
@@ -61,6 +61,10 @@ std::optional<int> of_balancers(const ClusterView& view, Monotonic now) {
         if (verdict.state == State::unknown) return {};
         passing += verdict.state == State::holds ? 1 : 0;
     }
+    // A Service works as long as a Broker does.
+    const auto is_service = [&](const auto& one) { return balancer::is_service(view, one); };
+    if (passing > 0 && std::ranges::all_of(view.druid->balancers, is_service))
+        return std::max(passing - 1, of_brokers(view, now).value_or(0));
     return passing - 1;
 }
 

@@ -65,7 +65,9 @@ Liveness liveness_of(const ClusterView& view, const cluster::Process& process, P
     if (reached == ProbeStatus::answers) return Liveness::up;
     if (reached == ProbeStatus::down) return Liveness::down;
     if (reached != ProbeStatus::no_response) return Liveness::unclear;
-    return announced(view, process, now) == false ? Liveness::down : Liveness::unclear;
+    return view.is_pod_unready(process.node) || announced(view, process, now) == false
+               ? Liveness::down
+               : Liveness::unclear;
 }
 
 ProbeStatus probe_status(const Master& master, Monotonic now) {

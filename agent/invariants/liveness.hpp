@@ -21,7 +21,7 @@ inline Liveness unless_reached(Liveness liveness, const cluster::PeerObservation
 }
 
 /// Evaluates a Druid process by the question that it is asked most often. It is down if it refuses,
-/// or if it is silent and not announced any more.
+/// or if it is silent and either not announced any more or in a pod that is not ready.
 Liveness liveness_of(const cluster::ClusterView& view, const cluster::Process& process,
                      cluster::ProbeStatus reached, Monotonic now);
 
@@ -58,7 +58,7 @@ template <class T>
 bool may_be_replaced(const cluster::ClusterView& view, const cluster::Process& process,
                      const cluster::ObservationHistory<T>& question, Monotonic now) {
     const auto since = question.failing_since();
-    return !view.zookeeper && !process.configured && since &&
+    return !view.zookeeper && !process.configured && !process.is_pod && since &&
            now < *since + config::Poll{}.processes.interval;
 }
 

@@ -12,8 +12,10 @@
 #include "invariants/liveness.hpp"
 #include "invariants/masters/master.hpp"
 #include "invariants/metadata/metadata.hpp"
+#include "invariants/pods.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/queries/router.hpp"
+#include "invariants/reported_processes.hpp"
 #include "invariants/standbys.hpp"
 #include "invariants/whole_cluster.hpp"
 #include "invariants/zookeeper/ensemble.hpp"
@@ -164,13 +166,22 @@ std::map<std::string, HostState> states_of_hosts(const ClusterView& view,
                                                  Monotonic now) {
     const auto silent = silent_without_witness(view, ensemble, now);
     const auto not_in_service = nodes_not_in_service(view, ensemble, now);
+    const auto results = whole_cluster::newest_results(view, now);
     std::map<std::string, HostState> hosts;
     for (const auto& [tier, verdicts] : tiers) {
         for (const auto& verdict : verdicts) {
             const auto name = view.host_of(verdict.node);
-            if (name.empty()) continue;
+            const auto* pod = view.pod_of(verdict.node);
+            if (name.empty() || (pod && pod->starts_or_ends() && verdict.state != State::holds))
+                continue;
             auto& host = hosts[name];
-            host.add(tier, verdict, silent.contains(verdict.node));
+            host.add(tier, verdict,
+                     silent.contains(verdict.node) && !view.is_pod_unready(verdict.node));
+            // Pods that crash together are no lost worker: only a worker that runs refuses
+            // connections.
+            if (pod && results.contains(verdict.node) &&
+                results.at(verdict.node).reach == ProbeStatus::down)
+                host.any_up = host.any_up_for_us = true;
             host.any_out_of_service |= !verdict.by_peer && not_in_service.contains(verdict.node);
         }
     }
@@ -240,6 +251,29 @@ std::optional<cluster::Evidence> proof_of_lost_host(const ClusterView& view,
         proof = {other, "is down, too, on the same host", newest->second.reported};
     }
     return proof;
+}
+
+void note_witnesses(ClusterView& view, Monotonic now) {
+    if (view.zookeeper) {
+        for (auto& member : view.zookeeper->members)
+            member.is_pod_unready = view.is_pod_unready(member.node);
+    }
+    if (!view.metadata) return;
+    for (auto& node : view.metadata->nodes) {
+        node.witness_of_loss.reset();
+        if (probe_status(node.state, now) != ProbeStatus::no_response) continue;
+        const auto is_unlisted = [&](const auto& one) {
+            return one.node == node.node && one.unlisted_since;
+        };
+        if (view.is_pod_unready(node.node)) {
+            node.witness_of_loss = evidence_of(*view.pod_of(node.node), wall_time(view, now));
+        } else if (std::ranges::any_of(view.servers->databases, is_unlisted)) {
+            node.witness_of_loss = {"the name server", "does not list " + node.node,
+                                    wall_time(view, now)};
+        } else {
+            node.witness_of_loss = proof_of_lost_host(view, node.node, now);
+        }
+    }
 }
 
 void note_lost_hosts(ClusterView& view, Monotonic now) {

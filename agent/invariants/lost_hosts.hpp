@@ -22,6 +22,10 @@ namespace druidwatch::invariants {
 std::optional<cluster::Evidence> proof_of_lost_host(const cluster::ClusterView& view,
                                                     const std::string& node, Monotonic now);
 
+/// The rules about ZooKeeper and the metadata store see nothing else of the cluster. So this notes
+/// in their nodes what others know of them. Call it before `note_lost_hosts`.
+void note_witnesses(cluster::ClusterView& view, Monotonic now);
+
 /// How long the nodes of a lost host may take to start after the host is back. After that, each
 /// node that is still down has a fault of its own.
 inline constexpr milliseconds nodes_start_within = 5min;

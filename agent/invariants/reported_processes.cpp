@@ -58,6 +58,8 @@ WallTime wall_time(const ClusterView& view, Monotonic now) {
 }
 
 cluster::Evidence evidence_of(const cluster::UnresolvedName& name, WallTime at) {
+    if (name.node == cluster::KubernetesView::node)
+        return {name.node, name.error.empty() ? "the pods were not listed yet" : name.error, at};
     const auto* what = name.is_certain ? "the name has no address" : "no name server answers";
     return {name.node, name.error.empty() ? what : fmt::format("{}: {}", what, name.error), at};
 }

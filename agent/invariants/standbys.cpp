@@ -120,7 +120,30 @@ std::optional<int> standbys(const ClusterView& view, Role role, Monotonic now) {
 }
 
 std::optional<int> standbys(const MetadataView& view, Monotonic now) {
-    return count_ready(view.nodes, [&](const auto& node) { return readiness_of(view, node, now); });
+    return count_ready(view.nodes, [&](const auto& node) {
+        return &view.first_address_of(node, now) == &node ? readiness_of(view, node, now)
+                                                          : Readiness::unfit;
+    });
+}
+
+std::optional<cluster::Evidence> unwatched_standbys(const MetadataView& view, Monotonic now) {
+    const auto* primary = view.primary(now);
+    if (!primary) return {};
+    // A program that only copies the log replays nothing.
+    const auto streaming =
+        std::ranges::count_if(primary->state.current(now)->clients, [](const auto& client) {
+            return client.state == "streaming" && client.replay && !client.is_logical;
+        });
+    const auto watched = std::ranges::count_if(view.nodes, [&](const auto& node) {
+        return &node != primary && &view.first_address_of(node, now) == &node;
+    });
+    if (streaming <= watched) return {};
+    return cluster::Evidence{
+        primary->node,
+        fmt::format(
+            "the agent watches {} of its {} standbys. Write each in `nodes`, or set `discovery`",
+            watched, streaming),
+        primary->state.newest()->answered.wall};
 }
 
 }  // namespace druidwatch::invariants

@@ -41,4 +41,8 @@ std::optional<cluster::Evidence> unwatched_masters(const cluster::ClusterView& v
 std::optional<int> standbys(const cluster::ClusterView& view, cluster::Role role, Monotonic now);
 std::optional<int> standbys(const cluster::MetadataView& view, Monotonic now);
 
+/// Evidence that a primary of PostgreSQL streams to more standbys than the agent watches.
+std::optional<cluster::Evidence> unwatched_standbys(const cluster::MetadataView& view,
+                                                    Monotonic now);
+
 }  // namespace druidwatch::invariants

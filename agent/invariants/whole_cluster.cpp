@@ -14,6 +14,7 @@
 #include "invariants/metadata/database_nodes.hpp"
 #include "invariants/metadata/failover_manager.hpp"
 #include "invariants/metadata/metadata.hpp"
+#include "invariants/pods.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/queries/router.hpp"
 #include "invariants/reported_processes.hpp"
@@ -152,6 +153,7 @@ std::vector<std::string_view> nodes_to_evaluate(const ClusterView& view, const G
     nodes.reserve(usual_number_of_nodes);
     for_each_node(view, [&](const auto& node) { nodes.push_back(node.node); });
     if (view.zookeeper) nodes.push_back(cluster::whole_ensemble);
+    if (view.kubernetes) nodes.push_back(cluster::KubernetesView::node);
     if (view.metadata && view.metadata->endpoint) {
         for (const auto& host : view.metadata->endpoint->hosts) nodes.push_back(host.node);
     }
@@ -217,6 +219,7 @@ void add_gaps(const Ensemble& ensemble, Monotonic now, Gaps& gaps) {
 }
 
 void add_gaps(const cluster::MetadataView& metadata, Monotonic now, Gaps& gaps) {
+    if (const auto others = unwatched_standbys(metadata, now)) gaps[others->who].push_back(*others);
     for (const auto& node : metadata.nodes) {
         if (auto doubt = metadata::unknown_druid_user(metadata, node, now))
             gaps[node.node].push_back(*std::move(doubt));
@@ -332,6 +335,9 @@ Verdicts target_unknown(const EvaluationContext& context) {
     auto gaps = refused_checks(view, quorum_lost, now);
     if (ensemble) add_gaps(*ensemble, now, gaps);
     if (view.metadata) add_gaps(*view.metadata, now, gaps);
+    if (view.kubernetes) {
+        for (auto& gap : gaps_of_kubernetes(view, now)) gaps[gap.who].push_back(gap);
+    }
     add_gaps(view, now, gaps);
     const auto nodes = nodes_to_evaluate(view, gaps);
     Verdicts verdicts;

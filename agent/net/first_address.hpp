@@ -8,12 +8,12 @@
 
 namespace druidwatch::net {
 
-/// Looks up the host of `endpoint` and calls `connect_to` with one address after the other, until
+/// Looks up `host` and calls `connect_to` with one address after the other, until
 /// it can connect to one. `fails` makes a failure from a reason and a text.
 template <class Connect, class Fail>
-Task<Result<void>> connect_to_first(Loop& loop, const Endpoint& endpoint, Monotonic deadline,
+Task<Result<void>> connect_to_first(Loop& loop, const std::string& host, Monotonic deadline,
                                     Connect connect_to, Fail fails) {
-    auto addresses = co_await loop.resolver().resolve(endpoint.host, deadline);
+    auto addresses = co_await loop.resolver().resolve(host, deadline);
     if (!addresses) {
         co_return std::unexpected(
             fails(addresses.error().reason, "look up: " + addresses.error().answer));
@@ -29,7 +29,7 @@ Task<Result<void>> connect_to_first(Loop& loop, const Endpoint& endpoint, Monoto
             first->reason != Reason::local)
             break;
     }
-    loop.resolver().connection_failed(endpoint.host);
+    loop.resolver().connection_failed(host);
     co_return std::unexpected(std::move(*first));
 }
 

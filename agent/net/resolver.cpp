@@ -12,6 +12,7 @@
 #include <netdb.h>
 #include <sys/socket.h>
 
+#include "base/endpoint.hpp"
 #include "net/loop/background.hpp"
 #include "net/loop/timer_wheel.hpp"
 #include "net/loop/waiter.hpp"
@@ -53,6 +54,12 @@ std::optional<Addresses> addresses_without_look_up(const std::string& host) {
     const auto address = asio::ip::make_address(host, error);
     if (error) return {};
     return Addresses{address};
+}
+
+Addresses of_one_family(const Addresses& all) {
+    Addresses some;
+    std::ranges::copy_if(all, std::back_inserter(some), &asio::ip::address::is_v4);
+    return some.empty() ? all : some;
 }
 
 Addresses own_addresses() {
@@ -107,9 +114,9 @@ Resolver::~Resolver() {
     mailbox_->resolver = nullptr;
 }
 
-std::optional<Addresses> Resolver::known(const std::string& host) {
+std::optional<Addresses> Resolver::known(const std::string& host, milliseconds max_age) {
     if (auto plain = addresses_without_look_up(host)) return plain;
-    return renewed(host)->addresses;
+    return renewed(host, max_age)->addresses;
 }
 
 std::optional<Addresses> Resolver::last_known(const std::string& host) const {
@@ -131,6 +138,9 @@ bool Resolver::was_answered(const std::string& host) const {
 Task<Result<Addresses>> Resolver::resolve(std::string host, Monotonic deadline,
                                           milliseconds max_age) {
     if (auto plain = addresses_without_look_up(host)) co_return std::move(*plain);
+    if (host.ends_with(pod_without_address))
+        co_return std::unexpected(
+            Failure{Reason::unreachable, "look up", host, "the pod has no address"});
     const auto name = renewed(host, max_age);
     const bool waits_for_newer = name->in_flight && max_age < renew_after;
     if (!name->addresses || waits_for_newer) {

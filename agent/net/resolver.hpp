@@ -57,7 +57,7 @@ class Resolver {
 
     /// Returns the addresses that are known now. Renews them in the background if they are old.
     /// Starts the first look-up if there was none.
-    std::optional<Addresses> known(const std::string& host);
+    std::optional<Addresses> known(const std::string& host, milliseconds max_age = renew_after);
 
     /// The same without any look-up: the addresses that the probes have used last.
     std::optional<Addresses> last_known(const std::string& host) const;
@@ -102,5 +102,9 @@ std::optional<Addresses> addresses_without_look_up(const std::string& host);
 
 /// The addresses of every network interface of this machine.
 Addresses own_addresses();
+
+/// Takes only the IPv4 addresses if there are any. A host that has addresses of both kinds is still
+/// one host.
+Addresses of_one_family(const Addresses& all);
 
 }  // namespace druidwatch::net

@@ -135,7 +135,7 @@ Task<Result<void>> Stream::Impl::connect_tcp(Endpoint endpoint, Monotonic deadli
         co_return Result<void>{};
     };
     co_return co_await connect_to_first(
-        loop, endpoint, deadline, connect_to,
+        loop, endpoint.host, deadline, connect_to,
         [this](Reason reason, std::string why) { return failure(reason, std::move(why)); });
 }
 

@@ -64,6 +64,10 @@ net::Task<void> DatabaseProbe::ask(Round& round) {
         password_retry_at_ = Monotonic::max();
         logins_->retry_password(login_);
     }
+    if (std::exchange(wants_new_session_, false) && connected()) {
+        reconnected_at_ = seen.asked.mono;
+        close_session();
+    }
     const auto failure = logins_->holds_back(login_, seen.asked.mono);
     if (!failure && (is_endpoint() || trace_of_login() == LoginTrace::hanging)) {
         // A new connection may lead to another server than the one that does not answer.

@@ -29,6 +29,10 @@ class DatabaseProbe : public Probe {
     /// the agent's user only by its stream, and a proxy may learn it from a server that is back.
     void retry_password() { password_retry_at_ = loop().in(10s); }
 
+    /// Opens a new session for the next question, at most twice a minute. A Service of Kubernetes
+    /// may lead to another server than when the session began.
+    void reconnect_soon() { wants_new_session_ = loop().now().mono >= reconnected_at_ + 30s; }
+
     /// Counts the sessions of this user as Druid's from now on.
     virtual void set_druid_user(std::string user) = 0;
 
@@ -66,6 +70,8 @@ class DatabaseProbe : public Probe {
     std::optional<Monotonic> primary_found_at_;
     Monotonic next_early_login_{};
     bool has_password_worked_ = false;
+    bool wants_new_session_ = false;
+    Monotonic reconnected_at_ = Monotonic::min();
     Monotonic password_retry_at_ = Monotonic::max();
 };
 

@@ -10,7 +10,9 @@ net::Task<void> keeping(std::shared_ptr<Probe>, net::Task<void> task) { co_await
 }  // namespace
 
 Probe::Probe(ProbeContext context, Tier tier, std::string target)
-    : context_(std::move(context)), tier_(tier), target_(std::move(target)) {}
+    : context_(std::move(context)),
+      tier_(tier),
+      target_(context_.node.empty() ? std::move(target) : context_.node) {}
 
 void Probe::start() {
     on_start();

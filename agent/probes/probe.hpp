@@ -43,7 +43,8 @@ struct ProbeContext {
     ProbeMeter meter;
     std::shared_ptr<LoginMemory> logins{};  ///< empty: each probe remembers its own
     std::shared_ptr<const config::Poll> poll = std::make_shared<config::Poll>();
-    Sink sink{};  ///< gets every answer
+    Sink sink{};         ///< gets every answer
+    std::string node{};  ///< the label of the target, if it is not the address that is asked
 };
 
 /// Asks one target its questions. Make it with `make_probe`. Use it only on the loop's thread,

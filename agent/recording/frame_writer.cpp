@@ -55,8 +55,8 @@ void FrameWriter::add(watch::InputEvents events) {
             cluster.answers.add(*answer);
             continue;
         }
-        if (std::holds_alternative<cluster::NodeList>(input) ||
-            std::holds_alternative<watch::HostNames>(input))
+        if (!std::holds_alternative<watch::PeerUpdate>(input) &&
+            !std::holds_alternative<watch::Pause>(input))
             cluster.lasting.insert_or_assign(input_names[input.index()], event);
         cluster.others.push_back(std::move(event));
     }

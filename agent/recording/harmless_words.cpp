@@ -58,6 +58,7 @@ class Vocabulary {
         add_enumerators<Failure>();
         add_enumerators<cluster::Trigger>();
         add_enumerators<cluster::NodeList>();
+        add_enumerators<cluster::KubernetesView>();
         add_enumerators<watch::PeerUpdate>();
     }
 

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include "cluster/discovery/own_names.hpp"
+#include "cluster/kubernetes/pod_nodes.hpp"
+#include "invariants/reported_processes.hpp"
 #include "watch/discovery/discovered_processes.hpp"
+#include "watch/discovery/discovered_servers.hpp"
 #include "watch/discovery/same_hosts.hpp"
 
 namespace druidwatch::watch {
@@ -26,6 +29,13 @@ ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shar
         known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
     }
     known_->record_into(shared_.recorded);
+    // The recording repeats the last list in each new file, so it must learn of this one.
+    if (before && *before->known_->view().servers != *known_->view().servers)
+        known_->apply(*known_->view().servers, shared_.loop.now());
+    if (config_.asks_kubernetes()) {
+        kubernetes_ = probes::make_probe<probes::kubernetes::ApiProbe>(
+            setup_.context, shared_.http, config_, [this] { shared_.due(*this); });
+    }
     if (config_.druid) {
         auto nodes = node_list(*known_->view().druid);
         nodes.unresolved = unresolved_names(*config_.druid, shared_.loop.resolver());
@@ -60,6 +70,7 @@ ProbeSetup ClusterMonitor::setup() {
 }
 
 void ClusterMonitor::start() {
+    if (kubernetes_) kubernetes_->start();
     for (auto& one : probes_) one.probe->start();
     // After a reload, the view has the properties from before.
     react_to({.properties_reported = true, .endpoint_changed = true});
@@ -69,6 +80,7 @@ void ClusterMonitor::start() {
 void ClusterMonitor::stop() {
     missed_before_ = missed_rounds();
     timer_.reset();
+    kubernetes_.reset();
     of_reported_endpoint_.clear();
     probes_.clear();
 }
@@ -183,8 +195,49 @@ void ClusterMonitor::compare_hosts() {
 /// Adds and removes nodes as discovery tells. Stops the probes of nodes that are gone and starts
 /// those of new nodes.
 void ClusterMonitor::look_for_nodes() {
+    if (kubernetes_) look_at_pods();
+    look_for_servers();
+    if (config_.druid) look_for_processes();
+}
+
+void ClusterMonitor::look_at_pods() {
+    const auto& view = known_->view();
+    const auto now = shared_.loop.now();
+    auto seen = kubernetes_->view(*view.kubernetes);
+    const bool is_new = seen != *view.kubernetes;
+    if (!seen.error.empty() && view.kubernetes->error.empty())
+        shared_.loop.log().warn(
+            "the pods can't be read: the agent goes on with those that it knows",
+            {{"cluster", name()}, {"error", seen.error}});
+    if (is_new) known_->apply(std::move(seen), now);
+    has_new_answers_ |= is_new;
+    if (!has_pods(config_.druid)) return;
+    const auto* list = invariants::last_reported_processes(view);
+    const auto as_of = list ? list->answered.mono : Monotonic{};
+    if (std::exchange(nodes_as_of_, as_of) == as_of && !is_new) return;
+    set_nodes(with_pods(node_list(*view.druid), *view.kubernetes,
+                        invariants::reported_processes(view, now.mono),
+                        config_.druid->client.tls.has_value()));
+}
+
+/// The probes of an ensemble or a store work together, so all of them start anew.
+void ClusterMonitor::look_for_servers() {
+    const auto known = known_->view().servers;
+    const auto found = discovered_servers(known_->view(), config_, shared_.loop.resolver(),
+                                          shared_.loop.now().mono);
+    if (found == *known) return;
+    replace_probes(
+        [&](const TierProbe& one) {
+            return one.node.empty() &&
+                   (one.tier == Tier::metadata ? found.databases != known->databases
+                                               : found.members != known->members);
+        },
+        found);
+    react_to({.properties_reported = true});
+}
+
+void ClusterMonitor::look_for_processes() {
     const auto& druid = config_.druid;
-    if (!druid) return;
     learn_addresses();
     const auto& view = known_->view();
     const auto& nodes = *view.druid;
@@ -237,14 +290,28 @@ bool ClusterMonitor::are_names_compared() const {
 /// If the list differs from the view: applies it, and starts and stops probes accordingly.
 void ClusterMonitor::set_nodes(cluster::NodeList nodes) {
     if (nodes == node_list(*known_->view().druid)) return;
+    replace_probes(
+        [&](const TierProbe& one) {
+            const auto* node = nodes.find(one.tier, one.node);
+            return !one.node.empty() && (!node || node->roles != one.roles || node->url != one.url);
+        },
+        nodes);
+}
+
+/// Stops the old probes, applies the new list of nodes, and starts the probes that are missing.
+void ClusterMonitor::replace_probes(const std::function<bool(const TierProbe&)>& is_old,
+                                    Input input) {
     std::erase_if(probes_, [&](const TierProbe& one) {
-        const auto* node = nodes.find(one.tier, one.node);
-        if (one.node.empty() || (node && node->roles == one.roles)) return false;
+        if (!is_old(one)) return false;
         missed_before_ += one.probe->missed_rounds();
         return true;
     });
-    known_->apply(std::move(nodes), shared_.loop.now());
+    known_->apply(std::move(input), shared_.loop.now());
     const auto before = probes_.size();
+    if (std::ranges::count(probes_, Tier::zookeeper, &TierProbe::tier) == 0)
+        add_zookeeper_probes(setup_, probes_);
+    if (std::ranges::count(probes_, Tier::metadata, &TierProbe::tier) == 0)
+        add_metadata_probes(setup_, probes_);
     add_druid_probes(setup_, probes_);
     for (auto i = before; i < probes_.size(); ++i) probes_[i].probe->start();
 }
@@ -262,7 +329,8 @@ void ClusterMonitor::learn_addresses() {
         if (const auto named = with_new_own_name(view, master, shared_.loop.now().mono))
             change([&](auto& nodes) { *nodes.find(Tier::master, master.node) = *named; });
     }
-    if (const auto names = unresolved_names(*config_.druid, resolver); names != view.unresolved)
+    if (const auto names = unresolved_names(*config_.druid, resolver);
+        names != view.unresolved && !has_pods(config_.druid))
         change([&](auto& nodes) { nodes.unresolved = names; });
     for (const auto& balancer : view.balancers) {
         const auto endpoint = endpoint_of_url(balancer.url);

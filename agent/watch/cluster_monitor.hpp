@@ -2,6 +2,7 @@
 
 #include "cluster/discovery/discovery.hpp"
 #include "config/config.hpp"
+#include "probes/kubernetes/api_probe.hpp"
 #include "watch/changes.hpp"
 #include "watch/cluster_state.hpp"
 #include "watch/probe_setup.hpp"
@@ -68,6 +69,10 @@ class ClusterMonitor {
     ProbeSetup setup();
     void compare_hosts();
     void look_for_nodes();
+    void look_at_pods();
+    void look_for_servers();
+    void look_for_processes();
+    void replace_probes(const std::function<bool(const TierProbe&)>& is_old, Input input);
     bool are_names_compared() const;
     void update_intervals();
     void wait_for_deadline();
@@ -86,6 +91,7 @@ class ClusterMonitor {
     ProbeSetup setup_;
     TierProbes probes_;
     TierProbes of_reported_endpoint_;
+    std::shared_ptr<probes::kubernetes::ApiProbe> kubernetes_;  ///< nullptr without pods
     /// The time of the answer that last reported which nodes exist.
     std::optional<Monotonic> nodes_as_of_;
     /// All configured addresses have been compared with each other.

@@ -67,8 +67,19 @@ cluster::Effects ClusterState::take(const Pause& pause, Instant) {
     return {};
 }
 
+cluster::Effects ClusterState::take(const cluster::ServerList& servers, Instant) {
+    set_servers(view_, servers, global_);
+    return {.changed = true};
+}
+
+cluster::Effects ClusterState::take(const cluster::KubernetesView& kubernetes, Instant) {
+    if (view_.kubernetes) view_.kubernetes.edit() = kubernetes;
+    return {.changed = true};
+}
+
 bool ClusterState::evaluate(Instant now) {
-    look_for_lost_hosts(now.mono);
+    invariants::note_witnesses(view_, now.mono);
+    invariants::note_lost_hosts(view_, now.mono);
     if (view_.metadata) invariants::metadata::note_end_of_outage(*view_.metadata, now.mono);
     evaluated_ = alerting::evaluate(view_, now.mono);
     auto inputs =
@@ -78,18 +89,6 @@ bool ClusterState::evaluate(Instant now) {
     fast_polling_.note_pending(lifecycle_.pending(), now.mono);
     count_failovers();
     return changed;
-}
-
-void ClusterState::look_for_lost_hosts(Monotonic now) {
-    if (view_.metadata) {
-        // The rules about the metadata store see nothing else of the cluster. So they are told.
-        for (auto& node : view_.metadata->nodes) {
-            node.lost_host = probe_status(node.state, now) == cluster::ProbeStatus::no_response
-                                 ? invariants::proof_of_lost_host(view_, node.node, now)
-                                 : std::nullopt;
-        }
-    }
-    invariants::note_lost_hosts(view_, now);
 }
 
 void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered, Instant now) {
@@ -137,6 +136,8 @@ bool ClusterState::may_send_blocking_requests(Monotonic now) const {
 }
 
 bool ClusterState::complete() const {
+    if (const auto& api = view_.kubernetes; api && !api->was_listed && api->error.empty())
+        return false;
     // With `discovery: dns`, the first questions go to the name server.
     bool all = !view_.druid || std::ranges::none_of(view_.druid->unresolved, [](const auto& name) {
         return name.error.empty();

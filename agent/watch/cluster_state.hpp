@@ -86,7 +86,8 @@ class ClusterState {
     cluster::Effects take(const HostNames& names, Instant at);
     cluster::Effects take(const PeerUpdate& update, Instant at);
     cluster::Effects take(const Pause& pause, Instant at);
-    void look_for_lost_hosts(Monotonic now);
+    cluster::Effects take(const cluster::ServerList& servers, Instant at);
+    cluster::Effects take(const cluster::KubernetesView& kubernetes, Instant at);
     void count_failovers();
 
     config::Global global_;

@@ -27,7 +27,7 @@ TierProbe make_http_probe(const ProbeSetup& setup, const probes::HttpTarget& tar
                           const Node& node) {
     const auto probe = probes::make_probe<typename decltype(probe_for<Node>)::type>(
         setup.context, target, setup.druid, node);
-    TierProbe made{Node::kind.tier, probe, node.node, as_listed(node).roles};
+    TierProbe made{Node::kind.tier, probe, node.node, as_listed(node).roles, node.url};
     if (!made.roles.empty()) {
         made.react = [&probe = *probe](const cluster::Effects& effects) {
             if (effects.leader_in_doubt) probe.ask_now(cluster::Trigger::word_of_another);

@@ -297,6 +297,9 @@ Health health_of(const cluster::ClusterView& view,
     } else {
         health.sentence = fmt::format("It is not known whether {} is healthy.{}", view.name, why);
     }
+    if (view.kubernetes && !view.kubernetes->error.empty() && !view.kubernetes->pods.empty())
+        health.sentence +=
+            " The agent can't read the pods in Kubernetes, and goes on with those that it knows.";
     health.sentence += what_is_not_watched(health.parts, input);
     return health;
 }

@@ -4,6 +4,7 @@
 
 #include "alerting/peer_verdicts.hpp"
 #include "cluster/discovery/node_list.hpp"
+#include "cluster/discovery/server_list.hpp"
 #include "cluster/peer_reach.hpp"
 
 namespace druidwatch::watch {
@@ -38,7 +39,8 @@ BOOST_DESCRIBE_STRUCT(Pause, (), (length))
 
 /// Everything that can change what is known of a cluster. So a replay of these gives the same
 /// alerts.
-using Input = std::variant<cluster::Answer, cluster::NodeList, HostNames, PeerUpdate, Pause>;
+using Input = std::variant<cluster::Answer, cluster::NodeList, HostNames, PeerUpdate, Pause,
+                           cluster::ServerList, cluster::KubernetesView>;
 
 struct InputEvent {
     std::string cluster;

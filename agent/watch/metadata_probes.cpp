@@ -13,34 +13,58 @@ const std::string& druid_user_of(const ProbeSetup& setup) {
     return setup.view.metadata->druid_user.name;
 }
 
+probes::ProbeContext context_for(const ProbeSetup& setup, const cluster::ServerAddress& server) {
+    auto context = setup.context;
+    context.node = server.node;
+    return context;
+}
+
+template <class Target>
+Target target_of(const ProbeSetup& setup, const config::DatabaseTarget& line,
+                 const cluster::ServerAddress& server) {
+    return {.endpoint = line.endpoint,
+            .parameters = line.parameters,
+            .password = secret(setup.secrets, setup.cluster.metadata_store->password_file),
+            .address = server.host == line.endpoint.host ? "" : server.host};
+}
+
 template <class NodeProbe>
 std::shared_ptr<probes::DatabaseProbe> probe_of_product(const ProbeSetup& setup,
                                                         const config::DatabaseTarget& target,
-                                                        Kind kind) {
-    const auto& store = *setup.cluster.metadata_store;
-    typename NodeProbe::Settings settings{
-        .target = {.endpoint = target.endpoint,
-                   .parameters = target.parameters,
-                   .password = secret(setup.secrets, store.password_file)},
-        .druid_user = druid_user_of(setup),
-        .kind = kind};
-    return probes::make_probe<NodeProbe>(setup.context, std::move(settings));
+                                                        Kind kind,
+                                                        const cluster::ServerAddress& server) {
+    using Settings = NodeProbe::Settings;
+    Settings settings{.target = target_of<decltype(Settings::target)>(setup, target, server),
+                      .druid_user = druid_user_of(setup),
+                      .kind = kind};
+    return probes::make_probe<NodeProbe>(context_for(setup, server), std::move(settings));
 }
 
-TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target, Kind kind) {
+bool shares_its_server(const ProbeSetup& setup, const std::string& node) {
+    const auto& store = *setup.view.metadata;
+    return std::ranges::any_of(store.nodes, [&](const auto& one) {
+        const auto& first = store.first_address_of(one, setup.context.loop.now().mono);
+        return &first != &one && (first.node == node || one.node == node);
+    });
+}
+
+TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target, Kind kind,
+                   const cluster::ServerAddress& server = {}) {
     const bool mysql = setup.cluster.metadata_store->kind == config::DatabaseKind::mysql;
     const auto make = mysql ? probe_of_product<probes::mysql::NodeProbe>
                             : probe_of_product<probes::postgresql::NodeProbe>;
-    auto probe = make(setup, target, kind);
+    auto probe = make(setup, target, kind, server);
     TierProbe made{.tier = Tier::metadata, .probe = probe};
     if (kind == Kind::endpoint) {
         made.react = [probe](const cluster::Effects& effects) {
             if (effects.primary_found) probe->look_for_primary();
         };
     } else {
-        made.react = [probe, &setup,
+        made.react = [probe, &setup, node = server.node,
                       user = druid_user_of(setup)](const cluster::Effects& effects) mutable {
             if (effects.replica_connected) probe->retry_password();
+            if (effects.server_seen_twice && shares_its_server(setup, node))
+                probe->reconnect_soon();
             if (user == druid_user_of(setup)) return;
             user = druid_user_of(setup);
             probe->set_druid_user(user);
@@ -50,9 +74,9 @@ TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target
     return made;
 }
 
-std::string url_of_patroni(const config::FailoverManager& manager, const Endpoint& node,
-                           std::size_t index) {
-    if (!manager.urls.empty()) return manager.urls[index];
+std::string url_of_patroni(const config::FailoverManager& manager,
+                           const cluster::ServerAddress& node) {
+    if (!manager.urls.empty()) return manager.urls[node.line];
     return (manager.client.tls ? "https://" : "http://") +
            to_string(Endpoint{node.host, static_cast<std::uint16_t>(manager.port)});
 }
@@ -61,7 +85,7 @@ TierProbe probe_of_manager(const ProbeSetup& setup, const config::FailoverManage
                            std::size_t index) {
     using probes::postgresql::ManagerProbe;
     const auto& store = *setup.cluster.metadata_store;
-    const auto& node = store.nodes[index];
+    const auto& server = setup.view.servers->databases[index];
     const auto is = [&setup](config::ManagerKind kind) {
         return setup.view.metadata->manager == kind;
     };
@@ -74,14 +98,13 @@ TierProbe probe_of_manager(const ProbeSetup& setup, const config::FailoverManage
         return named.empty() ? shown : named;
     };
     const auto probe = probes::make_probe<ManagerProbe>(
-        setup.context, ManagerProbe::Settings{
-                           .patroni = {setup.http, url_of_patroni(manager, node.endpoint, index),
-                                       credentials_of(manager.client, setup.secrets)},
-                           .node = {.endpoint = node.endpoint,
-                                    .parameters = node.parameters,
-                                    .password = secret(setup.secrets, store.password_file)},
-                           .has_patroni = [is] { return is(config::ManagerKind::patroni); },
-                           .repmgr_database = std::move(repmgr_database)});
+        context_for(setup, server),
+        ManagerProbe::Settings{
+            .patroni = {setup.http, url_of_patroni(manager, server),
+                        credentials_of(manager.client, setup.secrets)},
+            .node = target_of<net::PostgresTarget>(setup, store.nodes[server.line], server),
+            .has_patroni = [is] { return is(config::ManagerKind::patroni); },
+            .repmgr_database = std::move(repmgr_database)});
     return {
         .tier = Tier::metadata, .probe = probe, .react = [probe](const cluster::Effects& effects) {
             if (effects.manager_wanted) probe->ask_now();
@@ -93,12 +116,14 @@ TierProbe probe_of_manager(const ProbeSetup& setup, const config::FailoverManage
 void add_metadata_probes(const ProbeSetup& setup, TierProbes& probes) {
     if (!setup.cluster.metadata_store) return;
     const auto& store = *setup.cluster.metadata_store;
-    for (const auto& node : store.nodes) probes.push_back(probe_of(setup, node, Kind::node));
+    const auto& servers = setup.view.servers->databases;
+    for (const auto& server : servers)
+        probes.push_back(probe_of(setup, store.nodes[server.line], Kind::node, server));
     if (store.endpoint) probes.push_back(probe_of(setup, *store.endpoint, Kind::endpoint));
     const auto manager = store.failover_manager.value_or(config::FailoverManager{});
     if (store.kind == config::DatabaseKind::mysql || manager.kind == config::ManagerKind::external)
         return;
-    for (std::size_t i = 0; i < store.nodes.size(); ++i)
+    for (std::size_t i = 0; i < servers.size(); ++i)
         probes.push_back(probe_of_manager(setup, manager, i));
 }
 

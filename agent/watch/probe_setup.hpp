@@ -35,6 +35,7 @@ struct TierProbe {
     std::shared_ptr<probes::Probe> probe;
     std::string node{};                  ///< for Druid: the label of the node that it asks
     std::vector<cluster::Role> roles{};  ///< of a master
+    std::string url{};                   ///< for Druid: where it asks
     /// Called when an answer of any node concerns other probes.
     std::function<void(const cluster::Effects&)> react{};
 };

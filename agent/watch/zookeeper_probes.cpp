@@ -53,17 +53,19 @@ std::vector<Member> members_of(const ProbeSetup& setup) {
                              secret(setup.secrets, zookeeper.digest->password_file)};
     }
     std::vector<Member> members;
-    for (const auto& endpoint : zookeeper.ensemble) {
+    for (const auto& server : setup.view.servers->members) {
+        const Endpoint endpoint{server.host, server.port};
         members.push_back({.endpoint = endpoint,
                            .tls = zookeeper.tls.transform(files_of),
                            .digest = digest,
                            .port_protocol = std::make_shared<PortProtocol>(
-                               setup.context.loop, endpoint, zookeeper.tls.has_value())});
+                               setup.context.loop, endpoint, zookeeper.tls.has_value()),
+                           .label = server.node});
     }
     return members;
 }
 
-AdminLocation::Places admin_of(const ProbeSetup& setup, std::size_t index) {
+AdminLocation::Places admin_of(const ProbeSetup& setup, const Endpoint& member, std::size_t index) {
     const auto& zookeeper = *setup.cluster.zookeeper;
     std::shared_ptr<net::HttpCredentials> credentials;
     if (const auto files = zookeeper.tls.transform(files_of)) {
@@ -73,19 +75,20 @@ AdminLocation::Places admin_of(const ProbeSetup& setup, std::size_t index) {
         if (url.empty()) return {};
         return probes::HttpTarget{setup.http, url, credentials};
     };
-    return {.named = at(config::admin_of_members(zookeeper).by_member[index]),
-            .usual = at(config::usual_admin_of(zookeeper, zookeeper.ensemble[index]))};
+    return {
+        .named =
+            at(zookeeper.admin.empty() ? "" : config::admin_of_members(zookeeper).by_member[index]),
+        .usual = at(config::usual_admin_of(zookeeper, member))};
 }
 
 }  // namespace
 
 void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes) {
-    if (!setup.cluster.zookeeper) return;
+    if (setup.view.servers->members.empty()) return;
     const auto members = members_of(setup);
-    const auto ensemble =
-        std::make_shared<Ensemble>(Ensemble{.loop = setup.context.loop,
-                                            .view = *setup.view.zookeeper,
-                                            .endpoints = setup.cluster.zookeeper->ensemble});
+    const auto ensemble = std::make_shared<Ensemble>(
+        Ensemble{.loop = setup.context.loop, .view = *setup.view.zookeeper});
+    for (const auto& member : members) ensemble->endpoints.push_back(member.endpoint);
     const auto& base_path = setup.cluster.zookeeper->base_path;
     // The probes stop when the Ensemble is destroyed, and call nobody after that.
     auto& all = *ensemble;
@@ -109,7 +112,7 @@ void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes) {
                 },
             .on_overdue = [&all] { all.sessions->ask_all_soon(); }};
         all.members.push_back(probes::make_probe<MemberProbe>(
-            context, members[i], admin_of(setup, i), base_path, listener));
+            context, members[i], admin_of(setup, members[i].endpoint, i), base_path, listener));
     }
     // Each of its probes keeps the Ensemble alive.
     const auto add = [&](Tier its_tier, druidwatch::probes::Probe* probe) {

@@ -61,7 +61,7 @@ class Collector {
         if (announced_ && tier == name_of(Tier::historical) && !process.configured) return;
         seen_.push_back(&process);
         const auto endpoint = endpoint_of_url(process.url);
-        if (!endpoint) return;
+        if (!endpoint || endpoint->host.ends_with(pod_without_address)) return;
         std::string_view announced;
         if (announced_) {
             const bool there = std::ranges::any_of(
@@ -98,6 +98,7 @@ class Collector {
 
 /// Whether the processes of a cluster were discovered at least once since the agent started.
 bool is_discovered(const cluster::ClusterView& view, config::Discovery discovery) {
+    if (discovery == config::Discovery::kubernetes) return view.kubernetes->was_listed;
     const bool reads_tree = view.zookeeper && !view.zookeeper->base_path.empty();
     if (reads_tree || discovery == config::Discovery::coordinator) {
         return announcements(view) != nullptr;

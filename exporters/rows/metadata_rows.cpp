@@ -58,6 +58,10 @@ NodeRow row_of(const DatabaseNode& node, const cluster::MetadataView& view, Mono
     auto row = summary.row(node.node);
     if (!summary.answers()) return row;
 
+    if (const auto& first = view.first_address_of(node, now); &first != &node) {
+        row.note = "the same server as " + first.node;
+        return row;
+    }
     const auto& state = *node.state.current(now);
     row.claims = state.writable;
     if (state.writable) {

@@ -5,7 +5,7 @@ _druidwatch() {
     local commands="run check status audit discover drill replay record test-alert rules version"
     local every="--log.level= --log.format= --version --help"
     local configured="--config.file= --config.check"
-    local served="--web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
+    local served="--config.auto-reload --web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
     local searching="--http.config.file= --cluster.name="
     local asking="--url= --http.config.file= --format="
     local command=run each flag

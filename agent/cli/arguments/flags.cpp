@@ -86,6 +86,8 @@ constexpr std::array known_flags{
          "Reads the configuration, prints every error in it, and ends with 0 "
          "or 1.",
          configured},
+    Flag{"config.auto-reload", "",
+         "Reloads the configuration within 10 s after its file has changed.", serving},
     Flag{"web.listen-address", "HOST:PORT",
          "The address of the page, metrics and API. You can give this flag several times. Default "
          ":19105, which is port 19105 of every address.",

@@ -231,6 +231,7 @@ std::optional<std::string> read_listen(const po::variables_map& flags, Options& 
 
 std::optional<std::string> read_web(const po::variables_map& flags, Options& options) {
     options.web_config_file = given(flags, "web.config.file");
+    options.auto_reload = flags["config.auto-reload"].as<bool>();
     options.systemd_socket = flags["web.systemd-socket"].as<bool>();
     if (auto wrong =
             read_value(flags, "web.external-url", config::parse_url, options.external_url)) {

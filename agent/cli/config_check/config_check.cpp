@@ -35,7 +35,8 @@ void add(std::string& line, std::size_t number, std::string_view what) {
 std::string describe(const config::Cluster& cluster) {
     std::string line;
     if (cluster.zookeeper) add(line, cluster.zookeeper->ensemble.size(), "ZooKeeper member");
-    if (cluster.metadata_store) add(line, cluster.metadata_store->nodes.size(), "database node");
+    if (cluster.metadata_store && !has_pods(cluster.metadata_store))
+        add(line, cluster.metadata_store->nodes.size(), "database node");
     if (cluster.druid) {
         add(line, cluster.druid->coordinators.size(), "Coordinator");
         add(line, cluster.druid->overlords.size(), "Overlord");
@@ -44,6 +45,8 @@ std::string describe(const config::Cluster& cluster) {
         add(line, cluster.druid->historicals.size(), "Historical");
         add(line, cluster.druid->load_balancers.size(), "load balancer");
     }
+    if (cluster.asks_kubernetes())
+        line += line.empty() ? "pods in Kubernetes" : ", and pods in Kubernetes";
     if (line.empty()) line = "the nodes that discovery finds";
     return line;
 }

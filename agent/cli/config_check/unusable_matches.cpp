@@ -135,7 +135,12 @@ std::optional<config::Complaint> why_unknown(const std::string& node,
                                              const std::vector<const config::Cluster*>& clusters) {
     Known known;
     for (const auto* cluster : clusters) {
-        if (cluster->druid && cluster->druid->discovery != config::Discovery::fixed) return {};
+        const auto discovers = [](const auto& section) {
+            return section && section->discovery != config::Discovery::fixed;
+        };
+        if (discovers(cluster->druid) || discovers(cluster->zookeeper) ||
+            discovers(cluster->metadata_store))
+            return {};
         known.merge(nodes_of(*cluster));
     }
     if (known.contains(node)) return {};

@@ -99,7 +99,8 @@ void set_nodes(DruidView& view, const NodeList& list, const config::Global& glob
             set_intervals(nodes.back(), checks_of<Node>, global);
         }
         for (const auto& gone : before) {
-            const bool has_another_name = gone.configured || !gone.unannounced_since;
+            const bool has_another_name =
+                gone.configured || (!gone.unannounced_since && !gone.is_pod);
             if (Node::kind.tier != Tier::master || !has_another_name) continue;
             for (auto& history : view.history) forget_name(history, gone.node);
         }

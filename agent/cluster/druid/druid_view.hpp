@@ -65,7 +65,7 @@ struct ListedNode : Process {
 BOOST_DESCRIBE_STRUCT(ListedNode, (Process), (tier, roles, leads_to))
 
 /// A name in a file with `discovery: dns` that has no address. A headless Service of Kubernetes has
-/// none while no pod is ready.
+/// none while no pod is ready. With `discovery: kubernetes`, it stands for a tier without pods.
 struct UnresolvedName {
     Tier tier{};
     std::string node;         ///< name:port

@@ -65,10 +65,12 @@ struct ReplicationClient {
     std::string state;       ///< streaming, catchup, startup, backup
     std::string sync_state;  ///< async, potential, sync, quorum
     std::optional<LogPosition> replay;
+    bool is_logical = false;  ///< a subscriber, such as Debezium
 
     bool operator==(const ReplicationClient&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(ReplicationClient, (), (name, address, slot, state, sync_state, replay))
+BOOST_DESCRIBE_STRUCT(ReplicationClient, (),
+                      (name, address, slot, state, sync_state, replay, is_logical))
 
 /// A replication slot of PostgreSQL.
 struct Slot {

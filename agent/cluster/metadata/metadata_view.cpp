@@ -490,8 +490,13 @@ void MetadataView::note_primary(const DatabaseNode& node,
                (!all_write || (head_ && other.node == head_->node));
     };
     if (std::ranges::any_of(nodes, claims_too)) return;
+    if (const auto* first = primary(now);
+        first && first < &node && is_same_server(*first->state.current(now), state))
+        return;
     // A primary that restarts is the same node on the same timeline, so its log goes on.
-    if (head_ && (head_->node != node.node || !same_log(head_->state, state))) {
+    const bool is_another =
+        head_ && head_->node != node.node && !is_same_server(head_->state, state);
+    if (is_another || (head_ && !same_log(head_->state, state))) {
         if (!all_write && was_known && !is_same_node_again(node, state))
             note_failover(node, observation);
         positions.forget();
@@ -552,6 +557,15 @@ Lag MetadataView::lag_of(const DatabaseState& standby, Monotonic now) const {
         lag.transactions = behind.distance;
     }
     return lag;
+}
+
+const DatabaseNode& MetadataView::first_address_of(const DatabaseNode& node, Monotonic now) const {
+    const auto* state = node.state.current(now);
+    for (const auto& other : nodes) {
+        const auto* theirs = other.state.current(now);
+        if (state && theirs && is_same_server(*state, *theirs)) return other;
+    }
+    return node;
 }
 
 const DatabaseNode* MetadataView::primary(Monotonic now) const {

@@ -43,8 +43,9 @@ struct DatabaseNode {
     ObservationHistory<DatabaseState> state;
     Lag lag{};
     Boxed<PeerObservation> peer_observation{};
-    /// While it is silent: what proves that its whole host is lost.
-    std::optional<Evidence> lost_host{};
+    /// While it is silent: what proves that it is down. Its whole host is lost, its pod is not
+    /// ready, or the name server has dropped it.
+    std::optional<Evidence> witness_of_loss{};
     std::optional<Monotonic> received_at{};  ///< when it last reported that it receives changes
     std::string source{};  ///< the node that streams to it, as that node or this one last reported
     /// MySQL: since when commits wait and none is acknowledged.
@@ -230,6 +231,10 @@ struct MetadataView {
     /// The only node that is writable now; nullptr if there is none or more than one. In a group
     /// whose members all accept writes, this is the first of them.
     const DatabaseNode* primary(Monotonic now) const;
+
+    /// The first node that leads to the same server as this one now. Usually that is the node
+    /// itself.
+    const DatabaseNode& first_address_of(const DatabaseNode& node, Monotonic now) const;
 
     /// nullopt if that is not known, for example without a primary.
     std::optional<ErrantTransactions> errant_transactions(const DatabaseNode& node,

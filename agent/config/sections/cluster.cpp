@@ -13,7 +13,23 @@ Codec<std::string> cluster_name() {
                                      [](const std::string& name) { return name; });
 }
 
+/// A key that has no effect is a mistake: its author believes that pods are watched.
+void check_pods(const Cluster& cluster, const Value& map, Problems& problems) {
+    const auto refuse = [&](const Value& section, const std::string& key) {
+        if (const auto* value = section.find(key))
+            problems.add(value->place, "`" + key + "` has no effect",
+                         "add `discovery: kubernetes`, or remove it");
+    };
+    if (!cluster.asks_kubernetes()) refuse(map, "kubernetes");
+    if (cluster.zookeeper && !has_pods(cluster.zookeeper))
+        refuse(*map.find("zookeeper"), "selector");
+    if (cluster.metadata_store && !has_pods(cluster.metadata_store))
+        refuse(*map.find("metadata_store"), "selector");
+    if (cluster.druid && !has_pods(cluster.druid)) refuse(*map.find("druid"), "selector");
+}
+
 void check(Cluster& cluster, const Value& map, Problems& problems) {
+    check_pods(cluster, map, problems);
     if (!cluster.zookeeper && !cluster.metadata_store && !cluster.druid) {
         problems.add(map.place, fmt::format("cluster `{}` has nothing to watch", cluster.name),
                      "add zookeeper, metadata_store or druid");
@@ -43,6 +59,8 @@ Codec<Cluster> cluster_section() {
          key("labels", &Cluster::labels, labels(),
              "Labels for the alerts, metrics and rules of this cluster. They replace "
              "`external_labels` of the same name."),
+         key("kubernetes", &Cluster::kubernetes, kubernetes_section(),
+             "Where the pods are, for `discovery: kubernetes`."),
          key("zookeeper", &Cluster::zookeeper, zookeeper_section(),
              "The ZooKeeper ensemble. Not needed if Druid uses Kubernetes for discovery."),
          key("metadata_store", &Cluster::metadata_store, metadata_store_section(),

@@ -12,7 +12,9 @@ bool lists_no_process(const Druid& druid) {
 
 void check_druid(Druid& druid, const Value& map, Problems& problems) {
     druid.client.follow_redirects = false;  // a standby's redirect is its answer
-    if (druid.discovery == Discovery::coordinator && druid.coordinators.empty()) {
+    if (druid.discovery == Discovery::kubernetes) {
+        refuse_beside_pods({"coordinators", "overlords", "brokers", "historicals"}, map, problems);
+    } else if (druid.discovery == Discovery::coordinator && druid.coordinators.empty()) {
         problems.add(map.place, "discovery by the Coordinator needs a list of Coordinators",
                      "add coordinators: [http://host:8081]");
     } else if (druid.discovery == Discovery::router && druid.routers.empty()) {
@@ -24,23 +26,15 @@ void check_druid(Druid& druid, const Value& map, Problems& problems) {
     }
 }
 
-/// Druid itself has the value `k8s` for its own discovery.
+/// `k8s` is Druid's own word for it.
 Codec<Discovery> discovery() {
-    auto codec = one_of<Discovery>({{"zookeeper", Discovery::zookeeper},
-                                    {"coordinator", Discovery::coordinator},
-                                    {"router", Discovery::router},
-                                    {"dns", Discovery::dns},
-                                    {"static", Discovery::fixed}});
-    codec.read = [read = codec.read](const Value& value,
-                                     Problems& problems) -> std::optional<Discovery> {
-        if (!is_same_word(value.text, "k8s") && !is_same_word(value.text, "kubernetes")) {
-            return read(value, problems);
-        }
-        problems.add(value.place, "the agent does not ask Kubernetes",
-                     "write dns if the URLs name headless services, otherwise coordinator");
-        return {};
-    };
-    return codec;
+    return one_of<Discovery>({{"zookeeper", Discovery::zookeeper},
+                              {"coordinator", Discovery::coordinator},
+                              {"router", Discovery::router},
+                              {"dns", Discovery::dns},
+                              {"static", Discovery::fixed},
+                              {"kubernetes", Discovery::kubernetes},
+                              {"k8s", Discovery::kubernetes}});
 }
 
 }  // namespace
@@ -53,9 +47,11 @@ Codec<Druid> druid_section() {
              "How the agent finds processes that are not listed here. `zookeeper`: it reads their "
              "announcements in ZooKeeper. `coordinator`: it asks the Coordinator's cluster "
              "endpoint. `router`: it asks through the Routers. `dns`: it asks every address of "
-             "each listed name. `static`: it looks for no others. Without a section `zookeeper`, "
+             "each listed name. `kubernetes`: it watches their pods. `static`: it looks for no "
+             "others. Without a section `zookeeper`, "
              "the default is `router` if Routers are the only listed processes, and else "
              "`static`."),
+         selector_key<Druid>(),
          key("coordinators", &Druid::coordinators, urls(pages),
              "Each Coordinator. A master with both roles belongs here."),
          key("overlords", &Druid::overlords, urls(pages),

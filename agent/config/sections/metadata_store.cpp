@@ -85,7 +85,10 @@ void check_manager(const MetadataStore& store, const Value& written, Problems& p
         problems.add(written.place, "Patroni and repmgr manage only PostgreSQL",
                      "write `external`, or remove failover_manager");
     }
-    if (!manager.urls.empty() && manager.urls.size() != store.nodes.size()) {
+    if (!manager.urls.empty() && store.discovery != Discovery::fixed) {
+        problems.add(written.find("urls")->place, "discovered nodes have no fixed URLs",
+                     "write `port` instead");
+    } else if (!manager.urls.empty() && manager.urls.size() != store.nodes.size()) {
         problems.add(written.find("urls")->place, "`urls` and `nodes` have different lengths",
                      "write one URL for each node, in the same order");
     }
@@ -124,6 +127,9 @@ Codec<FailoverManager> failover_manager_section() {
 
 void check_metadata_store(MetadataStore& store, const Value& map, Problems& problems) {
     const auto* nodes = map.find("nodes");
+    if (store.discovery == Discovery::kubernetes && store.nodes.size() > 1)
+        problems.add(nodes->place, "the agent finds the pods itself",
+                     "write one line, with the login for all of them");
     std::vector<Endpoint> seen;
     for (std::size_t i = 0; i < store.nodes.size(); ++i) {
         const auto place = nodes->items[i].place;
@@ -167,6 +173,15 @@ Codec<MetadataStore> metadata_store_section() {
              at_least_one(list_of(conninfo(),
                                   [](const DatabaseTarget& node) { return print_conninfo(node); })),
              "Every node, each as a connection string of libpq. MySQL nodes have the same form.")),
+         key("discovery", &MetadataStore::discovery,
+             one_of<Discovery>({{"static", Discovery::fixed},
+                                {"dns", Discovery::dns},
+                                {"kubernetes", Discovery::kubernetes}}),
+             "`dns`: every address of each name in `nodes` is a node. A name with `.svc` and "
+             "several addresses is always taken so. `kubernetes`: each database pod is a node. "
+             "Then `nodes` has one line with the port and the login for all pods, and its host is "
+             "the name that their certificate must have."),
+         selector_key<MetadataStore>(),
          key("password_file", &MetadataStore::password_file, secret_file(),
              "The file with the password of the user in `nodes` and `endpoint`."),
          key("endpoint", &MetadataStore::endpoint, conninfo(),

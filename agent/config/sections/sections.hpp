@@ -1,6 +1,7 @@
 #pragma once
 
 #include "config/config.hpp"
+#include "config/yaml/codecs.hpp"
 #include "config/yaml/section.hpp"
 
 namespace druidwatch::config {
@@ -22,6 +23,20 @@ Section<Client> client_keys();
 Codec<Tls> tls_section();
 /// `name_key` is the key with the user's name: `username` or `user`.
 Codec<Credentials> credentials_section(std::string name_key);
+
+Codec<Kubernetes> kubernetes_section();
+
+/// In kubernetes.cpp: adds a problem for each of these keys, which name single nodes.
+void refuse_beside_pods(std::initializer_list<std::string_view> keys, const Value& map,
+                        Problems& problems);
+
+template <class Section>
+Key<Section> selector_key() {
+    return key(
+        "selector", &Section::selector, one_line(),
+        "For `discovery: kubernetes`: the labels of the pods, as for `kubectl --selector`. Without "
+        "this key, the agent looks for the labels of the usual charts and operators.");
+}
 
 /// The whole file.
 const Codec<Config>& config_codec();

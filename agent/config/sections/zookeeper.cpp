@@ -95,6 +95,11 @@ std::vector<Endpoint> once_each(const std::vector<Endpoint>& members) {
 }
 
 void check_zookeeper(ZooKeeper& zookeeper, const Value& map, Problems& problems) {
+    if (zookeeper.discovery == Discovery::kubernetes)
+        return refuse_beside_pods({"ensemble", "admin"}, map, problems);
+    if (zookeeper.ensemble.empty())
+        return problems.add(map.place, "`ensemble` is missing",
+                            "list the members there, or write `discovery: kubernetes`");
     zookeeper.ensemble = once_each(zookeeper.ensemble);
     zookeeper.base_path = below_chroot(map, zookeeper.base_path, problems);
     for (const auto index : admin_of_members(zookeeper).left) {
@@ -113,8 +118,13 @@ void check_zookeeper(ZooKeeper& zookeeper, const Value& map, Problems& problems)
 Codec<ZooKeeper> zookeeper_section() {
     return map_of(Section<ZooKeeper>{
         "a map with ensemble",
-        {required(key("ensemble", &ZooKeeper::ensemble, ensemble(),
-                      "Every member, with its client port.")),
+        {key("ensemble", &ZooKeeper::ensemble, ensemble(),
+             "Every member, with its client port. Required, unless the members are discovered."),
+         key("discovery", &ZooKeeper::discovery,
+             one_of<Discovery>(
+                 {{"static", Discovery::fixed}, {"kubernetes", Discovery::kubernetes}}),
+             "With `kubernetes`, each pod of ZooKeeper is a member."),
+         selector_key<ZooKeeper>(),
          key("base_path", &ZooKeeper::base_path, znode_path(),
              "The value of Druid's druid.zk.paths.base. If druid.zk.service.host ends with a path "
              "(a chroot), write that path first: /chroot/druid. Do not write it if `ensemble` is "

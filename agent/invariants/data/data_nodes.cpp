@@ -28,11 +28,12 @@ Liveness liveness_of_historical(const ClusterView& view, const Historical& node,
 
 bool watches_historicals(const cluster::DruidView& druid) {
     return std::ranges::any_of(druid.historicals, [](const Historical& node) {
-        return node.configured || node.ready.last_answer();
+        return node.configured || node.is_pod || node.ready.last_answer();
     });
 }
 
 bool was_stopped(const ClusterView& view, const Historical& node) {
+    if (const auto* pod = view.pod_of(node.node)) return pod->state == cluster::PodState::ending;
     const auto failing = node.ready.failing_since();
     if (!failing || !node.ready.last_answer() || node.ready.newest()->answer.error().was_accepted)
         return false;

@@ -36,7 +36,11 @@ std::string sources_where(const DataState& data, auto is_concerned) {
     return names.empty() ? "" : enumerate_some(std::move(names));
 }
 
-std::string name_servers(const std::set<std::string>& servers) {
+std::string name_servers(const ClusterView& view, std::set<std::string> servers) {
+    for (const auto& node : view.druid->historicals) {
+        const auto* server = node.is_pod ? view.druid->server_of(node) : nullptr;
+        if (server && servers.erase(server->first) > 0) servers.insert(node.node);
+    }
     return fmt::format("the Historical{} {}", servers.size() == 1 ? "" : "s",
                        enumerate_some({servers.begin(), servers.end()}));
 }
@@ -99,8 +103,9 @@ std::set<std::string> holders_of_lost_segments(const ClusterView& view, Monotoni
             const auto& absence = server->second.absence;
             if (absence && has_served_since(view, node, absence->last_seen, now))
                 holders.erase(server->first);
-        } else if (is_short_since_start && node.configured &&
-                   probe_status(node.ready, now) == cluster::ProbeStatus::down) {
+        } else if (is_short_since_start && (view.is_pod_unready(node.node) ||
+                                            (node.configured && probe_status(node.ready, now) ==
+                                                                    cluster::ProbeStatus::down))) {
             holders.insert(node.node);
         }
     }
@@ -168,13 +173,13 @@ Verdict segments_lost(const ClusterView& view, Monotonic now) {
     });
     const auto holders = holders_of_lost_segments(view, now);
     if (!lost.empty() && (none_is_left || !holders.empty())) {
-        return violated(
-            fmt::format(
-                "{}Segments of {} are unavailable.{} {}",
-                none_is_left ? "No Historical is left. " : "", lost,
-                holders.empty() ? "" : fmt::format(" They were on {}.", name_servers(holders)),
-                short_results),
-            evidence_of_counts(view, now));
+        return violated(fmt::format("{}Segments of {} are unavailable.{} {}",
+                                    none_is_left ? "No Historical is left. " : "", lost,
+                                    holders.empty() ? ""
+                                                    : fmt::format(" They were on {}.",
+                                                                  name_servers(view, holders)),
+                                    short_results),
+                        evidence_of_counts(view, now));
     }
 
     const auto exposed_by = [&](const std::set<std::string>& servers) {
@@ -189,7 +194,7 @@ Verdict segments_lost(const ClusterView& view, Monotonic now) {
                              : fmt::format(
                                    "Druid still lists {}, but the agent gets no answer. Segments "
                                    "of {} may have no other copy, and queries for them fail.",
-                                   name_servers(servers), enumerate_some(names));
+                                   name_servers(view, servers), enumerate_some(names));
     };
     if (auto text = exposed_by(failing_servers(view, now, failover_budget(view))); !text.empty())
         return violated(std::move(text), evidence_of_counts(view, now));
@@ -248,10 +253,11 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
         return is_known ? holds() : waits_for_run("all segments have their copies", view, now);
     const auto absent = data.absent_since({});
     return violated(
-        fmt::format("Segments of {} have fewer copies than the rules want, and the Coordinator "
-                    "does not load them.{}",
-                    enumerate_some(stalled),
-                    absent.empty() ? "" : fmt::format(" Copies were on {}.", name_servers(absent))),
+        fmt::format(
+            "Segments of {} have fewer copies than the rules want, and the Coordinator "
+            "does not load them.{}",
+            enumerate_some(stalled),
+            absent.empty() ? "" : fmt::format(" Copies were on {}.", name_servers(view, absent))),
         evidence_of_counts(view, now));
 }
 

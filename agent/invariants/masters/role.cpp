@@ -7,6 +7,7 @@
 #include "invariants/liveness.hpp"
 #include "invariants/masters/latch_place.hpp"
 #include "invariants/masters/role_evidence.hpp"
+#include "invariants/pods.hpp"
 #include "invariants/queries/router.hpp"
 #include "invariants/reported_processes.hpp"
 #include "invariants/standbys.hpp"
@@ -28,6 +29,9 @@ constexpr milliseconds without_candidates = 15s;
 /// all answers since the last election name another one than `master`; else an empty text.
 std::string other_holder_of_lock(const ClusterView& view, Role role, const Master& master,
                                  Monotonic now) {
+    if (const auto url = holder_of_lock(view, role);
+        !url.empty() && view.druid->named_by(url) != url)
+        return master.is_at(url) ? "" : view.druid->named_by(url);
     const auto type = view.druid->discovery_type();
     if (type != "k8s" && type != "consul") return {};
     std::string holder;
@@ -70,6 +74,9 @@ std::string why_it_is_false(const ClusterView& view, Role role, const Master& ma
 /// last answer counts whatever its age. One late answer does not prove that a known master leads
 /// now.
 std::string unknown_leader(const ClusterView& view, Role role, Monotonic now) {
+    // A lock goes on naming a pod that is gone, until another master takes it.
+    if (view.kubernetes && view.kubernetes->is_current() && !view.kubernetes->locks.empty())
+        return {};
     for (const auto& master : view.druid->masters) {
         const auto* answers = master.role(role);
         const auto* reported =

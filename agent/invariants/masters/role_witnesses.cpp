@@ -3,6 +3,7 @@
 #include "base/endpoint.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
+#include "invariants/pods.hpp"
 #include "invariants/standbys.hpp"
 #include "invariants/zookeeper/ensemble.hpp"
 
@@ -197,6 +198,15 @@ Verdict leaders_disagree(const ClusterView& view, Role role, Monotonic now) {
 Verdict latch_mismatch(const ClusterView& view, Role role, Monotonic now) {
     const auto claimants = view.druid->claimants(role, now);
     if (claimants.empty()) return holds_if_any_answered(view, role);
+    if (const auto holder = holder_of_lock(view, role); !holder.empty()) {
+        if (std::ranges::any_of(claimants, [&](const Master* one) { return one->is_at(holder); }))
+            return holds();
+        return violated(fmt::format("{} says that it is the leading {}, but the lock names {}.",
+                                    claimants.front()->node, display_name(role),
+                                    view.druid->named_by(holder)),
+                        evidence_of_all(view, role))
+            .after(session_timeout(view));
+    }
     for (const auto* master : claimants) {
         const auto place = place_in_latch(view, role, *master, now);
         if (const auto unseen = unknown_if_unseen(place)) return *unseen;

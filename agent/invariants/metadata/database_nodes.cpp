@@ -309,7 +309,7 @@ Liveness liveness_of(const MetadataView& view, const DatabaseNode& node, Monoton
             break;
     }
     const auto* before = node.state.last_answer();
-    if (node.lost_host) return Liveness::down;
+    if (node.witness_of_loss) return Liveness::down;
     if (!before || was_not_asked(*node.state.newest())) return Liveness::unclear;
     return others_lost(view, node, *before->answer, now) ? Liveness::down : Liveness::unclear;
 }
@@ -376,7 +376,7 @@ std::string description(const DatabaseState& state) {
 EvidenceList evidence_from(const DatabaseNode& node) {
     EvidenceList list;
     add_evidence(list, node.node, node.state, [](const auto& state) { return description(state); });
-    if (node.lost_host) list.push_back(*node.lost_host);
+    if (node.witness_of_loss) list.push_back(*node.witness_of_loss);
     return list;
 }
 

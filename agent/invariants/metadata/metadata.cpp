@@ -288,6 +288,8 @@ Verdict no_failover_candidate(const MetadataView& view, Monotonic now) {
                         evidence_from_all(view));
     }
     if (reasons.empty()) {
+        if (auto others = unwatched_standbys(view, now))
+            return unknown("The primary has standbys that are not watched.", {*std::move(others)});
         std::string text = "No node is a standby, so the metadata store can't fail over.";
         if (view.nodes.size() == 1) {
             text +=

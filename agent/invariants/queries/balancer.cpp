@@ -245,9 +245,17 @@ Verdicts skewed(const cluster::ClusterView& view, Monotonic now) {
     });
 }
 
+bool is_service(const cluster::ClusterView& view, const Balancer& balancer) {
+    const auto host = endpoint_of_url(balancer.url).value_or(Endpoint{}).host;
+    if (is_kubernetes_name(host)) return true;
+    if (view.kubernetes && host.ends_with("." + view.kubernetes->pod_namespace)) return true;
+    const bool is_short_name = !host.contains('.') && !is_numeric(host) && !is_loopback(host);
+    return is_short_name && (view.kubernetes || view.druid->discovery_type() == "k8s");
+}
+
 Verdict single_point(const cluster::ClusterView& view, Monotonic) {
     const auto& balancers = view.druid->balancers;
-    if (balancers.size() > 1) return holds();
+    if (balancers.size() > 1 || is_service(view, balancers.front())) return holds();
     const auto& only = balancers.front();
     if (!only.addresses) {
         return unknown(fmt::format("The name in {} was not looked up.", only.url));

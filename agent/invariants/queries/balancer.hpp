@@ -15,6 +15,9 @@ Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now);
 Verdicts skewed(const cluster::ClusterView& view, Monotonic now);
 Verdict single_point(const cluster::ClusterView& view, Monotonic now);
 
+/// Whether this is a Service of Kubernetes. Every worker forwards its address, so no host can fail.
+bool is_service(const cluster::ClusterView& view, const cluster::Balancer& balancer);
+
 /// host:port of the Brokers that answered through balancers, as they call themselves.
 using Names = std::vector<std::string>;
 

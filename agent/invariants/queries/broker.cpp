@@ -151,8 +151,11 @@ std::optional<Verdict> outage_at_entry_points(const ClusterView& view, Monotonic
 /// The verdict of NoneServing if the agent knows no Broker.
 Verdict none_is_known(const ClusterView& view, Monotonic now) {
     if (auto names = names_without_address(view, Tier::broker, now); !names.empty()) {
-        auto text = fmt::format("{} has no address. No Broker is ready, or the name is wrong.",
-                                names.front().who);
+        auto text =
+            names.front().who == cluster::KubernetesView::node
+                ? fmt::format("No Broker runs: {}.", names.front().said)
+                : fmt::format("{} has no address. No Broker is ready, or the name is wrong.",
+                              names.front().who);
         return violated(std::move(text), std::move(names));
     }
     if (are_missing(view) && reported_processes(view, now)) {

@@ -56,6 +56,8 @@ Liveness liveness_of_member(const ZooKeeperMember& member, bool serves, Monotoni
         return unless_reached(Liveness::down, member.reached_by(now));
     }
     if (serves || ruok == ProbeStatus::answers) return Liveness::up;
+    if (member.is_pod_unready && session == ProbeStatus::no_response)
+        return unless_reached(Liveness::down, member.reached_by(now));
     return Liveness::unclear;
 }
 

@@ -75,7 +75,7 @@ void CurlConnection::set_callbacks() {
         });
     set(
         CURLOPT_WRITEFUNCTION, +[](char* bytes, std::size_t, std::size_t count, void* data) {
-            return self(data).body_.append(bytes, count).size() > self(data).max_body_ ? 0 : count;
+            return self(data).take({bytes, count}) ? count : 0;
         });
     set(
         CURLOPT_HEADERFUNCTION, +[](char*, std::size_t, std::size_t count, void* data) {
@@ -87,6 +87,11 @@ void CurlConnection::set(CURLoption option, const std::vector<std::string>& line
     kept.reset();
     for (const auto& line : lines) kept.reset(curl_slist_append(kept.release(), line.c_str()));
     set(option, kept.get());
+}
+
+bool CurlConnection::take(std::string_view bytes) {
+    if (take_body_ && info(CURLINFO_RESPONSE_CODE) == 200) return take_body_(bytes);
+    return body_.append(bytes).size() <= max_body_;
 }
 
 long CurlConnection::info(CURLINFO what) const {
@@ -146,6 +151,7 @@ void CurlConnection::set_request(const HttpRequest& request, const HttpCredentia
         headers.push_back("Authorization: " + credentials.authorization);
     set(CURLOPT_HTTPHEADER, headers, headers_);
     max_body_ = request.max_body;
+    take_body_ = request.take_body;
     header_bytes_ = 0;
 }
 
@@ -182,7 +188,8 @@ HttpResponse CurlConnection::response() {
             .body = std::exchange(body_, {}),
             .location = header("Location"),
             .content_type = header("Content-Type"),
-            .date = is_possible ? std::optional<WallTime>(date) : std::nullopt};
+            .date = is_possible ? std::optional<WallTime>(date) : std::nullopt,
+            .retry_after = seconds(to_integer<int>(header("Retry-After")).value_or(0))};
 }
 
 /// A proxy that does not let the agent through says nothing about the server.

@@ -36,6 +36,7 @@ class CurlConnection final : public HttpConnection {
     void set(CURLoption option, const std::vector<std::string>& lines, List& kept);
     long info(CURLINFO what) const;
     void set_callbacks();
+    bool take(std::string_view bytes);
     void set_route(const HttpRequest& request, const HttpCredentials& credentials,
                    const Endpoint& host);
     void set_request(const HttpRequest& request, const HttpCredentials& credentials,
@@ -57,6 +58,7 @@ class CurlConnection final : public HttpConnection {
     List headers_;
     std::array<char, CURL_ERROR_SIZE> error_{};
     std::string body_;
+    std::function<bool(std::string_view)> take_body_;
     std::size_t max_body_ = 0;
     std::size_t header_bytes_ = 0;
 };

@@ -35,6 +35,9 @@ struct HttpRequest {
     /// A regular question to Druid. With plain credentials, it takes a `LeanConnection` instead of
     /// libcurl.
     bool is_poll = false;
+    /// Gets the body of a 200 in parts, as it comes, without a limit. It returns false to end the
+    /// request, which then fails. Not for polls. Set `new_connection`, or a retry may repeat parts.
+    std::function<bool(std::string_view)> take_body{};
 };
 
 struct HttpResponse {
@@ -47,6 +50,7 @@ struct HttpResponse {
     Instant asked;  ///< just before the request that got the answer was sent
     Instant answered;
     bool reused_connection = false;
+    seconds retry_after{};  ///< by that header; not for polls
 };
 
 struct HttpLimits {

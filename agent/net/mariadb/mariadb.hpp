@@ -24,6 +24,8 @@ struct MariadbTarget {
     std::map<std::string, std::string> parameters;
     std::string password;  ///< empty: no password
     std::string application_name;
+    std::string address{};  ///< where to connect instead of the host; the certificate must still
+                            ///< have the host
 };
 
 /// The results of the statements of a batch, in their order. A statement that fails ends the batch:

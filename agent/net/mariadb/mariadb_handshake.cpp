@@ -78,7 +78,7 @@ Task<Result<void>> MariadbConnection::Impl::connect(MariadbTarget target, Monoto
     begin("connect", deadline);
     was_password_refused_ = in_handshake_ = false;
     co_return co_await connect_to_first(
-        loop_, target.endpoint, deadline,
+        loop_, target.address.empty() ? target.endpoint.host : target.address, deadline,
         [&](const auto& address) { return connect_to(target, address); },
         [this](Reason reason, std::string why) { return failure(reason, std::move(why)); });
 }

@@ -207,7 +207,7 @@ Task<Result<void>> PostgresConnection::Impl::connect(PostgresTarget target, Mono
     target_ = to_string(target.endpoint);
     begin("connect", deadline);
     co_return co_await connect_to_first(
-        loop_, target.endpoint, deadline,
+        loop_, target.address.empty() ? target.endpoint.host : target.address, deadline,
         [&](const auto& address) { return connect_to(target, address); },
         [this](Reason reason, std::string why) { return failure(reason, std::move(why)); });
 }

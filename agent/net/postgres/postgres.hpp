@@ -24,6 +24,8 @@ struct PostgresTarget {
     std::map<std::string, std::string> parameters;
     std::string password;  ///< empty: no password
     std::string application_name;
+    std::string address{};  ///< where to connect instead of the host; the certificate must still
+                            ///< have the host
 };
 
 /// Removes libpq's PG* variables from the environment, because connection parameters can't overrule

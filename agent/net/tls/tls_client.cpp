@@ -62,7 +62,10 @@ std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files) {
     auto context = std::make_shared<asio::ssl::context>(asio::ssl::context::tls_client);
     error_code error;
     ERR_clear_error();
-    if (files.ca_file.empty()) {
+    if (!files.ca_text.empty()) {
+        context->add_certificate_authority(asio::buffer(files.ca_text), error);
+        if (error) return std::unexpected("the CA can't be read: " + error.message());
+    } else if (files.ca_file.empty()) {
         if (files.verify) trust_system_authorities(context->native_handle());
     } else {
         context->load_verify_file(files.ca_file, error);
@@ -71,9 +74,11 @@ std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files) {
                 {files.ca_file}, config::PemContent::certificate, error.message()));
         }
     }
-    if (!files.cert_file.empty()) {
-        const auto& key_file = files.key_file.empty() ? files.cert_file : files.key_file;
-        if (auto trouble = load_certificate(*context, {files.cert_file}, {key_file})) {
+    if (!files.cert_file.empty() || !files.cert_text.empty()) {
+        const config::Pem chain{files.cert_file, files.cert_text, "the client certificate"};
+        const config::Pem key{files.key_file, files.key_text, "the client key"};
+        if (auto trouble = load_certificate(*context, chain,
+                                            key.is_file() || !key.text.empty() ? key : chain)) {
             return std::unexpected(*std::move(trouble));
         }
     }

@@ -16,6 +16,10 @@ struct TlsFiles {
     bool verify = true;
     bool verify_name = true;  ///< false: only the chain is checked
 
+    // The PEM texts instead of files, as a kubeconfig has them.
+    std::string ca_text{};
+    std::string cert_text{};
+    std::string key_text{};
     bool operator==(const TlsFiles&) const = default;
 };
 

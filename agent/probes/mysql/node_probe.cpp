@@ -57,6 +57,7 @@ std::vector<std::string> settings_of_session(const Dialect& dialect, millisecond
 
 std::string name_of_login(const net::MariadbTarget& target) {
     auto login = to_string(target.endpoint);
+    if (!target.address.empty()) login += " at " + target.address;
     for (const auto& [key, value] : target.parameters) login += fmt::format(" {}={}", key, value);
     return login;
 }

@@ -92,7 +92,8 @@ cluster::ReplicationClient client_of(const json::object& row) {
             .slot = text_of(row, "slot"),
             .state = text_of(row, "state"),
             .sync_state = text_of(row, "sync_state"),
-            .replay = parse_log_position(text_of(row, "replay"))};
+            .replay = parse_log_position(text_of(row, "replay")),
+            .is_logical = text_of(row, "type") == "logical"};
 }
 
 /// Reads the cells of the row, and remembers whether one is missing that every node must have.

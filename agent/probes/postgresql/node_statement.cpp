@@ -53,6 +53,8 @@ SELECT current_setting('server_version_num') AS version,
                    'state', state,
                    'sync_state', sync_state,
                    'replay', replay_lsn,
+                   'type', (SELECT slot_type FROM pg_replication_slots AS slot
+                             WHERE slot.active_pid = client.pid LIMIT 1),
                    'slot', (SELECT slot_name FROM pg_replication_slots AS slot
                              WHERE slot.active_pid = client.pid LIMIT 1))), '[]')
           FROM pg_stat_replication AS client) AS clients,

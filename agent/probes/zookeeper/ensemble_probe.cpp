@@ -149,8 +149,9 @@ void EnsembleProbe::retry_after(const Failure& failure, Poller& question) {
 
 Result<std::string> EnsembleProbe::member_read_from() {
     choose_members();
-    const auto member = session_->connected_member();
-    if (member) return to_string(*member);
+    for (const auto& member : members_) {
+        if (session_->connected_member() == member.endpoint) return member.node();
+    }
     return std::unexpected(not_connected());
 }
 

@@ -60,7 +60,7 @@ net::Task<void> HandshakeProbe::ask(Asked& asked, Round& round) {
     } else {
         seen.answer = std::unexpected(std::move(committed.error()));
     }
-    report(checks::new_session, round, std::move(seen), to_string(asked.member.endpoint));
+    report(checks::new_session, round, std::move(seen), asked.member.node());
 }
 
 net::Task<Result<void>> HandshakeProbe::commit_where_demanded(Session& session, const Asked& asked,

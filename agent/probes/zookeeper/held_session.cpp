@@ -52,7 +52,7 @@ net::Task<std::optional<Failure>> HeldSession::open_and_hold() {
 }
 
 Failure HeldSession::unasked() const {
-    return {Reason::protocol, "held session", to_string(member_.endpoint), "an unexpected frame"};
+    return {Reason::protocol, "held session", member_.node(), "an unexpected frame"};
 }
 
 net::Task<Failure> HeldSession::hold(Session session) {

@@ -24,6 +24,9 @@ struct Member {
     std::optional<net::Digest> digest = {};
     std::shared_ptr<PortProtocol> port_protocol = {};  ///< may be empty
     std::shared_ptr<OwnConnections> connections = std::make_shared<OwnConnections>();
+    std::string label{};  ///< empty: its endpoint
+
+    std::string node() const { return label.empty() ? to_string(endpoint) : label; }
 
     const net::TlsFiles* tls_files() const { return tls ? &*tls : nullptr; }
 };

@@ -29,7 +29,7 @@ bool was_reached(const Result<bool>& answer) {
 
 MemberProbe::MemberProbe(ProbeContext context, Member member, AdminLocation::Places admin,
                          std::string base_path, Listener listener)
-    : Probe(std::move(context), Tier::zookeeper, to_string(member.endpoint)),
+    : Probe(std::move(context), Tier::zookeeper, member.node()),
       member_(std::move(member)),
       admin_(loop(), std::move(admin), member_.endpoint, timeout()),
       listener_(std::move(listener)),

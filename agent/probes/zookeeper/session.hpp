@@ -41,7 +41,7 @@ class Session {
   private:
     Session(net::Stream stream, const Member& member, milliseconds wanted_timeout)
         : stream_(std::move(stream)),
-          target_(to_string(member.endpoint)),
+          target_(member.node()),
           digest_(member.digest),
           handshake_(wanted_timeout) {}
 

@@ -275,14 +275,6 @@ Reported by_routers(const ClusterView& view, const config::Druid& druid, net::Re
     return best;
 }
 
-/// Takes only the IPv4 addresses if there are any. A host that has addresses of both kinds is still
-/// one host.
-net::Addresses of_one_family(const net::Addresses& all) {
-    net::Addresses some;
-    std::ranges::copy_if(all, std::back_inserter(some), &boost::asio::ip::address::is_v4);
-    return some.empty() ? all : some;
-}
-
 /// What the name server says about the names of a file with `discovery: dns`.
 struct ResolvedNames {
     Announcements processes;
@@ -303,7 +295,7 @@ struct ResolvedNames {
                 processes.whole = processes.whole && has_none;
                 continue;
             }
-            for (const auto& address : of_one_family(*addresses)) {
+            for (const auto& address : net::of_one_family(*addresses)) {
                 processes.processes.push_back(
                     announcement_of(url, role, Endpoint{address.to_string(), endpoint->port}));
             }
@@ -342,6 +334,8 @@ Reported discovered_processes(const ClusterView& view, const config::Druid& drui
             return by_routers(view, druid, resolver, now);
         case config::Discovery::dns:
             return by_dns(druid, resolver, now);
+        case config::Discovery::kubernetes:
+            break;  // see `cluster::with_pods`
         case config::Discovery::fixed:
             if (auto reported = by_roles_that_masters_lead(view, now)) return reported;
             return by_list_of_leader(view, resolver, now.mono);
@@ -386,6 +380,8 @@ bool knows_all_masters(const ClusterView& view, const config::Druid& druid) {
         case config::Discovery::router:
             return std::ranges::any_of(masters, has_listed) ||
                    std::ranges::any_of(view.druid->routers, has_listed);
+        case config::Discovery::kubernetes:
+            return view.kubernetes->was_listed;
         case config::Discovery::dns:
         case config::Discovery::fixed:
             return view.zookeeper || std::ranges::none_of(masters, is_asked_for_list_soon) ||

@@ -23,6 +23,7 @@ Aimed aim_zookeeper(config::Cluster& cluster, const std::string& target) {
     auto zookeeper = cluster.zookeeper.value_or(config::ZooKeeper{});
     zookeeper.ensemble = {*endpoint};
     zookeeper.admin.clear();
+    zookeeper.discovery = config::Discovery::fixed;
     // Without a base path, no latch is read. That would need ZooKeeper's C client, which has static
     // buffers in Debian and so may run on one thread only.
     zookeeper.base_path.clear();
@@ -44,6 +45,7 @@ Aimed aim_database(config::Cluster& cluster, const std::string& target, config::
     }
     node.endpoint = *endpoint;
     store.kind = kind;
+    store.discovery = config::Discovery::fixed;
     store.nodes = {node};
     store.endpoint.reset();
     store.failover_manager = config::FailoverManager{config::ManagerKind::external};

@@ -260,8 +260,12 @@ TEST_CASE("discovery needs a source, and is static without ZooKeeper") {
     CHECK(errors_of("clusters: [{name: a, druid: {discovery: coordinator}}]").size() == 1);
     CHECK(errors_of("clusters: [{name: a, druid: {discovery: static}}]").size() == 1);
     CHECK(error_of("clusters: [{name: a, druid: {discovery: k8s, brokers: [http://b:1]}}]")
-              .ends_with("the agent does not ask Kubernetes: write dns if the URLs name headless "
-                         "services, otherwise coordinator"));
+              .contains("`brokers` can't be used with `discovery: kubernetes`"));
+    CHECK(errors_of("clusters: [{name: a, zookeeper: {discovery: kubernetes}, druid: {discovery: "
+                    "kubernetes}}]")
+              .empty());
+    CHECK(error_of("clusters: [{name: a, zookeeper: {ensemble: [zk:1], selector: a=b}}]")
+              .contains("`selector` has no effect"));
     CHECK(errors_of("clusters: [{name: a, zookeeper: {ensemble: [zk:1]}, druid: {}}]").empty());
 }
 

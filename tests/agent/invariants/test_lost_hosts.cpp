@@ -47,7 +47,7 @@ States states(Scene& scene) {
     auto& view = scene.view();
     if (view.metadata) {
         for (auto& node : view.metadata->nodes) {
-            node.lost_host = proof_of_lost_host(view, node.node, now);
+            node.witness_of_loss = proof_of_lost_host(view, node.node, now);
         }
     }
     note_lost_hosts(view, now);

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <expected>
+#include <string>
+
+#include "config/config.hpp"
+#include "net/http/http_credentials.hpp"
+
+namespace druidwatch::probes::kubernetes {
+
+/// How to reach an API server, and which namespace to read.
+struct ApiAccess {
+    std::string url;
+    std::string pod_namespace;
+    net::HttpCredentials credentials{};
+};
+
+/// Reads the service account of this pod, or a kubeconfig. Call it before each request, because
+/// Kubernetes renews the token in its file. It waits for the disk.
+std::expected<ApiAccess, std::string> read_api_access(const config::Kubernetes& settings);
+
+}  // namespace druidwatch::probes::kubernetes

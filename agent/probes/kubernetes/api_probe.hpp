@@ -1,0 +1,41 @@
+#pragma once
+
+#include <map>
+
+#include "probes/kubernetes/list_watch.hpp"
+#include "probes/kubernetes/pod_store.hpp"
+#include "probes/probe.hpp"
+
+namespace druidwatch::probes::kubernetes {
+
+/// Watches the pods and the locks of one cluster at the API server.
+class ApiProbe final : public Probe {
+  public:
+    /// `on_change` is called when `view` may return something new.
+    ApiProbe(ProbeContext context, net::HttpClient& http, const config::Cluster& cluster,
+             std::function<void()> on_change);
+
+    /// Until the first lists are whole, the result has the pods of `before`: after a reload, the
+    /// API server may be away.
+    cluster::KubernetesView view(const cluster::KubernetesView& before);
+
+  private:
+    void on_start() override;
+    void watch_locks(const std::string& druid_cluster);
+    net::Task<void> follow(ListWatch& objects);
+    net::Task<Result<net::HttpResponse>> ask(ListWatch& objects);
+    void report_change() const {
+        if (!stopped()) on_change_();
+    }
+
+    net::HttpClient& http_;
+    config::Kubernetes settings_;
+    std::function<void()> on_change_;
+    std::string namespace_;
+    std::vector<PodStore> stores_;
+    std::map<std::string, ListWatch> pod_watches_;  ///< by selector
+    std::map<cluster::Role, ListWatch> lock_watches_;
+    std::map<cluster::Role, std::string> holders_;
+};
+
+}  // namespace druidwatch::probes::kubernetes

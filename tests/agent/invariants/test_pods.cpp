@@ -1,0 +1,126 @@
+#include "cluster/kubernetes/pod_nodes.hpp"
+#include "invariants/headroom.hpp"
+#include "invariants/lost_hosts.hpp"
+#include "invariants/standbys.hpp"
+#include "judged.hpp"
+
+namespace test_pods {
+
+using namespace druidwatch;
+using namespace test;
+using cluster::PodState;
+using cluster::Role;
+using invariants::State;
+
+namespace {
+
+/// Call it in the order of the names.
+void add_pod(Scene& scene, const std::string& name, Tier tier, PodState state) {
+    auto& kubernetes = scene.view().kubernetes.edit();
+    kubernetes.was_listed = true;
+    kubernetes.pods.push_back({.name = name,
+                               .tier = tier,
+                               .port = static_cast<std::uint16_t>(Scene::port_of(name)),
+                               .worker = "n2",
+                               .state = state,
+                               .status = "is not ready"});
+    invariants::note_witnesses(scene.view(), scene.now());
+    invariants::note_lost_hosts(scene.view(), scene.now());
+}
+
+}  // namespace
+
+TEST_CASE("a silent pod is down only while the API server says that it is not ready") {
+    auto scene = healthy();
+    scene.at(1s).fails_broker("b1", Reason::timed_out).fails_database("pg1", Reason::timed_out);
+    add_pod(scene, "b1", Tier::broker, PodState::failing);
+    CHECK(judged(scene, Tier::broker, "NodeDown", "b1").text ==
+          "Broker b1:8082 is down. The pod b1 on the worker n2 is not ready.");
+    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::unknown);
+    add_pod(scene, "pg1", Tier::metadata, PodState::failing);
+    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::violated);
+    CHECK(judged(scene, Tier::broker, "HostDown", "b1").text.contains("on the host n2"));
+    scene.view().kubernetes.edit().error = "refused";
+    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::unknown);
+}
+
+TEST_CASE("a rolling update holds back warnings, but no outage") {
+    auto scene = healthy();
+    scene.at(1s).fails_broker("b1", Reason::refused);
+    add_pod(scene, "b1", Tier::broker, PodState::ending);
+    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::unknown);
+    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::unknown);
+    add_pod(scene.fails_broker("b2", Reason::refused), "b2", Tier::broker, PodState::starting);
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
+}
+
+TEST_CASE("a tier without pods is an outage only after the pods were listed") {
+    Scene scene;
+    auto& view = scene.view();
+    set_servers(view, {}, {});
+    for (const bool was_listed : {false, true}) {
+        view.kubernetes.edit().was_listed = was_listed;
+        set_nodes(*view.druid, cluster::with_pods({}, *view.kubernetes, nullptr, false), {});
+        const auto expected = was_listed ? State::violated : State::unknown;
+        CHECK(state(scene, Tier::zookeeper, "QuorumLost") == expected);
+        CHECK(state(scene, Tier::metadata, "NoPrimary") == expected);
+        CHECK(state(scene, Tier::master, "NoneServing") == expected);
+        CHECK(state(scene, Tier::broker, "NoneServing") == expected);
+    }
+}
+
+TEST_CASE("the lock names the false leader") {
+    auto scene = healthy();
+    scene.view().zookeeper.reset();
+    scene.view().kubernetes.edit().locks = {{Role::coordinator, Scene::url("m2")}};
+    CHECK(state(scene, Tier::coordinator, "LatchMismatch") == State::violated);
+    scene.at(1s).leads("m2").at(2s).leads("m1");
+    CHECK(judged(scene, Tier::coordinator, "MultipleLeaders")
+              .text.ends_with("m1:8081 is the false leader: the lock names m2:8081."));
+}
+
+TEST_CASE("a pod keeps its label and its roles at a new address") {
+    cluster::KubernetesView kubernetes{
+        {{"m-0", Tier::master, {Role::coordinator}, "10.1.1.1", 8081}}};
+    const cluster::Announcements announced{{{"COORDINATOR", "m-0.masters.druid.svc", 8081}}};
+    auto list = cluster::with_pods({}, kubernetes, &announced, false);
+    CHECK(list.processes.at(0).is_at("http://m-0.masters.druid.svc:8081"));
+    kubernetes.pods[0].address = "10.1.1.2";
+    const auto node = with_pods(list, kubernetes, nullptr, false).processes.at(0);
+    CHECK(node.node == "m-0:8081");
+    CHECK(node.url == "http://10.1.1.2:8081");
+    CHECK(!node.is_at("http://10.1.1.1:8081"));
+    CHECK(node.roles == std::vector{Role::coordinator});
+}
+
+TEST_CASE("two Services of one primary are no failover, and hide its standby") {
+    Scene scene;
+    auto primary = primary_state("pg1", 0x3000000, 1);
+    primary.clients = {{.state = "streaming", .replay = 1},
+                       {.state = "streaming", .replay = 1, .is_logical = true}};
+    for (const auto time : {1s, 2s})
+        scene.at(time).says_database("pg2", primary).says_database("pg1", primary);
+    CHECK(state(scene, Tier::metadata, "FailedOver") == State::holds);
+    CHECK(state(scene, Tier::metadata, "NoFailoverCandidate") == State::unknown);
+    CHECK(judged(scene, Tier::agent, "TargetUnknown", "pg1").text.contains("0 of its 1 standbys"));
+}
+
+TEST_CASE("an address that a headless name drops stays until another replaces it") {
+    const cluster::ServerAddress name{"db:5432", "db", 5432};
+    auto nodes = servers_of_name(name, {"10.0.0.1", "10.0.0.2"}, {name}, {});
+    for (const auto time : {1h, 2h})
+        nodes = servers_of_name(name, {"10.0.0.1"}, nodes, Monotonic(time));
+    REQUIRE(nodes.size() == 2);
+    CHECK(nodes[1].unlisted_since == Monotonic(1h));
+    CHECK(servers_of_name(name, {"10.0.0.1", "10.0.0.3"}, nodes, {}).at(1).node == "10.0.0.3:5432");
+}
+
+TEST_CASE("a Service is no single point of failure") {
+    auto scene = healthy();
+    scene.view().druid->balancers.front().url = "http://brokers.druid.svc:8082";
+    scene.view().druid->balancers.front().addresses = 1;
+    CHECK(state(scene, Tier::balancer, "SinglePoint") == State::holds);
+    CHECK(lowest(invariants::headroom(scene.view(), scene.now())) == 1);
+}
+
+}  // namespace test_pods
