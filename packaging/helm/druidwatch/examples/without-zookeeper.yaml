@@ -1,0 +1,3 @@
+# Any Druid with druid.discovery.type=k8s and druid.discovery.k8s.clusterIdentifier=production.
+rbac:
+  clusterIdentifiers: [production]

@@ -1,0 +1,127 @@
+# docs/kubernetes.md is the manual. examples/ has values for the usual installations of Druid and its database.
+
+# The agent's file: docs/configuration.md has every key. The chart adds `storage.path` and `alerting.peers`.
+# The agents take a change without a restart.
+config:
+  clusters:
+    - name: druid
+      druid:
+        discovery: kubernetes
+
+# Instead of `config`: your own ConfigMap or Secret with the key druidwatch.yml. The chart adds nothing to it.
+existingConfig:
+  kind: ConfigMap
+  name: ""
+
+# Before an upgrade, a pod checks the new configuration. An error stops the upgrade.
+configCheck:
+  enabled: true
+
+# Your Secrets with passwords and certificates, such as
+# {name: metadata, secretName: druidwatch-metadata, mountPath: /etc/druidwatch-secrets/metadata}. `items` selects keys.
+secretMounts: []
+
+# Build the image from packaging/container/Containerfile, and push it to your registry.
+image:
+  registry: ""
+  repository: druidwatch
+  tag: ""                # default: the chart's appVersion
+  digest: ""             # sha256:...; it replaces the tag
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+replicas: 2
+fullnameOverride: ""
+
+# A volume claim for each agent's history and recording. Without it, the agents keep neither on disk.
+persistence:
+  enabled: true
+  size: 1Gi
+  storageClass: ""       # default: that of the cluster
+
+serviceAccount:
+  create: true
+  name: ""
+  annotations: {}
+  mountToken: true       # `discovery: kubernetes` needs it
+
+# A Role that may list and watch pods.
+rbac:
+  create: true
+  namespaces: []         # where the pods are; default: the release's namespace
+  clusterIdentifiers: [] # without ZooKeeper: druid.discovery.k8s.clusterIdentifier. The Role may then read the two locks
+
+web:
+  configFile: ""         # TLS and users (docs/web.md): the path of a file from `secretMounts`
+  scheme: http           # https, if that file has TLS
+  externalUrl: ""        # such as https://$(POD_NAME).example.com; default: the agent's host in the Ingress, or in the cluster
+
+# Publishes each agent's page at POD.DOMAIN. It has no login, unless `web.configFile` or your annotations add one.
+ingress:
+  enabled: false
+  className: ""
+  domain: ""
+  tlsSecretName: ""
+  annotations: {}
+
+networkPolicy:
+  enabled: false
+  fromNamespaces: [monitoring]  # who may reach the agents, besides their own namespace
+  toPorts: []                   # the TCP ports that the agents may reach, besides DNS and each other; default: all
+
+# Keeps one agent running while several workers are drained. But it blocks a drain as long as the other agent is Pending.
+podDisruptionBudget:
+  enabled: false
+
+# For Prometheus Operator. kube-prometheus-stack takes only objects with `labels: {release: ITS-NAME}`.
+podMonitor:
+  enabled: false
+  labels: {}
+  endpoint: {}           # more fields, such as interval, basicAuth or tlsConfig
+prometheusRule:
+  enabled: false
+  labels: {}
+
+# ConfigMaps for the sidecar of Grafana's chart.
+dashboards:
+  enabled: false
+  labels: {grafana_dashboard: "1"}
+  annotations: {}
+
+resources:
+  requests: {cpu: 50m, memory: 64Mi}
+  limits: {memory: 256Mi}
+
+# Each one replaces the chart's probe.
+livenessProbe: {}
+readinessProbe: {}
+
+# `null` removes a key. On OpenShift, remove the three numbers.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+affinity: {}             # default: different workers, if possible
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+
+commonLabels: {}
+annotations: {}          # of the StatefulSet
+podLabels: {}
+podAnnotations: {}
+
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+extraContainers: []
+extraManifests: []       # whole objects; their texts are templates
