@@ -1,17 +1,24 @@
-# For Prometheus Operator: it scrapes both agents, under the job druidwatch. Its Prometheus may select monitors by a label, such as
-# `release` with kube-prometheus-stack: add that label here.
+# For Prometheus Operator. Add the label by which it selects monitors.
+# packaging/helm/manifests.py makes this file from the chart. docs/kubernetes.md is the manual.
+---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: druidwatch
-  labels: {app.kubernetes.io/name: druidwatch}
+  labels:
+    app.kubernetes.io/instance: druidwatch
+    app.kubernetes.io/name: druidwatch
 spec:
   jobLabel: app.kubernetes.io/name
   selector:
-    matchLabels: {app.kubernetes.io/name: druidwatch}
+    matchLabels:
+      app.kubernetes.io/name: druidwatch
+      app.kubernetes.io/instance: "druidwatch"
+      app.kubernetes.io/component: agent
   podMetricsEndpoints:
-    - port: http
-      # `node` is a node of Druid, not the Kubernetes worker.
-      honorLabels: true
+    - honorLabels: true
+      port: http
       relabelings:
-        - {action: labeldrop, regex: node}
+      - action: labeldrop
+        regex: node
+      scheme: http

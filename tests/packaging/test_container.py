@@ -32,7 +32,7 @@ class Recipe(unittest.TestCase):
     def test_it_has_the_same_user_as_the_manifest_for_kubernetes(self):
         [user] = [what for word, what in stages()[-1] if word == "USER"]
         manifest = (ROOT / "packaging/kubernetes/druidwatch.yaml").read_text(encoding="utf-8")
-        number, group = re.search(r"runAsUser: (\d+)\s+runAsGroup: (\d+)", manifest).groups()
+        number, group = (re.search(rf"{key}: (\d+)", manifest)[1] for key in ("runAsUser", "runAsGroup"))
         self.assertEqual(user, f"{number}:{group}")
         self.assertNotEqual(number, "0")
 

@@ -11,10 +11,11 @@ from pathlib import Path
 from lab import npm, pip
 from lab.agent import default_binary
 from lab.download import Unavailable
+from outside_pod import check_configuration
 from packages import ROOT, run
 
 VALIDATOR = "kubernetes-validate==1.37.0"  # has the schemas of Kubernetes 1.37, and needs no network
-MANIFESTS = sorted((ROOT / "packaging/kubernetes").glob("*.yaml"))
+MANIFESTS = sorted((ROOT / "packaging/kubernetes").rglob("*.yaml"))
 OPERATOR = "monitoring.coreos.com/v1"  # the API of Prometheus Operator
 
 
@@ -65,38 +66,41 @@ class Manifests(unittest.TestCase):
             if "configMap" in volume:
                 self.assertIn(("ConfigMap", volume["configMap"]["name"]), named)
             if "secret" in volume:
-                self.assertIn(("Secret", volume["secret"]["secretName"]), named)
+                self.assertTrue(volume["secret"]["optional"])  # the user makes it
         [container] = pod["spec"]["containers"]
-        self.assertEqual({mount["name"] for mount in container["volumeMounts"]}, {volume["name"] for volume in pod["spec"]["volumes"]})
+        volumes = pod["spec"]["volumes"] + [claim["metadata"] for claim in pods["spec"]["volumeClaimTemplates"]]
+        self.assertEqual({mount["name"] for mount in container["volumeMounts"]}, {volume["name"] for volume in volumes})
         labels = pod["metadata"]["labels"]
         self.assertLessEqual(pods["spec"]["selector"]["matchLabels"].items(), labels.items())
         for service in of_kind("Service"):
             by_kubernetes = {"statefulset.kubernetes.io/pod-name": service["metadata"]["name"]}  # on each pod of a StatefulSet
             self.assertLessEqual(service["spec"]["selector"].items(), {**labels, **by_kubernetes}.items())
 
-    def test_the_configuration_is_valid_and_the_network_policy_allows_its_ports(self):
-        [configuration], [secret], [policy] = of_kind("ConfigMap"), of_kind("Secret"), of_kind("NetworkPolicy")
-        text = configuration["data"]["druidwatch.yml"]
+    def test_the_configuration_is_valid(self):
+        [configuration] = of_kind("ConfigMap")
         with tempfile.TemporaryDirectory(prefix="druidwatch-manifest-") as folder:
-            for name, value in secret["stringData"].items():
-                (Path(folder) / name).write_text(value, encoding="utf-8")
-            file = Path(folder) / "druidwatch.yml"
-            file.write_text(text.replace("/etc/druidwatch-secrets", folder), encoding="utf-8")
-            self.assertIn("production: 2 database nodes", run(default_binary().resolve(), "--config.check", f"--config.file={file}"))
-        [cluster] = yaml.safe_load(text)["clusters"]
-        urls = [url for role in cluster["druid"].values() if isinstance(role, list) for url in role]
-        urls += yaml.safe_load(text)["alerting"]["alertmanagers"]
-        ports = {rule["port"] for egress in policy["spec"]["egress"] for rule in egress["ports"]}
-        self.assertLessEqual({int(url.rpartition(":")[2]) for url in urls} | {5432, 53}, ports)
+            check_configuration(configuration["data"]["druidwatch.yml"].replace("/var/lib/druidwatch", folder), Path(folder))
+
+    def test_the_image_has_the_version_of_the_program(self):
+        [pods] = of_kind("StatefulSet")
+        version = re.search(r"project\(druidwatch VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
+        self.assertEqual(pods["spec"]["template"]["spec"]["containers"][0]["image"], f"druidwatch:{version}",
+                         "change Chart.yaml, and run packaging/helm/manifests.py")
+
+    def test_the_agents_may_only_read_pods(self):
+        [role], [binding], [account] = of_kind("Role"), of_kind("RoleBinding"), of_kind("ServiceAccount")
+        self.assertEqual(role["rules"], [{"apiGroups": [""], "resources": ["pods"], "verbs": ["list", "watch"]}])
+        self.assertEqual(binding["roleRef"]["name"], role["metadata"]["name"])
+        self.assertEqual(binding["subjects"], [{"kind": "ServiceAccount", "name": account["metadata"]["name"]}])
 
     def test_the_agents_are_peers_and_each_has_its_own_address_for_a_browser(self):
         [configuration], [pods], [ingress] = of_kind("ConfigMap"), of_kind("StatefulSet"), of_kind("Ingress")
         names = [f"{pods['metadata']['name']}-{number}" for number in range(pods["spec"]["replicas"])]
         peers = yaml.safe_load(configuration["data"]["druidwatch.yml"])["alerting"]["peers"]
-        self.assertEqual(peers, [f"http://{name}.{pods['spec']['serviceName']}.druid.svc:19105" for name in names])
+        self.assertEqual(peers, [f"http://{name}.{pods['spec']['serviceName']}:19105" for name in names])
         [container] = pods["spec"]["template"]["spec"]["containers"]
-        self.assertIn("--web.external-url=https://$(POD_NAME).$(DOMAIN)", container["args"])
-        hosts = [f"{name}.{configuration['data']['domain']}" for name in names]
+        self.assertIn("--web.external-url=http://$(POD_NAME).druidwatch-agents:19105", container["args"])
+        hosts = [f"{name}.druid.example.com" for name in names]
         self.assertEqual([rule["host"] for rule in ingress["spec"]["rules"]], hosts)
         services = {service["metadata"]["name"]: service["spec"]["selector"] for service in of_kind("Service")}
         for rule, name in zip(ingress["spec"]["rules"], names, strict=True):

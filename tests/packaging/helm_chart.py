@@ -1,0 +1,115 @@
+"""Checks the chart with helm, and its configurations with the agent. `scripts/test --release kubernetes` runs it."""
+import functools
+import importlib
+import json
+import os
+import re
+import runpy
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from lab import conda, pip
+from lab.agent import default_binary, password_file
+from outside_pod import check_configuration
+from packages import ROOT, run
+from test_kubernetes import VALIDATOR
+
+sys.path.insert(0, str(pip.package(VALIDATOR)))
+yaml = importlib.import_module("yaml")  # it comes with the validator
+
+CHART = ROOT / "packaging/helm/druidwatch"
+EVERYTHING = f"--values={CHART}/ci/everything-values.yaml"
+EXAMPLES = [f"--values={file}" for file in (CHART / "values.yaml", *sorted(CHART.glob("examples/*.yaml")))]
+
+
+def helm():
+    return conda.package("kubernetes-helm==4.2.0") / "bin/helm"
+
+
+@functools.cache
+def rendered(*flags):
+    """The objects of the release `watch` in the namespace `data`. The keys are the kind and the ending of the name: Pod-test."""
+    text = run(helm(), "template", "watch", CHART, "--namespace=data", f"--kubeconfig={os.devnull}", *flags)
+    objects = filter(None, yaml.safe_load_all(text))
+    return {whole["kind"] + whole["metadata"]["name"].removeprefix("watch-druidwatch"): whole for whole in objects}
+
+
+def agent_pod(*flags):
+    return rendered(*flags)["StatefulSet"]["spec"]["template"]["spec"]
+
+
+def configuration(*flags):
+    return rendered(*flags)["ConfigMap"]["data"]["druidwatch.yml"]
+
+
+class Chart(unittest.TestCase):
+    def test_lint_passes(self):
+        for values in (EXAMPLES[0], EVERYTHING):
+            run(helm(), "lint", "--strict", CHART, values)
+
+    def test_mistakes_in_the_values_are_refused(self):
+        for mistake, named in {"replicaCount=2": "replicaCount", "replicas=two": "replicas", "persistence.enable=false": "enable",
+                               "secretMounts[0].name=db": "secretName", "web.externalUrl=https://one.example": "externalUrl",
+                               "ingress.enabled=true": "needs ingress.domain",
+                               "ingress.enabled=true,ingress.domain=example.com": "needs ingress.className"}.items():
+            with self.subTest(mistake), self.assertRaisesRegex(AssertionError, f"(?s)Error: .*{named}"):
+                rendered(f"--set={mistake}")
+
+    def test_by_default_nothing_is_published_and_nothing_blocks_a_drain(self):
+        self.assertEqual({whole["kind"] for whole in rendered().values()},
+                         {"ConfigMap", "Pod", "Role", "RoleBinding", "Service", "ServiceAccount", "StatefulSet"})
+        for pod in (agent_pod(), agent_pod("--set=persistence.enabled=false")):
+            self.assertNotIn("emptyDir", json.dumps(pod))
+        self.assertNotIn("storage", configuration("--set=persistence.enabled=false"))
+
+    def test_peers_and_storage_are_added_to_what_the_user_has_written(self):
+        file = yaml.safe_load(configuration(EVERYTHING))
+        self.assertEqual(file["storage"], {"path": "/var/lib/druidwatch", "retention": "30d"})
+        self.assertEqual(file["alerting"]["peers"],
+                         [f"https://watch-druidwatch-{number}.watch-druidwatch-agents.data.svc:19105" for number in range(3)])
+
+    def test_a_new_configuration_is_checked_and_restarts_no_agent(self):
+        changed = rendered("--set=config.global.poll_timeout=3s")
+        self.assertEqual(changed["StatefulSet"], rendered()["StatefulSet"])
+        self.assertIn("poll_timeout: 3s", changed["ConfigMap-check"]["data"]["druidwatch.yml"])
+        self.assertEqual(changed["Pod-check"]["spec"]["volumes"][0]["configMap"]["name"], "watch-druidwatch-check")
+
+    def test_all_pods_read_an_existing_secret(self):
+        flag = "--set=existingConfig.kind=Secret,existingConfig.name=mine"
+        self.assertNotIn("ConfigMap", rendered(flag))
+        for pod in (agent_pod(flag), rendered(flag)["Pod-check"]["spec"], rendered(flag)["Pod-test"]["spec"]):
+            self.assertIn({"name": "config", "secret": {"secretName": "mine"}}, pod["volumes"])
+
+    def test_probes_need_no_login(self):
+        for probe in ("livenessProbe", "readinessProbe"):
+            self.assertIn("httpGet", agent_pod()["containers"][0][probe])
+            self.assertIn("tcpSocket", agent_pod(EVERYTHING)["containers"][0][probe])
+
+    def test_rules_and_dashboards_are_those_of_the_program(self):
+        objects = rendered(EVERYTHING)
+        printed = run(default_binary(), "rules", "--rules.format=kubernetes", f"--config.file={ROOT}/packaging/druidwatch.yml")
+        self.assertEqual(objects["PrometheusRule"]["spec"], yaml.safe_load(printed)["spec"])
+        for file in (ROOT / "dashboards/json").iterdir():
+            [text] = objects[f"ConfigMap-dashboard-{file.stem}"]["data"].values()
+            self.assertEqual(json.loads(text), json.loads(file.read_text()))
+
+    def test_the_plain_manifests_are_up_to_date(self):
+        script = runpy.run_path(str(CHART.parent / "manifests.py"))
+        for manifest in script["MANIFESTS"]:
+            self.assertEqual((script["FOLDER"] / manifest.file).read_text(), script["text_of"](manifest, helm()),
+                             "run packaging/helm/manifests.py")
+
+    def test_the_agent_accepts_each_configuration(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="druidwatch-chart-")))
+        password_file(folder, name="password")
+        run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=ca", "-keyout", "ca.key", "-out", "ca.crt", cwd=folder)
+        for values in (*EXAMPLES, EVERYTHING):
+            with self.subTest(Path(values).name):
+                mounts = "|".join(mount["mountPath"] for mount in agent_pod(values)["containers"][0]["volumeMounts"])
+                check_configuration(re.sub(rf"({mounts})(?=/|\n)", str(folder), configuration(values)), folder)
+
+
+if __name__ == "__main__":
+    unittest.main()
