@@ -480,6 +480,7 @@ std::vector<Invariant> of_role() {
         {.id = not_candidate,
          .severity = warning,
          .hold = 1min,
+         .shortest_hold = role::without_lock_hold,
          .of_a_node = true,
          .because_of = {quorum_lost},
          .summary = "A standby takes no part in the election, so it can't take over.",

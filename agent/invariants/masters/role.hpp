@@ -10,6 +10,10 @@ using cluster::Role;
 inline constexpr milliseconds flapping_within = 10min;
 /// How long nobody may lead if no master answers, so that nobody can take over.
 inline constexpr milliseconds without_masters = 5s;
+/// The hold of StandbyNotCandidate if only this master can't read the lock. It must fire while
+/// NoStandby still waits for its cause.
+inline constexpr milliseconds without_lock_hold = 20s;
+
 /// The hold of DutiesStale if the leader has no duties at all.
 inline constexpr milliseconds no_duties_hold = 35s;
 

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
@@ -97,13 +98,15 @@ Verdict leader_flapping(const ClusterView& view, Role role, Monotonic now) {
         const auto& last_turn = view.zookeeper->latch_of(role).turns.front();
         if (last_turn.mono > last.mono) last = last_turn;
     }
-    const auto changes = leaders == 0 ? std::string()
-                                      : fmt::format("the leading {} changed {} times, and ",
-                                                    display_name(role), leaders);
-    return violated(
-               fmt::format("Within {}, {}the first entry in the latch changed {} times.{}",
-                           human(flapping_within), changes, turns, failed_starts(view, role, now)),
-               evidence)
+    std::vector<std::string> changes;
+    if (leaders > 0)
+        changes.push_back(
+            fmt::format("the leading {} changed {} times", display_name(role), leaders));
+    if (view.zookeeper)
+        changes.push_back(fmt::format("the first entry in the latch changed {} times", turns));
+    return violated(fmt::format("Within {}, {}.{}", human(flapping_within),
+                                fmt::join(changes, ", and "), failed_starts(view, role, now)),
+                    evidence)
         .from(last);
 }
 

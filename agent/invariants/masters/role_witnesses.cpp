@@ -136,10 +136,15 @@ Verdict candidacy_of(const ClusterView& view, Role role, const Master& master, M
     if (leads && *leads) return holds();
     const auto& named = master.role(role)->leader;
     if (fails_to_read_election(view, role, master, now)) {
-        return violated(fmt::format("{} {} can't read the election in {}, so it can't take over.",
-                                    display_name(role), master.node, place_of_election(view)),
-                        {said(master.node, *named.newest(), {})})
-            .proved_by(named);
+        const auto* leader = view.zookeeper ? nullptr : view.druid->sole_leader(role, now);
+        const bool is_alone =
+            leader && leader->role(role)->leader.current(now, named.since_failing());
+        auto verdict =
+            violated(fmt::format("{} {} can't read the election in {}, so it can't take over.",
+                                 display_name(role), master.node, place_of_election(view)),
+                     {said(master.node, *named.newest(), {})})
+                .proved_by(named);
+        return is_alone ? std::move(verdict).after(without_lock_hold) : verdict;
     }
     const auto place = place_in_latch(view, role, master, now);
     if (place == LatchPlace::first || place == LatchPlace::waits) return holds();

@@ -82,7 +82,8 @@ TEST_CASE("the lock names the false leader") {
 TEST_CASE("a pod keeps its label and its roles at a new address") {
     cluster::KubernetesView kubernetes{
         {{"m-0", Tier::master, {Role::coordinator}, "10.1.1.1", 8081}}};
-    const cluster::Announcements announced{{{"COORDINATOR", "m-0.masters.druid.svc", 8081}}};
+    const cluster::Announcements announced{
+        .processes = {{"COORDINATOR", "m-0.masters.druid.svc", 8081, -1, ""}}};
     auto list = cluster::with_pods({}, kubernetes, &announced, false);
     CHECK(list.processes.at(0).is_at("http://m-0.masters.druid.svc:8081"));
     kubernetes.pods[0].address = "10.1.1.2";

@@ -21,9 +21,10 @@ struct Watched {
 
     milliseconds page(std::string_view name, std::string_view next = "") {
         return pods.finish(net::HttpResponse{
-            200, fmt::format(R"({{"metadata":{{"resourceVersion":"7","continue":"{}"}},)"
-                             R"("items":[{{"metadata":{{"name":"{}"}}}}]}})",
-                             next, name)});
+            .status = 200,
+            .body = fmt::format(R"({{"metadata":{{"resourceVersion":"7","continue":"{}"}},)"
+                                R"("items":[{{"metadata":{{"name":"{}"}}}}]}})",
+                                next, name)});
     }
     std::string next() const { return pods.next_target("n"); }
 };
@@ -45,7 +46,7 @@ TEST_CASE_METHOD(Watched, "a watch begins after the last page, and goes on from 
     CHECK(pods.finish(net::HttpResponse{.status = 200, .answered = Instant{} + 50s}) == 0ms);
     CHECK(names == Names{"b"});
     CHECK(next().contains("resourceVersion=9&"));
-    CHECK(pods.finish(net::HttpResponse{200}) == 1s);
+    CHECK(pods.finish(net::HttpResponse{.status = 200}) == 1s);
 }
 
 TEST_CASE_METHOD(Watched, "after 410 a new list finds what was deleted meanwhile") {
@@ -53,7 +54,7 @@ TEST_CASE_METHOD(Watched, "after 410 a new list finds what was deleted meanwhile
     page("a", where == "page" ? "more" : "");
     if (where == "event")
         CHECK(!pods.take_events("{\"type\":\"ERROR\",\"object\":{\"code\":410}}\n"));
-    pods.finish(net::HttpResponse{where == "event" ? 200 : 410});
+    pods.finish(net::HttpResponse{.status = where == "event" ? 200 : 410});
     CHECK(pods.error().empty());
     CHECK(next().contains("?limit=100&labelSelector"));
     page("b", "more");
@@ -65,8 +66,9 @@ TEST_CASE_METHOD(Watched, "after 410 a new list finds what was deleted meanwhile
 TEST_CASE_METHOD(Watched, "the objects stay while the API server refuses") {
     page("a");
     CHECK(pods.finish(net::HttpResponse{.status = 429, .retry_after = 17s}) == 17s);
-    CHECK(pods.finish(net::HttpResponse{200, "<html>"}) == 2s);
-    CHECK(pods.finish(net::HttpResponse{403, R"({"message":"pods is forbidden"})"}) == 4s);
+    CHECK(pods.finish(net::HttpResponse{.status = 200, .body = "<html>"}) == 2s);
+    CHECK(pods.finish(net::HttpResponse{.status = 403,
+                                        .body = R"({"message":"pods is forbidden"})"}) == 4s);
     CHECK(pods.error() == "the API server answers 403: pods is forbidden");
     CHECK(names == Names{"a"});
     page("a");
