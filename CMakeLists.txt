@@ -31,7 +31,8 @@ add_module(alerting agent/alerting NEEDS invariants net LINK Boost::json)
 add_module(history agent/history NEEDS cluster net LINK Boost::json SQLite::SQLite3)
 add_module(watch agent/watch NEEDS probes invariants alerting history)
 add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
-add_module(exporters exporters NO_OPTIMIZE NEEDS recording
+add_module(stopping agent/stopping NEEDS watch LINK Boost::json)
+add_module(exporters exporters NO_OPTIMIZE NEEDS recording stopping
                 LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url crypt)
 if(TARGET PkgConfig::libisal)
   target_link_libraries(druidwatch_exporters PRIVATE PkgConfig::libisal)

@@ -11,6 +11,7 @@
 #include "exporters/prometheus/routes.hpp"
 #include "exporters/web/handlers.hpp"
 #include "exporters/web/past_routes.hpp"
+#include "exporters/web/stop_adviser.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -43,6 +44,7 @@ constexpr std::array all_routes{
     Route{.path = "/api/v1/clusters/{name}", .answer = one_cluster, .has_past = true},
     Route{.path = "/api/v1/clusters/{name}/nodes/{node}", .answer = one_node, .has_past = true},
     Route{.path = "/api/v1/alerts", .answer = alerts, .has_past = true},
+    Route{"/api/v1/ok-to-stop", ok_to_stop},
     Route{"/api/v1/history", history_of},
     Route{"/api/v1/recording", recording},
     Route{"/api/v1/events", events},

@@ -22,6 +22,7 @@ class HistoryLookup;
 class ProbeRunner;
 class RecordingLookup;
 class ReloadRequests;
+class StopAdviser;
 
 /// The parts of an HTTP request that routes need. No request has a body.
 struct Request {
@@ -68,6 +69,7 @@ struct Context {
     RecordingLookup* recording = nullptr;  ///< tells what was known; nullptr: nothing is recorded
     /// Reads the configuration again; nullptr: that is not possible.
     const ReloadRequests* reload = nullptr;
+    StopAdviser* adviser = nullptr;
 
     /// Whether the snapshot is so old that the agent must have stopped watching. Then /-/healthy
     /// answers 503, and /metrics tells only about the agent itself.

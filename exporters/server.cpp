@@ -23,6 +23,7 @@
 #include "exporters/web/http/listen_address.hpp"
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
+#include "exporters/web/stop_adviser.hpp"
 #include "net/loop/awaited_error.hpp"
 #include "os/descriptors.hpp"
 
@@ -144,6 +145,7 @@ class WebServer::Impl {
         if (thread_.joinable()) thread_.join();
         // These must stop before the loop that they answer to.
         if (settings_.probes) settings_.probes->stop();
+        if (settings_.adviser) settings_.adviser->stop();
         if (settings_.history) settings_.history->stop();
         if (settings_.recording) settings_.recording->stop();
         service_.passwords.stop();
@@ -179,7 +181,8 @@ class WebServer::Impl {
                 .probes = settings_.probes.get(),
                 .history = settings_.history.get(),
                 .recording = settings_.recording.get(),
-                .reload = settings_.reload.get()};
+                .reload = settings_.reload.get(),
+                .adviser = settings_.adviser.get()};
     }
 
     EventHub::Event joined(const EventFeed& feed) {

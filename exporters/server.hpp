@@ -15,6 +15,7 @@ namespace druidwatch::exporters {
 
 class HistoryLookup;
 class ProbeRunner;
+class StopAdviser;
 class RecordingLookup;
 class ReloadRequests;
 
@@ -28,7 +29,8 @@ struct WebSettings {
     LinkBases links;
     WebLimits limits;
     FeedIntervals events;
-    std::shared_ptr<ProbeRunner> probes{};  ///< runs the probes for /probe; stops with the server
+    std::shared_ptr<ProbeRunner> probes{};   ///< runs the probes for /probe; stops with the server
+    std::shared_ptr<StopAdviser> adviser{};  ///< stops with the server, too
     std::shared_ptr<HistoryLookup> history{};      ///< looks events up; stops with the server
     std::shared_ptr<RecordingLookup> recording{};  ///< tells what was known; stops with the server
     std::shared_ptr<const ReloadRequests> reload{};  ///< reads the configuration again

@@ -79,6 +79,7 @@ druidwatch_tests(alerting agent/alerting NEEDS alerting test_support)
 druidwatch_tests(history agent/history NEEDS history)
 druidwatch_tests(watch agent/watch NEEDS watch test_support)
 druidwatch_tests(recording agent/recording NEEDS recording test_stories)
+druidwatch_tests(stopping agent/stopping NEEDS stopping test_support)
 druidwatch_tests(exporters exporters NEEDS exporters test_stories)
 druidwatch_tests(cli agent/cli NEEDS cli test_support)
 

@@ -45,6 +45,11 @@ std::vector<std::filesystem::path> sources_of(const Startup& startup, const Opti
 }  // namespace
 
 watch::SnapshotPtr look_once(const Startup& startup, const Options& options) {
+    return look_once(startup, options, nothing_is_unclear);
+}
+
+watch::SnapshotPtr look_once(const Startup& startup, const Options& options,
+                             bool (*is_enough)(const watch::Snapshot&)) {
     use_all_descriptors();
     auto config = startup.config;
     auto& poll_timeout = config.global.poll_timeout;
@@ -55,9 +60,9 @@ watch::SnapshotPtr look_once(const Startup& startup, const Options& options) {
     const auto logins =
         std::make_shared<probes::LoginMemory>(file.read(sources_of(startup, options)));
     if (isatty(STDIN_FILENO) != 0) logins->something_changed();  // a person tries again
-    auto snapshot = watch::one_round(
-        {.config = config, .secrets = startup.secrets.values, .logins = logins},
-        {agent_name(options), std::string(version())}, {nothing_is_unclear, time_limit});
+    auto snapshot =
+        watch::one_round({.config = config, .secrets = startup.secrets.values, .logins = logins},
+                         {agent_name(options), std::string(version())}, {is_enough, time_limit});
     file.save(*logins);
     return snapshot;
 }

@@ -10,4 +10,8 @@ namespace druidwatch::cli {
 /// limit.
 watch::SnapshotPtr look_once(const Startup& startup, const Options& options);
 
+/// The same, but it ends as soon as `is_enough` says so.
+watch::SnapshotPtr look_once(const Startup& startup, const Options& options,
+                             bool (*is_enough)(const watch::Snapshot&));
+
 }  // namespace druidwatch::cli

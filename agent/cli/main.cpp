@@ -80,6 +80,8 @@ int main(int argc, char** argv) {
             return status(options);
         case Command::audit:
             return audit(options);
+        case Command::ok_to_stop:
+            return ok_to_stop(options);
         case Command::discover:
             return discover(options);
         case Command::drill:

@@ -19,6 +19,7 @@
 #include "exporters/web/history_lookup.hpp"
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
+#include "exporters/web/stop_adviser.hpp"
 #include "history/history_writer.hpp"
 #include "net/loop/keep_alive.hpp"
 #include "recording/recording_thread.hpp"
@@ -212,6 +213,8 @@ watch::Listeners RunningAgent::listeners() {
 std::unique_ptr<exporters::WebServer> RunningAgent::serve() {
     auto settings = web_settings(options_, log_);
     settings.probes = probes_;
+    settings.adviser = std::make_shared<exporters::StopAdviser>(
+        board_, [probes = probes_] { return probes->settings(); });
     settings.history = std::make_shared<exporters::HistoryLookup>(archive_);
     settings.recording =
         std::make_shared<exporters::RecordingLookup>(recording_folder(settings_->config.storage));

@@ -270,6 +270,7 @@ struct Cluster {
     Labels labels{};
 
     std::optional<Kubernetes> kubernetes{};
+    std::map<std::string, std::vector<std::string>> zones{};  ///< the hosts or nodes of each
 
     bool asks_kubernetes() const {
         return has_pods(zookeeper) || has_pods(metadata_store) || has_pods(druid);

@@ -2,7 +2,7 @@
 
 _druidwatch() {
     local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}
-    local commands="run check status audit discover drill replay record test-alert rules version"
+    local commands="run check status audit ok-to-stop discover drill replay record test-alert rules version"
     local every="--log.level= --log.format= --version --help"
     local configured="--config.file= --config.check"
     local served="--config.auto-reload --web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
@@ -40,6 +40,7 @@ _druidwatch() {
         drill) words+=" $asking --timeout=" ;;
         replay) words+=" --config.file= --http.config.file= --format= --from= --to=" ;;
         record) words+=" --url= --http.config.file= --from= --to= --out= --anonymous" ;;
+        ok-to-stop) words+=" --config.file= --url= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;
         test-alert) words+=" --config.file= --cluster.name= --severity=" ;;
         rules) words+=" $configured --rules.format= --rules.runbooks=" ;;
     esac

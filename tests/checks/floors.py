@@ -14,7 +14,7 @@ FLOORS = [
     {"probes", "invariants"},
     {"alerting", "history"},
     {"watch"},
-    {"recording"},
+    {"recording", "stopping"},
     {"exporters"},
     {"cli"},
 ]

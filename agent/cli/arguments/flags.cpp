@@ -17,6 +17,7 @@ constexpr auto every = ~0U;
 constexpr auto watching = on(Command::run, Command::check);
 constexpr auto serving = on(Command::run);
 constexpr auto asking = on(Command::status, Command::drill);
+constexpr auto advising = on(Command::ok_to_stop);
 constexpr auto searching = watching | on(Command::audit, Command::discover);
 constexpr auto configured = watching | on(Command::audit, Command::rules);
 
@@ -46,6 +47,13 @@ constexpr std::array commands{
                  "Exit status: 0 the cluster has everything, 1 something is broken, 3 something "
                  "could not be checked.",
                  3},
+    NamedCommand{
+        "ok-to-stop", Command::ok_to_stop,
+        "Says whether nodes may stop now, or in which order all may restart.", "[NODE...] [FLAGS]",
+        "NODE is HOST:PORT as on the page, or the name of a pod. All nodes are judged together. It "
+        "asks the clusters of the configuration, or the agent at --url. It is advice, not a lock. "
+        "Exit status: 0 yes, 1 not now, 2 no, 3 unknown or a mistake.",
+        3},
     NamedCommand{"discover", Command::discover,
                  "Asks one address, and prints a configuration for its cluster.", "ADDRESS [FLAGS]",
                  "Exit status: 0, or 1 if nothing was found."},
@@ -81,7 +89,7 @@ constexpr std::array known_flags{
          "The configuration file. Default /etc/druidwatch/druidwatch.yml. If that file does not "
          "exist, druidwatch watches a Druid quickstart on localhost. For `replay`, there is no "
          "default.",
-         configured | on(Command::replay, Command::test_alert)},
+         configured | on(Command::replay, Command::test_alert) | advising},
     Flag{"config.check", "",
          "Reads the configuration, prints every error in it, and ends with 0 "
          "or 1.",
@@ -104,12 +112,13 @@ constexpr std::array known_flags{
     Flag{"web.route-prefix", "PATH",
          "Serves everything below this path. Default: the path of --web.external-url.", watching,
          false, serving},
-    Flag{"url", "URL", "The agent to ask. Default http://localhost:19105.",
-         asking | on(Command::record)},
+    Flag{"url", "URL",
+         "The agent to ask. Default http://localhost:19105. For ok-to-stop, there is no default.",
+         asking | on(Command::record) | advising},
     Flag{"http.config.file", "FILE",
          "TLS and login for the agent or for Druid at ADDRESS, with keys of Prometheus's HTTP "
          "clients.",
-         asking | searching | on(Command::replay, Command::record)},
+         asking | searching | advising | on(Command::replay, Command::record)},
     Flag{"watch", "", "Updates the table every second, until Ctrl-C.", on(Command::status)},
     Flag{"at", "TIME",
          "Shows what the agent knew at that time, such as 2026-12-23T03:12:00Z, or 30m for half an "
@@ -126,17 +135,29 @@ constexpr std::array known_flags{
          "everywhere.",
          on(Command::record)},
     Flag{"timeout", "DURATION",
-         "The longest time until the report. Default for drill: 10m. Default for check: 2 times "
+         "The longest time until the report. Default for drill: 10m. Else: 2 times "
          "global.poll_timeout, plus 2s.",
-         on(Command::drill, Command::check)},
+         on(Command::drill, Command::check) | advising},
     Flag{"cluster.name", "NAME",
          "The name of the cluster in the configuration. Default druid; for test-alert, the first "
-         "one.",
-         searching | on(Command::test_alert)},
+         "one; for ok-to-stop, all.",
+         searching | on(Command::test_alert) | advising},
+    Flag{"host", "HOST", "Every process on this host, or on this worker of Kubernetes.", advising,
+         true},
+    Flag{"zone", "NAME", "Every process in this zone.", advising, true},
+    Flag{"remove", "", "The nodes will not come back. The others must have room, and a spare.",
+         advising},
+    Flag{"wait", "DURATION", "Asks again until the answer is yes, for this time at most.",
+         advising},
+    Flag{
+        "accept", "RISK",
+        "Allows a harm: single-copy, single-node, failover, commit-wait, tasks or sticky-balancer.",
+        advising, true},
+    Flag{"plan", "", "Prints a safe order for restarting all nodes.", advising},
     Flag{"severity", "SEVERITY", "critical, warning or info. Default warning.",
          on(Command::test_alert)},
     Flag{"format", "FORMAT", "text or json. Default text.",
-         asking | on(Command::audit, Command::replay)},
+         asking | on(Command::audit, Command::replay) | advising},
     Flag{"rules.format", "FORMAT",
          "What `rules` prints: prometheus, alertmanager or kubernetes. Default prometheus.",
          on(Command::rules)},

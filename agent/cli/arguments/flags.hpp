@@ -13,6 +13,7 @@ enum class Command {
     check,
     status,
     audit,
+    ok_to_stop,
     discover,
     drill,
     replay,

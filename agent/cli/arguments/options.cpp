@@ -8,11 +8,14 @@
 
 #include <arpa/inet.h>
 #include <boost/program_options.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
 
 #include "base/url.hpp"
 #include "config/values.hpp"
 #include "config/yaml/nearest.hpp"
+#include "stopping/question.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -381,6 +384,31 @@ std::string remedy_for(const std::string& word, Command command) {
     return "remove it";
 }
 
+std::optional<std::string> read_stop(const po::variables_map& flags,
+                                     std::span<const std::string> nodes, Options& options) {
+    const auto add = [&query = options.stop_query](std::string_view key, const std::string& value) {
+        query += fmt::format("{}{}={}", query.empty() ? "" : "&", key,
+                             boost::urls::encode(value, boost::urls::unreserved_chars));
+    };
+    for (const auto& node : nodes) add("node", node);
+    for (const auto* name : {"host", "zone", "accept"}) {
+        if (!flags.contains(name)) continue;
+        for (const auto& value : flags[name].as<std::vector<std::string>>()) add(name, value);
+    }
+    for (const auto* name : {"remove", "plan"}) {
+        if (flags[name].as<bool>()) add(name, "true");
+    }
+    if (flags.contains("cluster.name")) add("cluster", given(flags, "cluster.name"));
+    if (const auto question = stopping::parse_question(options.stop_query); !question)
+        return question.error();
+    options.has_url = flags.contains("url");
+    if (options.has_url && flags.contains("config.file"))
+        return "give either --url or a configuration file";
+    if (!options.has_url && flags.contains("http.config.file"))
+        return "--http.config.file needs --url";
+    return read_value(flags, "wait", config::parse_duration, options.wait);
+}
+
 /// Reads the words after the command's name.
 std::optional<std::string> read_words(std::span<const std::string> words, Command command,
                                       Options& options) {
@@ -426,7 +454,8 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
     const bool helped = flags["help"].as<bool>();
     if (!helped) {
         const auto behind = std::span(words).subspan(std::min<std::size_t>(words.size(), 1));
-        if (auto wrong = read_words(behind, command, options)) {
+        if (auto wrong = command == Command::ok_to_stop ? read_stop(flags, behind, options)
+                                                        : read_words(behind, command, options)) {
             return Usage({*std::move(wrong), command});
         }
         if (auto wrong = not_its_own(flags, command, options))

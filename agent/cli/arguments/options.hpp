@@ -52,6 +52,9 @@ struct Options {
     bool anonymous = false;
     std::optional<std::string> cluster_name{};
     invariants::Severity severity = invariants::Severity::warning;  ///< for `test-alert`
+    std::string stop_query{};  ///< the question of `ok-to-stop`, as the API takes it
+    bool has_url = false;
+    milliseconds wait{};
     os::LogLevel log_level = os::LogLevel::info;
     os::LogFormat log_format = os::LogFormat::logfmt;
     std::vector<std::string> warnings{};  ///< about flags that have no effect

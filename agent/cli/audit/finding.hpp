@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cluster/evidence.hpp"
+#include "stopping/answer.hpp"
 
 namespace druidwatch::cli::auditing {
 
@@ -32,6 +33,8 @@ struct Finding {
 struct ClusterAudit {
     std::string cluster;
     std::vector<Finding> findings;
+    std::vector<stopping::Part>
+        losses{};  ///< of each host and zone; they don't change the exit status
 
     std::size_t count(Compliance compliance) const;
 };

@@ -22,11 +22,18 @@ json::object object_of(const Finding& finding) {
 json::object object_of(const ClusterAudit& audit) {
     json::array requirements;
     for (const auto& finding : audit.findings) requirements.push_back(object_of(finding));
+    json::array losses;
+    for (const auto& loss : audit.losses)
+        losses.push_back(
+            json::object{{"name", loss.name},
+                         {"survives", name_of(loss.answer.outcome())},
+                         {"objections", stopping::json_of(loss.answer).at("objections")}});
     return {{"name", audit.cluster},
             {"kept", audit.count(Compliance::kept)},
             {"broken", audit.count(Compliance::broken)},
             {"unknown", audit.count(Compliance::unknown)},
-            {"sentences", std::move(requirements)}};
+            {"sentences", std::move(requirements)},
+            {"losses", std::move(losses)}};
 }
 
 }  // namespace

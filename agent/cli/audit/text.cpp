@@ -54,6 +54,16 @@ std::string text_of(const Finding& finding) {
     return text;
 }
 
+std::string text_of(const stopping::Part& loss) {
+    using enum stopping::Outcome;
+    const auto outcome = loss.answer.outcome();
+    auto text = fmt::format("  {:7}  {}\n", outcome == not_now ? "not now" : name_of(outcome),
+                            without_control_characters(loss.name));
+    for (const auto& objection : loss.answer.objections)
+        text += fmt::format("           {}\n", without_control_characters(objection.problem));
+    return text;
+}
+
 std::string text_of(const ClusterAudit& audit) {
     auto text = fmt::format("{}: {} kept, {} broken, {} unknown.\n", audit.cluster,
                             audit.count(Compliance::kept), audit.count(Compliance::broken),
@@ -64,6 +74,8 @@ std::string text_of(const ClusterAudit& audit) {
         source = finding.source;
         text += text_of(finding);
     }
+    if (!audit.losses.empty()) text += "\nDoes the cluster survive the loss of a host or a zone?\n";
+    for (const auto& loss : audit.losses) text += text_of(loss);
     return text;
 }
 

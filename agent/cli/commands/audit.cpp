@@ -11,6 +11,7 @@
 #include "cli/default_config.hpp"
 #include "cli/look_once.hpp"
 #include "cli/terminal.hpp"
+#include "stopping/advice.hpp"
 
 namespace druidwatch::cli {
 
@@ -29,6 +30,10 @@ int audit(const Options& options) {
         audits.push_back(
             auditing::audit_cluster(snapshot->clusters[i], answers[i], snapshot->taken.mono));
     }
+    for (auto& loss :
+         stopping::advise_on_losses(*snapshot, {startup->config, startup->secrets.values}))
+        std::ranges::find(audits, loss.cluster, &auditing::ClusterAudit::cluster)
+            ->losses.push_back(loss);
     fmt::print("{}", as_utf8(options.format == OutputFormat::json
                                  ? auditing::json_of(audits, snapshot->taken.wall)
                                  : auditing::text_of(audits)));

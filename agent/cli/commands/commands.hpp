@@ -46,4 +46,7 @@ int rules(const Options& options);
 /// Sends a harmless alert and its end to each receiver. Exit status: 0 if all took both, else 1.
 int test_alert(const Options& options);
 
+/// Says whether nodes may stop now. Exit status: 0 yes, 1 not now, 2 no, 3 unknown.
+int ok_to_stop(const Options& options);
+
 }  // namespace druidwatch::cli

@@ -216,7 +216,8 @@ std::vector<Listed> all_nodes(const ConfigFile& file) {
     std::vector<Listed> all;
     const auto& clusters = file.document.find("clusters")->items;
     for (std::size_t i = 0; i < clusters.size(); ++i) {
-        const auto& [name, zookeeper, store, druid, labels, kubernetes] = file.config.clusters[i];
+        const auto& [name, zookeeper, store, druid, labels, kubernetes, zones] =
+            file.config.clusters[i];
         if (druid) {
             for (const auto& [key, place, list] : clusters[i].find("druid")->entries) {
                 for (const auto& url : list.items)

@@ -93,6 +93,7 @@ struct SynchronousCommits {
     std::optional<int> acknowledging;           ///< standbys that could acknowledge a commit
     std::optional<std::uint64_t> acknowledged;  ///< MySQL: commits that a replica has acknowledged
     bool degraded = false;  ///< MySQL: the wait timed out, so it commits without waiting
+    int needed = 1;         ///< PostgreSQL: for how many standbys a commit waits
 
     /// On a busy primary some session always waits for a moment, so only 5 s and more count.
     bool wait_is_long() const { return longest_wait.value_or(0) >= 5; }
@@ -100,7 +101,8 @@ struct SynchronousCommits {
     bool operator==(const SynchronousCommits&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(SynchronousCommits, (),
-                      (configured, waiting, longest_wait, acknowledging, acknowledged, degraded))
+                      (configured, waiting, longest_wait, acknowledging, acknowledged, degraded,
+                       needed))
 
 /// What one node tells about its group, whose nodes decide together who may write: MySQL's Group
 /// Replication, or Galera.

@@ -59,6 +59,11 @@ Codec<Cluster> cluster_section() {
          key("labels", &Cluster::labels, labels(),
              "Labels for the alerts, metrics and rules of this cluster. They replace "
              "`external_labels` of the same name."),
+         key("zones", &Cluster::zones,
+             named("a map, such as {east: [host1, host2]}", one_line(),
+                   list_of(one_line(), std::identity())),
+             "The hosts or nodes in each zone, for `ok-to-stop` and `audit`. A pod has the zone of "
+             "its worker."),
          key("kubernetes", &Cluster::kubernetes, kubernetes_section(),
              "Where the pods are, for `discovery: kubernetes`."),
          key("zookeeper", &Cluster::zookeeper, zookeeper_section(),

@@ -189,7 +189,8 @@ void take_synchronous(DatabaseState& state, const Cells& cells) {
     const auto acknowledges = [](const cluster::ReplicationClient& client) {
         return client.sync_state == "sync" || client.sync_state == "quorum";
     };
-    cluster::SynchronousCommits synchronous{.configured = true};
+    cluster::SynchronousCommits synchronous{
+        .configured = true, .needed = cells.integer("synchronous_needed").value_or(1)};
     const auto commits = cells.document("waiting_commits");
     if (const auto* waiting = commits.if_object()) {
         synchronous.waiting = integer_of(*waiting, "sessions");

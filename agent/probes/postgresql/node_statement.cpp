@@ -71,6 +71,7 @@ SELECT current_setting('server_version_num') AS version,
        extract(epoch FROM current_setting('recovery_min_apply_delay', true)::interval) AS delay,
        pg_has_role('pg_read_all_stats', 'USAGE') AS sees_all,
        current_setting('synchronous_standby_names') <> '' AS synchronous,
+       substring(current_setting('synchronous_standby_names') FROM '([0-9]+) *[(]') AS synchronous_needed,
        (SELECT jsonb_build_object(
                    'sessions', count(*),
                    'longest', extract(epoch FROM clock_timestamp() - min(query_start)))

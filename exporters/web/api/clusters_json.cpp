@@ -7,6 +7,7 @@
 #include "exporters/web/api/json_parts.hpp"
 #include "exporters/web/api/remedies.hpp"
 #include "invariants/data/segments.hpp"
+#include "stopping/advice.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -67,12 +68,21 @@ void add_data_tiers(json::object& historicals, const cluster::ClusterView& view,
 }
 
 json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster) {
+    // Each answer needs a copy of the view. With more nodes, only the node's own document has it.
+    constexpr std::size_t most_advised = 100;
+    std::size_t count = 0;
+    cluster::for_each_node(cluster.view, [&](const auto&) { ++count; });
+    const bool advises = count * snapshot.clusters.size() <= most_advised;
     json::array tiers;
     for (const auto& [tier, rows] : node_rows(cluster.view, snapshot.taken.mono)) {
         json::array nodes;
         for (const auto& row : rows) {
             auto node = node_json(row);
             node["in_maintenance"] = in_maintenance(snapshot, cluster.view.name, tier, row.node);
+            if (const auto answer = advises ? stopping::advise_from_view(cluster.view, row.node,
+                                                                         snapshot.taken.mono)
+                                            : std::nullopt)
+                node["ok_to_stop"] = name_of(answer->outcome());
             nodes.push_back(std::move(node));
         }
         tiers.push_back(json::object{{"tier", name_of(tier)},

@@ -7,6 +7,7 @@
 #include "cluster/all_checks.hpp"
 #include "exporters/web/api/describe_answer.hpp"
 #include "exporters/web/api/json_parts.hpp"
+#include "stopping/advice.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -61,12 +62,16 @@ std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::s
         questions.push_back(question_json(asked, history, snapshot.taken.mono));
     });
     if (questions.empty()) return {};
-    return json::serialize(json::object{{"agent", snapshot.agent},
-                                        {"version", snapshot.version},
-                                        {"taken", rfc3339(snapshot.taken.wall)},
-                                        {"cluster", cluster},
-                                        {"node", node},
-                                        {"questions", std::move(questions)}});
+    const auto answer =
+        stopping::advise_from_view(found->view, std::string(node), snapshot.taken.mono);
+    return json::serialize(
+        json::object{{"agent", snapshot.agent},
+                     {"version", snapshot.version},
+                     {"taken", rfc3339(snapshot.taken.wall)},
+                     {"cluster", cluster},
+                     {"node", node},
+                     {"ok_to_stop_text", answer ? stopping::text_of(*answer) : ""},
+                     {"questions", std::move(questions)}});
 }
 
 }  // namespace druidwatch::exporters

@@ -85,6 +85,7 @@ const span = ({first, last}) => `${utc(Date.parse(first))} to ${utc(Date.parse(l
 
 function drawNodeDetail(trouble) {
   setText(byId("node-trouble"), trouble);
+  setText(byId("node-stop"), trouble ? "" : nodeShown.document?.ok_to_stop_text ?? "");
   reconcile(byId("questions"), nodeShown.document?.questions ?? [],
             (each) => `${each.tier} ${each.question}`, makeQuestion, drawQuestion);
 }

@@ -18,6 +18,8 @@ const STATES = {
   unknown: ["unknown", "unknown", "unknown"],
 };
 
+const MAY_STOP = {yes: "may stop", not_now: "don't stop now", no: "don't stop"};
+
 const LONG_TIER = 10;  // nodes; a longer list scrolls, and starts with those that do not serve
 
 function inOrder({tier, nodes}) {
@@ -125,7 +127,7 @@ function makeNode(cluster) {
   const text = element("span");
   const what = element("span", "what");
   what.append(element("span", "word"), element("span", "note"));
-  text.append(element("span", "name"), what);
+  text.append(element("span", "name"), what, element("span", "may-stop"));
   node.append(shape("unknown"), text);
   node.addEventListener("click", () => openNode(cluster.name, item.dataset.key));
   item.append(node);
@@ -140,6 +142,7 @@ function drawNode(item, row, name) {
   setShape(part(node, "shape"), row.in_maintenance ? "paused" : mark);
   setAddress(part(node, "name"), name);
   node.title = row.node;
+  setText(part(node, "may-stop"), MAY_STOP[row.ok_to_stop] ?? "");
   setText(part(node, "word"), row.in_maintenance ? `in maintenance, ${word}` : word);
   setText(part(node, "note"), row.note && !(row.state === "leading" && row.note === "leader")
     ? `, ${row.note}` : "");

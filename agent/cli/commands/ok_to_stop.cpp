@@ -1,0 +1,117 @@
+#include <thread>
+
+#include <boost/json/serialize.hpp>
+
+#include "base/answer_text.hpp"
+#include "base/json_fields.hpp"
+#include "base/utf8.hpp"
+#include "cli/api_client/agent_api.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/default_config.hpp"
+#include "cli/look_once.hpp"
+#include "cli/terminal.hpp"
+#include "cluster/all_checks.hpp"
+#include "net/loop/loop.hpp"
+#include "stopping/advice.hpp"
+
+namespace druidwatch::cli {
+
+namespace {
+
+using Document = boost::json::object;
+
+/// Whether each node that runs has been asked all that a stop depends on. The counts of segments
+/// may take minutes, and are not needed.
+bool is_asked_for_stop(const watch::ClusterSnapshot& cluster) {
+    const auto& druid = cluster.view.druid;
+    bool is_all = cluster.complete && std::ranges::all_of(cluster.headroom, [](const auto& one) {
+                      return one.nodes || one.tier == Tier::historical;
+                  });
+    if (!druid) return is_all;
+    for (const auto& one : druid->routers) is_all &= one.query.newest() && one.brokers.newest();
+    for (const auto& one : druid->balancers) is_all &= one.query.newest() != nullptr;
+    for (const auto& master : druid->masters) {
+        for (const auto& role : master.roles)
+            is_all &= !role || !role->leads_since ||
+                      (role->request.newest() && role->term().contains(*role->request.newest()));
+    }
+    return is_all && druid->names_compared && druid->knows_all_masters;
+}
+
+Document unknown_because(std::string why, bool is_final) {
+    return stopping::json_of({.objections = {{.outcome = stopping::Outcome::unknown,
+                                              .problem = std::move(why),
+                                              .is_final = is_final}}});
+}
+
+Document ask_clusters(const Options& options) {
+    auto startup = prepare(options);
+    if (!startup) return unknown_because(startup.error().front(), true);
+    if (options.cluster_name)
+        std::erase_if(startup->config.clusters,
+                      [&](const auto& one) { return one.name != options.cluster_name; });
+    watch::SnapshotPtr last;
+    const auto look = [&] {
+        if (last && system_now().mono - last->taken.mono < stopping::oldest_snapshot / 2.0)
+            return last;
+        return last = look_once(*startup, options, [](const watch::Snapshot& seen) {
+                   return std::ranges::all_of(seen.clusters, is_asked_for_stop);
+               });
+    };
+    return stopping::advise(*stopping::parse_question(options.stop_query), look,
+                            {startup->config, startup->secrets.values});
+}
+
+net::Task<void> get_advice(net::Loop& loop, AgentApi& agent, const Options& options,
+                           Document& into) {
+    const auto body = co_await agent.get("/api/v1/ok-to-stop?" + options.stop_query,
+                                         options.timeout.value_or(stopping::longest_reading + 10s));
+    auto read = parse_json(body.value_or(""));
+    auto* fields = read.if_object();
+    const bool is_advice = fields && (*fields)["exit_status"].is_int64() &&
+                           (*fields)["text"].is_string() && (*fields)["final"].is_bool();
+    into = is_advice
+               ? *fields
+               : unknown_because(body ? options.url + " is no agent of druidwatch." : body.error(),
+                                 false);
+    loop.stop();
+}
+
+Document ask_running_agent(const Options& options) {
+    auto document = unknown_because("The agent has not answered.", true);
+    ask_agent(options, [&](net::Loop& loop, AgentApi& agent) {
+        return get_advice(loop, agent, options, document);
+    });
+    return document;
+}
+
+void print_advice(std::FILE* to, const Document& document) {
+    for (std::string_view rest = document.at("text").as_string(); !rest.empty();)
+        fmt::print(to, "{}\n", without_control_characters(take_line(rest)));
+}
+
+}  // namespace
+
+int ok_to_stop(const Options& options) {
+    if (!options.has_url) report_default_config(options);
+    const auto deadline = system_now().mono + options.wait;
+    Document document;
+    for (boost::json::value shown;;) {
+        const auto asked = system_now().mono;
+        document = options.has_url ? ask_running_agent(options) : ask_clusters(options);
+        const auto now = system_now().mono;
+        if (document.at("final").as_bool() || now >= deadline) break;
+        if (std::exchange(shown, document.at("text")) != document.at("text"))
+            print_advice(stderr, document);
+        // Long lists must not keep the Coordinator busy all the time.
+        std::this_thread::sleep_until(std::min(deadline, std::max(now + 1s, now + (now - asked))));
+    }
+    if (options.format == OutputFormat::json) {
+        fmt::print("{}\n", as_utf8(serialize(document)));
+    } else {
+        print_advice(stdout, document);
+    }
+    return static_cast<int>(document.at("exit_status").as_int64());
+}
+
+}  // namespace druidwatch::cli

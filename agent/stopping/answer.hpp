@@ -1,0 +1,48 @@
+#pragma once
+
+#include <optional>
+
+#include <boost/json/object.hpp>
+
+#include "stopping/question.hpp"
+
+namespace druidwatch::stopping {
+
+/// Of several objections, the last one in this order counts.
+enum class Outcome { yes, not_now, unknown, no };
+
+std::string_view name_of(Outcome outcome);
+
+/// One reason against a stop. The texts are sentences.
+struct Objection {
+    Outcome outcome;
+    std::string problem;   ///< what would be lost, or what is not known
+    std::string impact{};  ///< what users would see
+    std::string remedy{};
+    std::optional<Risk> risk{};  ///< if it can be accepted
+    /// Asking again is useless. A `no` is not final if discovery may still find another node.
+    bool is_final = false;
+};
+
+struct Answer {
+    std::vector<std::string> nodes{};
+    std::vector<Objection> objections{};
+    std::vector<std::string> effects{};  ///< what gets weaker, and which leader changes
+
+    Outcome outcome() const;
+};
+
+/// A part of a cluster with its answer: a step of a plan, a host or a zone.
+struct Part {
+    std::string cluster;
+    std::string name;
+    Answer answer;
+};
+
+/// The answer for a person.
+std::string text_of(const Answer& answer);
+boost::json::object json_of(const Answer& answer);
+/// `whole` has the objections against the plan itself.
+boost::json::object json_of(const Answer& whole, const std::vector<Part>& plan);
+
+}  // namespace druidwatch::stopping

@@ -1,0 +1,103 @@
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "base/result.hpp"
+#include "cluster/data/data_answers.hpp"
+#include "cluster/druid/answers.hpp"
+
+namespace druidwatch::stopping {
+
+/// A MiddleManager or an Indexer.
+struct Worker {
+    std::string node;
+    std::string url{};
+    std::vector<std::string> task_groups{};  ///< the replicas of a task have the same group
+    bool answers = false;                    ///< the Overlord lists a dead one for half a minute
+};
+
+/// Reads the Overlord's `workers`:
+///
+///     [{"worker":{"scheme":"http","host":"w1:8091"},"availabilityGroups":["index_kafka_a_1"]}]
+Result<std::vector<Worker>> parse_workers(int status, std::string_view body);
+
+/// One copy of a segment. A million ids would need 100 MB as texts.
+struct Copy {
+    std::size_t id;        ///< a hash
+    std::uint32_t source;  ///< index in `Segments::sources`
+    std::uint32_t server;  ///< index in `Details::servers`
+};
+
+/// A Historical that the Coordinator lists.
+struct SegmentServer {
+    std::string name;
+    std::string tier{};
+    std::int64_t bytes = 0;
+    std::int64_t max_bytes = 0;
+    std::optional<bool> is_ready{};             ///< nullopt: it is silent
+    std::optional<std::vector<Copy>> copies{};  ///< nullopt: they have changed while they were read
+};
+
+/// Reads the Coordinator's `servers?simple`:
+///
+///     [{"host":"h1:8083","type":"historical","tier":"hot","currSize":10,"maxSize":100}]
+Result<std::vector<SegmentServer>> parse_segment_servers(int status, std::string_view body);
+
+/// By server: the ids of the segments that it is told to drop.
+using Drops = std::map<std::string, std::set<std::size_t>>;
+
+/// Reads `loadqueue`: {"h1:8083":{"segmentsToLoad":[],"segmentsToDrop":["a_2024-01-01T..."]}}
+Result<Drops> parse_drops(int status, std::string_view body);
+
+/// What is needed, beside the servers, to count the copies of each segment.
+struct Segments {
+    std::vector<std::string> sources{};
+    std::vector<Copy> lasting{};  ///< all copies that nobody is told to drop, ordered by id
+    std::map<std::string, cluster::ServersSeen> of_brokers{};
+    cluster::Rules rules{};
+    cluster::DynamicConfig config{};
+    cluster::MissingCopies missing{};
+
+    /// Fills `lasting`.
+    void index(const std::vector<SegmentServer>& servers, const Drops& drops);
+};
+
+/// Reads the ids of one server in parts, as they come:
+///
+///     ["events_2024-01-01T18:00:00.000Z_2024-01-01T19:00:00.000Z_2026-12-26T20:17:07.134Z"]
+class SegmentListParser {
+  public:
+    /// Adds new data sources to `sources`.
+    explicit SegmentListParser(std::vector<std::string>& sources) : sources_(sources) {}
+
+    /// Returns false if the text is no list of ids.
+    bool take(std::string_view bytes);
+    /// nullopt unless the list was whole.
+    std::optional<std::vector<Copy>> finish() &&;
+
+  private:
+    void add(std::string_view id);
+
+    std::vector<std::string>& sources_;
+    std::map<std::string, std::uint32_t, std::less<>> indexes_;
+    std::vector<Copy> copies_;
+    std::string item_;  ///< with its first quote; empty between two ids
+    bool is_escaped_ = false;
+    std::string brackets_;
+};
+
+/// What the agent reads only when somebody asks. What was not needed stays empty.
+struct Details {
+    std::vector<Worker> workers{};
+    std::vector<SegmentServer> servers{};
+    std::optional<Segments> segments{};
+    std::map<std::string, std::vector<std::string>>
+        behind_balancers{};                          ///< who has answered through each
+    std::map<std::string, std::string> addresses{};  ///< of hosts
+    std::map<std::string, std::string> zones{};      ///< of the workers of Kubernetes
+    std::string list_error{};                        ///< why workers or servers may be missing
+    std::string segments_error{};
+};
+
+}  // namespace druidwatch::stopping

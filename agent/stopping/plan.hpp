@@ -1,0 +1,20 @@
+#pragma once
+
+#include "stopping/answer.hpp"
+#include "stopping/nodes.hpp"
+
+namespace druidwatch::stopping {
+
+/// An order in which all these nodes can restart: by `Kind`, and leaders last.
+std::vector<Part> plan_restart(const cluster::ClusterView& view, const Details& details,
+                               Nodes nodes, const Question& question, Monotonic now);
+
+/// Whether the cluster survives the loss of each host and each zone. A failover of the database and
+/// failed tasks count as surviving.
+std::vector<Part> judge_losses(const cluster::ClusterView& view, const Details& details,
+                               const Nodes& nodes, Monotonic now);
+
+/// Objects if a node has no zone, because it may be in the one that stops.
+void require_zones(Answer& answer, const Nodes& all);
+
+}  // namespace druidwatch::stopping

@@ -1,0 +1,162 @@
+#include "stopping/stop.hpp"
+
+#include <algorithm>
+
+#include "cluster/all_checks.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "invariants/queries/broker.hpp"
+#include "invariants/reported_processes.hpp"
+#include "invariants/whole_cluster.hpp"
+#include "invariants/zookeeper/zookeeper.hpp"
+
+namespace druidwatch::stopping {
+
+namespace {
+
+using cluster::ProbeStatus;
+using invariants::State;
+using Names = std::set<std::string, std::less<>>;
+
+/// Whatever the intervals are, an older answer allows no stop.
+constexpr seconds oldest_answer{10};
+
+bool is_unclear(const invariants::whole_cluster::NewestResults& results, const std::string& node,
+                Monotonic now) {
+    const auto result = results.find(node);
+    return result == results.end() || now - result->second.at > oldest_answer ||
+           result->second.reach == ProbeStatus::no_response;
+}
+
+/// The nodes that stop, and those that must not count although they may still answer.
+Names gone_after(const Stop& stop) {
+    const auto& view = stop.before;
+    const auto results = invariants::whole_cluster::newest_results(view, stop.now);
+    Names gone;
+    cluster::for_each_node(view, [&](const auto& node) {
+        if (stop.has(node.node) || view.is_pod_unready(node.node) ||
+            is_unclear(results, node.node, stop.now))
+            gone.insert(node.node);
+    });
+    if (!view.druid) return gone;
+    for_each_process_kind(*view.druid, [&](const auto& nodes) {
+        for (const auto& node : nodes) {
+            if ((node.was_listed() && node.unannounced_since) ||
+                (view.zookeeper && view.zookeeper->announced(node.node, stop.now) == false))
+                gone.insert(node.node);
+        }
+    });
+    for (const auto& verdict : invariants::broker::view_diverges(view, stop.now)) {
+        if (verdict.state == State::violated) gone.insert(verdict.node);
+    }
+    return gone;
+}
+
+void remove_nodes(cluster::ClusterView& view, const Names& gone, Monotonic now) {
+    // Later than every answer, so that no old answer through a Router shows that they work.
+    const auto at = Instant{now, invariants::wall_time(view, now)} + 1ms;
+    const auto refuse = [&](auto* history) {
+        if (history)
+            history->record({.asked = at,
+                             .answered = at + 1ms,
+                             .answer = std::unexpected(Failure{.reason = Reason::refused})});
+    };
+    cluster::for_each_node(view, [&]<class One>(One& node) {
+        if (!gone.contains(node.node)) return;
+        node.peer_observation.reset();
+        cluster::for_each_check(cluster::checks_of<One>,
+                                [&](const auto& check) { refuse(check.of(node)); });
+        if constexpr (std::same_as<One, cluster::DatabaseNode>) refuse(&node.state);
+    });
+}
+
+void judge_druid(Stop& stop) {
+    const auto& view = stop.before;
+    if (!view.druid->names_compared || !view.druid->knows_all_masters)
+        return stop.object(
+            {Outcome::unknown, "The agent does not know all processes of Druid yet."});
+    if (view.zookeeper &&
+        !stop.require(invariants::zookeeper::quorum_lost(
+                          invariants::assess(*view.zookeeper, stop.now), stop.now),
+                      "Druid could neither notice the stop nor elect a leader."))
+        return;
+    for (const auto role : cluster::both_roles) judge_role(stop, role);
+    if (has_kind(stop.nodes, Kind::historical)) judge_historicals(stop);
+    if (has_kind(stop.nodes, Kind::worker)) judge_workers(stop);
+    if (has_kind(stop.nodes, Kind::broker)) judge_brokers(stop);
+    if (has_kind(stop.nodes, Kind::router)) judge_routers(stop);
+    if (has_kind(stop.nodes, Kind::balancer)) judge_balancers(stop);
+}
+
+}  // namespace
+
+Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
+             const Question& question, Monotonic now) {
+    Stop stop{view, view, details, nodes, question, now};
+    for (const auto& node : nodes) stop.answer.nodes.push_back(node.name);
+    if (view.kubernetes && !view.kubernetes->is_current())
+        stop.object({Outcome::unknown, "The pods can't be read. " + view.kubernetes->error});
+    remove_nodes(stop.after, gone_after(stop), now);
+    if (has_kind(nodes, Kind::zookeeper)) judge_zookeeper(stop);
+    if (has_kind(nodes, Kind::metadata)) judge_metadata(stop);
+    if (has_kind(nodes, Kind::endpoint))
+        stop.lose_tier("Druid would lose its address of the metadata store.",
+                       "Tasks could not start or publish segments.", 1, true);
+    if (std::ranges::any_of(nodes, [](const Node& node) {
+            return node.kind <= Kind::master || node.kind == Kind::balancer;
+        }))
+        judge_druid(stop);
+    return std::move(stop.answer);
+}
+
+bool Stop::has(const std::string& node) const {
+    return std::ranges::any_of(nodes, [&](const Node& one) { return one.is_called(node); });
+}
+
+void Stop::object(Objection objection) {
+    if (objection.risk && question.accepted.contains(*objection.risk)) {
+        note(fmt::format("Accepted: {} {}", objection.problem, objection.impact));
+    } else if (std::ranges::count(answer.objections, objection.problem, &Objection::problem) == 0) {
+        answer.objections.push_back(std::move(objection));
+    }
+}
+
+bool Stop::require(const invariants::Verdict& verdict, std::string impact) {
+    if (verdict.state == State::unknown) object({Outcome::unknown, verdict.text});
+    if (verdict.state == State::violated)
+        object({Outcome::not_now, verdict.text, std::move(impact), "Wait until this has ended."});
+    return verdict.state == State::holds;
+}
+
+void Stop::note_spares(std::string_view kind, int spares) {
+    if (spares > 0)
+        return note(
+            fmt::format("Then {} more {}{} may fail.", spares, kind, spares == 1 ? "" : "s"));
+    auto text = fmt::format("Then no other {} may fail.", kind);
+    if (!question.remove) return note(std::move(text));
+    object({Outcome::no, std::move(text), "The next failure would be an outage.",
+            fmt::format("Add another {} first.", kind), Risk::single_node});
+}
+
+void Stop::lose_tier(std::string problem, std::string impact, std::size_t stopped,
+                     bool are_all_known) {
+    object({Outcome::no, std::move(problem), std::move(impact),
+            stopped > 1 ? "Stop fewer nodes at a time." : "Start another one first.",
+            stopped > 1 ? std::nullopt : std::optional(Risk::single_node), are_all_known});
+}
+
+void Stop::wait_for(const std::vector<std::string>& others, std::string problem,
+                    std::string impact) {
+    const auto results = invariants::whole_cluster::newest_results(before, now);
+    const auto names = invariants::enumerate_some(others);
+    if (std::ranges::any_of(others, [&](const auto& node) {
+            return (is_unclear(results, node, now) ||
+                    results.at(node).reach >= ProbeStatus::not_allowed) &&
+                   !before.is_pod_unready(node);
+        }))
+        return object({Outcome::unknown,
+                       fmt::format("It depends on {}, and the agent lacks fresh answers.", names)});
+    object({Outcome::not_now, std::move(problem), std::move(impact),
+            fmt::format("Wait for {}.", names)});
+}
+
+}  // namespace druidwatch::stopping

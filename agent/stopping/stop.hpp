@@ -1,0 +1,52 @@
+#pragma once
+
+#include "invariants/verdict.hpp"
+#include "stopping/answer.hpp"
+#include "stopping/nodes.hpp"
+
+namespace druidwatch::stopping {
+
+/// Judges whether these nodes may stop together. It does no I/O.
+Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
+             const Question& question, Monotonic now);
+
+/// One stop while it is judged. The functions below ask the rules of the alerts about `after`, and
+/// add to `answer`.
+struct Stop {
+    const cluster::ClusterView& before;
+    /// Here the nodes refuse all connections. So do others that are just leaving, or not back yet.
+    cluster::ClusterView after;
+    const Details& details;
+    const Nodes& nodes;
+    const Question& question;
+    Monotonic now;
+    Answer answer{};
+
+    bool has(const std::string& node) const;
+    /// If its risk is accepted, the objection becomes an effect.
+    void object(Objection objection);
+    void note(std::string effect) { answer.effects.push_back(std::move(effect)); }
+    /// Objects unless the verdict holds. Returns whether it does.
+    bool require(const invariants::Verdict& verdict, std::string impact);
+    /// Says how many more nodes of this kind may then fail. `kind` is "Broker", for example.
+    void note_spares(std::string_view kind, int spares);
+    /// Objects because the nodes that stay would be too few, even if all of them worked.
+    void lose_tier(std::string problem, std::string impact, std::size_t stopped,
+                   bool are_all_known);
+    /// Objects because these nodes stay, but don't serve.
+    void wait_for(const std::vector<std::string>& others, std::string problem, std::string impact);
+};
+
+// In stop_leaders.cpp.
+void judge_zookeeper(Stop& stop);
+void judge_metadata(Stop& stop);
+void judge_role(Stop& stop, cluster::Role role);
+// In stop_queries.cpp.
+void judge_brokers(Stop& stop);
+void judge_routers(Stop& stop);
+void judge_balancers(Stop& stop);
+// In stop_data.cpp.
+void judge_historicals(Stop& stop);
+void judge_workers(Stop& stop);
+
+}  // namespace druidwatch::stopping

@@ -1,0 +1,307 @@
+#include <algorithm>
+#include <span>
+
+#include "invariants/data/segments.hpp"
+#include "invariants/evidence_lines.hpp"
+#include "stopping/stop.hpp"
+
+namespace druidwatch::stopping {
+
+// Historicals with their segments, and workers with their tasks.
+
+namespace {
+
+using invariants::enumerate_some;
+
+constexpr auto less_data = "Queries would return less data, without an error.";
+
+enum class Standing { stops, serves, not_yet, silent, clone };
+
+std::int64_t bytes_known(const cluster::ServersSeen& seen, const std::string& server) {
+    const auto found = std::ranges::lower_bound(seen.historicals, server);
+    return found == seen.historicals.end() || *found != server
+               ? 0
+               : seen.bytes_at(static_cast<std::size_t>(found - seen.historicals.begin()));
+}
+
+/// A Broker knows the segments of a server if it counts as many bytes there as the Coordinator. Its
+/// own lists cost it seconds, and need a permission for each data source.
+bool do_brokers_know(const Stop& stop, const SegmentServer& server) {
+    return std::ranges::all_of(stop.before.druid->brokers, [&](const cluster::Broker& broker) {
+        const auto seen = stop.details.segments->of_brokers.find(broker.node);
+        if (seen == stop.details.segments->of_brokers.end() || stop.has(broker.node)) return true;
+        const auto bytes = bytes_known(seen->second, server.name);
+        const auto* settings = broker.settings.current(stop.now);
+        if (!settings || settings->watches_all) return bytes == server.bytes;
+        // It ignores some tiers or data sources on purpose.
+        return bytes > 0 || std::ranges::none_of(seen->second.historicals, [&](const auto& one) {
+                   return stop.has(one) && bytes_known(seen->second, one) > 0;
+               });
+    });
+}
+
+Standing standing_of(const Stop& stop, const SegmentServer& server) {
+    if (stop.has(server.name)) return Standing::stops;
+    if (std::ranges::count(stop.details.segments->config.clones, server.name) > 0)
+        return Standing::clone;
+    if (!server.is_ready) return Standing::silent;
+    const bool is_leaving =
+        stop.before.kubernetes &&
+        std::ranges::any_of(stop.before.druid->historicals, [&](const auto& one) {
+            return stop.before.is_pod_unready(one.node) && one.is_called(server.name);
+        });
+    return *server.is_ready && !is_leaving && server.copies && do_brokers_know(stop, server)
+               ? Standing::serves
+               : Standing::not_yet;
+}
+
+/// The copies that a segment of this data source should have. If its rules differ, the lowest
+/// number counts only while no copy is missing.
+int copies_wanted(const Segments& segments, const std::string& source) {
+    std::set<int> numbers;
+    for (const auto& rule : segments.rules.of(source)) {
+        int copies = rule.action == cluster::Rule::Action::broadcast ? 2 : 0;
+        for (const auto& [tier, in_tier] : rule.copies) copies += in_tier;
+        if (copies > 0) numbers.insert(copies);
+    }
+    const bool lacks_copies = std::ranges::any_of(
+        segments.missing.copies | std::views::values,
+        [&](const auto& missing) { return missing.contains(source) && missing.at(source) > 0; });
+    if (numbers.empty()) return 1;
+    return lacks_copies ? *numbers.rbegin() : *numbers.begin();
+}
+
+/// What becomes of a segment that has a copy on a server that stops.
+enum class Fate { stays, last_copy_stays, single_copy, all_copies_stop, copy_missing, copy_silent };
+using Counts = std::map<std::string, int>;  ///< segments by data source
+
+Fate fate_of(std::span<const Copy> copies, const std::vector<Standing>& servers, int wanted) {
+    const auto count = [&](Standing standing) {
+        return std::ranges::count(copies, standing,
+                                  [&](const Copy& copy) { return servers[copy.server]; });
+    };
+    if (const auto left = count(Standing::serves); left > 0)
+        return left == 1 ? Fate::last_copy_stays : Fate::stays;
+    if (count(Standing::silent) > 0) return Fate::copy_silent;
+    if (count(Standing::not_yet) > 0 || count(Standing::stops) < wanted) return Fate::copy_missing;
+    return wanted == 1 ? Fate::single_copy : Fate::all_copies_stop;
+}
+
+std::map<Fate, Counts> fates_of(const Details& details, const std::vector<Standing>& servers) {
+    const auto& segments = *details.segments;
+    std::vector<int> wanted;
+    wanted.reserve(segments.sources.size());
+    for (const auto& source : segments.sources) wanted.push_back(copies_wanted(segments, source));
+    std::map<Fate, Counts> fates;
+    for (std::size_t i = 0; i < servers.size(); ++i) {
+        if (servers[i] != Standing::stops) continue;
+        for (const auto& copy : *details.servers[i].copies) {
+            const auto copies = std::ranges::equal_range(segments.lasting, copy.id, {}, &Copy::id);
+            const bool is_counted = std::ranges::any_of(copies, [&](const Copy& one) {
+                return one.server < i && servers[one.server] == Standing::stops;
+            });
+            if (!is_counted)
+                ++fates[fate_of(copies, servers, wanted[copy.source])]
+                       [segments.sources[copy.source]];
+        }
+    }
+    return fates;
+}
+
+/// "10 segments of events and 1 segment of users"
+std::string describe_counts(const Counts& counts) {
+    std::vector<std::string> parts;
+    for (const auto& [source, count] : counts)
+        parts.push_back(fmt::format("{} segment{} of {}", count, count == 1 ? "" : "s", source));
+    return enumerate_some(parts);
+}
+
+bool is_listed(const Details& details, const cluster::Historical& node) {
+    return std::ranges::count(details.servers, node.node, &SegmentServer::name) > 0 ||
+           std::ranges::any_of(details.servers,
+                               [&](const auto& server) { return node.is_called(server.name); });
+}
+
+/// A Coordinator that has just started knows less than the Brokers.
+bool are_own_segments_known(const Stop& stop) {
+    for (const auto& server : stop.details.servers) {
+        const auto knows_more = [&](const auto& seen) {
+            return bytes_known(seen.second, server.name) > server.bytes;
+        };
+        if (stop.has(server.name) &&
+            (!server.copies || std::ranges::any_of(stop.details.segments->of_brokers, knows_more)))
+            return false;
+    }
+    return std::ranges::all_of(stop.before.druid->historicals, [&](const auto& node) {
+        return !stop.has(node.node) || is_listed(stop.details, node) ||
+               probe_status(node.ready, stop.now) == cluster::ProbeStatus::down;
+    });
+}
+
+/// The Historicals that stay, but whose copies don't count now.
+std::vector<std::string> absent_servers(const Stop& stop, const std::vector<Standing>& servers) {
+    std::vector<std::string> absent;
+    for (std::size_t i = 0; i < servers.size(); ++i) {
+        if (servers[i] == Standing::not_yet || servers[i] == Standing::silent)
+            absent.push_back(stop.details.servers[i].name);
+    }
+    for (const auto& node : stop.before.druid->historicals) {
+        if (!stop.has(node.node) && !is_listed(stop.details, node)) absent.push_back(node.node);
+    }
+    return absent;
+}
+
+void judge_fates(Stop& stop, const std::vector<Standing>& servers) {
+    const auto absent = absent_servers(stop, servers);
+    const auto remedy =
+        absent.empty()
+            ? "Wait until the Coordinator has loaded the missing copies."
+            : fmt::format("Wait until the Brokers use the segments of {}.", enumerate_some(absent));
+    for (const auto& [fate, counts] : fates_of(stop.details, servers)) {
+        const auto lost = describe_counts(counts) + " would be unavailable";
+        switch (fate) {
+            case Fate::stays:
+                break;
+            case Fate::last_copy_stays:
+                stop.note(fmt::format("Then one copy is left of {}.", describe_counts(counts)));
+                break;
+            case Fate::single_copy:
+                stop.object({Outcome::no, lost + ": the rules want only one copy.", less_data,
+                             "Give them two copies, or move them away with decommissioningNodes.",
+                             Risk::single_copy, true});
+                if (!absent.empty())
+                    stop.object(
+                        {Outcome::not_now, "Another Historical is away, too.", less_data, remedy});
+                break;
+            case Fate::all_copies_stop:
+                stop.object({Outcome::no,
+                             lost + ": all copies are on these nodes.",
+                             less_data,
+                             "Stop fewer nodes at a time.",
+                             {},
+                             true});
+                break;
+            case Fate::copy_missing:
+                if (absent.empty() && std::ranges::count(servers, Standing::serves) == 0) {
+                    stop.lose_tier(lost + ": no Historical would be left.", less_data,
+                                   servers.size(), false);
+                } else {
+                    stop.object({Outcome::not_now, lost + ": no other copy is in use now.",
+                                 less_data, remedy});
+                }
+                break;
+            case Fate::copy_silent:
+                stop.object(
+                    {Outcome::unknown,
+                     fmt::format(
+                         "The other copies of {} are on Historicals that do not answer the agent.",
+                         describe_counts(counts)),
+                     {},
+                     remedy});
+                break;
+        }
+    }
+}
+
+/// Whether the rest of each tier could take the copies. The Coordinator may still fail to place
+/// them.
+void judge_removal(Stop& stop, const std::vector<Standing>& servers) {
+    struct Room {
+        bool shrinks = false;
+        int servers = 0;
+        int wanted = 0;
+        std::int64_t free_bytes = 0;
+    };
+    const auto& segments = *stop.details.segments;
+    std::map<std::string, Room> tiers;
+    for (std::size_t i = 0; i < servers.size(); ++i) {
+        const auto& server = stop.details.servers[i];
+        if (servers[i] == Standing::clone) continue;
+        const bool stays = servers[i] != Standing::stops &&
+                           std::ranges::count(segments.config.decommissioning, server.name) == 0;
+        auto& room = tiers[server.tier];
+        room.shrinks |= servers[i] == Standing::stops;
+        room.servers += stays ? 1 : 0;
+        room.free_bytes += (stays ? server.max_bytes : 0) - server.bytes;
+    }
+    for (const auto& source : segments.sources) {
+        for (const auto& rule : segments.rules.of(source)) {
+            for (const auto& [tier, copies] : rule.copies)
+                tiers[tier].wanted = std::max(tiers[tier].wanted, copies);
+        }
+    }
+    for (const auto& [tier, room] : tiers) {
+        if (!room.shrinks || (room.servers >= room.wanted && room.free_bytes >= 0)) continue;
+        stop.object(
+            {Outcome::no,
+             room.servers < room.wanted
+                 ? fmt::format("The rules need {} of the Historicals in {}, and {} would be left.",
+                               room.wanted, tier, room.servers)
+                 : fmt::format("The other Historicals in {} lack {} bytes for the copies.", tier,
+                               -room.free_bytes),
+             "Segments would stay with too few copies.",
+             "Add a Historical first, or change the rules."});
+    }
+}
+
+}  // namespace
+
+void judge_historicals(Stop& stop) {
+    if (!stop.details.segments_error.empty())
+        return stop.object({Outcome::unknown, "The lists of segments can't be read: " +
+                                                  stop.details.segments_error + "."});
+    if (!stop.details.segments) {
+        if (invariants::data::data_headroom(stop.before, stop.now) >=
+            std::ranges::count(stop.nodes, Kind::historical, &Node::kind))
+            return stop.note("By the Coordinator's last count, every segment has another copy.");
+        return stop.object({Outcome::unknown,
+                            "Only the lists of segments can tell.",
+                            {},
+                            "Run `druidwatch ok-to-stop`."});
+    }
+    if (!are_own_segments_known(stop))
+        return stop.object({Outcome::unknown,
+                            "The Coordinator does not know which segments these nodes have now.",
+                            {},
+                            "Ask again."});
+    std::vector<Standing> servers;
+    servers.reserve(stop.details.servers.size());
+    for (const auto& server : stop.details.servers) servers.push_back(standing_of(stop, server));
+    judge_fates(stop, servers);
+    if (stop.question.remove) judge_removal(stop, servers);
+}
+
+void judge_workers(Stop& stop) {
+    std::set<std::string> ending;
+    std::set<std::string> staying;
+    bool does_any_stay = false;
+    for (const auto& worker : stop.details.workers) {
+        const bool stops = stop.has(worker.node);
+        does_any_stay |= !stops && worker.answers;
+        if (stops || worker.answers)
+            (stops ? ending : staying).insert(worker.task_groups.begin(), worker.task_groups.end());
+    }
+    std::vector<std::string> lost;
+    std::ranges::set_difference(ending, staying, std::back_inserter(lost));
+    if (!lost.empty()) {
+        stop.object({Outcome::not_now,
+                     fmt::format("These tasks have no replica on another worker: {}.",
+                                 enumerate_some(lost)),
+                     "The tasks would fail, and queries would lack their newest rows.",
+                     "Disable the worker (POST /druid/worker/v1/disable), and wait until its tasks "
+                     "have ended.",
+                     Risk::tasks});
+    } else {
+        stop.note(ending.empty() ? "No task runs there."
+                                 : "Each task there has a replica on another worker.");
+    }
+    if (does_any_stay) return;
+    const auto stopped =
+        static_cast<std::size_t>(std::ranges::count(stop.nodes, Kind::worker, &Node::kind));
+    const auto* impact = "No task could start, and ingestion would stop.";
+    if (stopped == stop.details.workers.size())
+        return stop.lose_tier("No worker would be left.", impact, stopped, false);
+    stop.object({Outcome::not_now, "No other worker answers.", impact, "Wait until one is back."});
+}
+
+}  // namespace druidwatch::stopping

@@ -1,0 +1,254 @@
+#include <algorithm>
+
+#include "invariants/evidence_lines.hpp"
+#include "invariants/masters/latch_place.hpp"
+#include "invariants/masters/role.hpp"
+#include "invariants/masters/role_evidence.hpp"
+#include "invariants/metadata/database_nodes.hpp"
+#include "invariants/metadata/metadata.hpp"
+#include "invariants/pods.hpp"
+#include "invariants/standbys.hpp"
+#include "invariants/zookeeper/zookeeper.hpp"
+#include "stopping/stop.hpp"
+
+namespace druidwatch::stopping {
+
+// The tiers that have a leader: ZooKeeper, the metadata store and the masters.
+
+namespace {
+
+using cluster::Role;
+using invariants::Readiness;
+using invariants::State;
+
+constexpr auto no_writes = "Tasks could not start or publish segments.";
+
+std::string impact_without(Role role) {
+    return std::string(by_role(role,
+                               "New segments would not be loaded, and lost copies not be replaced.",
+                               "No task could start, and ingestion would stop."));
+}
+
+/// A master that loses its connection gives up the lead. A second loss during the election can
+/// leave Druid with two leaders.
+void judge_masters_without_member(Stop& stop) {
+    const auto& druid = stop.before.druid;
+    if (!druid || druid->masters.empty()) return;
+    for (const auto role : cluster::both_roles) {
+        const bool does_any_run = std::ranges::any_of(druid->masters, [&](const auto& one) {
+            return one.role(role) && one.role(role)->leads.current(stop.now);
+        });
+        if (does_any_run)
+            stop.require(invariants::role::no_leader(stop.before, role, stop.now),
+                         impact_without(role));
+    }
+    stop.note(
+        "A leading master that loses its connection to ZooKeeper steps down. The election takes "
+        "some seconds.");
+}
+
+/// The next entry in the latch may be of a process that has died. Nobody leads until its session
+/// ends.
+bool is_next_in_latch_ready(const Stop& stop, Role role) {
+    const auto* history = invariants::latch_of(stop.after, role);
+    if (!history) return true;
+    const auto& entries = history->current(stop.now)->contenders;
+    const auto next = std::ranges::find_if(
+        entries, [&](const auto& one) { return !stop.has(stop.after.druid->named_by(one.url)); });
+    return next != entries.end() &&
+           std::ranges::count(entries, next->url, &cluster::Contender::url) == 1 &&
+           std::ranges::any_of(stop.after.druid->masters, [&](const auto& master) {
+               return master.is_at(next->url) &&
+                      invariants::readiness_of(stop.after, role, master, stop.now) ==
+                          Readiness::ready;
+           });
+}
+
+void judge_staying_leader(Stop& stop, Role role) {
+    namespace rules = invariants::role;
+    const auto& view = stop.after;
+    stop.require(rules::multiple_leaders(view, role, stop.now),
+                 "Two leaders may undo each other's work.");
+    if (view.zookeeper || !invariants::holder_of_lock(view, role).empty())
+        stop.require(rules::latch_mismatch(view, role, stop.now), impact_without(role));
+    for (const auto& verdict : rules::leader_not_initialized(view, role, stop.now))
+        stop.require(verdict, impact_without(role));
+}
+
+void judge_new_leader(Stop& stop, Role role, const std::string& old_leader) {
+    const auto& view = stop.before;
+    if (view.metadata)
+        stop.require(invariants::metadata::no_primary(*view.metadata, stop.now),
+                     "A new leader can't start without the metadata store.");
+    // On Kubernetes, Druid keeps its lock even at a normal end.
+    stop.note(fmt::format("Another {} takes over from {}. Nobody leads for {}up to {}{}.",
+                          invariants::role::display_name(role), old_leader,
+                          view.druid->discovery_type() == "k8s" ? "" : "some seconds, or ",
+                          human(failover_budget(view)),
+                          view.druid->discovery_type() == "k8s" ? "" : " after a kill"));
+}
+
+/// `unfit`: the standbys that stay, but could not be promoted now.
+void judge_commits(Stop& stop, const cluster::DatabaseState& primary,
+                   const std::vector<std::string>& unfit) {
+    const auto& commits = primary.synchronous;
+    if (!commits || !commits->configured || commits->degraded) return;
+    if (!commits->acknowledging)
+        return stop.object({Outcome::unknown, "It is not known for which standbys commits wait."});
+    int left = 0;
+    for (const auto& node : stop.after.metadata->nodes) {
+        const auto* state = node.state.current(stop.now);
+        if (!state || !is_streaming(*state) ||
+            &stop.after.metadata->first_address_of(node, stop.now) != &node)
+            continue;
+        const auto* client = find_client(primary, *state);
+        if (client && client->sync_state != "async") ++left;
+    }
+    // MySQL does not say which replicas acknowledge.
+    if (primary.product != cluster::Product::postgresql)
+        left = *commits->acknowledging -
+               static_cast<int>(std::ranges::count(stop.nodes, Kind::metadata, &Node::kind));
+    if (left >= commits->needed) return;
+    const auto* problem = "Commits would wait for a synchronous standby.";
+    if (!unfit.empty()) return stop.wait_for(unfit, problem, no_writes);
+    stop.object({Outcome::no, problem, no_writes, "Make another standby synchronous first.",
+                 Risk::commit_wait, true});
+}
+
+/// A group commits only while most of its members are there. Returns how many more may fail.
+int spare_members(const Stop& stop, const cluster::Group& group) {
+    const auto answering = [&](const cluster::ClusterView& view) {
+        return std::ranges::count_if(view.metadata->nodes, [&](const auto& node) {
+            return node.state.current(stop.now) != nullptr;
+        });
+    };
+    const auto leaving = std::max(answering(stop.before) - answering(stop.after),
+                                  std::ranges::count(stop.nodes, Kind::metadata, &Node::kind));
+    return group.reachable - static_cast<int>(leaving) - (group.size / 2 + 1);
+}
+
+}  // namespace
+
+void judge_zookeeper(Stop& stop) {
+    const auto* impact = "Druid would have no leaders, and ingestion would stop.";
+    const auto before = invariants::assess(*stop.before.zookeeper, stop.now);
+    const auto after = invariants::assess(*stop.after.zookeeper, stop.now);
+    auto staying = before.quorum.voters();
+    invariants::ServerIds serving;  // the leader's count is left out: it still has those that stop
+    std::vector<std::string> absent;
+    for (std::size_t i = 0; i < before.members.size(); ++i) {
+        const auto& member = before.members[i];
+        if (!member.voter) continue;
+        if (stop.has(member.asked->node)) {
+            staying.erase(member.id);
+        } else if (after.members[i].serves &&
+                   after.members[i].asked->new_session.current(stop.now)) {
+            serving.insert(member.id);
+        } else {
+            absent.push_back(member.asked->node);
+        }
+    }
+    if (!before.quorum.has_quorum(staying))
+        return stop.lose_tier("ZooKeeper would lose its quorum.", impact,
+                              before.quorum.voters().size() - staying.size(), true);
+    if (!before.quorum.has_quorum(serving)) {
+        if (const auto others = unwatched_voters(before))
+            return stop.object({Outcome::unknown, "ZooKeeper: " + others->said + "."});
+        return stop.wait_for(absent, "ZooKeeper would lose its quorum.", impact);
+    }
+    stop.note_spares("ZooKeeper member", before.quorum.headroom(serving));
+    for (const auto& node : stop.nodes) {
+        if (node.kind == Kind::zookeeper && node.leads)
+            stop.note(fmt::format(
+                "{} leads ZooKeeper. The election of another leader takes about a second.",
+                node.name));
+    }
+    judge_masters_without_member(stop);
+}
+
+void judge_metadata(Stop& stop) {
+    const auto& before = *stop.before.metadata;
+    const auto& after = *stop.after.metadata;
+    if (!stop.require(invariants::metadata::no_primary(before, stop.now), no_writes)) return;
+    const auto* primary = before.primary(stop.now);
+    if (!primary)
+        return stop.object({Outcome::unknown, "It is not known which node is the primary."});
+    const auto& leading = *primary->state.current(stop.now);
+    int spares = 0;
+    std::vector<std::string> unfit;
+    for (const auto& node : before.nodes) {
+        if (stop.has(node.node) || &node == primary ||
+            &before.first_address_of(node, stop.now) != &node)
+            continue;
+        const bool stays_connected =
+            std::ranges::find(after.nodes, node.node, &cluster::DatabaseNode::node)
+                ->state.current(stop.now) &&
+            (node.source == primary->node || !stop.has(node.source));
+        if (stays_connected &&
+            invariants::readiness_of(before, node, stop.now) == Readiness::ready) {
+            ++spares;
+        } else {
+            unfit.push_back(node.node);
+        }
+    }
+    const auto stopped =
+        static_cast<std::size_t>(std::ranges::count(stop.nodes, Kind::metadata, &Node::kind));
+    const auto in_group = leading.group ? spare_members(stop, *leading.group) : spares;
+    if (in_group < 0 || (stop.has(primary->node) && spares == 0)) {
+        const auto problem =
+            in_group < 0 ? "The group of the metadata store would lose its quorum."
+                         : primary->node + " is the primary, and no standby could take over.";
+        if (unfit.empty()) return stop.lose_tier(problem, no_writes, stopped, true);
+        stop.wait_for(unfit, problem, no_writes);
+    }
+    if (after.primary(stop.now)) {
+        judge_commits(stop, leading, unfit);
+    } else if (stop.has(primary->node)) {
+        stop.object({Outcome::no, primary->node + " is the primary of the metadata store.",
+                     "Druid could not write until a standby is promoted, and the last commits "
+                     "might be lost.",
+                     "Switch over to a standby first.", Risk::failover, true});
+    } else {
+        stop.wait_for({primary->node}, "The primary is not ready.", no_writes);
+    }
+    stop.note_spares("database node",
+                     std::min(in_group, stop.has(primary->node) ? spares - 1 : spares));
+}
+
+void judge_role(Stop& stop, Role role) {
+    const auto kind = invariants::role::display_name(role);
+    const auto& masters = stop.after.druid->masters;
+    std::vector<std::string> others;
+    std::size_t stopped = 0;
+    int ready = 0;
+    for (const auto& master : masters) {
+        if (!master.role(role)) continue;
+        if (stop.has(master.node)) {
+            ++stopped;
+        } else {
+            others.push_back(master.node);
+        }
+        if (invariants::readiness_of(stop.after, role, master, stop.now) == Readiness::ready)
+            ++ready;
+    }
+    if (stopped == 0) return;
+    if (others.empty()) {
+        if (const auto more = invariants::unwatched_masters(stop.before, role, stop.now))
+            return stop.object({Outcome::unknown, more->said + "."});
+        return stop.lose_tier(fmt::format("No {} would be left.", kind), impact_without(role),
+                              stopped, masters.front().configured);
+    }
+    if (stop.after.druid->is_led(role, stop.now)) {
+        judge_staying_leader(stop, role);
+        return stop.note_spares(kind, ready);
+    }
+    const auto* leader = stop.before.druid->sole_leader(role, stop.now);
+    if (!leader || !stop.has(leader->node) || ready == 0 || !is_next_in_latch_ready(stop, role))
+        return stop.wait_for(others,
+                             fmt::format("No other {} leads, or could take over at once.", kind),
+                             impact_without(role));
+    judge_new_leader(stop, role, leader->node);
+    stop.note_spares(kind, ready - 1);
+}
+
+}  // namespace druidwatch::stopping
