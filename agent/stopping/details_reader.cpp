@@ -223,12 +223,14 @@ net::Task<bool> DetailsReader::read_brokers(Segments& segments) {
             continue;
         const probes::HttpTarget target{http_, broker.url, credentials_};
         probes::BlockingRequestLimiter limiter(loop_, http_, timeout_, [] { return true; }, [] {});
+        limiter.node_answered();
         probes::druid::SqlEngine engine;
         auto went = co_await engine.ask_system_table(limiter, target,
                                                      cluster::checks::broker_servers.request,
                                                      ready ? count_timeout : timeout_);
         const auto seen =
-            probes::observe(std::move(went).value(), cluster::parse_sys_servers).answer;
+            went ? probes::observe(*std::move(went), cluster::parse_sys_servers).answer
+                 : std::unexpected(Failure{.reason = Reason::timed_out, .answer = "no answer"});
         if (!seen) {
             details_.segments_error =
                 fmt::format("Broker {}: {}", broker.node, seen.error().answer);

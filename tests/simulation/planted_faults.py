@@ -38,9 +38,9 @@ FAULTS = {
     "while ZooKeeper can't write, a restarted master holds the latch": Fault(
         "agent/invariants/masters/role_work.cpp", "!assess(*view.zookeeper, now).proven", "false"),
     "a process that only the agent can't reach is down": Fault(
-        "agent/invariants/liveness.cpp", "announced(view, process, now) == false ? Liveness::down : Liveness::unclear", "Liveness::down"),
+        "agent/invariants/liveness.cpp", "announced(view, process, now) == false", "true"),
     "a lost host pages for its database after the consequences": Fault(
-        "agent/watch/cluster_state.cpp", "invariants::proof_of_lost_host(view_, node.node, now)", "std::optional<cluster::Evidence>{}"),
+        "agent/invariants/lost_hosts.cpp", "proof_of_lost_host(view, node.node, now)", "std::optional<cluster::Evidence>{}"),
 }
 
 

@@ -23,7 +23,10 @@ config::DatabaseTarget database(const std::string& name) {
 
 }  // namespace
 
-int Scene::port_of(const std::string& name) { return ports().at(name); }
+int Scene::port_of(
+    const std::string& name) {  // Further nodes of a tier have the port of its first one.
+    return ports().at(ports().contains(name) ? name : name.substr(0, name.size() - 1) + "1");
+}
 
 std::string Scene::url(const std::string& name) { return "http://" + node(name); }
 

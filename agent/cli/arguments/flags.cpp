@@ -47,13 +47,6 @@ constexpr std::array commands{
                  "Exit status: 0 the cluster has everything, 1 something is broken, 3 something "
                  "could not be checked.",
                  3},
-    NamedCommand{
-        "ok-to-stop", Command::ok_to_stop,
-        "Says whether nodes may stop now, or in which order all may restart.", "[NODE...] [FLAGS]",
-        "NODE is HOST:PORT as on the page, or the name of a pod. All nodes are judged together. It "
-        "asks the clusters of the configuration, or the agent at --url. It is advice, not a lock. "
-        "Exit status: 0 yes, 1 not now, 2 no, 3 unknown or a mistake.",
-        3},
     NamedCommand{"discover", Command::discover,
                  "Asks one address, and prints a configuration for its cluster.", "ADDRESS [FLAGS]",
                  "Exit status: 0, or 1 if nothing was found."},
@@ -73,6 +66,13 @@ constexpr std::array commands{
     NamedCommand{"record", Command::record,
                  "Saves what a running agent was told, for example for a bug report.", "[FLAGS]",
                  "Exit status: 0, or 1 if the agent has no recording of that time."},
+    NamedCommand{
+        "ok-to-stop", Command::ok_to_stop,
+        "Says whether nodes may stop now, or in which order all may restart.", "[NODE...] [FLAGS]",
+        "NODE is HOST:PORT as on the page, or the name of a pod. All nodes are judged together. It "
+        "asks the clusters of the configuration, or the agent at --url. It is advice, not a lock. "
+        "Exit status: 0 yes, 1 not now, 2 no, 3 unknown or a mistake.",
+        3},
     NamedCommand{"test-alert", Command::test_alert,
                  "Sends a harmless alert and its end to each receiver.", "[FLAGS]",
                  "The alert DruidHaTest has the labels of a cluster. It goes to every Alertmanager "

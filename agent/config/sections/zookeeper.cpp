@@ -116,7 +116,7 @@ void check_zookeeper(ZooKeeper& zookeeper, const Value& map, Problems& problems)
 }  // namespace
 
 Codec<ZooKeeper> zookeeper_section() {
-    return map_of(Section<ZooKeeper>{
+    auto codec = map_of(Section<ZooKeeper>{
         "a map with ensemble",
         {key("ensemble", &ZooKeeper::ensemble, ensemble(),
              "Every member, with its client port. Required, unless the members are discovered."),
@@ -146,6 +146,13 @@ Codec<ZooKeeper> zookeeper_section() {
          key("digest", &ZooKeeper::digest, credentials_section("user"),
              "The user that may read Druid's znodes. Needed if ACLs protect them.")},
         check_zookeeper});
+    // No key is required, but an empty map is not enough.
+    codec.read = [any = codec](const Value& value, Problems& problems) {
+        return expect_kind(Value::Kind::map, value, any.expected, problems)
+                   ? any.read(value, problems)
+                   : std::nullopt;
+    };
+    return codec;
 }
 
 }  // namespace druidwatch::config

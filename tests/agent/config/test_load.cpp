@@ -136,7 +136,7 @@ druidwatch.yml:4:31: `1ms` is too short: write a value from 100ms to 1h
 druidwatch.yml:6:5: `name` is missing: add it: a name, such as production
 druidwatch.yml:7:18: `zk1` is not host:port: write a host and a port, such as zk1:2181 or "[::1]:2181"
 druidwatch.yml:9:5: `name` is there twice: remove one
-druidwatch.yml:11:18: `etcd` is not zookeeper, coordinator, router, dns or static: write one of them
+druidwatch.yml:11:18: `etcd` is not zookeeper, coordinator, router, dns, static, kubernetes or k8s: write one of them
 druidwatch.yml:12:16: a single value does not belong here: write it in brackets, as a list: [...]
 druidwatch.yml:13:1: there is no value here: write {} for the defaults, remove the key, or write a map with path and retention)");
 }

@@ -288,7 +288,7 @@ TEST_CASE("what looks like a spare does not always count") {
     }
 }
 
-TEST_CASE("a plan has Druid's order, leaders last, and no two copies in one step") {
+TEST_CASE("a plan has Druid's order, zone by zone, leaders last, and no two copies in one step") {
     auto model = small_model();
     model.tiers.erase("h");
     model.add("h", 6);
@@ -299,7 +299,7 @@ TEST_CASE("a plan has Druid's order, leaders last, and no two copies in one step
         for (const auto& node : step.answer.nodes) order += node.substr(0, node.find(':'));
         order += ' ';
     }
-    CHECK(order == "h1 h2h3 h4h5 h6 w1 w2 b1 b2 r1 r2 m2 m1 zk2 zk3 zk1 pg2 pg1 ");
+    CHECK(order == "h1 h2h3 h4h5 h6 w1 w2 b1 b2 r1 r2 m2 m1 zk3 zk2 zk1 pg2 pg1 ");
 }
 
 TEST_CASE("a list of segments counts only if it is whole") {
