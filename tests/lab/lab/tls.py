@@ -21,10 +21,10 @@ class Authority(Certificate):
         _openssl("req", "-x509", *_NEW_KEY, "-keyout", self.key, "-out", self.pem, "-days", 2, "-subj", f"/CN={name} of the lab",
                  "-addext", "keyUsage=critical,keyCertSign,cRLSign")  # Python 3.13 requires this
 
-    def sign(self, name, days=2):
+    def sign(self, name, days=2, addresses="IP:127.0.0.1,DNS:localhost"):
         made = Certificate(self.folder, name)
         request, names = self.folder / f"{name}.csr", self.folder / "names"
-        names.write_text("subjectAltName=IP:127.0.0.1,DNS:localhost\nauthorityKeyIdentifier=keyid\n")
+        names.write_text(f"subjectAltName={addresses}\nauthorityKeyIdentifier=keyid\n")
         _openssl("req", *_NEW_KEY, "-keyout", made.key, "-out", request, "-subj", f"/CN={name}")
         _openssl("x509", "-req", "-in", request, "-CA", self.pem, "-CAkey", self.key, "-CAcreateserial", "-days", days,
                  "-extfile", names, "-out", made.pem)

@@ -25,9 +25,9 @@ class Webhook:
     """`status` is the status of its answers: a number, or a function of the request. It can be changed at any time. The function may
     also return the status, the body and the headers."""
 
-    def __init__(self, lab, name="webhook", status=200):
-        self.port = lab.port(name)
-        self.url = f"http://127.0.0.1:{self.port}/"
+    def __init__(self, lab, name="webhook", status=200, host="127.0.0.1"):
+        self.host, self.port = host, lab.port(name)
+        self.url = f"http://{host}:{self.port}/"
         self.status = status
         self.received = []
         self._server = None
@@ -57,7 +57,7 @@ class Webhook:
             def log_message(self, *_):
                 pass
 
-        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", self.port), Handler)
+        self._server = http.server.ThreadingHTTPServer((self.host, self.port), Handler)
         self._server.daemon_threads = True
         threading.Thread(target=self._server.serve_forever, args=(0.05,), name="webhook", daemon=True).start()
         return self
