@@ -47,7 +47,8 @@ std::vector<Part> judge_losses(const cluster::ClusterView& view, const Details& 
     // An address that has no other node may move from host to host.
     std::erase_if(
         hosts, [](const auto& host) { return std::ranges::all_of(host.second, &Node::is_proxy); });
-    const Question question{.accepted = {Risk::failover, Risk::tasks, Risk::sticky_balancer}};
+    const Question question{.accepted = {Risk::failover, Risk::tasks, Risk::sticky_balancer},
+                            .is_failure = true};
     std::vector<Part> losses;
     losses.reserve(hosts.size() + zones.size());
     for (const auto& [name, its] : hosts)

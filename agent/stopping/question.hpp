@@ -22,6 +22,7 @@ struct Question {
     bool remove = false;    ///< they will not come back
     bool plan = false;
     std::set<Risk> accepted{};
+    bool is_failure = false;  ///< nobody can choose the order in which the nodes stop
 };
 
 /// Reads the query of the API. A parameter may be repeated, or have a list:

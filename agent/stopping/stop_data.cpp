@@ -259,6 +259,11 @@ void judge_historicals(Stop& stop) {
                             {},
                             "Run `druidwatch ok-to-stop`."});
     }
+    if (stop.details.segments->rules.chains.empty())
+        return stop.object({Outcome::unknown,
+                            "The Coordinator has not read its rules.",
+                            {},
+                            "If that lasts, restart it."});
     if (!are_own_segments_known(stop))
         return stop.object({Outcome::unknown,
                             "The Coordinator does not know which segments these nodes have now.",

@@ -29,24 +29,6 @@ std::string impact_without(Role role) {
                                "No task could start, and ingestion would stop."));
 }
 
-/// A master that loses its connection gives up the lead. A second loss during the election can
-/// leave Druid with two leaders.
-void judge_masters_without_member(Stop& stop) {
-    const auto& druid = stop.before.druid;
-    if (!druid || druid->masters.empty()) return;
-    for (const auto role : cluster::both_roles) {
-        const bool does_any_run = std::ranges::any_of(druid->masters, [&](const auto& one) {
-            return one.role(role) && one.role(role)->leads.current(stop.now);
-        });
-        if (does_any_run)
-            stop.require(invariants::role::no_leader(stop.before, role, stop.now),
-                         impact_without(role));
-    }
-    stop.note(
-        "A leading master that loses its connection to ZooKeeper steps down. The election takes "
-        "some seconds.");
-}
-
 /// The next entry in the latch may be of a process that has died. Nobody leads until its session
 /// ends.
 bool is_next_in_latch_ready(const Stop& stop, Role role) {
@@ -64,15 +46,31 @@ bool is_next_in_latch_ready(const Stop& stop, Role role) {
            });
 }
 
-void judge_staying_leader(Stop& stop, Role role) {
+void require_working_leader(Stop& stop, const cluster::ClusterView& view, Role role) {
     namespace rules = invariants::role;
-    const auto& view = stop.after;
+
     stop.require(rules::multiple_leaders(view, role, stop.now),
                  "Two leaders may undo each other's work.");
     if (view.zookeeper || !invariants::holder_of_lock(view, role).empty())
         stop.require(rules::latch_mismatch(view, role, stop.now), impact_without(role));
     for (const auto& verdict : rules::leader_not_initialized(view, role, stop.now))
         stop.require(verdict, impact_without(role));
+}
+
+/// An election must not be disturbed. If a master loses ZooKeeper meanwhile, Druid may get two
+/// leaders. If a new Coordinator loses the database, it may never read its rules (Druid 33).
+void require_no_election(Stop& stop) {
+    const auto& view = stop.before;
+    for (const auto role : cluster::both_roles) {
+        const bool does_any_run =
+            view.druid && std::ranges::any_of(view.druid->masters, [&](const auto& one) {
+                return one.role(role) && one.role(role)->leads.current(stop.now);
+            });
+        if (!does_any_run ||
+            !stop.require(invariants::role::no_leader(view, role, stop.now), impact_without(role)))
+            continue;
+        if (view.druid->is_led(role, stop.now)) require_working_leader(stop, view, role);
+    }
 }
 
 void judge_new_leader(Stop& stop, Role role, const std::string& old_leader) {
@@ -163,7 +161,11 @@ void judge_zookeeper(Stop& stop) {
                 "{} leads ZooKeeper. The election of another leader takes about a second.",
                 node.name));
     }
-    judge_masters_without_member(stop);
+    require_no_election(stop);
+    if (stop.before.druid)
+        stop.note(
+            "A leading master that loses its connection to ZooKeeper steps down. The election "
+            "takes some seconds.");
 }
 
 void judge_metadata(Stop& stop) {
@@ -204,6 +206,17 @@ void judge_metadata(Stop& stop) {
     if (after.primary(stop.now)) {
         judge_commits(stop, leading, unfit);
     } else if (stop.has(primary->node)) {
+        require_no_election(stop);
+        const bool causes_election = std::ranges::any_of(stop.nodes, [](const Node& node) {
+            return node.kind == Kind::zookeeper || (node.leads && node.kind != Kind::metadata);
+        });
+        if (causes_election && !stop.question.is_failure)
+            stop.object({Outcome::no,
+                         "Druid would elect a leader while the metadata store fails over.",
+                         "The new leader might not work until its next restart.",
+                         "Switch over first.",
+                         {},
+                         true});
         stop.object({Outcome::no, primary->node + " is the primary of the metadata store.",
                      "Druid could not write until a standby is promoted, and the last commits "
                      "might be lost.",
@@ -239,7 +252,7 @@ void judge_role(Stop& stop, Role role) {
                               stopped, masters.front().configured);
     }
     if (stop.after.druid->is_led(role, stop.now)) {
-        judge_staying_leader(stop, role);
+        require_working_leader(stop, stop.after, role);
         return stop.note_spares(kind, ready);
     }
     const auto* leader = stop.before.druid->sole_leader(role, stop.now);

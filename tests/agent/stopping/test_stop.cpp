@@ -268,6 +268,15 @@ TEST_CASE("what looks like a spare does not always count") {
         seen.scene.view().metadata->endpoint = {.hosts = {{.node = "b1:6432"}}};
         CHECK(seen.ask("host=b1").outcome() == Outcome::no);
     }
+    SECTION("a standby database during an election of Druid") {
+        CHECK(seen.ask("host=pg1,m1&accept=failover").outcome() == Outcome::no);
+        seen.scene.denies_both("m1");
+        CHECK(seen.ask("host=pg1&accept=failover").outcome() == Outcome::not_now);
+    }
+    SECTION("a Coordinator without rules") {
+        segments.rules = {};
+        CHECK(seen.ask("host=h1&accept=single-copy").outcome() == Outcome::unknown);
+    }
     SECTION("a clone") {
         segments.config.clones = {"h2:1"};
         CHECK(seen.ask("host=h1").outcome() == Outcome::no);
