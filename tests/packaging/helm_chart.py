@@ -64,6 +64,13 @@ class Chart(unittest.TestCase):
             self.assertNotIn("emptyDir", json.dumps(pod))
         self.assertNotIn("storage", configuration("--set=persistence.enabled=false"))
 
+    def test_for_zones_the_agent_may_only_get_nodes(self):
+        objects = rendered("--set=rbac.zones=true")
+        role, binding = objects["ClusterRole-data"], objects["ClusterRoleBinding-data"]
+        self.assertEqual(role["rules"], [{"apiGroups": [""], "resources": ["nodes"], "verbs": ["get"]}])
+        self.assertEqual(binding["roleRef"]["name"], role["metadata"]["name"])
+        self.assertEqual(binding["subjects"], objects["RoleBinding"]["subjects"])
+
     def test_peers_and_storage_are_added_to_what_the_user_has_written(self):
         file = yaml.safe_load(configuration(EVERYTHING))
         self.assertEqual(file["storage"], {"path": "/var/lib/druidwatch", "retention": "30d"})

@@ -50,6 +50,7 @@ rbac:
   create: true
   namespaces: []         # where the pods are; default: the release's namespace
   clusterIdentifiers: [] # without ZooKeeper: druid.discovery.k8s.clusterIdentifier. The Role may then read the two locks
+  zones: false           # adds a ClusterRole that may get nodes, so that `ok-to-stop` and `audit` know the zones of pods
 
 web:
   configFile: ""         # TLS and users (docs/web.md): the path of a file from `secretMounts`
