@@ -140,7 +140,7 @@ function(druidwatch_python_tests label timeout)
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK ${name})
     elseif(name MATCHES "^(failover_managers|database_logins|first_look)$")
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK calm_databases)
-    elseif(name MATCHES "^(notifications|webhooks|http_settings|own_troubles)$")
+    elseif(name MATCHES "^(notifications|webhooks|http_settings|own_troubles|ok_to_stop)$")
       # no lane
     elseif(name MATCHES "^(start|detection|outages)$")
       set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK "druid;zookeeper;servers")
@@ -195,6 +195,13 @@ foreach(name druid druid_data druid_setups failover_managers metadata_store zook
   set_tests_properties(extended_${name} PROPERTIES
     LABELS extended TIMEOUT 5400 RUN_SERIAL ON ENVIRONMENT "${environment};DRUIDWATCH_EXTENDED=1")
 endforeach()
+
+add_test(NAME extended_rolling_restart CONFIGURATIONS Extended
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/unittests.py
+                 ${CMAKE_CURRENT_SOURCE_DIR}/integration/rolling_restart.py)
+get_test_property(integration_ok_to_stop ENVIRONMENT environment)
+set_tests_properties(extended_rolling_restart PROPERTIES
+  LABELS extended TIMEOUT 5400 RUN_SERIAL ON ENVIRONMENT "${environment}")
 
 # The one benchmark whose figure is a promise; of another build than the shipped one it says nothing.
 # It runs alone. Beside three other tests, a poll cost 1.7 times as much as one of pgbench.
