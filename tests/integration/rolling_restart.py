@@ -29,7 +29,8 @@ class RealCluster(unittest.TestCase):
         cls.by_url, cls.by_file = sources_of(cls.agent)
 
     def setUp(self):
-        self.await_yes("--zone=west", "--accept=failover")
+        for node in self.west:
+            self.await_yes(node, "--accept=failover")
 
     def await_yes(self, *words):
         expect(YES, self.by_url, WAIT, *words)
