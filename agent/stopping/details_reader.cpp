@@ -60,7 +60,7 @@ net::Task<bool> DetailsReader::ask_leader(Role role, std::string_view path,
                                    count_timeout),
                                parse);
     if (answer) {
-        into = *std::move(answer);
+        into = std::move(*answer);
     } else {
         error = to_string(answer.error());
     }

@@ -565,6 +565,7 @@ const DatabaseNode& MetadataView::first_address_of(const DatabaseNode& node, Mon
         const auto* theirs = other.state.current(now);
         if (state && theirs && is_same_server(*state, *theirs)) return other;
     }
+    // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): it is a node of this view
     return node;
 }
 
