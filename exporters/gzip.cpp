@@ -89,7 +89,8 @@ struct Gzip::State {
 Gzip::Gzip(std::size_t expected_bytes) : state_(std::make_unique<State>()) {
     packed_.reserve(expected_bytes);
     constexpr int with_gzip_header = 16;
-    if (deflateInit2(&state_->stream, Z_BEST_SPEED, Z_DEFLATED, MAX_WBITS + with_gzip_header,
+    constexpr int level = 2;  // about the size that ISA-L gives
+    if (deflateInit2(&state_->stream, level, Z_DEFLATED, MAX_WBITS + with_gzip_header,
                      MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY) != Z_OK)
         throw std::bad_alloc();
 }
