@@ -126,10 +126,11 @@ class FromGit(unittest.TestCase):
         clone = ROOT / "build/clone"
         shutil.rmtree(clone, ignore_errors=True)
         run("git", "clone", ROOT.as_uri(), clone)
-        deb = shutil.copy(run(clone / "scripts/package").strip(), ROOT / "build")
+        deb = Path(run(clone / "scripts/package").strip()).read_bytes()
         shutil.rmtree(clone)
         machine = Machine.of(self)
-        machine.run("dpkg", "--install", deb)
+        subprocess.run(machine.inside("dd", "of=/druidwatch.deb", "status=none"), input=deb, check=True)
+        machine.run("dpkg", "--install", "/druidwatch.deb")
         done = subprocess.run(machine.inside("druidwatch", "check"), capture_output=True, text=True)
         self.assertRegex(done.stdout, "^DRUID CRITICAL - quickstart")  # that machine has no Druid
 
