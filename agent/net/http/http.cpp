@@ -134,12 +134,6 @@ std::string_view without_query(std::string_view path) {
 
 }  // namespace
 
-std::string origin_of_url(std::string_view url) {
-    const auto endpoint = endpoint_of_url(url);
-    if (!endpoint) return {};
-    return fmt::format("{}://{}", url.substr(0, url.find(':')), to_string(*endpoint));
-}
-
 class HttpClient::Impl {
   public:
     Impl(Loop& loop, HttpLimits limits, std::shared_ptr<Impl> shared_pool)

@@ -53,6 +53,12 @@ std::string write_request(const HttpRequest& request, const Endpoint& host) {
     return text.append("\r\n").append(request.body);
 }
 
+std::string origin_of_url(std::string_view url) {
+    const auto endpoint = endpoint_of_url(url);
+    if (!endpoint) return {};
+    return fmt::format("{}://{}", url.substr(0, url.find(':')), to_string(*endpoint));
+}
+
 std::string redirect_of(std::string_view url, std::string location) {
     if (location.empty() || location.contains("://")) return location;
     if (location.starts_with("//")) return std::string(url.substr(0, url.find(':') + 1)) + location;

@@ -59,11 +59,8 @@ void TimerWheel::arm() {
     const Monotonic due{slot * armed_for_};
     const auto pause = due - clock_().mono;
     expires_at_once_ = pause <= Monotonic::duration::zero();
-    timer_.expires_after(pause);
     delays_.due(due);
-    timer_.async_wait([this](const boost::system::error_code& error) {
-        if (!error) ring();
-    });
+    timer_.set(pause, [this] { ring(); });
 }
 
 void TimerWheel::ring() {

@@ -5,10 +5,10 @@
 #include <map>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/intrusive/list.hpp>
 
 #include "base/time.hpp"
+#include "net/loop/system_timer.hpp"
 #include "net/loop/task.hpp"
 #include "net/loop/timer_delays.hpp"
 #include "net/loop/waiter.hpp"
@@ -44,7 +44,7 @@ class TimerWheel {
     void ring();
 
     Clock clock_;
-    boost::asio::steady_timer timer_;
+    SystemTimer timer_;
     Slots slots_;
     std::int64_t armed_for_;
     bool expires_at_once_ = false;  ///< the timer was set for a time that had passed already
