@@ -82,6 +82,10 @@ const CheckInfo* due_data_check(const DruidView& view, const Master& leader, Mon
     if (!leader.rules.newest() ||
         (!data.uncounted.empty() && asked_at(leader.rules) < data.listed_at))
         return &checks::rules;
+    // A new leader needs a moment to read its rules.
+    if (const auto* rules = leader.rules.current(now);
+        rules && rules->chains.empty() && now - *asked_at(leader.rules) >= 2s)
+        return &checks::rules;
     if (is_count_due(data, leader, now)) return &checks::loaded_shares;
     if (!data.has_run_since_change() || data.sources.empty() || !leader.loaded.current(now))
         return nullptr;

@@ -411,7 +411,8 @@ bool is_any_missing(const DruidView& view, Monotonic now) {
         const auto since = failing_since(node);
         return since && now - *since < 5min;
     };
-    bool any = false;
+    // A Historical that has lost ZooKeeper still answers the agent.
+    bool any = !view.data->absent_since(now - 1min).empty();
     for_each_process_kind(
         view, [&](const auto& nodes) { any |= std::ranges::any_of(nodes, is_missing); });
     return any;

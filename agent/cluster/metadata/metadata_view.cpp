@@ -205,6 +205,7 @@ bool MetadataView::record(std::size_t index, Observation<DatabaseState> observat
     auto& node = nodes[index];
     const auto now = observation.answered.mono;
     const auto before = figures_of(node);
+    const bool had_overlap = proven_overlap(writable).has_value();
     node.answers.record(observation);
     node.lag = {};
     if (observation.answer) {
@@ -240,7 +241,8 @@ bool MetadataView::record(std::size_t index, Observation<DatabaseState> observat
         const auto errant = errant_transactions(node, now);
         node.led_before = !errant || !errant->empty();
     }
-    return changed || figures_of(node) != before;
+    // The last answer of the proof of two primaries is the same as the first one.
+    return changed || figures_of(node) != before || (!had_overlap && proven_overlap(writable));
 }
 
 /// Patroni goes first, because the database of repmgr may be left over.

@@ -66,13 +66,34 @@ std::set<std::string> failing_servers(const ClusterView& view, Monotonic now,
     return failing;
 }
 
+std::set<std::string> unproved_servers(const ClusterView& view, Monotonic now) {
+    auto servers = failing_servers(view, now);
+    if (!watches_historicals(*view.druid)) return servers;
+    for (const auto& node : view.druid->historicals) {
+        const auto* is_ready = node.ready.current(now);
+        // A firewall may hide some for ever. One that has died is not listed for long.
+        const auto status = probe_status(node.ready, now);
+        const bool is_silent =
+            (status == ProbeStatus::no_response || status == ProbeStatus::down) &&
+            !node.reached_by(now) &&
+            (node.ready.last_answer() || now - *node.ready.failing_since() < failover_budget(view));
+        if (is_ready ? *is_ready && !node.unannounced_since : !is_silent) continue;
+        const auto* server = view.druid->server_of(node);
+        if (server && server->second.bytes != 0) servers.insert(server->first);
+    }
+    return servers;
+}
+
 bool has_served_since(const ClusterView& view, const Historical& node, Monotonic since,
                       Monotonic now) {
     const auto* ready = node.ready.current(now);
     if (!ready || !*ready || !node.ready.timeline().since_restart().contains(since)) return false;
     const auto* listed = reported_processes(view, now);
+    // DNS and Kubernetes also list one that has lost ZooKeeper. But Druid may have another name for
+    // it.
+    const bool is_name_known = node.configured || view.druid->server_of(node);
     return listed && !node.unannounced_since &&
-           (!node.configured || std::ranges::any_of(listed->processes, [&](const auto& one) {
+           (!is_name_known || std::ranges::any_of(listed->processes, [&](const auto& one) {
                return is_announced_as(node, one);
            }));
 }

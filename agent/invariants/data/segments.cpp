@@ -119,6 +119,17 @@ bool wants_several_copies(const DataSource& source) {
            });
 }
 
+/// Until the copies are counted, the agent takes it that they are as the rules want.
+bool may_have_no_copy_without(const std::set<std::string>& servers, const DataSource& source,
+                              const DataState& data) {
+    if (source.replicated_at || source.missing_copies || !wants_several_copies(source))
+        return data.is_exposed(source, servers);
+    const auto tiers = data.tier_sizes({}, servers);
+    return std::ranges::any_of(source.rules, [&](const cluster::Rule& rule) {
+        return !rule.copies.empty() && copies_left(rule, tiers) == 0;
+    });
+}
+
 /// How many servers may fail before a segment of this rule has no copy.
 std::optional<int> headroom_of_rule(const cluster::Rule& rule, const DataSource& source,
                                     const cluster::ByDruidTier<cluster::TierSize>& tiers) {
@@ -185,9 +196,7 @@ Verdict segments_lost(const ClusterView& view, Monotonic now) {
     const auto exposed_by = [&](const std::set<std::string>& servers) {
         std::vector<std::string> names;
         for (const auto& [name, source] : data.sources) {
-            const bool may_have_others =
-                !source.replicated_at && !source.missing_copies && wants_several_copies(source);
-            if (!servers.empty() && !may_have_others && data.is_exposed(source, servers))
+            if (!servers.empty() && may_have_no_copy_without(servers, source, data))
                 names.push_back(name);
         }
         return names.empty() ? ""
@@ -198,7 +207,7 @@ Verdict segments_lost(const ClusterView& view, Monotonic now) {
     };
     if (auto text = exposed_by(failing_servers(view, now, failover_budget(view))); !text.empty())
         return violated(std::move(text), evidence_of_counts(view, now));
-    if (auto text = exposed_by(failing_servers(view, now)); !text.empty())
+    if (auto text = exposed_by(unproved_servers(view, now)); !text.empty())
         return unknown(std::move(text));
 
     // An alert from before the agent's start must go on.

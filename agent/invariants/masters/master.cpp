@@ -199,6 +199,10 @@ Verdict none_found(const ClusterView& view, Monotonic now) {
     const auto* current = announcements.current(now);
     if (!current) return unknown(why_none_is_watched(view, Tier::coordinator, "master", now));
     if (current->processes.empty()) return unknown("No process of Druid is announced.");
+    // With another kind of discovery, the agent may not have found them yet.
+    if (std::ranges::any_of(current->processes,
+                            [](const auto& one) { return cluster::master_role(one).has_value(); }))
+        return holds();
     return violated("Druid runs, but no Coordinator and no Overlord is announced.",
                     {{"announcements", fmt::format("{} processes", current->processes.size()),
                       announcements.newest()->answered.wall}});

@@ -213,6 +213,8 @@ Verdict leader_health(const ClusterView& view, Role role, const Master& master, 
     const auto& leads = master.role(role)->leads;
     const auto reached = cluster::probe_status(leads, now);
     if (reached == ProbeStatus::answers || reached == ProbeStatus::down) return holds();
+    if (const auto* by_peer = master.reached_by(now))
+        return reached_by_peer(master.node, *by_peer, evidence_of(master));
     const auto place = place_in_latch(view, role, master, now);
     const auto unseen = unknown_if_unseen(place);
     if (!unseen && place != LatchPlace::first) return holds();

@@ -78,6 +78,19 @@ bool may_still_read_segments(const ClusterView& view, Role role, const Master& m
     return role == Role::coordinator && is_new && may_read && request_hangs_at(master, role, now);
 }
 
+/// Druid always has a default rule. But a Coordinator of Druid 33 that loses the database during
+/// its election never reads the rules. It answers all requests, and loads no segment.
+Verdict has_rules(const ClusterView& view, const Master& leader, Monotonic now) {
+    const auto* rules = leader.rules.current(now, leader.coordinator_term());
+    if (!rules || !rules->chains.empty()) return holds();
+    return violated(fmt::format("Coordinator {} leads, but has not read its rules, so it loads no "
+                                "segments. Restart it.",
+                                leader.node),
+                    {said(leader.node, *leader.rules.newest(), "no rules")})
+        .after(failover_budget(view))
+        .proved_by(leader.rules);
+}
+
 /// Evaluates whether a master that says it leads also does the leader's work.
 Verdict work_of_leader(const ClusterView& view, Role role, const Master& master, Monotonic now) {
     const auto& answers = *master.role(role);
@@ -102,7 +115,7 @@ Verdict work_of_leader(const ClusterView& view, Role role, const Master& master,
     if (master.is_several_processes(now)) {
         return unknown(fmt::format("Several processes answer at {}.", master.node));
     }
-    if (!lack) return holds();
+    if (!lack) return role == Role::coordinator ? has_rules(view, master, now) : holds();
     if (may_still_read_segments(view, role, master, now)) {
         return unknown(
             fmt::format("{} is a new leader. It may still read its segments.", master.node),

@@ -107,6 +107,11 @@ bool others_lost_their_standby(const MetadataView& view, const DatabaseNode& sta
     }
     const auto since = standby.state.failing_since();
     if (!since || may_be_promoted_unseen(view, last, now)) return false;
+    // It may have connected since its last answer, which does not show which client it is.
+    const auto* primary = view.primary(now);
+    if (!is_streaming(last) && primary && now - *since < longest_restart &&
+        !streams_only_to_known(view, *primary->state.current(now), now))
+        return false;
     if (is_streaming(last) && are_all_binlog_readers_known(view, standby, now)) return true;
     if (!standby.source.empty()) {
         // The source may have died, too, after it reported that it had lost the standby.

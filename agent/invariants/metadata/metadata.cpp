@@ -136,6 +136,35 @@ bool druid_writes_to_a_replica(const MetadataView& view, Monotonic now) {
     });
 }
 
+/// Whether all nodes that may be the primary are silent, and nothing shows that one of them works:
+/// no standby streams, no other agent reaches them, and Druid's address does not answer. Druid
+/// itself does not show the loss of its database, so no better proof will come.
+bool is_silent_without_sign_of_primary(const MetadataView& view, Monotonic now) {
+    using cluster::ProbeStatus;
+    const auto shows_nothing = [&](const DatabaseNode& node) {
+        if (const auto* state = node.state.current(now))
+            return !state->writable && !is_streaming(*state) && state->hidden.empty() &&
+                   !needs_no_receiver(*state);
+        const auto status = probe_status(node.state, now);
+        return (status == ProbeStatus::no_response || status == ProbeStatus::down) &&
+               !node.reached_by(now);
+    };
+    const auto has_just_led = [&](const DatabaseNode& node) {
+        const auto* last = node.state.last_answer();
+        return last && last->answer->writable && now - last->answered.mono < longest_silence;
+    };
+    const auto has_failed_for_long = [&](const DatabaseNode& node) {
+        return now - node.state.failing_since().value_or(now) >= longest_silence;
+    };
+    const auto answers = [&](const DatabaseNode& host) {
+        return host.state.current(now) && host.state.current(now)->writable;
+    };
+    return std::ranges::all_of(view.nodes, shows_nothing) &&
+           std::ranges::none_of(view.nodes, has_just_led) &&
+           std::ranges::any_of(view.nodes, has_failed_for_long) &&
+           !(view.endpoint && std::ranges::any_of(view.endpoint->hosts, answers));
+}
+
 /// Whether the node does not answer now, and was neither a standby nor a member of a group before.
 bool was_no_standby(const DatabaseNode& node, Monotonic now) {
     const auto* before = node.state.last_answer();
@@ -163,6 +192,13 @@ Verdict no_primary(const MetadataView& view, Monotonic now) {
             state ? !accepts_writes && !may_be_promoted(*state)
                   : in_transition(node, now) || liveness_of(view, node, now) == Liveness::down;
         if (!is_known) unclear.push_back(node.node);
+    }
+    if (!unclear.empty() && is_silent_without_sign_of_primary(view, now)) {
+        return violated(
+            fmt::format("No node of the metadata store is writable for this agent: no answer from "
+                        "{} for {}. It is not known whether Druid can write.",
+                        enumerate(unclear), human(longest_silence)),
+            evidence_from_all(view));
     }
     if (!unclear.empty()) {
         return unknown(fmt::format("The role of {} is not known.", enumerate(unclear)),

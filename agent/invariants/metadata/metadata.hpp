@@ -8,6 +8,9 @@ namespace druidwatch::invariants::metadata {
 /// quorum, and its members learn of it one after the other.
 inline constexpr milliseconds longest_disagreement{5s};
 
+/// For so long, a silent primary without any witness is unknown. A standby waits as long for it.
+inline constexpr milliseconds longest_silence{1min};
+
 // Each function is the row of the same name in the catalog's metadata tier. One name differs:
 // ReplicationLagSevere is replication_lag at ten times the limit.
 Verdict no_primary(const cluster::MetadataView& view, Monotonic now);

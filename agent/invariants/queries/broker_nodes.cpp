@@ -235,7 +235,8 @@ Verdicts view_diverges(const ClusterView& view, Monotonic now) {
         return violated(differences(broker.node, *seen, *known),
                         {said(broker.node, *broker.servers.newest(), "sees " + describe(*seen)),
                          said(leader->node, *leader->servers.newest(), "sees " + describe(*known))})
-            .from(*since);
+            .from(*since)
+            .proved_by(broker.servers);
     });
 }
 

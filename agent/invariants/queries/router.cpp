@@ -197,6 +197,10 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
     auto evidence = names_without_address(view, Tier::router, now);
     if (routers.empty() && evidence.empty())
         return unknown(why_none_is_watched(view, Tier::router, "Router", now));
+    // An address in the file may be a Service, which no list has. Then only this is a witness.
+    const auto* listed = reported_processes(view, now);
+    const bool is_none_listed =
+        listed && !listed->processes.empty() && names_of_kind(*listed, "ROUTER").empty();
     bool all_fail = true;
     bool all_refuse = true;
     bool is_any_untested = false;
@@ -210,7 +214,9 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
         const bool is_its_fault =
             entry.status == Status::fails &&
             (router.knows_no_broker(now) || !broker::may_have_failed_query(view, entry.asked, now));
-        all_fail = all_fail && (entry.status == Status::down || is_its_fault);
+        const bool is_lost = entry.status == Status::unknown && entry.hangs &&
+                             !router.reached_by(now) && is_none_listed;
+        all_fail = all_fail && (entry.status == Status::down || is_its_fault || is_lost);
         all_refuse = all_refuse && entry.status == Status::down && !entry.hangs;
         is_any_untested = is_any_untested || (entry.status == Status::untested && !entry.hangs);
     }

@@ -148,6 +148,13 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
                 enumerate(open)),
             all_sessions(ensemble));
     }
+    const auto is_reached_by_peer = [&](const auto& one) {
+        return one.voter && one.asked->reached_by(now);
+    };
+    if (others_may_work && std::ranges::any_of(ensemble.members, is_reached_by_peer)) {
+        return unknown("Only another agent reaches the members that may have a quorum.",
+                       all_sessions(ensemble));
+    }
     const ServerIds unwatched(ensemble.not_configured.begin(), ensemble.not_configured.end());
     if (ensemble.quorum.has_quorum(unwatched)) {
         return unknown(fmt::format("{} of the {} voters are not configured here. They may have a "

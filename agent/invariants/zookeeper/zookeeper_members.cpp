@@ -253,7 +253,9 @@ Verdicts member_foreign(const Ensemble& ensemble, Monotonic now) {
         for (const auto& other : ensemble.members) add_membership(evidence, *other.asked);
         switch (member.belonging) {
             case MembershipStatus::unreported:
-                return unknown(fmt::format("{} does not tell its ensemble.", node), evidence);
+                // With only `srvr`, no other proof will come that it does not run alone any more.
+                return unknown(fmt::format("{} does not tell its ensemble.", node), evidence)
+                    .ending_alert(member.asked->state.current(now) && member.serves);
             case MembershipStatus::removed:  // `member_removed` tells of it
                 return holds();
             case MembershipStatus::standalone:
