@@ -36,6 +36,9 @@ bool Lifecycle::step(std::span<const AlertInput> inputs, Instant now) {
     for (auto& [key, entry] : entries_) {
         const bool was_evaluated = std::exchange(entry.evaluated, false);
         if (was_evaluated || entry.alert.state == AlertState::resolved) continue;
+        // If discovery finds its node so late, the node has probably just come back.
+        if (entry.unseen_until && now.mono - entry.proved_at >= 2 * settling)
+            entry.needs_proof = true;
         if (entry.unseen_until && now.mono < *entry.unseen_until) continue;
         changed = resolve(entry, now) || changed;
     }

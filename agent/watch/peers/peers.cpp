@@ -97,12 +97,15 @@ class Peers::Asker {
                 loop_.log().info("a peer answers", {{"peer", status_.peer}});
             }
             status_ = {.peer = status_.peer, .url = status_.url, .answers = true};
-            heard_(status_.peer, *report, asked_);
+            // A peer that stood still may answer with its view from before, in which all seems
+            // fresh.
+            if (!std::exchange(has_timed_out_, false)) heard_(status_.peer, *report, asked_);
         }
     }
 
     void unanswered(const Failure& failure) {
         if (loop_.may_have_missed(failure, asked_.mono, loop_.now().mono)) return;
+        has_timed_out_ = failure.reason == Reason::timed_out;
         failed(to_string(failure));
     }
 
@@ -129,6 +132,7 @@ class Peers::Asker {
     net::Wakeup turn_;  ///< wakes the coroutine when the peer may be due sooner
     Instant asked_{};
     std::string taken_;
+    bool has_timed_out_ = false;
     PeerStatus status_;
 };
 
