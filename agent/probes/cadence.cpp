@@ -43,7 +43,8 @@ bool Cadence::set_fast(bool so, Monotonic now) {
     const auto before = interval();
     is_fast_ = so;
     if (interval() == before) return false;
-    on_grid_ = first_after(now);
+    // The shorter interval must not delay a round that is almost due.
+    on_grid_ = so ? std::min(on_grid_, first_after(now)) : first_after(now);
     return true;
 }
 
