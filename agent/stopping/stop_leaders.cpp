@@ -57,6 +57,25 @@ void require_working_leader(Stop& stop, const cluster::ClusterView& view, Role r
         stop.require(verdict, impact_without(role));
 }
 
+/// A leader that loses its member goes to the end of the latch. Then the entry of a dead master
+/// would be first, and nobody would lead until its session ends.
+void require_no_dead_entry(Stop& stop) {
+    const auto& view = stop.before;
+    for (const auto role : cluster::both_roles) {
+        const auto* latch = invariants::latch_of(view, role)->current(stop.now);
+        if (!latch || !view.druid) continue;
+        for (const auto& master : view.druid->masters) {
+            const auto entries = std::ranges::count_if(
+                latch->contenders, [&](const auto& one) { return master.is_at(one.url); });
+            if (master.role(role) && entries > (master.role(role)->leads.current(stop.now) ? 1 : 0))
+                stop.wait_for({master.node},
+                              fmt::format("The latch still has an entry of {} that would not lead.",
+                                          master.node),
+                              impact_without(role));
+        }
+    }
+}
+
 /// An election must not be disturbed. If a master loses ZooKeeper meanwhile, Druid may get two
 /// leaders. If a new Coordinator loses the database, it may never read its rules (Druid 33).
 void require_no_election(Stop& stop) {
@@ -162,6 +181,7 @@ void judge_zookeeper(Stop& stop) {
                 node.name));
     }
     require_no_election(stop);
+    require_no_dead_entry(stop);
     if (stop.before.druid)
         stop.note(
             "A leading master that loses its connection to ZooKeeper steps down. The election "
