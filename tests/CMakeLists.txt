@@ -17,14 +17,7 @@ add_executable(page_server browser/page_server.cpp browser/told_day.cpp)
 target_link_libraries(page_server PRIVATE druidwatch_exporters druidwatch_test_stories)
 apply_common_options(page_server)
 
-# A whole cluster and its agent in simulated time, see docs/simulation.md.
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/simulation/*.cpp)
-add_executable(simulate ${sources})
-target_link_libraries(simulate PRIVATE druidwatch_recording druidwatch_test_support Boost::program_options)
-if(TARGET PkgConfig::jemalloc)
-  target_link_libraries(simulate PRIVATE PkgConfig::jemalloc)
-endif()
-apply_common_options(simulate)
+add_subdirectory(simulation)
 
 # What exporters/prometheus/METRICS.md has to say.
 add_executable(print_metrics checks/print_metrics.cpp)
@@ -85,23 +78,6 @@ druidwatch_tests(cli agent/cli NEEDS cli test_support)
 
 get_property(unit_tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${unit_tests} PROPERTIES LABELS unit TIMEOUT 300)
-
-# The same seeds each time, for half a minute. All alerts in their stories must be right.
-add_test(NAME simulation COMMAND simulate --seeds 2000)
-set_tests_properties(simulation PROPERTIES LABELS simulation TIMEOUT 600 PROCESSORS 2)
-add_test(NAME simulation_promises COMMAND simulate --promises)
-set_tests_properties(simulation_promises PROPERTIES LABELS simulation TIMEOUT 600)
-# Seeds that once had a mistake. Those from 3000001 on were never played.
-foreach(seed 3757 4087 5199 6238 13515 18751 31850 34950 35500 36655 39939 40647 73498 93553 109254
-             111368 122750 131865 134657 152854 154813 172122 184629 188172 221077 241801 244674
-             250973 254579 269284 270000 277388 304889 306516 319700 322370 323553 325226 332550
-             340083 341337 349214 353232 372420 382727 384292 390440 392949 394082 409866 415837
-             421389 435711 452090 462213 472121 494461 503350 504900 506297 525987 527878 542858
-             549775 551847 558654 559300 563697 565181 632931 686662 689433 715157 752687 791712
-             793882 842154 884275 935592 986074 1038403 1109896 1147000 2030293)
-  add_test(NAME simulation_${seed} COMMAND simulate --first ${seed} --seeds 1)
-  set_tests_properties(simulation_${seed} PROPERTIES LABELS simulation TIMEOUT 600)
-endforeach()
 
 # druidwatch_python_tests(LABEL SECONDS PATHS...): one test per file or folder of unittests. Those
 # with real servers run in three lanes, one after the other in each: they measure the agent and not

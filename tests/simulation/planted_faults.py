@@ -30,6 +30,21 @@ class Fault:
 
 
 FAULTS = {
+    "hung Brokers page nobody": Fault("agent/invariants/queries/broker.cpp", "!all_fail && !outage", "true"),
+    "hung masters are not known to hang": Fault("agent/invariants/masters/master.cpp", "!witness || master.reached_by(now)", "true"),
+    "a name without an address proves nothing": Fault("agent/invariants/reported_processes.cpp", "!name.is_certain", "true"),
+    "a paused Patroni would promote": Fault("agent/cluster/metadata/manager_answers.cpp", 'fields["pause"] == true', "false"),
+    "nobody notices that Patroni has lost its store": Fault(
+        "agent/invariants/metadata/failover_manager.cpp", "!any_has(StoreAccess::lost)", "true"),
+    "lost segments page only without any Historical": Fault(
+        "agent/invariants/data/segments.cpp", "none_is_left || !holders.empty()", "none_is_left"),
+    "a silent Historical counts as healthy": Fault(
+        "agent/invariants/data/segments.cpp", "unproved_servers(view, now)", "failing_servers(view, now)"),
+    "silent databases page nobody": Fault(
+        "agent/invariants/metadata/metadata.cpp", "is_silent_without_sign_of_primary(view, now)", "false"),
+    "a dead Router pages nobody": Fault("agent/invariants/queries/router.cpp", "!all_fail || brokers_serve == false", "true"),
+    "two leaders are never proved": Fault("agent/invariants/masters/role.cpp", "claims_still(overlap->other)", "false"),
+    "ok-to-stop forgets the quorum": Fault("agent/stopping/stop_leaders.cpp", "!before.quorum.has_quorum(serving)", "false"),
     "a lost quorum counts from a member's earlier restart": Fault(
         "agent/invariants/zookeeper/ensemble.cpp", "!since || failing->mono > since->mono", "!since || failing->mono < since->mono"),
     "a frozen leader is blamed for its work": Fault(
@@ -55,8 +70,8 @@ def plant_all(sources: Path) -> None:
 
 def first_mistake(simulate: Path, fault: str = "") -> str:
     """Returns the first mistake that the simulation shows; empty if it shows none."""
-    stories = subprocess.run([simulate, "--seeds", SEEDS], env={**os.environ, "PLANTED_FAULT": fault}, text=True, check=False,
-                             stdout=subprocess.PIPE)
+    stories = subprocess.run([simulate, "--fail-fast", "--seeds", SEEDS], env={**os.environ, "PLANTED_FAULT": fault}, text=True,
+                             check=False, stdout=subprocess.PIPE)
     return stories.stdout.splitlines()[0] if stories.returncode == 1 else ""
 
 

@@ -8,7 +8,6 @@
 
 #include "simulation/promises.hpp"
 #include "simulation/story.hpp"
-#include "support/scene.hpp"
 
 // Simulates a cluster in which things fail, one story for each seed, and shows the agent's
 // mistakes.
@@ -19,53 +18,44 @@ namespace options = boost::program_options;
 using namespace druidwatch;
 using namespace druidwatch::simulation;
 
-constexpr std::size_t stories_reported = 20;
-
-void tell(const Report& report) {
-    for (const auto& line : report.story) std::cout << line << '\n';
-}
-
-struct Sum {
-    std::atomic<std::uint64_t> failed{0};  ///< seeds with mistakes
-    std::atomic<std::int64_t> played{0};   ///< simulated milliseconds
-};
-
-void play(std::uint64_t first, std::uint64_t count, unsigned jobs, Sum& sum) {
+/// Prints each mistake. Returns how many seeds had one.
+std::uint64_t play(std::uint64_t first, std::uint64_t count, unsigned jobs,
+                   std::uint64_t most_failed, Tally& tally) {
     std::atomic<std::uint64_t> next{first};
+    std::atomic<std::uint64_t> failed{0};
     std::mutex output;
     const auto work = [&] {
-        for (auto seed = next++; seed < first + count; seed = next++) {
+        for (auto seed = next++; seed < first + count && failed < most_failed; seed = next++) {
             const auto report = simulate(seed);
-            sum.played += report.played.count();
-            if (report.mistakes.empty()) continue;
-            const bool is_reported = ++sum.failed <= stories_reported;
             const std::lock_guard lock(output);
-            for (const auto& mistake : report.mistakes) {
-                std::cout << fmt::format("seed {}: {}\n", seed, mistake);
-            }
-            if (is_reported) tell(report);
-            std::cout << std::flush;
+            tally.add(report.tally);
+            if (report.mistakes.empty()) continue;
+            ++failed;
+            std::cout << fmt::format("seed {}: {}\n", seed, report.mistakes.front()) << std::flush;
         }
     };
     std::vector<std::jthread> threads;
     for (unsigned i = 0; i < jobs; ++i) threads.emplace_back(work);
+    threads.clear();
+    return failed;
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-    test::Scene::has_shared_hosts = true;
     std::uint64_t first = 1;
     std::uint64_t seeds = 0;
     std::uint64_t story = 0;
     unsigned jobs = 0;
     const auto cores = std::max(1U, std::thread::hardware_concurrency());
     options::options_description known("Simulates a cluster in which things fail");
-    known.add_options()("help", "show this")                                                //
-        ("seeds", options::value(&seeds)->default_value(1000), "how many stories to play")  //
-        ("first", options::value(&first)->default_value(1), "the first seed")               //
-        ("jobs", options::value(&jobs)->default_value(cores), "how many to play at once")   //
-        ("promises", "check the promised times of alerts")                                  //
+    known.add_options()("help", "show this")  //
+        ("seeds", options::value(&seeds)->default_value(seeds_of_a_round),
+         "how many stories to play")                                                       //
+        ("first", options::value(&first)->default_value(1), "the first seed")              //
+        ("jobs", options::value(&jobs)->default_value(cores), "how many to play at once")  //
+        ("fail-fast", "stop at the first mistake")                                         //
+        ("promises", "check the promised times of alerts")                                 //
         ("story", options::value(&story), "tell all that happens in the story of this seed");
     options::variables_map given;
     try {
@@ -79,22 +69,21 @@ int main(int argc, char** argv) {
         std::cout << known;
         return 0;
     }
-    if (given.contains("promises")) return check_promises(std::cout) ? 0 : 1;
+    if (given.contains("promises"))
+        return check_promises(std::cout) && are_allowances_documented(std::cout) ? 0 : 1;
     if (given.contains("story")) {
-        tell(simulate(story));
-        return 0;
+        const auto report = simulate(story, true);
+        for (const auto& line : report.story) std::cout << line << '\n';
+        return report.mistakes.empty() ? 0 : 1;
     }
-    const auto began = std::chrono::steady_clock::now();
-    Sum sum;
-    play(first, seeds, std::max(1U, jobs), sum);
-    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-    const auto hours = static_cast<double>(sum.played) / 3'600'000;
-    const auto in_a_minute = 60 / took.count();
+    Tally tally;
+    const auto failed =
+        play(first, seeds, std::max(1U, jobs), given.contains("fail-fast") ? 1 : seeds, tally);
+    if (failed > 0 && given.contains("fail-fast")) return 1;
+    tally.print(std::cout);
+    const bool has_all = seeds < seeds_of_a_round || tally.has_demanded_all(std::cout);
     std::cout << fmt::format(
-        "{} of {} seeds had mistakes. {:.0f} simulated hours took {:.0f} s: {:.0f} seeds and "
-        "{:.0f} "
-        "hours a minute.\n",
-        sum.failed.load(), seeds, hours, took.count(), static_cast<double>(seeds) * in_a_minute,
-        hours * in_a_minute);
-    return sum.failed == 0 ? 0 : 1;
+        "\n{} of {} seeds had a mistake. {} simulated hours took {} s of CPU time.\n", failed,
+        seeds, tally.played / 1h, std::clock() / CLOCKS_PER_SEC);
+    return failed == 0 && has_all ? 0 : 1;
 }

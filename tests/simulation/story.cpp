@@ -1,262 +1,252 @@
 #include "simulation/story.hpp"
 
-#include <fmt/format.h>
-
+#include "exporters/web/api/documents.hpp"
 #include "simulation/agent.hpp"
-#include "simulation/expectations.hpp"
 #include "simulation/faults.hpp"
-#include "simulation/notifications.hpp"
-#include "simulation/recorded.hpp"
-#include "support/scene.hpp"
+#include "simulation/judge/judge.hpp"
+#include "simulation/judge/notifications.hpp"
+#include "simulation/judge/recorded.hpp"
+#include "simulation/judge/users.hpp"
+#include "simulation/rolling_restart.hpp"
 
 namespace druidwatch::simulation {
 namespace {
 
-/// When everything is right again, the alerts must have ended after this time.
+/// When everything works again, the alerts must have ended after this time.
 constexpr milliseconds alerts_end_within = 90s;
-/// A story goes on for this time after everything is right again. Then a late false alert is seen.
-constexpr milliseconds watched_after = 35s;
+/// A story goes on for this time after everything works again. Then a late false alert is seen.
+constexpr milliseconds watched_after = 12s;
 /// An agent that is not calm after this time never will be.
-constexpr milliseconds calm_within = 10min;
-constexpr milliseconds compared_every = 250ms;
-/// Alerts are read when one fires or resolves. Their other changes are read in this interval.
-constexpr milliseconds alerts_read_every = 10s;
-/// Of so many seeds, one plays a whole hour, for alerts that last for minutes.
-constexpr std::uint64_t whole_hour_every = 500;
-/// In one of so many stories, the agent judges from its first answer on. In the others it begins
-/// after a second. That second needs much CPU time, and is almost the same in each story.
-constexpr std::uint64_t start_judged_every = 10;
+constexpr milliseconds calm_within = 12min;
+constexpr milliseconds judged_every = 250ms;
 
-/// Whether the story is recorded and replayed, which needs much CPU time. That is each 50th
-/// story, but only each fifth of the whole hours.
-bool is_recorded(std::uint64_t seed) {
-    if (seed % whole_hour_every == 0) return seed / whole_hour_every % 5 == 1;
-    return seed % 50 == 0;
+const KindOfFault* fault_played_alone(std::uint64_t seed) {
+    const auto number = seed % seeds_of_a_round;
+    return number < kinds_of_faults().size() ? &kinds_of_faults()[number] : nullptr;
 }
 
-/// The remainder is 3 to leave out the recorded seeds, whose agent must not restart.
-Cuts cuts_of(std::uint64_t seed) {
-    return seed % 10 == 3 ? Cuts::by_name_or_one_way : Cuts::both_ways;
+Setup setup_for(const KindOfFault* kind, Random& random) {
+    auto setup = draw_setup(random);
+    while (kind && !kind->fits(setup)) setup = draw_setup(random);
+    return setup;
 }
-
-const Instant start{Monotonic{1h},
-                    WallTime{std::chrono::sys_days{std::chrono::year{2026} / 12 / 18}}};
 
 class Story {
   public:
-    explicit Story(std::uint64_t seed)
-        : chance_(seed),
-          srvr_only_(chance_.one_in(3)),
-          world_(clock_, chance_, chance_.one_in(2) ? 30s : 6s),
-          agent_(world_, chance_, start, srvr_only_),
-          expectations_(world_, srvr_only_, start.wall),
-          is_whole_hour_(seed % whole_hour_every == 0),
-          faults_(is_whole_hour_ ? draw_hour(chance_) : draw_story(chance_, cuts_of(seed))) {
-        if (seed % start_judged_every != 0) agent_.judge_from(1s);
-        if (chance_.one_in(3)) reload_at_ = chance_.between(0s, faults_.back().ends);
-        if (is_recorded(seed)) {
-            recorded_.emplace(test::small_cluster(), config::Global{}, start);
-            agent_.record_into(recorded_->inputs);
-        } else if (reload_at_) {
-            removes_broker_ = chance_.one_in(4);
-        } else if (chance_.one_in(4)) {
-            restart_at_ = chance_.between(5s, faults_.back().ends);
+    Story(std::uint64_t seed, bool explains)
+        : explains_(explains),
+          random_(seed),
+          world_(setup_for(fault_played_alone(seed), random_), random_) {
+        tell(describe(world_.setup));
+        if (const auto* kind = fault_played_alone(seed)) {
+            plan({draw_alone(world_, *kind)});
+        } else if (seed % (2 * seeds_of_a_round) == seeds_of_a_round - 1) {
+            plan(draw_half_hour(world_));
+            shortest_ = 55min;  // so that the alerts about failovers end
+        } else if (random_.one_in(25)) {
+            rolling_restart_.emplace(world_, report_);
+            if (random_.one_in(2)) plan({draw_loss_of_spare(world_)});
+        } else {
+            plan(draw_faults(world_));
+            plan_for_agent();
+            if (random_.one_in(50)) recorded_.emplace();
         }
-        tell(fmt::format("session timeout {}, {}", human(world_.session_timeout),
-                         srvr_only_ ? "only srvr is allowed" : "mntr is allowed"));
+        if (world_.setup.has_second_agent)
+            second_.emplace(world_, 2, std::bind_front(&Story::answer, this));
     }
 
     Report run() {
-        while (!is_over()) {
-            clock_.step();
-            now_ = clock_.now();
-            if (clock_.is_world_moving()) move_faults();
+        const auto begins = world_.now;
+        for (bool is_over = false; !is_over;) {
+            while (!events_.empty() && events_.begin()->first <= world_.now)
+                events_.extract(events_.begin()).mapped()();
             world_.step();
-            if (clock_.is_world_moving()) expectations_.note_leaders(now_);
-            if (!world_.is_agent_starved) {
-                agent_.step(start + now_, now_);
-                if (recorded_ && now_ % 1s == 0ms) recorded_->look(agent_.known(), start + now_);
-            }
-            if (now_ % compared_every == 0ms) compare();
+            past_.step(lasting_faults_ == 0);
+            if (std::exchange(version_, world_.version()) != world_.version())
+                changed_at_ = world_.now;
+            run_agents();
+            if (world_.now % judged_every != 0ms) continue;
+            judge();
+            is_over = judge_end();
         }
-        if (recorded_) complain(recorded_->differences());
-        report_.played = now_;
+        for (const auto& difference :
+             recorded_ ? recorded_->differences() : std::vector<std::string>{})
+            report_.complain(world_.now, difference);
+        report_.tally.played = world_.now - begins;
         return std::move(report_);
     }
 
   private:
-    void tell(std::string text) {
-        const auto at = std::chrono::floor<seconds>(now_);
-        report_.story.push_back(fmt::format("{:02}:{:02}.{:03}  {}", at / 1min, at % 1min / 1s,
-                                            (now_ - at).count(), std::move(text)));
-    }
+    void tell(std::string_view text) { report_.tell(world_.now, text); }
 
-    /// Whether everything has been right for `time`.
-    bool is_healed_for(milliseconds time) const {
-        return last_end_ && now_ - *last_end_ >= time &&
-               std::ranges::none_of(
-                   faults_, [&](const Fault& fault) { return fault.begins <= now_ && fault.end; });
-    }
-
-    bool is_over() {
-        if (is_whole_hour_) return now_ >= 1h;
-        if (now_ % compared_every != 0ms) return false;
-        const bool is_any_left =
-            std::ranges::any_of(faults_, [](const Fault& fault) { return fault.begin != nullptr; });
-        if (is_any_left || !is_healed_for(watched_after)) return false;
-        if (now_ - *last_end_ > calm_within) {
-            complain({"the agent does not become calm"});
-            return true;
-        }
-        const bool may_end =
-            now_ - *last_end_ > alerts_end_within || expectations_.left_alerts().empty();
-        return may_end && agent_.is_calm();
-    }
-
-    void move_faults() {
-        for (auto& fault : faults_) {
-            if (fault.begin && clock_.has_reached(fault.begins)) {
-                tell(fmt::format("{}, for {}", fault.text, human(fault.ends - fault.begins)));
-                std::exchange(fault.begin, nullptr)(world_);
-                if (fault.restarts_agent) restart_at_ = now_;
-            }
-            if (fault.end && clock_.has_reached(fault.ends)) {
-                tell("over: " + fault.text);
-                std::exchange(fault.end, nullptr)(world_, now_);
-                last_end_ = now_;
-            }
-        }
-        if (reload_at_ && clock_.has_reached(*reload_at_)) {
-            tell(removes_broker_ ? "the agent reloads its configuration, which has no b2 any more"
-                                 : "the agent reloads its configuration");
-            reload_at_.reset();
-            world_.druid.brokers().back().is_watched = !removes_broker_;
-            agent_.reload(start + now_);
-        }
-        if (restart_at_ && clock_.has_reached(*restart_at_)) {
-            tell("the agent restarts");
-            restart_at_.reset();
-            has_restarted_in_fault_ |=
-                !faults_.front().restarts_agent && now_ >= faults_.front().begins;
-            agent_.restart(start + now_);
-            expectations_.note_restart(now_);
-        }
-    }
-
-    void compare() {
-        expectations_.step(now_);
-        if (agent_.take_alert_change() || notifications_.is_due(now_) ||
-            now_ % alerts_read_every == 0ms) {
-            const auto alerts = agent_.known().alerts();
-            tell_alerts(alerts);
-            complain(expectations_.false_alerts(alerts, now_));
-            note_notifications(alerts);
-        }
-        complain(expectations_.missed_alerts(now_));
-        if (!is_healed_for(alerts_end_within)) return;
-        for (auto& left : expectations_.left_alerts()) {
-            if (reported_left_.insert(left).second) complain({left});
-        }
-    }
-
-    void tell_alerts(const std::vector<alerting::Alert>& alerts) {
-        std::set<std::string> firing;
-        for (const auto& alert : alerts) {
-            if (alert.state != alerting::AlertState::firing) continue;
-            const auto name =
-                fmt::format("{} {} {}", alert.key.tier, alert.key.name, alert.key.node);
-            firing.insert(name);
-            if (firing_.contains(name)) continue;
-            const auto cause = alert.probable_cause.empty()
-                                   ? std::string{}
-                                   : ", because of " + alert.probable_cause;
-            tell(fmt::format("    fires: {}{}: {}", name, cause, alert.description));
-            for (const auto& [who, said, at] : alert.evidence) {
-                tell(fmt::format("        {}: {} ({})", who, said, rfc3339(at).substr(11, 12)));
-            }
-            if (alert.severity == invariants::Severity::critical && cause.empty()) note_page(name);
-        }
-        for (const auto& name : firing_) {
-            if (!firing.contains(name)) tell("    resolved: " + name);
-        }
-        firing_ = std::move(firing);
-    }
-
-    /// A restart of the agent during a fault is a second fault: the agent forgets what it saw.
-    bool has_one_fault() const { return faults_.size() == 1 && !has_restarted_in_fault_; }
-
-    /// A critical alert without a cause pages somebody. For one fault, this must happen only once.
-    /// Alertmanager puts all alerts about masters into one notification, if they come in time.
-    void note_page(const std::string& alert) {
-        constexpr milliseconds group_wait = 15s;
-        const auto is_about_masters = [](const std::string& name) {
-            return name.starts_with("master ") || name.starts_with("coordinator ") ||
-                   name.starts_with("overlord ");
+    void plan(const std::vector<Fault>& faults) {
+        const auto add = [&](Time at, const std::string& text, const Fault::Action& action,
+                             int more_faults) {
+            events_.emplace(at, [=, this] {
+                if (!text.empty()) tell(text);
+                action();
+                lasting_faults_ += more_faults;
+                changed_at_ = world_.now;
+            });
         };
-        if (page_.empty()) {
-            page_ = alert;
-            paged_at_ = now_;
+        for (const auto& fault : faults) {
+            add(fault.begins, fmt::format("{}, until {}", fault.text, clock_time(fault.ends)),
+                fault.begin, 1);
+            for (const auto& [after, action] : fault.meanwhile)
+                add(fault.begins + after, {}, action, 0);
+            add(fault.ends, "over: " + fault.text, fault.end, -1);
         }
-        const bool is_same_page =
-            is_about_masters(page_) && is_about_masters(alert) && now_ - paged_at_ <= group_wait;
-        // The last watched Broker and the database may be on the same host.
-        if (removes_broker_ && alert.starts_with("broker ") != page_.starts_with("broker ")) return;
-        if (!has_one_fault() || page_ == alert || is_same_page) return;
-        complain({fmt::format("a second page for one fault: {}, after {}", alert, page_)});
+        if (faults.size() == 1 && faults.front().is_single) single_fault_ = faults.front();
     }
 
-    /// A lost host is one notification, although a server of each tier is down.
-    void note_notifications(const std::vector<alerting::Alert>& alerts) {
-        for (auto& sent : notifications_.step(alerts, now_)) {
-            tell("    notification: " + sent);
-            // What the agent may not ask is no part of the fault.
-            if (sent.starts_with("agent ")) continue;
-            // It looks back ten minutes, so it may fire for longer than its cause.
-            if (sent.contains(" LeaderFlapping")) continue;
-            // Its cause is the reload that has removed the second Broker.
-            if (removes_broker_ && sent.starts_with("broker NoRedundancy")) continue;
-            const bool is_lost_host = has_one_fault() && faults_.front().is_lost_host;
-            if (is_lost_host && !notified_.empty()) {
-                complain({fmt::format("a second notification for one lost host: {}, after {}", sent,
-                                      notified_)});
+    /// The agent may reload, restart, or start for the first time while faults last.
+    void plan_for_agent() {
+        const auto at = random_.between(world_.now, events_.rbegin()->first);
+        if (random_.one_in(4)) {
+            events_.emplace(at, [this] {
+                tell("the agent reloads");
+                ++world_.edition_of_file;
+            });
+        } else if (random_.one_in(3)) {
+            world_.agent.runs = random_.one_in(2);
+            events_.emplace(at, [this] {
+                world_.agent.runs = true;
+                ++world_.agent.restarts;
+            });
+        }
+    }
+
+    bool does_first_run() const { return world_.agent.runs && !world_.agent.is_starved; }
+
+    void run_agents() {
+        if (second_) second_->step();
+        if (!does_first_run()) return;
+        if (std::exchange(restarts_, world_.agent.restarts) != world_.agent.restarts || !first_)
+            start_first();
+        if (rolling_restart_) rolling_restart_->step(*first_);
+        first_->step();
+    }
+
+    void start_first() {
+        if (restarts_ > 0) {
+            tell(first_ ? "the agent restarts" : "the agent starts");
+            single_fault_.reset();
+        }
+        auto memory = first_ ? first_->memory() : Agent::Memory();
+        first_.reset();
+        if (restarts_ > 0) recorded_.reset();
+        first_.emplace(
+            world_, 1, std::bind_front(&Story::answer, this), std::move(memory),
+            recorded_ ? std::bind_front(&Recorded::take, &*recorded_) : Agent::Recorder());
+    }
+
+    Result<net::HttpResponse> answer(std::string_view host, const net::HttpRequest& request) {
+        if (host == "alertmanager") {
+            alertmanager_.take(request.body);
+            return http(200);
+        }
+        const auto& agent = host == "agent1" ? first_ : second_;
+        if (!agent) return failure(Reason::refused);
+        if (host == "agent1" && !does_first_run()) return failure(Reason::timed_out);
+        return http(200, exporters::clusters_document(*agent->snapshot()));
+    }
+
+    static bool says_healthy(const std::optional<Agent>& agent) {
+        return agent && agent->snapshot()->clusters.front().health.is_healthy == true;
+    }
+
+    void judge() {
+        const auto now = world_.now;
+        judge_.step();
+        for (const auto& [name, alert] : alertmanager_.take_changes()) {
+            tell(alert.fires() ? fmt::format("    fires: {}: {}", name, alert.description)
+                               : "    resolved: " + name);
+            if (!alert.fires()) continue;
+            if (explains_) tell_evidence(alert.evidence_lines);
+            judge_.check_new(name, alert);
+            if (single_fault_) notifications_.check_page(name, alert, now);
+        }
+        if (single_fault_ && single_fault_->is_lost_host) notifications_.check_warnings(now);
+        users_.step((does_first_run() && says_healthy(first_)) || says_healthy(second_),
+                    changed_at_);
+        if (rolling_restart_ && !users_.lasting_lack().empty())
+            report_.complain(now, fmt::format("a stop does harm: {}", users_.lasting_lack()));
+    }
+
+    /// Returns whether the story is over.
+    bool judge_end() {
+        const bool works = lasting_faults_ == 0 && all_of(world_.servers, &Server::works) &&
+                           users_.lasting_lack().empty();
+        const auto works_for = works_.of(
+            works && does_first_run() && (!rolling_restart_ || rolling_restart_->is_over()),
+            world_.now);
+        const bool may_end =
+            events_.empty() && world_.now >= shortest_ && works_for >= watched_after;
+        if (works_for > alerts_end_within) judge_.check_left();
+        const bool is_calm = may_end && is_agent_calm();
+        if (may_end && !is_calm && works_for > calm_within)
+            report_.complain(world_.now, "the agent does not become calm");
+        if (explains_ && !report_.mistakes.empty()) tell_verdicts();
+        return is_calm || !report_.mistakes.empty();
+    }
+
+    /// It must also say "healthy" again, or an agent that never does would keep the first promise.
+    bool is_agent_calm() const {
+        const auto is_pending = [](const alerting::Alert& alert) {
+            return alert.state == alerting::AlertState::pending && alert.violated_now &&
+                   alert.key.tier != Tier::agent && alert.key.name != "SinglePoint";
+        };
+        return (says_healthy(first_) || alertmanager_.pages()) &&
+               none_of(first_->snapshot()->clusters.front().alerts, is_pending) &&
+               !judge_.is_any_left();
+    }
+
+    void tell_evidence(std::string_view lines) {
+        for (const auto line : std::views::split(lines, '\n'))
+            tell("        " + std::string(line.begin(), line.end()));
+    }
+
+    void tell_verdicts() {
+        if (!first_) return;
+        const auto snapshot = first_->snapshot();
+        const auto& cluster = snapshot->clusters.front();
+        tell("the agent says: " + cluster.health.sentence);
+        for (const auto& [row, verdicts] : cluster.evaluated.rows()) {
+            for (const auto& verdict : verdicts) {
+                if (!verdict.text.empty())
+                    tell(fmt::format("      {} {} {}: {}", to_string(row->id), verdict.node,
+                                     name_of(verdict.state), verdict.text));
             }
-            notified_ = std::move(sent);
         }
     }
 
-    void complain(std::vector<std::string> mistakes) {
-        for (auto& mistake : mistakes) {
-            tell("MISTAKE: " + mistake);
-            report_.mistakes.push_back(std::move(mistake));
-        }
-    }
-
-    Clock clock_;
-    Random chance_;
-    bool srvr_only_;
+    bool explains_;
+    Random random_;
     World world_;
-    Agent agent_;
-    Expectations expectations_;
-    bool is_whole_hour_;
-    std::vector<Fault> faults_;
-    std::optional<Recorded> recorded_;
-    std::optional<Time> reload_at_;
-    bool removes_broker_ = false;  ///< from the configuration, with the reload
-    std::optional<Time> restart_at_;
-    bool has_restarted_in_fault_ = false;
-    std::optional<Time> last_end_;
-    Time now_{0};
-    std::set<std::string> firing_;
-    std::set<std::string> reported_left_;
-    Notifications notifications_{start.wall};
-    std::string notified_;  ///< the last notification about warnings
-    std::string page_;      ///< the first alert that paged somebody
-    Time paged_at_{0};
     Report report_;
+    Past past_{world_};
+    Alertmanager alertmanager_{world_};
+    Users users_{world_, past_, alertmanager_, report_};
+    Judge judge_{world_, past_, alertmanager_, report_};
+    Notifications notifications_{world_.setup, alertmanager_, report_};
+    std::optional<Recorded> recorded_;
+    std::optional<RollingRestart> rolling_restart_;
+    std::multimap<Time, Fault::Action> events_;
+    /// If the story has no other. A restart of the agent is one, because the agent forgets what it
+    /// saw.
+    std::optional<Fault> single_fault_;
+    int lasting_faults_ = 0;
+    std::uint64_t version_ = 0;
+    Time changed_at_{0};  ///< a fault, an election or an announcement
+    Time shortest_{0};
+    Duration works_;
+    int restarts_ = 0;
+    std::optional<Agent> first_;
+    std::optional<Agent> second_;
 };
 
 }  // namespace
 
-Report simulate(std::uint64_t seed) { return Story(seed).run(); }
+Report simulate(std::uint64_t seed, bool explains) { return Story(seed, explains).run(); }
 
 }  // namespace druidwatch::simulation

@@ -1,21 +1,15 @@
 #pragma once
 
-#include <cstdint>
-#include <string>
-#include <vector>
-
-#include "simulation/server.hpp"
+#include "simulation/judge/report.hpp"
 
 namespace druidwatch::simulation {
 
-/// What came out of one story.
-struct Report {
-    std::vector<std::string> mistakes;  ///< of the agent; empty if all its alerts were right
-    std::vector<std::string> story;     ///< what happened and what the agent told, a line each
-    Time played{0};                     ///< how much simulated time passed
-};
+/// Any so many seeds in a row play each kind of fault alone once, for long enough to demand its
+/// alerts.
+constexpr std::uint64_t seeds_of_a_round = 500;
 
-/// Simulates a cluster and its agent while things fail. The same seed gives the same story.
-Report simulate(std::uint64_t seed);
+/// Simulates a cluster and its agents while things fail. The same seed gives the same story.
+/// `explains`: the story also has the evidence of alerts, and the agent's verdicts at a mistake.
+Report simulate(std::uint64_t seed, bool explains = false);
 
 }  // namespace druidwatch::simulation

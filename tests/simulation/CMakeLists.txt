@@ -1,0 +1,31 @@
+# A whole cluster and its agents in simulated time, see docs/simulation.md.
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
+foreach(source IN LISTS sources)
+  cmake_path(GET source PARENT_PATH folder)
+  cmake_path(GET folder FILENAME group)
+  set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+endforeach()
+
+# These sources and transports/ take the place of the library druidwatch_net. If the linker finds
+# a symbol twice, the agent needs one more function of that library: add it here or there.
+set(net http/http_request http/proxy idle_close_detector reason_of resolver rows
+        loop/concurrency_limit loop/loop loop/timer_delays loop/timer_wheel loop/waiter
+        tls/system_authorities tls/tls_certificate tls/tls_client tls/tls_contexts tls/tls_hello
+        zookeeper/zookeeper_code)
+list(TRANSFORM net REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/net/\\0.cpp")
+set_source_files_properties(${net} PROPERTIES UNITY_GROUP net)
+
+add_executable(simulate ${sources} ${net})
+set_target_properties(simulate PROPERTIES UNITY_BUILD_MODE GROUP RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+target_include_directories(simulate PRIVATE ..)
+target_compile_definitions(simulate PRIVATE DRUIDWATCH_SOURCES="${PROJECT_SOURCE_DIR}")
+target_link_libraries(simulate PRIVATE druidwatch_exporters Boost::program_options)
+if(TARGET PkgConfig::jemalloc)
+  target_link_libraries(simulate PRIVATE PkgConfig::jemalloc)
+endif()
+apply_common_options(simulate)
+
+add_test(NAME simulation COMMAND simulate --seeds 500)
+add_test(NAME simulation_promises COMMAND simulate --promises)
+set_tests_properties(simulation simulation_promises PROPERTIES LABELS simulation TIMEOUT 600)
+set_tests_properties(simulation PROPERTIES PROCESSORS 2)

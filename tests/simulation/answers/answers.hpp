@@ -1,0 +1,55 @@
+#pragma once
+
+#include "net/http/http.hpp"
+#include "net/rows.hpp"
+#include "net/zookeeper/zookeeper_session.hpp"
+#include "simulation/model/world.hpp"
+
+namespace druidwatch::simulation {
+
+// What the servers of the model answer, in the formats of the real ones. The caller has checked
+// that the server works, and that the agent reaches it.
+
+/// nullopt as long as the server waits for something. Then the caller asks again in the next step.
+using HttpAnswer = std::optional<net::HttpResponse>;
+
+inline net::HttpResponse http(int status, std::string body = {}) {
+    return {.status = status, .body = std::move(body)};
+}
+
+struct Request {
+    std::string_view path;
+    std::string_view body;
+    const Server* backend = nullptr;  ///< a proxy has passed it on to this one
+    int backend_stops = 0;
+};
+
+/// Also of the load balancer.
+HttpAnswer answer_of_druid(World& world, const Server& server, Request& request);
+/// The roles under which the process is announced, as ZooKeeper has them.
+std::vector<std::string_view> roles_of(const World& world, const Server& server);
+std::string announcement_of(const Server& server);
+
+net::HttpResponse answer_of_patroni(const World& world, const Server& server,
+                                    std::string_view path);
+net::Rows answer_of_postgresql(const World& world, const Server& server);
+net::Rows answer_of_mysql(const World& world, const Server& server, std::string_view statement);
+
+/// The pods or the lock that `path` asks for, as JSON.
+std::vector<std::string> objects_of_kubernetes(const World& world, std::string_view path);
+
+/// A member's side of one connection.
+struct MemberConnection {
+    std::optional<int> elections{};  ///< of the member, when it granted the session
+    std::string output{};
+    bool is_closed = false;
+};
+
+/// Takes a four-letter word or a frame. Returns false if it must wait.
+bool answer_of_member(const World& world, const Server& server, std::string_view request,
+                      MemberConnection& connection);
+
+using Znodes = std::map<std::string, net::NodeData, std::less<>>;
+Znodes znodes_below(const World& world, std::string_view path);
+
+}  // namespace druidwatch::simulation

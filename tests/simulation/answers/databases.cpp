@@ -1,0 +1,122 @@
+#include <fmt/format.h>
+
+#include "simulation/answers/answers.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+using Node = Databases::Node;
+using Cells = std::initializer_list<std::pair<const char*, std::string>>;
+
+/// An empty text is NULL.
+net::Rows one_row(Cells cells) {
+    net::Rows rows{.cells = {{}}};
+    for (const auto& [column, value] : cells) {
+        rows.columns.emplace_back(column);
+        rows.cells.front().push_back(value.empty() ? std::nullopt : std::optional(value));
+    }
+    return rows;
+}
+
+std::string position_of(const Databases::Log& log) {
+    return fmt::format("0/{:X}", 512 * (log[0] + log[1]));
+}
+
+std::string system_identifier(const Server& server) {
+    return server.has(Defect::other_data) ? "7002" : "7001";
+}
+
+std::string start_time(const Server& server) {
+    return fmt::format("17975{}.{}", server.index, server.stops);
+}
+
+std::string uuid_of(std::size_t index) {
+    return fmt::format("00000000-0000-0000-0000-{:012}", index + 1);
+}
+
+std::string gtids_of(const Node& node) {
+    auto log = node.applied;
+    if (node.server.has(Defect::own_transaction)) ++log[node.server.index];
+    const auto text = fmt::format("{}:1-{},{}:1-{}", uuid_of(0), log[0], uuid_of(1), log[1]);
+    return node.server.has(Defect::other_data) ? fmt::format("{},{}:1-9", text, uuid_of(2)) : text;
+}
+
+bool has_druid(const World& world, const Node& node) {
+    return &world.databases.used_by_druid() == &node;
+}
+
+}  // namespace
+
+net::Rows answer_of_postgresql(const World& world, const Server& server) {
+    const auto& node = world.databases.nodes()[server.index];
+    const auto& other = world.databases.other_than(node);
+    const auto flag = [](bool so) { return so ? "t" : "f"; };
+    const auto receiver = !node.streams
+                              ? ""
+                              : fmt::format(R"({{"status":"streaming","timeline":{},"slot":"{}"}})",
+                                            node.timeline, server.name);
+    const auto clients =
+        !other.streams
+            ? "[]"
+            : fmt::format(
+                  R"([{{"name":"{0}","slot":"{0}","state":"streaming","sync_state":"async","replay":"{1}"}}])",
+                  other.server.name, position_of(other.applied));
+    return one_row(
+        {{"version", "150020"},
+         {"in_recovery", flag(!node.is_writable)},
+         {"system_identifier", system_identifier(server)},
+         {"started", start_time(server)},
+         {"address", server.address},
+         {"port", "5432"},
+         {"timeline", std::to_string(node.timeline)},
+         {node.is_writable ? "current" : "replayed", position_of(node.applied)},
+         {"received", position_of(node.received)},
+         {"receiver", receiver},
+         {"clients", clients},
+         {"slots", server.has(Defect::lost_slot) ? R"([{"name":"old","status":"lost"}])" : "[]"},
+         {"synchronous", flag(server.has(Defect::waiting_commits))},
+         {"waiting_commits", server.has(Defect::waiting_commits) ? R"({"sessions":3})" : ""},
+         {"druid_sessions", has_druid(world, node) ? "5" : "0"},
+         {"druid_origins", has_druid(world, node) ? "10.0.2.1" : ""},
+         {"has_patroni", flag(world.setup.store == Store::patroni)}});
+}
+
+net::Rows answer_of_mysql(const World& world, const Server& server, std::string_view statement) {
+    const auto& node = world.databases.nodes()[server.index];
+    const auto& other = world.databases.other_than(node);
+    if (statement.starts_with("SELECT VERSION()"))
+        return one_row({{"version", "8.4.2"},
+                        {"server_uuid", uuid_of(server.index)},
+                        {"hostname", server.host},
+                        {"port", "5432"},
+                        {"read_only", node.is_writable ? "0" : "1"},
+                        {"gtid_mode", "ON"},
+                        {"executed", gtids_of(node)}});
+    if (statement == "SHOW REPLICA STATUS" && !node.is_writable)
+        return one_row({{"Replica_IO_Running", node.streams ? "Yes" : "Connecting"},
+                        {"Replica_SQL_Running", "Yes"},
+                        {"Source_Host", other.server.host},
+                        {"Source_Port", "5432"}});
+    if (statement.contains(" AS sessions"))
+        return one_row({{"sessions", has_druid(world, node) ? "5" : "0"},
+                        {"origins", has_druid(world, node) ? "10.0.2.1" : ""},
+                        {"binlog_readers", other.streams ? "1" : "0"},
+                        {"process", "1"}});
+    return {};
+}
+
+net::HttpResponse answer_of_patroni(const World& world, const Server& server,
+                                    std::string_view path) {
+    if (path == "/config") return http(200, "{}");
+    const auto& databases = world.databases;
+    return http(
+        200,
+        fmt::format(
+            R"({{"patroni":{{}},"state":"running","role":"{}","pause":{},"cluster_unlocked":{},)"
+            R"("dcs_last_seen":{},"database_system_identifier":"{}","postmaster_start_time":"{}"}})",
+            databases.nodes()[server.index].is_writable ? "primary" : "replica",
+            server.has(Defect::paused_patroni), !databases.has_leader_key(),
+            databases.store_seen_at() / 1s, system_identifier(server), start_time(server)));
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,224 @@
+#include <fmt/format.h>
+
+#include "base/answer_text.hpp"
+#include "base/text.hpp"
+#include "simulation/answers/answers.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+using Master = Election::Master;
+
+std::string json_list(const std::vector<std::string>& items) {
+    return fmt::format("[{}]", fmt::join(items, ","));
+}
+
+/// Writes the name of each of these processes into `format`.
+std::vector<std::string> each_of(const World& world, Kind kind, Indexes which,
+                                 std::string_view format) {
+    std::vector<std::string> items;
+    for (const auto& one : world.druid.all(kind)) {
+        if (which[one.server.index])
+            items.push_back(fmt::format(fmt::runtime(format), one.server.own_name()));
+    }
+    return items;
+}
+
+std::string druid_node(const Server& server) {
+    const auto service = service_of(server.kind);
+    return fmt::format(R"({{"service":"druid/{}","host":"{}","plaintextPort":{}}})",
+                       service.substr(0, service.size() - 1), server.own_host, server.port);
+}
+
+std::string properties_of(const Setup& setup, const Server& server) {
+    return fmt::format(
+        R"({{"druid.host":"{0}","druid.plaintextPort":"{1}","druid.discovery.type":"{2}",)"
+        R"("druid.zk.service.sessionTimeoutMs":"{3}","druid.zk.paths.base":"{4}",)"
+        R"("druid.coordinator.period":"PT{5}S","druid.coordinator.startDelay":"PT{5}S",)"
+        R"("druid.metadata.storage.type":"{6}","druid.metadata.storage.connector.user":"druid",)"
+        R"("druid.metadata.storage.connector.connectURI":"jdbc:{6}://db:5432/druid"}})",
+        server.own_host, server.port, setup.has_zookeeper() ? "curator" : "k8s",
+        setup.session_timeout.count(), server.has(Defect::other_base_path) ? "/other" : "/druid",
+        Druid::period.count(), setup.store == Store::mysql ? "mysql" : "postgresql");
+}
+
+std::string list_of_processes(const World& world) {
+    std::map<std::string, std::vector<std::string>> by_role;
+    for (const auto* server : world.servers) {
+        for (const auto role : roles_of(world, *server))
+            by_role[lower_case(role)].push_back(druid_node(*server));
+    }
+    std::vector<std::string> fields;
+    fields.reserve(by_role.size());
+    for (const auto& [role, nodes] : by_role)
+        fields.push_back(fmt::format(R"("{}":{})", role, json_list(nodes)));
+    return fmt::format("{{{}}}", fmt::join(fields, ","));
+}
+
+/// For `servers/h1:8083/segments`.
+std::string segments_of_server(const World& world, std::string_view path) {
+    std::vector<std::string> ids;
+    for (const auto* server : world.all(Kind::historical)) {
+        for (std::size_t segment = 0; segment < Druid::segments; ++segment) {
+            if (path.contains(server->own_name()) && world.druid.holders_of(segment)[server->index])
+                ids.push_back(fmt::format(
+                    R"("events_2026-01-01T00:00:00.000Z_2026-01-02T00:00:00.000Z_v_{}")", segment));
+        }
+    }
+    return json_list(ids);
+}
+
+/// The share of loaded segments is of this moment. The numbers are those of the last run.
+std::string work_of_coordinator(const World& world, const Master& master, std::string_view path) {
+    const auto& druid = world.druid;
+    const auto& run = druid.last_run_of(master.server());
+    const bool has_run = run.at > master.leads_since;
+    const auto listed = master.process.historicals;
+    if (path == "servers?simple")
+        return json_list(each_of(
+            world, Kind::historical, listed,
+            R"({{"host":"{}","type":"historical","tier":"hot","currSize":9,"maxSize":9}})"));
+    if (path == "duties")
+        return fmt::format(
+            R"({{"dutyGroups":[{{"name":"HistoricalManagementDuties","period":"PT{}S","lastRunEnd":"{}"}}]}})",
+            Druid::period.count(), has_run ? rfc3339(story_begins + run.at) : "");
+    if (path == "rules" && !master.server().has(Defect::no_rules))
+        return fmt::format(
+            R"({{"_default":[{{"type":"loadForever","tieredReplicants":{{"hot":{}}}}}]}})",
+            world.setup.copies);
+    if (path == "loadstatus")
+        return fmt::format(R"({{"events":{}}})",
+                           100 * (Druid::segments - druid.segments_without(listed)) /
+                               (Druid::segments + druid.unloaded_segments));
+    if (path == "loadstatus?simple" && has_run)
+        return fmt::format(R"({{"events":{}}})",
+                           druid.segments_without(run.historicals) + druid.unloaded_segments);
+    if (path == "loadstatus?full" && has_run)
+        return fmt::format(
+            R"({{"hot":{{"events":{}}}}})",
+            ((~run.historicals).count() + druid.unloaded_segments) * world.setup.copies);
+    if (path == "cluster") return list_of_processes(world);
+    return path.ends_with("/segments") ? segments_of_server(world, path) : "{}";
+}
+
+std::string work_of_overlord(const World& world, std::string_view path) {
+    if (path == "totalWorkerCapacity") return R"({"maximumCapacityWithAutoScale":-1})";
+    return world.druid.has_workers
+               ? R"([{"worker":{"scheme":"http","host":"w1:8091"},"availabilityGroups":[]}])"
+               : "[]";
+}
+
+const Election& election_for(const World& world, std::string_view path) {
+    return world.druid.election(path.starts_with("/druid/indexer/") ? Role::overlord
+                                                                    : Role::coordinator);
+}
+
+/// A master reads the leader's name in ZooKeeper for each request, and waits while it can't.
+HttpAnswer redirect(const Election& election, const Master& master, std::string_view path) {
+    if (!master.process.can_read()) return {};
+    const auto* holder = master.server().has(Defect::other_base_path) ? &master : election.holder();
+    if (path.ends_with("/leader")) return http(200, holder ? holder->server().url() : "");
+    if (!holder) return http(503);
+    if (master.server().has(Defect::wrong_redirect)) holder = &master;
+    return net::HttpResponse{.status = 307, .location = holder->server().url().append(path)};
+}
+
+HttpAnswer answer_of_master(const World& world, const Server& server, std::string_view path) {
+    const auto& election = election_for(world, path);
+    const auto* master = election.find(server);
+    if (!master) return http(404);
+    const auto what = path.substr(path.find("/v1/") + 4);
+    if (what == "isLeader")
+        return master->claims ? http(200, R"({"leader":true})") : http(404, R"({"leader":false})");
+    if (what == "leader" || !master->claims) return redirect(election, *master, path);
+    if (!master->does_its_work()) return http(500);
+    return http(200, election.role() == Role::overlord ? work_of_overlord(world, what)
+                                                       : work_of_coordinator(world, *master, what));
+}
+
+HttpAnswer answer_of_broker(const World& world, const Process& broker, std::string_view query) {
+    if (!broker.serves()) return http(500);
+    if (query.contains("SELECT 1")) return http(200, R"([{"EXPR$0":1}])");
+    // For sys.servers, a Broker first asks who leads.
+    if (!broker.can_read() || world.druid.election(Role::coordinator).leaders() == 0) return {};
+    auto rows = each_of(world, Kind::historical, broker.historicals,
+                        R"({{"server":"{}","server_type":"historical","curr_size":9}})");
+    std::ranges::move(
+        each_of(world, Kind::broker, broker.brokers, R"({{"server":"{}","server_type":"broker"}})"),
+        std::back_inserter(rows));
+    return http(200, json_list(rows));
+}
+
+/// The request stays with its backend until that answers or ends.
+HttpAnswer pass_on(World& world, const Server& backend, Request& request) {
+    if (!std::exchange(request.backend, &backend)) request.backend_stops = backend.stops;
+    if (backend.is_stopped() || backend.stops != request.backend_stops) return http(502);
+    Request passed{request.path, request.body};
+    return backend.works() ? answer_of_druid(world, backend, passed) : std::nullopt;
+}
+
+HttpAnswer pass_to_next_broker(World& world, Indexes choice, std::size_t& turn, Request& request) {
+    if (choice.none()) return http(503);
+    do turn = (turn + 1) % choice.size();
+    while (!choice[turn]);
+    return pass_on(world, world.druid.all(Kind::broker)[turn].server, request);
+}
+
+HttpAnswer answer_of_router(World& world, const Process& router, Request& request) {
+    if (request.path == "/druid/router/v1/brokers")
+        return http(
+            200, fmt::format(R"({{"druid/broker":{}}})",
+                             json_list(each_of(world, Kind::broker, router.brokers, R"("{}")"))));
+    if (request.path == "/druid/v2/sql")
+        return router.server.has(Defect::failing_queries)
+                   ? http(500)
+                   : pass_to_next_broker(world, router.brokers, world.turn_of_router, request);
+    if (!router.can_read()) return {};
+    const auto* holder = election_for(world, request.path).holder();
+    return holder ? pass_on(world, holder->server(), request)
+                  : http(503, R"({"error":"Unable to determine destination"})");
+}
+
+}  // namespace
+
+HttpAnswer answer_of_druid(World& world, const Server& server, Request& request) {
+    if (request.backend) return pass_on(world, *request.backend, request);
+    if (server.kind == Kind::balancer) {
+        // HAProxy takes the next Broker if one refuses the connection.
+        const auto choice = world.druid.those_that(Kind::broker, [](const Process& broker) {
+            return broker.is_in_rotation && !broker.server.is_stopped();
+        });
+        return pass_to_next_broker(world, choice, world.turn_of_balancer, request);
+    }
+    const auto& process = world.druid.process_of(server);
+    if (request.path == "/status/health") return http(200, "true");
+    if (request.path == "/status/properties") return http(200, properties_of(world.setup, server));
+    if (request.path.ends_with("/readiness")) return http(process.is_ready() ? 200 : 503);
+    if (server.kind == Kind::broker) return answer_of_broker(world, process, request.body);
+    if (server.kind == Kind::router) return answer_of_router(world, process, request);
+    return answer_of_master(world, server, request.path);
+}
+
+std::vector<std::string_view> roles_of(const World& world, const Server& server) {
+    if (!server.is_of_druid() || !world.druid.process_of(server).is_announced) return {};
+    switch (server.kind) {
+        case Kind::overlord:
+            return {"OVERLORD"};
+        case Kind::broker:
+            return {"BROKER"};
+        case Kind::router:
+            return {"ROUTER"};
+        case Kind::historical:
+            return {"HISTORICAL"};
+        default:
+            break;
+    }
+    if (world.setup.has_separate_overlords) return {"COORDINATOR"};
+    return {"COORDINATOR", "OVERLORD"};
+}
+
+std::string announcement_of(const Server& server) {
+    return fmt::format(R"({{"druidNode":{}}})", druid_node(server));
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,69 @@
+#pragma once
+
+#include <array>
+#include <ostream>
+#include <string_view>
+
+#include <boost/describe/enum.hpp>
+
+namespace druidwatch::simulation {
+
+/// Every way in which an alert may differ from the truth. The judge accepts no other.
+BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_witness, second_fault,
+                        blocking_request, pod_starts, changing_cause, old_answer, old_proof,
+                        own_network, some_queries_fail, event, kept, unseen_node, unwatched_cause)
+
+struct AllowanceRow {
+    std::string_view reason;
+    std::string_view page;      ///< of the docs
+    std::string_view sentence;  ///< there, which tells users of it
+};
+
+/// In the order of `Allowance`.
+inline constexpr auto allowances = std::to_array<AllowanceRow>({
+    // An alert is late or missing.
+    {"an agent that does not run asks nobody", "health.md",
+     "Each time begins again when the agent restarts or gets no CPU time."},
+    {"the agent can't ask a node that the proof needs", "health.md",
+     "It also begins again while the agent's network hides a node that the proof needs."},
+    {"the proof is a change, or discovery does not list the node", "health.md",
+     "An agent that starts during a fault may not know which nodes are missing."},
+    {"silence alone does not prove that a node is down", "health.md",
+     "Without a witness, the verdict is *unknown*"},
+    {"a node that the proof needs has a fault of its own", "health.md",
+     "A second fault may hide the proof of the first one until it has ended."},
+    {"more requests would use up Druid's threads", "safety.md",
+     "waits longer and longer after a missed deadline, up to one minute"},
+    {"a rolling update is no fault", "kubernetes.md",
+     "While a pod starts or ends, warnings about it and about the spares of its tier are "
+     "*unknown*."},
+    {"each alert has its own hold", "health.md",
+     "If the cause of an outage changes, the page may take twice as long."},
+    {"\"healthy\" is as old as the last answers", "health.md",
+     "Until the next answers come, the cluster still counts as healthy."},
+    // An alert fires without its fault.
+    {"the fault has ended, and the agent has not seen that yet", "health.md",
+     "An alert may fire just after its fault has ended, because the last answer still shows it."},
+    {"the agent gets the same answers as in an outage", "health.md",
+     "If the agent's network hides a whole tier or its leader, and there is no witness, the agent "
+     "pages."},
+    {"the agent's queries may be among those that fail", "health.md",
+     "A load balancer or a Router that fails only some queries may page, too."},
+    {"it tells of the last quarter of an hour", "health.md",
+     "Alerts about failovers and about the choice of Brokers tell of the past."},
+    {"a fault that returns must not page again and again", "health.md",
+     "An alert about two leaders, or one that has fired again and again, stays for five more "
+     "minutes."},
+    {"discovery may still find the node", "health.md",
+     "After a restart, an alert stays for one minute, or for ten if its node is not found."},
+    // One fault sends a second message.
+    {"the file leaves out what shows the common cause", "health.md",
+     "If the file leaves out ZooKeeper or the pods, one fault may send several messages."},
+});
+
+/// Returns whether the docs have each sentence, and name each allowance. Prints what they lack.
+bool are_allowances_documented(std::ostream& out);
+
+std::string_view name_of(Allowance allowance);
+
+}  // namespace druidwatch::simulation

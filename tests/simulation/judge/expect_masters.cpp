@@ -1,0 +1,191 @@
+#include "simulation/judge/expectations.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+void expect_of_master(Expectations& alerts, const Election& election,
+                      const Election::Master& master) {
+    const auto& world = alerts.world;
+    const auto& server = master.server();
+    const auto timeout = world.setup.session_timeout;
+    const auto servers = world.all(server.kind);
+    const auto named = [&](const char* alert) {
+        return fmt::format("{} {} {}", name_of(election.role()), alert, server.name);
+    };
+    const auto holds = [&] { return election.holder() == &master; };
+    const auto leads_alone = [&] { return election.leader() == &master; };
+    const Proof by_latch{.about = {&master.server()},
+                         .needs_past = true,
+                         .needs_quorum = true,
+                         .has_witness = world.setup.watches_zookeeper};
+    const Proof by_request{.about = servers, .needs_past = true, .needs_blocking_request = true};
+
+    alerts.must(named("LeaderUnhealthy"), timeout + 30s, by_latch,
+                [=, &server] { return holds() && server.is_silent(); });
+    alerts.allow(named("LeaderUnhealthy"), Allowance::own_network,
+                 [&, holds] { return holds() && world.is_out_of_sight(server); });
+    alerts.must(named("LeaderNotInitialized"), timeout + 30s, by_request,
+                [&] { return master.leads() && !master.does_its_work(); });
+    alerts.may(named("LeaderNotInitialized"),
+               [&, holds] { return holds() && server.works() && !master.claims; });
+    alerts.must(named("StandbyNotCandidate"), 2min, by_latch,
+                [&] { return server.works() && !master.claims && !election.is_candidate(master); });
+    alerts.may(named("StandbyNotCandidate"),
+               [&] { return server.works() && !master.process.can_read(); });
+    alerts.must(named("RedirectBroken"), 50s, by_request, [&] {
+        return server.has(Defect::wrong_redirect) && !master.claims && election.leader();
+    });
+    alerts.may(named("RedirectBroken"), [&] {
+        return !master.claims && election.leader() && election.leader() != election.holder();
+    });
+    if (election.role() != Role::coordinator) return;
+    alerts.must(named("LeaderNotInitialized"), timeout + 75s, by_request,
+                [=, &server] { return leads_alone() && server.has(Defect::no_rules); });
+    // A first run may take five minutes.
+    alerts.must(named("DutiesStale"), 3 * Druid::period + 40s, by_request, [&, leads_alone] {
+        return leads_alone() && server.has(Defect::hanging_duties) &&
+               world.druid.last_run_of(server).at > master.leads_since;
+    });
+    alerts.may(named("DutiesStale"), [&] {
+        return master.claims && world.now - world.druid.last_run_of(server).at > 2 * Druid::period;
+    });
+}
+
+void expect_of_role(Expectations& alerts, const Election& election) {
+    const auto& world = alerts.world;
+    const auto& past = alerts.past;
+    const auto& masters = election.masters();
+    const auto timeout = world.setup.session_timeout;
+    const auto servers = world.all(masters.front().server().kind);
+    const std::string tier(name_of(election.role()));
+    const auto all_reply = [servers] { return none_of(servers, &Server::is_silent); };
+    const Proof by_masters{.about = servers,
+                           .needs_past = world.setup.discovery != Discovery::fixed};
+    const Proof by_latch{.about = servers,
+                         .needs_past = true,
+                         .needs_quorum = true,
+                         .has_witness = world.setup.watches_zookeeper,
+                         .is_warning_about_pods = true};
+
+    alerts.must(tier + " NoLeader", timeout + 15s, by_masters,
+                [&, all_reply] { return election.leaders() == 0 && all_reply(); });
+    alerts.may(tier + " NoLeader", [&] { return election.leaders() == 0; });
+    alerts.must(tier + " MultipleLeaders", 5s, by_masters, [&] { return election.leaders() > 1; });
+    alerts.allow(
+        tier + " MultipleLeaders", Allowance::kept, [&] { return election.leaders() > 1; }, 5min);
+    alerts.must(tier + " LatchMismatch", timeout + 45s, by_latch,
+                [&] { return election.leader() && election.leader() != election.holder(); });
+    alerts.must(tier + " LeadersDisagree", timeout + 45s,
+                {.about = servers, .needs_past = true, .needs_blocking_request = true},
+                [&, servers] {
+                    return election.leaders() > 1 && servers.back()->has(Defect::other_base_path);
+                });
+
+    const auto has_no_standby = [&] {
+        return !all_of(masters, [&](const auto& master) { return election.is_candidate(master); });
+    };
+    alerts.must(tier + " NoStandby", 35s, by_latch, [=, &election] {
+        return election.leader() && election.leader() == election.holder() && has_no_standby() &&
+               all_reply();
+    });
+    alerts.may(tier + " NoStandby", [=, &masters] {
+        return has_no_standby() ||
+               any_of(masters, [](const auto& master) { return !master.process.can_read(); });
+    });
+
+    const auto& leaders = past.leaders_of(election.role());
+    const auto four_within = [&](const std::vector<Time>& times, milliseconds within) {
+        return times.size() >= 4 && past.is_recent(times.end()[-4], within);
+    };
+    expect_failovers(alerts, tier, leaders, servers);
+    alerts.must(tier + " FailoverSlow", 10s, by_masters, [&, timeout] {
+        return leaders.seen_gap > timeout + 10s && !leaders.seen_changes.empty() &&
+               leaders.seen_changes.back() == leaders.changed_at &&
+               past.is_recent(leaders.changed_at, 14min);
+    });
+    alerts.allow(
+        tier + " FailoverSlow", Allowance::event,
+        [&] { return leaders.changed_at && past.is_recent(leaders.slow_at, 1s); }, 23min);
+    alerts.must(tier + " LeaderFlapping", 5s, by_masters,
+                [&, four_within] { return four_within(leaders.seen_changes, 9min); });
+    alerts.allow(
+        tier + " LeaderFlapping", Allowance::event,
+        [&, four_within] { return four_within(leaders.elections, 11min); }, 11min);
+    for (const auto& master : masters) expect_of_master(alerts, election, master);
+}
+
+}  // namespace
+
+/// The alert lasts for 15 minutes from when the agent sees the change. A fault may hide it for 7
+/// minutes.
+void expect_failovers(Expectations& alerts, const std::string& tier,
+                      const Past::Succession& succession, const Servers& servers) {
+    const auto& past = alerts.past;
+    alerts.must(tier + " FailedOver", 5s, {servers}, [&] {
+        return !succession.seen_changes.empty() &&
+               past.is_recent(succession.seen_changes.back(), 14min);
+    });
+    alerts.may(tier + " FailedOver", [&] { return past.is_recent(succession.changed_at, 5s); });
+    alerts.allow(
+        tier + " FailedOver", Allowance::event,
+        [&] { return past.is_recent(succession.changed_at, 1s); }, 23min);
+}
+
+void expect_of_masters(Expectations& alerts) {
+    const auto& world = alerts.world;
+    const auto& past = alerts.past;
+    const auto servers = world.all(Kind::master) + world.all(Kind::overlord);
+    const Proof by_masters{.about = servers,
+                           .needs_past = world.setup.discovery != Discovery::fixed};
+
+    alerts.must("master NoneServing", 14s, by_masters,
+                [=] { return all_of(servers, &Server::is_stopped); });
+    alerts.must("master NoneServing", 30s, by_masters, [=] {
+        return none_of(servers, &Server::works) && none_of(servers, &Server::is_host_gone);
+    });
+    alerts.may("master NoneServing", [=] { return none_of(servers, &Server::works); });
+    alerts.allow("master NoneServing", Allowance::own_network, [&, servers] {
+        return all_of(servers, [&](const Server* its) {
+            return !its->works() || world.is_out_of_sight(*its);
+        });
+    });
+    alerts.must("master ConfigurationDiverges", 90s,
+                {.about = servers,
+                 .witnesses = {servers.front()},
+                 .needs_past = true,
+                 .needs_blocking_request = true},
+                [=] { return servers.back()->has(Defect::other_base_path); });
+
+    // Until a Coordinator answers, the agent takes those in the file for the Overlords, too.
+    for (const auto* alert : {"master NoneServing", "overlord NoLeader", "overlord NoStandby"}) {
+        alerts.allow(alert, Allowance::no_past, [&, coordinators = world.all(Kind::master)] {
+            return world.setup.discovery == Discovery::coordinator && !past.has_seen_whole() &&
+                   none_of(coordinators, &Server::works);
+        });
+    }
+
+    const auto is_none_announced = [&, servers] {
+        return none_of(
+            servers, [&](const Server* its) { return world.druid.process_of(*its).is_announced; });
+    };
+    alerts.may("master NoneFound", is_none_announced);
+    if (world.setup.discovery == Discovery::zookeeper) {
+        alerts.must("master NoneFound", 70s,
+                    {.witnesses = world.all(Kind::member) + world.all(Kind::broker)},
+                    [&, is_none_announced, gone = Duration()]() mutable {
+                        const auto gone_for = gone.of(is_none_announced(), world.now);
+                        return gone_for > 0s && past.is_recent(past.restarted_at(), gone_for) &&
+                               !past.is_recent(past.blind_at(), 0s);
+                    });
+    }
+    const auto& overlords = world.druid.election(Role::overlord);
+    alerts.must("overlord NoWorkers", 150s,
+                {.witnesses = servers + world.all(Kind::database),
+                 .needs_past = true,
+                 .needs_blocking_request = true},
+                [&] { return !world.druid.has_workers && overlords.leader(); });
+    alerts.may("overlord NoWorkers", [&] { return !world.druid.has_workers; });
+    for (const auto& election : world.druid.elections()) expect_of_role(alerts, election);
+}
+
+}  // namespace druidwatch::simulation

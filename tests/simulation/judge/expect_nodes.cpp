@@ -1,0 +1,121 @@
+#include "simulation/judge/expectations.hpp"
+#include "simulation/judge/users.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+std::string alert_about(const Server& server, std::string_view alert) {
+    constexpr std::array tiers{"zookeeper", "metadata", "master",    "master",
+                               "broker",    "router",   "historical"};
+    return fmt::format("{} {} {}", tiers[static_cast<std::size_t>(server.kind)], alert,
+                       server.name);
+}
+
+void expect_of_process(Expectations& alerts, Server& server) {
+    const auto& setup = alerts.world.setup;
+    const auto alert = alert_about(server, "NodeDown");
+    alerts.must(alert, 20s, {.about = {&server}, .needs_past = setup.discovery != Discovery::fixed},
+                [&] {
+                    return server.is_stopped() && server.has_crashed &&
+                           server.defect != Defect::not_in_file;
+                });
+    Proof by_list{.about = {&server},
+                  .needs_past = true,
+                  .needs_quorum = true,
+                  .has_witness = setup.watches_zookeeper};
+    if (setup.watches_pods())
+        by_list = {.about = {&server}, .witnesses = alerts.world.all(Kind::api_server)};
+    alerts.must(alert, setup.watches_pods() ? 70s : setup.session_timeout + 30s, by_list,
+                [&] { return server.is_silent() && !server.is_alive(); });
+    alerts.may(alert, [&] { return !server.works(); });
+}
+
+void expect_of_host(Expectations& alerts, const Server& server) {
+    const auto& world = alerts.world;
+    const auto& setup = world.setup;
+    auto neighbours = world.servers;
+    std::erase_if(neighbours, [&](const Server* its) {
+        return its->machine != server.machine ||
+               (its->kind == Kind::member && !setup.watches_zookeeper);
+    });
+    if (neighbours.size() < 2 || std::ranges::count(neighbours, &server) == 0) return;
+    auto other_members = world.all(Kind::member);
+    std::erase_if(other_members, [&](const Server* its) { return its->machine == server.machine; });
+    const auto alert = alert_about(server, "HostDown");
+    alerts.may(alert, [=] { return none_of(neighbours, &Server::works); });
+    alerts.allow(alert, Allowance::own_network, [&, neighbours] {
+        return !all_of(neighbours, &Server::works) && all_of(neighbours, [&](const Server* its) {
+            return !its->works() || world.is_out_of_sight(*its);
+        });
+    });
+    if (setup.is_on_kubernetes && !setup.watches_pods()) return;  // no address shows the machine
+    alerts.must(alert, setup.watches_pods() ? 70s : setup.session_timeout + 30s,
+                {.about = neighbours,
+                 .witnesses = other_members + world.all(Kind::api_server),
+                 .needs_past = true,
+                 .has_witness = setup.watches_zookeeper || setup.watches_pods()},
+                [=] { return all_of(neighbours, &Server::is_host_gone); });
+}
+
+void expect_of_data(Expectations& alerts) {
+    const auto& world = alerts.world;
+    const auto& druid = world.druid;
+    const Proof by_count{.about = world.all(Kind::historical),
+                         .witnesses = world.all(Kind::master) + world.all(Kind::database),
+                         .needs_past = true,
+                         .needs_blocking_request = true};
+    const auto listed = [&] { return druid.those_that(Kind::historical, &Process::is_announced); };
+
+    alerts.must("historical SegmentsUnavailable", world.setup.watches_zookeeper ? 30s : 35s,
+                by_count, [&, listed] {
+                    return druid.segments_without(listed()) > 0 &&
+                           druid.election(Role::coordinator).leader();
+                });
+    alerts.may("historical SegmentsUnavailable", [&] { return !is_data_whole(world); });
+    alerts.must("historical SegmentsUnderReplicated", 18min, by_count,
+                [&, listed] { return world.setup.copies > 1 && !listed().all(); });
+    alerts.must("coordinator SegmentsUnavailable", 21min, by_count,
+                [&] { return druid.unloaded_segments > 0; });
+}
+
+void expect_of_agent(Expectations& alerts) {
+    const auto& world = alerts.world;
+    const auto& agent = world.agent;
+    const auto is_watched = [&](const Server* its) {
+        return its->kind != Kind::api_server &&
+               (its->kind != Kind::member || world.setup.watches_zookeeper);
+    };
+    alerts.must("cluster Unreachable", 30s, {}, [&, is_watched] {
+        return all_of(world.servers, [&](const Server* its) {
+            return !is_watched(its) || its->is_silent() || world.is_out_of_sight(*its);
+        });
+    });
+    alerts.allow("cluster Unreachable", Allowance::no_past,
+                 [&past = alerts.past] { return past.may_lack_pods(); });
+    alerts.may("agent PeerSilent agent1:19105", [&] { return agent.is_starved || !agent.runs; });
+    alerts.may("agent TargetUnknown *", [&] {
+        return agent.has_no_name_server || any_of(world.servers, [](const Server* its) {
+                   return !its->is_sound() || its->is_cut_off_from_agent;
+               });
+    });
+    for (auto* broker : world.all(Kind::broker)) {
+        if (world.setup.has_second_agent) break;
+        alerts.must(
+            "agent TargetUnknown " + broker->name, 5min + 20s,
+            {.witnesses = world.all(Kind::member) + world.all(Kind::master), .needs_past = true},
+            [=] { return broker->is_cut_off_from_agent; });
+    }
+}
+
+}  // namespace
+
+void expect_of_nodes(Expectations& alerts) {
+    for (auto* server : alerts.world.servers) {
+        if (server->is_of_druid()) expect_of_process(alerts, *server);
+        expect_of_host(alerts, *server);
+    }
+    expect_of_data(alerts);
+    expect_of_agent(alerts);
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,79 @@
+#include "simulation/judge/expectations.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+void expect_of_member(Expectations& alerts, const Ensemble::Member& member) {
+    const auto& world = alerts.world;
+    const auto& ensemble = world.ensemble;
+    const auto& server = member.server;
+    const bool only_srvr = world.setup.allows_only_srvr;
+    const auto named = [&](const char* alert) {
+        return fmt::format("zookeeper {} {}", alert, server.name);
+    };
+    auto others = world.all(Kind::member);
+    std::erase(others, &server);
+    const Proof by_quorum{
+        .about = world.all(Kind::member), .needs_quorum = true, .is_warning_about_pods = true};
+    const Proof by_others{.about = {&member.server}, .witnesses = others, .needs_quorum = true};
+    auto by_change = by_others;
+    by_change.needs_past = true;
+
+    alerts.must(named("MemberDown"), 20s, by_quorum, [&] { return server.is_stopped(); });
+    alerts.must(named("MemberDown"), only_srvr ? 90s : 40s, by_quorum,
+                [&] { return !server.works(); });
+    alerts.must(named("MemberNotServing"), 35s, by_quorum,
+                [&] { return server.works() && !member.serves() && !member.is_foreign(); });
+    alerts.may(named("MemberNotServing"), [&] { return server.works() && !member.votes(); });
+    alerts.must(named("MemberForeign"), 30s, by_others,
+                [&] { return server.works() && member.is_foreign(); });
+    alerts.must("zookeeper MultipleLeaders", 30s, by_others,
+                [&] { return server.has(Defect::own_ensemble); });
+    alerts.must(named("SessionUnusable"), 30s, by_change,
+                [&] { return server.has(Defect::no_free_connection); });
+    alerts.may(named("SessionUnusable"), [&] {
+        return server.works() && ensemble.writes() && !ensemble.grants_sessions(member);
+    });
+    alerts.must(named("LearnersOutOfSync"), 70s, by_change, [&] { return member.is_behind(); });
+    alerts.may(named("LearnersOutOfSync"), [&] { return !member.votes(); });
+    alerts.must(named("RequestsBacklogged"), 80s, by_others,
+                [&] { return server.has(Defect::backlog); });
+    if (!only_srvr) return;
+    // No leader counts its followers. Then a silence of a minute must be proof enough.
+    for (const auto& alert : {named("MemberDown"), std::string("zookeeper QuorumAtRisk")})
+        alerts.allow(alert, Allowance::own_network, [&] { return world.is_out_of_sight(server); });
+    alerts.may("agent TargetUnknown " + server.name, [] { return true; });
+}
+
+}  // namespace
+
+void expect_of_zookeeper(Expectations& alerts) {
+    const auto& world = alerts.world;
+    if (!world.setup.watches_zookeeper) return;
+    const auto& ensemble = world.ensemble;
+    const auto servers = world.all(Kind::member);
+
+    alerts.must("zookeeper QuorumLost", 30s, {servers}, [&] { return !ensemble.writes(); });
+    alerts.must("zookeeper QuorumLost", 14s, {servers},
+                [&, servers] { return !ensemble.writes() && any_of(servers, &Server::is_sound); });
+    alerts.allow("zookeeper QuorumLost", Allowance::own_network, [&] {
+        return none_of(ensemble.members(), [&](const auto& member) {
+            return ensemble.grants_sessions(member) && !world.is_out_of_sight(member.server);
+        });
+    });
+    const auto has_no_spare = [&] {
+        return 2 * (count_if(ensemble.members(), &Ensemble::Member::votes) - 1) <=
+               std::ssize(ensemble.members());
+    };
+    alerts.must("zookeeper QuorumAtRisk", world.setup.allows_only_srvr ? 100s : 45s,
+                {.about = servers, .needs_quorum = true, .is_warning_about_pods = true},
+                has_no_spare);
+    alerts.may("zookeeper QuorumAtRisk", [&] {
+        return !ensemble.writes() || any_of(ensemble.members(), &Ensemble::Member::is_behind);
+    });
+    alerts.may("zookeeper MemberDown ensemble",
+               [servers] { return !all_of(servers, &Server::works); });
+    for (const auto& member : ensemble.members()) expect_of_member(alerts, member);
+}
+
+}  // namespace druidwatch::simulation

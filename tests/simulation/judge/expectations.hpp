@@ -1,0 +1,50 @@
+#pragma once
+
+#include <functional>
+
+#include "simulation/judge/past.hpp"
+
+namespace druidwatch::simulation {
+
+/// What the state of the model means for one alert. An alert has several of these. They know
+/// neither the answers of the servers nor any limit of the product.
+struct Expectation {
+    std::string alert;  ///< "master NodeDown m1"; a last word `*` stands for any node
+    std::function<bool()> is_true;
+    std::optional<milliseconds> within{};  ///< it must fire after this time; nullopt: it may fire
+    Proof proof{};
+    std::optional<Allowance> allowance{};  ///< the alert is wrong, but this accepts it
+    milliseconds lasts{0};                 ///< the allowance, after `is_true` has ended
+};
+
+/// Collects the expectations of all tiers.
+struct Expectations {
+    using Condition = std::function<bool()>;
+
+    void may(std::string alert, Condition is_wrong) {
+        all.push_back({std::move(alert), std::move(is_wrong)});
+    }
+
+    void must(std::string alert, milliseconds within, Proof proof, Condition is_wrong) {
+        all.push_back({std::move(alert), std::move(is_wrong), within, std::move(proof)});
+    }
+
+    void allow(std::string alert, Allowance allowance, Condition applies, milliseconds lasts = 0s) {
+        all.push_back({std::move(alert), std::move(applies), {}, {}, allowance, lasts});
+    }
+
+    const World& world;
+    const Past& past;
+    std::vector<Expectation> all{};
+};
+
+void expect_of_zookeeper(Expectations& alerts);
+void expect_of_databases(Expectations& alerts);
+void expect_of_masters(Expectations& alerts);
+void expect_of_queries(Expectations& alerts);
+/// Single processes, hosts, the data, and the agent's own sight.
+void expect_of_nodes(Expectations& alerts);
+void expect_failovers(Expectations& alerts, const std::string& tier,
+                      const Past::Succession& succession, const Servers& servers);
+
+}  // namespace druidwatch::simulation

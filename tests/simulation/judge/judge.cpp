@@ -1,0 +1,113 @@
+#include "simulation/judge/judge.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+/// For `Allowance::old_proof`: two intervals of the usual slow questions.
+constexpr milliseconds oldest_proof = 20s;
+/// An alert counts from when the agent asked, which may be one timeout and one interval before the
+/// fault.
+constexpr milliseconds asked_before = 5s;
+
+}  // namespace
+
+bool Judge::Watched::is_about(std::string_view name) const {
+    return alert.ends_with('*') ? name.starts_with(alert.substr(0, alert.size() - 1))
+                                : name == alert;
+}
+
+bool Judge::Watched::was_true(Time from, Time to) const {
+    return any_of(periods,
+                  [&](Period period) { return period.from <= to && period.to + lasts >= from; });
+}
+
+Judge::Judge(const World& world, const Past& past, const Alertmanager& alertmanager, Report& report)
+    : world_(world), past_(past), alertmanager_(alertmanager), report_(report) {
+    Expectations expected{world, past};
+    for (const auto add : {expect_of_zookeeper, expect_of_databases, expect_of_masters,
+                           expect_of_queries, expect_of_nodes})
+        add(expected);
+    for (auto& one : expected.all) all_.push_back({std::move(one)});
+}
+
+void Judge::step() {
+    const auto now = world_.now;
+    for (auto& one : all_) {
+        const bool was_true = std::exchange(one.is_true_now, one.is_true());
+        if (!one.is_true_now) continue;
+        if (!was_true) {
+            one.periods.push_back({now, now});
+            one.provable_since = now;
+            one.was_demanded = one.was_excused = false;
+        }
+        one.periods.back().to = now;
+        if (one.within) check_deadline(one);
+    }
+}
+
+void Judge::check_deadline(Watched& one) {
+    const auto now = world_.now;
+    if (const auto obstacle = past_.obstacle_to(one.proof)) {
+        one.obstacle = obstacle;
+        one.provable_since = now;
+    }
+    if (now - one.periods.back().from <= one.within) return;
+    const bool is_due = now - one.provable_since > one.within;
+    if (is_due && !std::exchange(one.was_demanded, true)) ++report_.row_of(one.alert).demanded;
+    if (alertmanager_.fires(one.alert)) return;
+    if (is_due) {
+        report_.complain(now, fmt::format("missed: {} within {}", one.alert, human(*one.within)));
+    } else if (!std::exchange(one.was_excused, true)) {
+        report_.excuse(now, one.alert, *one.obstacle);
+    }
+}
+
+const Judge::Watched* Judge::explanation_of(const std::string& name, Time from, Time to) const {
+    const Watched* found = nullptr;
+    for (const auto& one : all_) {
+        if ((!found || !one.allowance) && one.was_true(from, to) && one.is_about(name))
+            found = &one;
+    }
+    return found;
+}
+
+void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert) {
+    const auto now = world_.now;
+    ++report_.row_of(name).fired;
+    const auto* current = explanation_of(name, now, now);
+    const auto* reason =
+        current ? current : explanation_of(name, past_.answers_are_from() - oldest_proof, now);
+    if (!reason)
+        return report_.complain(now, fmt::format("false: {}: {}", name, alert.description));
+    if (!current || reason->allowance)
+        report_.excuse(now, name, current ? *reason->allowance : Allowance::old_proof);
+    const auto since = std::chrono::duration_cast<Time>(alert.violated_since - story_begins);
+    if (reason->allowance == Allowance::event ||
+        explanation_of(name, since - oldest_proof, since + asked_before))
+        return;
+    if (past_.blind_at() >= since) return report_.excuse(now, name, Allowance::out_of_sight);
+    report_.complain(
+        now, fmt::format("wrong beginning: {}: all was right at {}", name, clock_time(since)));
+}
+
+bool Judge::is_any_left() const {
+    return any_of(alertmanager_.alerts(), [&](const auto& one) {
+        return one.second.fires() && !explanation_of(one.first, world_.now, world_.now);
+    });
+}
+
+void Judge::check_left() {
+    const auto now = world_.now;
+    for (const auto& [name, alert] : alertmanager_.alerts()) {
+        if (!alert.fires() || explanation_of(name, now - oldest_proof, now)) continue;
+        const bool is_kept = alert.times_fired >= 4 && explanation_of(name, now - 7min, now);
+        if (!is_kept &&
+            !past_.is_recent(past_.restarted_at(), alert.key.node.empty() ? 70s : 11min)) {
+            report_.complain(now, "not resolved: " + name);
+        } else if (excused_for_staying_.insert(name).second) {
+            report_.excuse(now, name, is_kept ? Allowance::kept : Allowance::unseen_node);
+        }
+    }
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "simulation/judge/alertmanager.hpp"
+#include "simulation/judge/expectations.hpp"
+#include "simulation/judge/report.hpp"
+
+namespace druidwatch::simulation {
+
+/// Compares each alert with the expectations: it fires only with its fault, it fires in time, and
+/// it ends.
+class Judge {
+  public:
+    Judge(const World& world, const Past& past, const Alertmanager& alertmanager, Report& report);
+
+    /// Notes what is wrong now, and complains about alerts that are late.
+    void step();
+    /// Call it when an alert begins to fire.
+    void check_new(const std::string& name, const Alertmanager::Alert& alert);
+    /// Whether an alert fires that no expectation explains now.
+    bool is_any_left() const;
+    /// Call it when these have had enough time to end.
+    void check_left();
+
+  private:
+    struct Period {
+        Time from;
+        Time to;
+    };
+
+    struct Watched : Expectation {
+        std::vector<Period> periods{};  ///< in which it was true, oldest first
+        bool is_true_now = false;
+        Time provable_since{0};
+        std::optional<Allowance> obstacle{};  ///< the last one
+        bool was_demanded = false;
+        bool was_excused = false;
+
+        bool is_about(std::string_view name) const;
+        bool was_true(Time from, Time to) const;
+    };
+
+    void check_deadline(Watched& one);
+    /// The expectation that explains the alert at some moment of this time; one without an
+    /// allowance goes first.
+    const Watched* explanation_of(const std::string& name, Time from, Time to) const;
+
+    const World& world_;
+    const Past& past_;
+    const Alertmanager& alertmanager_;
+    Report& report_;
+    std::vector<Watched> all_;
+    std::set<std::string> excused_for_staying_;
+};
+
+}  // namespace druidwatch::simulation

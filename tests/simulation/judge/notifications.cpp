@@ -1,0 +1,95 @@
+#include "simulation/judge/notifications.hpp"
+
+#include <ranges>
+
+#include "alerting/rules/inhibitions.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+using alerting::Inhibition;
+using invariants::Severity;
+
+constexpr milliseconds first_page_after = 15s;     // group_wait
+constexpr milliseconds first_warning_after = 50s;  // group_wait
+constexpr milliseconds next_warning_after = 1min;  // group_interval
+
+std::string group_of(const alerting::Alert& alert) {
+    const auto& [cluster, tier, name, node] = alert.key;
+    if (name == "HostDown") return name;
+    return std::string(
+        name_of(tier == Tier::coordinator || tier == Tier::overlord ? Tier::master : tier));
+}
+
+/// A lost host may have had the only Router, the only copy of a segment, and the primary. None of
+/// these outages is the cause of another one.
+Tier outage_of(Tier tier) {
+    if (tier == Tier::router || tier == Tier::balancer || tier == Tier::broker) return Tier::broker;
+    return tier == Tier::historical ? tier : Tier::cluster;
+}
+
+bool has_source(const Inhibition& inhibition, const alerting::Alert& source) {
+    const bool is_severe =
+        source.severity <= (inhibition.is_source_critical ? Severity::critical : Severity::warning);
+    return is_severe && name_of(source.key.tier) == inhibition.source_tier &&
+           source.key.name == inhibition.source;
+}
+
+}  // namespace
+
+void Notifications::check_page(const std::string& name, const Alertmanager::Alert& alert,
+                               Time now) {
+    if (!alert.is_critical() || !alert.probable_cause.empty()) return;
+    const auto& [first, paged_at] =
+        pages_.try_emplace(outage_of(alert.key.tier), name, now).first->second;
+    const bool is_same_page =
+        group_of(alerts_.at(first)) == group_of(alert) && now - paged_at <= first_page_after;
+    if (first != name && !is_same_page) note_second(name, first, now);
+}
+
+void Notifications::note_second(const std::string& second, const std::string& first, Time now) {
+    const bool sees_causes = setup_.watches_zookeeper == setup_.has_zookeeper() &&
+                             setup_.watches_pods() == setup_.is_on_kubernetes;
+    if (!sees_causes) return report_.excuse(now, second, Allowance::unwatched_cause);
+    report_.complain(now, fmt::format("a second message: {}, after {}", second, first));
+}
+
+bool Notifications::is_inhibited(const Alertmanager::Alert& alert, Time now) const {
+    static const auto inhibitions = alerting::inhibitions({});
+    return any_of(inhibitions, [&](const Inhibition& inhibition) {
+        const bool is_target = name_of(alert.key.tier) == inhibition.target_tier &&
+                               std::ranges::count(inhibition.targets, alert.key.name) > 0;
+        const bool on_one_node = std::ranges::count(inhibition.equal, "node") > 0;
+        // The agent learns of the end of a consequence a moment after the end of its cause.
+        return is_target &&
+               any_of(alerts_ | std::views::values, [&](const alerting::Alert& source) {
+                   return story_begins + now < source.resolved_at + 3s &&
+                          has_source(inhibition, source) &&
+                          (!on_one_node || source.key.node == alert.key.node);
+               });
+    });
+}
+
+void Notifications::check_warnings(Time now) {
+    std::map<std::string, std::set<std::string>> firing;
+    for (const auto& [name, alert] : alerts_) {
+        // LeaderFlapping looks back ten minutes, so it may fire for longer than its cause.
+        const bool is_of_fault =
+            alert.key.tier != Tier::agent && alert.key.name != "LeaderFlapping";
+        if (alert.fires() && alert.severity == Severity::warning && is_of_fault)
+            firing[group_of(alert)].insert(name);
+    }
+    std::erase_if(groups_, [&](const auto& one) { return !firing.contains(one.first); });
+    for (auto& [key, names] : firing) {
+        auto& group = groups_.try_emplace(key, Group{now + first_warning_after}).first->second;
+        if (now < group.next_flush) continue;
+        group.next_flush = now + next_warning_after;
+        std::erase_if(names,
+                      [&](const std::string& name) { return is_inhibited(alerts_.at(name), now); });
+        if (std::ranges::includes(std::exchange(group.reported, names), names)) continue;
+        const auto before = std::exchange(notified_, *names.begin());
+        if (!before.empty()) note_second(notified_, before, now);
+    }
+}
+
+}  // namespace druidwatch::simulation

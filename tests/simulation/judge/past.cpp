@@ -1,0 +1,137 @@
+#include "simulation/judge/past.hpp"
+
+namespace druidwatch::simulation {
+
+void Past::step(bool is_whole) {
+    const auto now = world_.now;
+    const auto& agent = world_.agent;
+    if (std::exchange(restarts_, agent.restarts) != agent.restarts || !agent.runs) {
+        restarted_at_ = now;
+        has_seen_whole_ = false;
+        has_read_pods_ = !world_.setup.watches_pods();
+        whole_ = api_server_ = {};
+        for (auto* one : {&leaders_[0], &leaders_[1], &primaries_}) {
+            one->last_seen = nullptr;
+            one->seen_changes.clear();
+        }
+    }
+    // Processes start, elect a leader, and the agent looks for them every 30 s.
+    has_had_fault_ |= !is_whole;
+    has_seen_whole_ |=
+        whole_.of(is_whole, now) > (has_had_fault_ ? world_.setup.session_timeout + 1min : 12s);
+    if (agent.is_starved || agent.has_no_name_server || restarted_at_ == now ||
+        any_of(world_.servers, &Server::is_cut_off_from_agent))
+        blind_at_ = now;
+    if (!has_read_pods_) {
+        // After a failure, the agent waits for up to 30 s.
+        const auto& api = world_.server("api1");
+        const auto answers_for = api_server_.of(api.works() && !api.is_cut_off_from_agent &&
+                                                    !agent.has_no_name_server && !agent.is_starved,
+                                                now);
+        has_read_pods_ =
+            answers_for > std::clamp<milliseconds>((now - *restarted_at_) / 2, 1s, 35s);
+    }
+    if (may_block_requests()) blocked_at_ = now;
+    if (const auto length = starvation_.of(agent.is_starved, now); length > 0ms) {
+        starved_at_ = now;
+        starved_for_ = length;
+    }
+
+    for (const auto& election : world_.druid.elections()) {
+        auto& leaders = leaders_[static_cast<std::size_t>(election.role())];
+        const auto* leader = election.leader();
+        follow(leaders, leader ? &leader->server() : nullptr,
+               election.masters().front().server().kind);
+        if (election.leaders() > 1) leaders.changed_at = now;
+        const auto first =
+            election.latch().empty() ? leaders.first_entry : election.latch().front().sequence;
+        if (std::exchange(leaders.first_entry, first) != first ||
+            (leader && leaders.changed_at == now &&
+             !is_recent(leaders.elections.empty() ? Time() : leaders.elections.back(), 1s)))
+            leaders.elections.push_back(now);
+    }
+    const auto& [one, other] = world_.databases.nodes();
+    follow(primaries_, one.leads() == other.leads() ? nullptr : &(one.leads() ? one : other).server,
+           Kind::database);
+    if (one.leads() && other.leads()) primaries_.changed_at = now;
+}
+
+void Past::follow(Succession& succession, const Server* leader, Kind kind) {
+    const auto now = world_.now;
+    const auto any_of_kind = [&](auto condition) {
+        return any_of(world_.servers,
+                      [&](const Server* its) { return its->kind == kind && condition(*its); });
+    };
+    const bool is_in_sight =
+        !is_paused() && has_seen_whole_ &&
+        !any_of_kind([&](const Server& its) { return world_.is_out_of_sight(its); });
+    const auto gap = succession.gap.of(
+        !leader && is_in_sight && !any_of_kind([](const Server& its) { return !its.is_stopped(); }),
+        now);
+    succession.last_gap = std::max(succession.last_gap, gap);
+    const bool is_new = leader && succession.last && succession.last != leader;
+    const auto term = succession.term.of(leader && !is_new, now);
+    const auto seen_term = succession.seen_term.of(leader && !is_new && is_in_sight, now);
+    if (!leader) return;
+    if (succession.last && now - succession.led_until > world_.setup.session_timeout)
+        succession.slow_at = now;
+    // The agent may or may not see a leader that leads only for a moment.
+    if (term >= 2s || !succession.last) succession.led_until = now;
+    if (is_new) {
+        succession.changed_at = now;
+        succession.seen_gap = succession.last_seen == succession.last ? succession.last_gap : 0ms;
+    }
+    succession.last = leader;
+    succession.last_gap = 0ms;
+    if (seen_term < 5s) return;
+    if (succession.last_seen && succession.last_seen != leader)
+        succession.seen_changes.push_back(*succession.changed_at);
+    succession.last_seen = leader;
+}
+
+bool Past::is_paused() const {
+    return !world_.setup.has_second_agent &&
+           (world_.agent.is_starved || is_recent(restarted_at_, 1s));
+}
+
+/// Each time that a member falls silent, the agent may lose its session for some seconds.
+bool Past::has_quorum_in_sight() const {
+    const auto& ensemble = world_.ensemble;
+    if (!world_.setup.has_zookeeper()) return true;
+    const auto in_sight = count_if(ensemble.members(), [&](const auto& member) {
+        return ensemble.grants_sessions(member) &&
+               !(world_.setup.watches_zookeeper && world_.is_out_of_sight(member.server));
+    });
+    return 2 * in_sight > std::ssize(ensemble.members());
+}
+
+bool Past::may_block_requests() const {
+    return any_of(world_.servers, [&](const Server* its) {
+        const bool gets_them = its->kind >= Kind::master && its->kind <= Kind::router;
+        return gets_them && (world_.is_out_of_sight(*its) || its->is_silent() ||
+                             (its->works() && !world_.druid.process_of(*its).can_read()));
+    });
+}
+
+std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
+    const auto is_hidden = [&](const Server* its) { return world_.is_out_of_sight(*its); };
+    const auto is_new_pod = [&](const Server* its) { return world_.pod_of(*its)->is_new; };
+    if (is_paused()) return Allowance::agent_paused;
+    if (any_of(proof.about, is_hidden) || any_of(proof.witnesses, is_hidden))
+        return Allowance::out_of_sight;
+    if (!proof.has_witness) return Allowance::no_witness;
+    const bool has_past = has_seen_whole_ || world_.setup.has_second_agent;
+    if (proof.needs_past && !has_past) return Allowance::no_past;
+    if (!all_of(proof.witnesses, &Server::is_sound)) return Allowance::second_fault;
+    if ((proof.needs_quorum || proof.needs_blocking_request) && !has_quorum_in_sight())
+        return Allowance::second_fault;
+    if (proof.needs_blocking_request && is_recent(blocked_at_, 1min))
+        return Allowance::blocking_request;
+    if (!world_.setup.watches_pods()) return {};
+    if (!has_past && !has_read_pods_) return Allowance::no_past;
+    if (proof.is_warning_about_pods && any_of(proof.about, is_new_pod))
+        return Allowance::pod_starts;
+    return {};
+}
+
+}  // namespace druidwatch::simulation

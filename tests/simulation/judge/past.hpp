@@ -1,0 +1,91 @@
+#pragma once
+
+#include "simulation/judge/allowances.hpp"
+#include "simulation/model/world.hpp"
+
+namespace druidwatch::simulation {
+
+/// What an agent needs to prove a fault. While it lacks any of this, the deadline begins again.
+struct Proof {
+    Servers about{};            ///< it must reach them
+    Servers witnesses{};        ///< it must reach them, and they must have no fault
+    bool needs_past = false;    ///< it must have seen the cluster without a fault since its start
+    bool needs_quorum = false;  ///< of ZooKeeper, if there is one
+    bool needs_blocking_request = false;
+    bool has_witness = true;  ///< false if the file or the cluster has none at all
+    bool is_warning_about_pods = false;
+};
+
+/// Remembers what has happened in the model, as far as the judge needs it.
+class Past {
+  public:
+    /// How a role or the primary went from one server to another.
+    struct Succession {
+        std::optional<Time> changed_at;  ///< to another server
+        std::optional<Time> slow_at;  ///< a gap ended that was about as long as a failover may take
+        std::vector<Time> elections;
+        /// The changes that an agent must have seen: both servers led for some seconds in its
+        /// sight.
+        std::vector<Time> seen_changes;
+        milliseconds seen_gap{0};  ///< before the last change, if an agent saw all of it
+
+        const Server* last = nullptr;
+        const Server* last_seen = nullptr;
+        Duration term;
+        Duration seen_term;
+        Duration gap;
+        milliseconds last_gap{0};
+        Time led_until{0};  ///< for more than a moment
+        std::uint64_t first_entry = 0;
+    };
+
+    explicit Past(const World& world) : world_(world) {}
+
+    /// Call it after each step of the model. `is_whole`: no fault lasts.
+    void step(bool is_whole);
+
+    /// Why no agent can prove this now; nullopt if one can.
+    std::optional<Allowance> obstacle_to(const Proof& proof) const;
+    bool is_recent(std::optional<Time> at, milliseconds within) const {
+        return at && world_.now - *at <= within;
+    }
+
+    const Succession& leaders_of(Role role) const {
+        return leaders_[static_cast<std::size_t>(role)];
+    }
+    const Succession& primaries() const { return primaries_; }
+    /// When the first agent last restarted; last did not run or reach all servers.
+    std::optional<Time> restarted_at() const { return restarted_at_; }
+    std::optional<Time> blind_at() const { return blind_at_; }
+    /// Now, or the beginning of a pause of the first agent that has just ended.
+    Time answers_are_from() const {
+        return is_recent(starved_at_, 5s) ? *starved_at_ - starved_for_ : world_.now;
+    }
+    bool has_seen_whole() const { return has_seen_whole_; }
+    /// Whether the API server has not answered since the first agent started.
+    bool may_lack_pods() const { return !has_read_pods_; }
+
+  private:
+    void follow(Succession& succession, const Server* leader, Kind kind);
+    bool is_paused() const;
+    bool has_quorum_in_sight() const;
+    bool may_block_requests() const;
+
+    const World& world_;
+    std::array<Succession, 2> leaders_;  ///< by Role
+    Succession primaries_;
+    int restarts_ = 0;
+    std::optional<Time> restarted_at_;
+    std::optional<Time> blind_at_;
+    std::optional<Time> blocked_at_;
+    std::optional<Time> starved_at_;
+    milliseconds starved_for_{0};
+    Duration starvation_;
+    Duration whole_;
+    bool has_seen_whole_ = true;
+    bool has_had_fault_ = false;
+    Duration api_server_;
+    bool has_read_pods_ = true;
+};
+
+}  // namespace druidwatch::simulation

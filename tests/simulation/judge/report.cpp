@@ -1,0 +1,83 @@
+#include "simulation/judge/report.hpp"
+
+#include <fmt/format.h>
+
+#include "invariants/catalog.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+/// The alerts that no story demands, and why. None of them may be critical.
+const std::map<std::string, std::string_view> never_demanded{
+    {"zookeeper EnsembleSizeUnsafe", "it only counts the voters"},
+    {"zookeeper MemberRemoved", "the model does not reconfigure ZooKeeper"},
+    {"master HostIsLocalhost", "it only reads a property"},
+    {"balancer SinglePoint", "it only counts addresses, and waits for an hour"},
+    {"agent AddressOfOthers", "it is about a mistake in the file"},
+};
+
+}  // namespace
+
+void Tally::add(const Tally& other) {
+    for (const auto& [name, its] : other.rows) {
+        auto& row = rows[name];
+        row = {row.demanded + its.demanded, row.fired + its.fired, row.excused + its.excused};
+    }
+    for (std::size_t i = 0; i < uses.size(); ++i) uses[i] += other.uses[i];
+    played += other.played;
+}
+
+void Tally::print(std::ostream& out) const {
+    auto all = rows;
+    for (const auto& row : invariants::catalog()) all.try_emplace(to_string(row.id));
+    out << fmt::format("{:36}{:>9}{:>9}{:>9}\n", "alert or promise", "demanded", "fired",
+                       "excused");
+    for (const auto& [name, row] : all) {
+        out << fmt::format("{:36}{:9}{:9}{:9}", name, row.demanded, row.fired, row.excused);
+        if (never_demanded.contains(name)) out << "  " << never_demanded.at(name);
+        out << '\n';
+    }
+    out << fmt::format("\n{:18}{:>9}\n", "allowance", "used");
+    for (std::size_t i = 0; i < uses.size(); ++i)
+        out << fmt::format("{:18}{:9}  {}\n", name_of(static_cast<Allowance>(i)), uses[i],
+                           allowances[i].reason);
+}
+
+bool Tally::has_demanded_all(std::ostream& out) const {
+    bool has_all = true;
+    for (const auto& row : invariants::catalog()) {
+        const auto name = to_string(row.id);
+        const bool is_exempt =
+            never_demanded.contains(name) && row.severity != invariants::Severity::critical;
+        if (is_exempt || (rows.contains(name) && rows.at(name).demanded > 0)) continue;
+        out << "never demanded: " << name << '\n';
+        has_all = false;
+    }
+    return has_all;
+}
+
+void Report::tell(Time now, std::string_view text) {
+    story.push_back(fmt::format("{}  {}", clock_time(now), text));
+}
+
+void Report::complain(Time now, const std::string& mistake) {
+    if (std::ranges::count(mistakes, mistake) > 0) return;
+    tell(now, "MISTAKE: " + mistake);
+    mistakes.push_back(mistake);
+}
+
+Tally::Row& Report::row_of(const std::string& alert) {
+    return tally.rows[alert.substr(0, alert.find(' ', alert.find(' ') + 1))];
+}
+
+void Report::excuse(Time now, const std::string& alert, Allowance allowance) {
+    tell(now, fmt::format("    allowance {}: {}", name_of(allowance), alert));
+    ++row_of(alert).excused;
+    ++tally.uses[static_cast<std::size_t>(allowance)];
+}
+
+std::string clock_time(Time at) {
+    return fmt::format("{:02}:{:02}.{:03}", at / 1min, at % 1min / 1s, at % 1s / 1ms);
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <map>
+
+#include "simulation/judge/allowances.hpp"
+#include "simulation/model/server.hpp"
+
+namespace druidwatch::simulation {
+
+/// Counts what the judge has demanded and accepted.
+struct Tally {
+    struct Row {
+        std::uint64_t demanded = 0;
+        std::uint64_t fired = 0;
+        std::uint64_t excused = 0;
+    };
+
+    std::map<std::string, Row> rows;  ///< by tier and name of the alert, or by the promise to users
+    std::array<std::uint64_t, allowances.size()> uses{};
+    Time played{0};
+
+    void add(const Tally& other);
+    void print(std::ostream& out) const;
+    /// Returns whether each row of the catalog was demanded, or need not be. Prints the others.
+    bool has_demanded_all(std::ostream& out) const;
+};
+
+/// What came out of one story.
+struct Report {
+    std::vector<std::string> story;     ///< what happened and what the agent told, a line each
+    std::vector<std::string> mistakes;  ///< of the agent
+    Tally tally;
+
+    void tell(Time now, std::string_view text);
+    void complain(Time now, const std::string& mistake);
+    /// `alert` may end with a node: "master NodeDown m1".
+    Tally::Row& row_of(const std::string& alert);
+    void excuse(Time now, const std::string& alert, Allowance allowance);
+};
+
+/// "01:35.250", as in the evidence of an alert.
+std::string clock_time(Time at);
+
+}  // namespace druidwatch::simulation

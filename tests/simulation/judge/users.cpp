@@ -1,0 +1,133 @@
+#include "simulation/judge/users.hpp"
+
+#include <fmt/format.h>
+
+namespace druidwatch::simulation {
+
+bool balancer_answers(const World& world) {
+    return world.server("lb1").works() &&
+           any_of(world.druid.all(Kind::broker),
+                  [](const Process& broker) { return broker.is_in_rotation && broker.serves(); });
+}
+
+bool router_answers(const World& world) {
+    const auto& router = world.druid.router();
+    return router.server.has(Defect::none) &&
+           (router.brokers & world.druid.those_that(Kind::broker, &Process::serves)).any();
+}
+
+bool is_data_whole(const World& world) {
+    const auto is_queried = [](const Process& one) {
+        return one.server.works() && one.is_announced;
+    };
+    return world.druid.segments_without(world.druid.those_that(Kind::historical, is_queried)) == 0;
+}
+
+Users::Users(const World& world, const Past& past, const Alertmanager& alertmanager, Report& report)
+    : world_(world), past_(past), alertmanager_(alertmanager), report_(report) {
+    const auto timeout = world.setup.session_timeout;
+    const bool has_balancer = world.setup.has_balancer;
+    const auto discovery = world.setup.discovery;
+    const bool must_find_router =
+        !has_balancer && (discovery == Discovery::zookeeper || discovery == Discovery::coordinator);
+    const Proof by_entry{.about = world.all(has_balancer ? Kind::balancer : Kind::router),
+                         .needs_past = must_find_router};
+    needs_ = {
+        {"users queries",
+         [&world, has_balancer] {
+             return has_balancer
+                        ? balancer_answers(world)
+                        : router_answers(world) || world.druid.router().server.is_host_gone;
+         },
+         15s, 30s, by_entry},
+        // Its announcement or its pod must end first.
+        {"users router",
+         [&world, has_balancer] {
+             return has_balancer || !world.druid.router().server.is_host_gone;
+         },
+         15s, std::max<milliseconds>(timeout, 40s) + 30s, by_entry},
+        {"users data",
+         [&world] { return is_data_whole(world); },
+         15s,
+         timeout + 40s,
+         {.about = world.all(Kind::master) + world.all(Kind::historical),
+          .needs_past = true,
+          .needs_quorum = true}},
+        {"users writes",
+         [&world] { return world.databases.take_writes(); },
+         10s,
+         90s,
+         {.about = world.all(Kind::database)}},
+    };
+    for (const auto& election : world.druid.elections()) {
+        needs_.push_back(
+            {fmt::format("users {}", name_of(election.role())),
+             [&election] { return election.leader() && election.leader()->does_its_work(); },
+             15s,
+             timeout + 30s,
+             {.about = world.all(election.masters().front().server().kind)},
+             10s});
+    }
+    outages_.resize(needs_.size());
+}
+
+void Users::step(bool is_called_healthy, Time cause_changed_at) {
+    for (std::size_t i = 0; i < needs_.size(); ++i) {
+        const auto& need = needs_[i];
+        auto& outage = outages_[i];
+        if (need.is_met() == outage.has_value()) {
+            outage = outage ? std::nullopt : std::optional(Outage{world_.now});
+            report_.tell(world_.now, fmt::format("  {}: {}", need.name, outage ? "lost" : "back"));
+        }
+        if (!outage) continue;
+        if (world_.agent.is_starved) outage->agent_runs_since = world_.now;
+        if (is_called_healthy) check_health(need, *outage);
+        check_page(need, *outage, cause_changed_at);
+    }
+}
+
+void Users::check_health(const Need& need, Outage& outage) {
+    const bool lacks_past = need.proof.needs_past && !past_.has_seen_whole();
+    if (world_.now - outage.agent_runs_since > need.known_within && !lacks_past) {
+        report_.complain(world_.now, "called healthy: " + need.name);
+    } else if (!std::exchange(outage.was_called_healthy, true)) {
+        report_.excuse(world_.now, need.name,
+                       lacks_past ? Allowance::no_past : Allowance::old_answer);
+    }
+}
+
+void Users::check_page(const Need& need, Outage& outage, Time cause_changed_at) {
+    const auto now = world_.now;
+    if (const auto obstacle = past_.obstacle_to(need.proof)) {
+        outage.obstacle = obstacle;
+        outage.provable_since = now;
+    }
+    if (now - outage.provable_since > need.paged_within &&
+        !std::exchange(outage.was_demanded, true))
+        ++report_.row_of(need.name).demanded;
+    if (alertmanager_.pages()) {
+        outage.unpaged_since = now;
+        if (!std::exchange(outage.was_paged, true)) ++report_.row_of(need.name).fired;
+    }
+    if (now - outage.unpaged_since <= need.paged_within) return;
+    const auto waited = now - std::max(outage.unpaged_since, outage.provable_since);
+    const bool has_new_cause =
+        now - cause_changed_at <= need.paged_within && waited <= 2 * need.paged_within;
+    if (waited > need.paged_within && !has_new_cause) {
+        report_.complain(
+            now, fmt::format("nobody is paged: {} within {}", need.name, human(need.paged_within)));
+    } else if (!std::exchange(outage.was_excused, true)) {
+        report_.excuse(now, need.name,
+                       waited > need.paged_within ? Allowance::changing_cause : *outage.obstacle);
+    }
+}
+
+std::string_view Users::lasting_lack() const {
+    for (std::size_t i = 0; i < needs_.size(); ++i) {
+        if (outages_[i] && world_.now - outages_[i]->since >= needs_[i].normal_gap)
+            return needs_[i].name;
+    }
+    return {};
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,62 @@
+#pragma once
+
+#include <functional>
+
+#include "simulation/judge/alertmanager.hpp"
+#include "simulation/judge/past.hpp"
+#include "simulation/judge/report.hpp"
+
+namespace druidwatch::simulation {
+
+/// Knows what the users of the cluster see, and checks the two promises to them. While they suffer,
+/// no agent says "healthy", and a critical alert fires in time. It does not matter which one.
+class Users {
+  public:
+    Users(const World& world, const Past& past, const Alertmanager& alertmanager, Report& report);
+
+    /// `is_called_healthy`: by an agent that runs.
+    void step(bool is_called_healthy, Time cause_changed_at);
+    /// What they have lacked for longer than a normal change of leader takes; empty if nothing.
+    std::string_view lasting_lack() const;
+
+  private:
+    /// Something that users need. The times are those of docs/health.md.
+    struct Need {
+        std::string name;
+        std::function<bool()> is_met;
+        milliseconds known_within;
+        milliseconds paged_within;
+        Proof proof;
+        milliseconds normal_gap{0};
+    };
+
+    struct Outage {
+        Time since;
+        Time agent_runs_since = since;
+        Time unpaged_since = since;
+        Time provable_since = since;
+        std::optional<Allowance> obstacle{};
+        bool was_called_healthy = false;
+        bool was_demanded = false;
+        bool was_paged = false;
+        bool was_excused = false;
+    };
+
+    void check_health(const Need& need, Outage& outage);
+    void check_page(const Need& need, Outage& outage, Time cause_changed_at);
+
+    const World& world_;
+    const Past& past_;
+    const Alertmanager& alertmanager_;
+    Report& report_;
+    std::vector<Need> needs_;
+    std::vector<std::optional<Outage>> outages_;  ///< of each need
+};
+
+/// Whether a query gets an answer through the load balancer, or through the Router.
+bool balancer_answers(const World& world);
+bool router_answers(const World& world);
+/// Whether each segment is on a Historical that answers, and that Brokers can find.
+bool is_data_whole(const World& world);
+
+}  // namespace druidwatch::simulation

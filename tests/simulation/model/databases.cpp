@@ -1,0 +1,75 @@
+#include "simulation/model/databases.hpp"
+
+namespace druidwatch::simulation {
+
+Databases::Databases(const Servers& servers, Store store)
+    : store_(store),
+      nodes_{{{.server = *servers[0], .is_writable = true}, {.server = *servers[1]}}} {}
+
+void Databases::step(Time now) {
+    if (store_ == Store::patroni && now % 10s == 0s) run_patroni(now);
+    for (auto& node : nodes_) {
+        if (node.leads()) ++node.applied[node.server.index];
+    }
+    for (auto& node : nodes_) {
+        replicate(node, now);
+        if (node.is_writable || node.applied == other_than(node).applied) node.caught_up_at = now;
+    }
+}
+
+void Databases::replicate(Node& standby, Time now) {
+    const auto& source = other_than(standby);
+    const bool is_heard = standby.server.works() && source.server.works() && !is_cut;
+    const bool has_timed_out = standby.silence.of(!is_heard, now) >= 60s;
+    if (has_timed_out || standby.is_writable || !source.is_writable ||
+        standby.server.is_stopped() || source.server.is_stopped() ||
+        standby.server.has(Defect::other_data)) {
+        standby.streams = false;
+    } else if (is_heard) {
+        standby.streams = true;
+        standby.timeline = source.timeline;
+        standby.received = source.applied;
+        if (!standby.server.has(Defect::slow_replay)) standby.applied = source.applied;
+    }
+}
+
+void Databases::run_patroni(Time now) {
+    if (is_store_lost) {
+        if (now - store_seen_at_ >= 20s) primary().is_writable = has_leader_key_ = false;
+        return;
+    }
+    store_seen_at_ = now;
+    if (primary().server.works() && !primary().is_writable) promote(primary());
+    if (now - key_renewed_at_ >= 30s && !primary().leads() && standby().server.is_sound())
+        fail_over();
+    if (primary().leads()) key_renewed_at_ = now;
+    has_leader_key_ = now - key_renewed_at_ < 30s;
+}
+
+void Databases::promote(Node& node) {
+    node.is_writable = true;
+    node.timeline = other_than(node).timeline + 1;
+}
+
+void Databases::demote(Node& node) {
+    node.is_writable = false;
+    node.timeline = other_than(node).timeline;
+    node.received = node.applied = other_than(node).applied;
+}
+
+void Databases::fail_over() {
+    primary_ = 1 - primary_;
+    promote(primary());
+    demote(standby());
+}
+
+const Databases::Node& Databases::used_by_druid() const {
+    const auto& other = other_than(endpoint());
+    return other.server.has(Defect::keeps_druid) ? other : endpoint();
+}
+
+bool Databases::take_writes() const {
+    return used_by_druid().leads() && !used_by_druid().server.has(Defect::waiting_commits);
+}
+
+}  // namespace druidwatch::simulation

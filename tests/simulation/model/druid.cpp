@@ -1,0 +1,87 @@
+#include "simulation/model/druid.hpp"
+
+#include <ranges>
+
+namespace druidwatch::simulation {
+
+Druid::Druid(const Setup& setup, const Servers& servers, Ensemble& ensemble,
+             const Databases& databases, Random& random)
+    : setup_(setup), ensemble_(ensemble) {
+    for (auto* server : servers) {
+        if (!server->is_of_druid()) continue;
+        auto& process =
+            processes_[static_cast<std::size_t>(server->kind)].emplace_back(Process{*server, {}});
+        if (setup.has_zookeeper())
+            process.client.emplace(*server, ensemble, random, setup.session_timeout);
+    }
+    elections_.emplace_back(Role::coordinator, all(Kind::master), ensemble, databases, random);
+    elections_.emplace_back(Role::overlord,
+                            all(setup.has_separate_overlords ? Kind::overlord : Kind::master),
+                            ensemble, databases, random);
+}
+
+void Druid::step(Time now) {
+    for (auto& process : processes_ | std::views::join) step(process, now);
+    for (auto& one : elections_) one.step(now);
+    for (const auto& master : election(Role::coordinator).masters()) {
+        auto& run = runs_[master.server().index];
+        if (master.does_its_work() && !master.server().has(Defect::hanging_duties) &&
+            now >= std::max(run.at, master.leads_since) + period)
+            run = {now, master.process.historicals};
+    }
+}
+
+void Druid::step(Process& process, Time now) {
+    const auto& server = process.server;
+    if (process.client) process.client->step(now);
+    announce(process);
+    if (process.connected.of(process.can_read(), now) >= 3s) process.has_started = true;
+    if (server.is_stopped()) {
+        process.has_started = false;
+        process.brokers = process.historicals = {};
+    } else if (process.can_read()) {
+        process.brokers = those_that(Kind::broker, &Process::is_announced);
+        process.historicals = those_that(Kind::historical, &Process::is_announced);
+        if (server.has(Defect::missing_historical)) process.historicals.reset(0);
+    }
+    // HAProxy asks each Broker for its readiness once a second. After two failures it sends it no
+    // requests. A frozen Broker is out after 4.2 s (measured).
+    const bool fails_checks =
+        process.unready.of(!process.is_ready(), now) >= (server.is_silent() ? 4200ms : 2s);
+    process.is_in_rotation = server.defect == Defect::unchecked_by_balancer ||
+                             (!fails_checks && server.defect != Defect::not_in_balancer);
+}
+
+/// In ZooKeeper, an announcement ends with its session. In Kubernetes it is a label, which stays
+/// after a crash.
+void Druid::announce(Process& process) {
+    const auto& server = process.server;
+    const bool before = process.is_announced;
+    const bool is_due = process.can_read() &&
+                        (process.has_started || server.kind <= Kind::overlord) &&
+                        !server.has(Defect::other_base_path);
+    if (process.client) {
+        if (is_due && ensemble_.writes()) process.announced_by = process.client->session();
+        process.is_announced = ensemble_.has_session(process.announced_by);
+    } else {
+        process.is_announced = is_due || (before && (!server.is_stopped() || server.has_crashed));
+    }
+    if (process.is_announced != before) ++announcement_changes_;
+}
+
+Indexes Druid::holders_of(std::size_t segment) const {
+    return Indexes().set(segment).set((segment + setup_.copies - 1) % segments);
+}
+
+std::size_t Druid::segments_without(Indexes historicals) const {
+    std::size_t missing = 0;
+    for (std::size_t segment = 0; segment < segments; ++segment)
+        missing += (holders_of(segment) & historicals).none() ? 1U : 0U;
+    return missing;
+}
+
+std::uint64_t Druid::changes() const {
+    return announcement_changes_ + elections_.front().changes() + elections_.back().changes();
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,63 @@
+#pragma once
+
+#include "simulation/model/election.hpp"
+
+namespace druidwatch::simulation {
+
+/// All processes of Druid with their announcements, the segments, and the load balancer's checks.
+///
+/// Segment `n` is on Historical `n`, and its second copy on the next one. Their disks are full, so
+/// the Coordinator never makes a lost copy again.
+class Druid {
+  public:
+    static constexpr std::size_t segments = Indexes().size();
+    /// druid.coordinator.period, and also its startDelay.
+    static constexpr seconds period{30};
+
+    /// A run of the Coordinator's duties.
+    struct Run {
+        Time at{0};
+        Indexes historicals;
+    };
+
+    Druid(const Setup& setup, const Servers& servers, Ensemble& ensemble,
+          const Databases& databases, Random& random);
+
+    void step(Time now);
+
+    const std::vector<Process>& all(Kind kind) const {
+        return processes_[static_cast<std::size_t>(kind)];
+    }
+    const Process& process_of(const Server& server) const { return all(server.kind)[server.index]; }
+    const Process& router() const { return all(Kind::router).front(); }
+    const std::vector<Election>& elections() const { return elections_; }
+    const Election& election(Role role) const { return elections_[static_cast<std::size_t>(role)]; }
+    Indexes those_that(Kind kind, auto&& condition) const {
+        Indexes found;
+        for (const auto& one : all(kind)) found[one.server.index] = std::invoke(condition, one);
+        return found;
+    }
+
+    Indexes holders_of(std::size_t segment) const;
+    /// How many segments have no copy on these Historicals.
+    std::size_t segments_without(Indexes historicals) const;
+    const Run& last_run_of(const Server& coordinator) const { return runs_[coordinator.index]; }
+    /// How often a latch, a lock or an announcement has changed.
+    std::uint64_t changes() const;
+
+    bool has_workers = true;
+    std::size_t unloaded_segments = 0;  ///< new ones that no Historical has ever had
+
+  private:
+    void announce(Process& process);
+    void step(Process& process, Time now);
+
+    const Setup& setup_;
+    const Ensemble& ensemble_;
+    std::array<std::vector<Process>, static_cast<std::size_t>(Kind::balancer)> processes_;
+    std::vector<Election> elections_;  ///< by Role
+    std::array<Run, 2> runs_{};
+    std::uint64_t announcement_changes_ = 0;
+};
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,138 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.hpp"
+
+namespace druidwatch::simulation {
+
+/// Simulated time, since the start of the story.
+using Time = milliseconds;
+
+/// The model moves in steps of this length.
+constexpr milliseconds step_length{50};
+
+constexpr WallTime story_begins{std::chrono::sys_days{std::chrono::year{2026} / 12 / 18}};
+
+/// Measures for how long a condition has been true without a break.
+class Duration {
+  public:
+    /// Returns 0 if the condition is false, or has just become true.
+    milliseconds of(bool condition, Time now) {
+        since_ = condition ? std::optional(since_.value_or(now)) : std::nullopt;
+        return now - since_.value_or(now);
+    }
+
+  private:
+    std::optional<Time> since_;
+};
+
+/// A `master` is a Coordinator. It is an Overlord, too, unless the cluster has separate ones.
+enum class Kind {
+    member,
+    database,
+    master,
+    overlord,
+    broker,
+    router,
+    historical,
+    balancer,
+    api_server
+};
+
+/// What is wrong with a process that runs. `faults.cpp` describes each in words.
+enum class Defect {
+    none,
+    // Of a ZooKeeper member.
+    stalled_disk,
+    backlog,
+    no_free_connection,
+    behind_leader,
+    standalone,
+    own_ensemble,
+    // Of a database.
+    slow_replay,
+    other_data,
+    own_transaction,
+    waiting_commits,
+    lost_slot,
+    keeps_druid,
+    paused_patroni,
+    // Of a master.
+    old_curator,
+    deleted_entry,
+    other_base_path,
+    failing_work,
+    hanging_duties,
+    no_rules,
+    wrong_redirect,
+    // Of a Broker or a Router.
+    failing_queries,
+    never_ready,
+    missing_historical,
+    not_in_balancer,
+    unchecked_by_balancer,
+    not_in_file,
+};
+
+/// One process of the simulated cluster, its host, and the network around it.
+struct Server {
+    /// One that `hangs` answers no request, but keeps its ZooKeeper session. A `frozen` one does
+    /// nothing.
+    enum class State { runs, hangs, frozen, stopped };
+
+    Kind kind;
+    std::size_t index;    ///< among those of its kind
+    std::string name;     ///< "m1"; also that of its pod
+    std::string machine;  ///< "node1"
+    std::string host;     ///< its name in DNS
+    std::string address;
+    std::uint16_t port;
+    std::string own_host;  ///< druid.host
+
+    State state = State::runs;
+    Defect defect = Defect::none;
+    int stops = 0;             ///< so far; each one ends all connections
+    bool has_crashed = false;  ///< at its last stop
+    std::optional<Time> starts_at{};
+    bool is_host_gone = false;           ///< its host answers nothing, not even a refusal
+    bool is_cut_off_from_agent = false;  ///< only the path between it and the first agent is broken
+    /// A member reaches no other member. A process of Druid reaches no member, or no API server.
+    bool is_isolated = false;
+    bool is_cut_one_way = false;  ///< it is isolated, but its own packets still arrive
+
+    bool works() const { return state == State::runs && !is_host_gone; }
+    bool is_alive() const { return state <= State::hangs && !is_host_gone; }
+    bool is_stopped() const { return state == State::stopped && !is_host_gone; }
+    bool is_silent() const { return !works() && !is_stopped(); }
+    bool has(Defect which) const { return works() && defect == which; }
+    bool is_sound() const { return has(Defect::none) && !is_isolated; }
+    bool is_of_druid() const { return kind >= Kind::master && kind <= Kind::historical; }
+
+    std::string own_name() const { return own_host + ':' + std::to_string(port); }
+    std::string url() const { return "http://" + own_name(); }
+    /// Whether this is its label. That depends on the kind of discovery.
+    bool is_called(std::string_view node) const {
+        const auto its_host = node.substr(0, node.find(':'));
+        return node.ends_with(':' + std::to_string(port)) &&
+               (its_host == host || its_host == address);
+    }
+};
+
+using Servers = std::vector<Server*>;
+
+inline Servers operator+(Servers some, const Servers& others) {
+    some.insert(some.end(), others.begin(), others.end());
+    return some;
+}
+
+using std::ranges::all_of;
+using std::ranges::any_of;
+using std::ranges::count_if;
+using std::ranges::none_of;
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,74 @@
+#pragma once
+
+#include "simulation/model/druid.hpp"
+
+namespace druidwatch::simulation {
+
+/// What Kubernetes knows of a server.
+struct Pod {
+    const Server& server;
+    bool is_ready = true;
+    bool is_new = false;  ///< it has replaced one that ended normally, and was never ready
+    int stops = 0;
+    Time created{0};
+    Duration unready{};
+};
+
+/// A whole cluster. It knows nothing of what the agents think.
+class World {
+  public:
+    /// The cluster has started and works when this returns.
+    World(const Setup& its_setup, Random& its_random);
+    World(const World&) = delete;
+    World& operator=(const World&) = delete;
+
+    void step();
+
+    Servers all(Kind kind) const;
+    Server& server(std::string_view name) const;
+    /// nullptr if the server is in no pod.
+    const Pod* pod_of(const Server& server) const;
+    /// Grows whenever a pod, a lock or an announcement changes.
+    std::uint64_t version() const { return pod_changes_ + druid.changes(); }
+
+    /// As by SIGKILL.
+    static void kill(Server& server);
+    /// As by SIGTERM: a process of Druid closes its session.
+    static void terminate(Server& server);
+    /// The process works after the time that such a process needs to start.
+    void start(Server& server) const;
+
+    /// Whether no agent reaches the server. The second agent has no faults.
+    bool is_out_of_sight(const Server& server) const {
+        return !setup.has_second_agent &&
+               (server.is_cut_off_from_agent || agent.has_no_name_server);
+    }
+
+    const Setup setup;
+    Random& random;
+    std::deque<Server> storage;  ///< of `servers`
+    const Servers servers;
+    Ensemble ensemble;
+    Databases databases;
+    Druid druid;
+    std::vector<Pod> pods;
+    Time now{0};
+    std::size_t turn_of_balancer = 0;
+    std::size_t turn_of_router = 0;
+
+    /// What happens to the first agent.
+    struct {
+        bool runs = true;
+        bool is_starved = false;  ///< it gets no CPU time
+        bool has_no_name_server = false;
+        int restarts = 0;
+    } agent;
+    int edition_of_file = 0;  ///< all agents reload when it changes
+
+  private:
+    void probe(Pod& pod);
+
+    std::uint64_t pod_changes_ = 0;
+};
+
+}  // namespace druidwatch::simulation
