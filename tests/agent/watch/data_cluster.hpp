@@ -174,7 +174,14 @@ struct DataCluster {
             say(checks::is_leader<coordinator>, master, master == leader);
             say(checks::is_leader<overlord>, master, master == leader);
         }
-        say(checks::coordinator_processes, leader, cluster::Announcements{});
+        cluster::Announcements announced;
+        for (const auto& [node, server] : servers) {
+            const auto [host, port] = *parse_endpoint(node);
+            if (server.is_announced)
+                announced.processes.push_back(
+                    {.role = "HISTORICAL", .host = host, .plaintext_port = port});
+        }
+        say(checks::coordinator_processes, leader, announced);
         say(checks::dynamic_config, leader, config);
         say(checks::rules, leader, cluster::Rules{{{"_default", rules}}});
         say(checks::duties, leader,
