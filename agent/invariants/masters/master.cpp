@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "cluster/all_checks.hpp"
 #include "cluster/metadata/connect_uri.hpp"
 #include "cluster/zookeeper/connect_string.hpp"
 #include "invariants/evidence_lines.hpp"
