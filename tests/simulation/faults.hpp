@@ -14,7 +14,7 @@ struct Fault {
     Servers servers;   ///< no two faults at the same time concern one server
     Action begin;
     Action end;
-    std::vector<std::pair<milliseconds, Action>> meanwhile{};  ///< each so long after the beginning
+    std::vector<std::pair<milliseconds, Action>> meanwhile{};  ///< by time since the beginning
     bool is_single = true;      ///< it has one cause, so it must page at most once
     bool is_lost_host = false;  ///< of servers of several tiers
 

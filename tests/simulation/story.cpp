@@ -232,8 +232,8 @@ class Story {
     std::optional<Recorded> recorded_;
     std::optional<RollingRestart> rolling_restart_;
     std::multimap<Time, Fault::Action> events_;
-    /// If the story has no other. A restart of the agent is one, because the agent forgets what it
-    /// saw.
+    /// The only fault of the story. A restart of the agent is a second fault, because the agent
+    /// forgets what it saw.
     std::optional<Fault> single_fault_;
     int lasting_faults_ = 0;
     std::uint64_t version_ = 0;

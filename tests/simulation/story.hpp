@@ -4,7 +4,7 @@
 
 namespace druidwatch::simulation {
 
-/// Any so many seeds in a row play each kind of fault alone once, for long enough to demand its
+/// Each round of seeds plays each kind of fault alone once, for long enough to demand its
 /// alerts.
 constexpr std::uint64_t seeds_of_a_round = 500;
 

@@ -20,8 +20,8 @@ bool was_stopped(const cluster::ClusterView& view, const cluster::Historical& no
 std::set<std::string> failing_servers(const cluster::ClusterView& view, Monotonic now,
                                       milliseconds at_least = {});
 
-/// These, and the listed ones that are silent, not ready or not announced. Nothing proves that they
-/// serve.
+/// The failing servers, and the listed ones that are silent, not ready or not announced. Nothing
+/// proves that they serve.
 std::set<std::string> unproved_servers(const cluster::ClusterView& view, Monotonic now);
 
 /// Whether the Historical is ready and announced, and has not started again since then. If the

@@ -119,7 +119,7 @@ bool wants_several_copies(const DataSource& source) {
            });
 }
 
-/// Until the copies are counted, the agent takes it that they are as the rules want.
+/// Until the copies are counted, the agent assumes that they are as the rules want.
 bool may_have_no_copy_without(const std::set<std::string>& servers, const DataSource& source,
                               const DataState& data) {
     if (source.replicated_at || source.missing_copies || !wants_several_copies(source))
