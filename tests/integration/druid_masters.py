@@ -114,7 +114,14 @@ class Masters:
             self.assertLessEqual(told & {"master", "broker", "router", "balancer"}, set())
             return touched + FAULTS["leader"](self.cluster)
 
-        self.see_through("database and leader", breaking, self.cluster.repair, must, 5 + 2 * TAKE_OVER + BUDGET + TIMEOUT,
+        def repairing():
+            # A Coordinator that was elected without its database may never read its rules. Only a restart helps.
+            leader = self.cluster.repair().leader()
+            if not wait.perhaps(leader.has_rules, 5, 0.2):
+                leader.kill()
+                self.cluster.repair()
+
+        self.see_through("database and leader", breaking, repairing, must, 5 + 2 * TAKE_OVER + BUDGET + TIMEOUT,
                          may=[*outcomes, *of_both_roles("FailoverSlow"), f"overlord LeaderNotInitialized {node(new)}",
                               f"overlord StandbyNotCandidate {node(new)}",  # it joins the latch and leaves it every few seconds
                               *(f"router NoLeaderRoute {node(router)}" for router in self.cluster.routers)])

@@ -135,6 +135,10 @@ class Master(Druid):
         """Whether it says that it leads as "coordinator" or "overlord"."""
         return ask.says_ok(f"{self.url}/druid/{'indexer' if as_role == 'overlord' else as_role}/v1/isLeader", context=self.context)
 
+    def has_rules(self) -> bool:
+        """Whether the leading Coordinator has read its rules."""
+        return "_default" in ask.get(f"{self.url}/druid/coordinator/v1/rules", 5.0, context=self.context).text
+
     def names_as_leader(self, as_role="coordinator", timeout=5.0):
         """The URL of the leader that it names; empty if it knows no leader. Takes long if ZooKeeper does not answer."""
         path = f"/druid/{'indexer' if as_role == 'overlord' else as_role}/v1/leader"
