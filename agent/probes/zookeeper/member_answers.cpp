@@ -84,6 +84,12 @@ std::optional<int> count(std::string_view value) {
     return number ? std::optional(static_cast<int>(*number)) : std::nullopt;
 }
 
+/// A member counts a request only after it has passed it on (submitRequestNow in
+/// ZooKeeperServer.java). If the request ends first, the count is -1 for a moment.
+std::optional<double> waiting_requests(std::string_view value) {
+    return to_finite(value) == -1 ? 0 : figure(value);
+}
+
 /// Stores one figure in `state`. It comes from `mntr`, or from the AdminServer's `monitor`. `key`
 /// has no `zk_` in front. Ignores figures that the agent does not need, and server_state, which the
 /// callers read themselves.
@@ -93,7 +99,7 @@ void take_figure(ServerState& state, std::string_view key, std::string_view valu
     if (key == "synced_followers") state.synced_followers = count(value);
     if (key == "synced_non_voting_followers") state.synced_non_voting_followers = count(value);
     if (key == "local_sessions") state.local_sessions = count(value);
-    if (key == "outstanding_requests") state.outstanding_requests = figure(value);
+    if (key == "outstanding_requests") state.outstanding_requests = waiting_requests(value);
     if (key == "num_alive_connections") state.connections = figure(value);
     // The latency of updates is what a client waits for. avg_latency is the mean since the start of
     // the server, and each ping counts in it as a read of 0 ms (FinalRequestProcessor.java).
@@ -122,7 +128,7 @@ Result<ServerState> parse_srvr(std::string_view answer) {
         auto value = trimmed(entry->after);
         if (key == "Zookeeper version") state.version = version_number(value);
         if (key == "Mode") mode = server_mode(value);
-        if (key == "Outstanding") state.outstanding_requests = figure(value);
+        if (key == "Outstanding") state.outstanding_requests = waiting_requests(value);
         if (key == "Connections") state.connections = figure(value);
         if (key == "Zxid" && value.starts_with("0x")) {
             state.zxid = to_integer<std::uint64_t>(value.substr(2), 16);

@@ -128,4 +128,9 @@ TEST_CASE("a number that no ensemble can have is ignored") {
     CHECK(!state->connections);
 }
 
+TEST_CASE("a request that ends before it is counted is no backlog") {
+    CHECK(parse_mntr("zk_server_state\tstandalone\nzk_outstanding_requests\t-1\n")
+              ->outstanding_requests == 0);
+}
+
 }  // namespace test_mntr
