@@ -86,6 +86,15 @@ class ObservationHistory {
     }
     std::optional<Monotonic> failing_since() const { return timeline().failing_since(); }
 
+    /// While the check fails: about when the node stopped answering. The first failure comes at
+    /// once only if the process closes its connections, and the agent has CPU time.
+    std::optional<Monotonic> answered_until() const {
+        if (!failing_since() || !last_answer()) return failing_since();
+        const auto last = last_answer()->answered.mono;
+        const bool has_refused = !timeline().since_restart().contains(last);
+        return has_refused && *failing_since() - last <= stale_after_ / 3 ? failing_since() : last;
+    }
+
     /// Since the check fails; all time if it does not. What others say about the node must be of
     /// this epoch.
     Epoch since_failing() const { return Epoch(failing_since()); }

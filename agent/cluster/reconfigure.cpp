@@ -26,6 +26,12 @@ bool does_any_stay(const std::vector<Node>& nodes, const std::vector<ServerAddre
     return std::ranges::any_of(nodes, [&](const Node& one) { return has_node(servers, one.node); });
 }
 
+/// If so, what the masters have told stays true: their roles, and the address of the database.
+bool has_same_masters(const std::optional<config::Druid>& was, const config::Druid& is) {
+    return was && was->discovery == is.discovery && was->coordinators == is.coordinators &&
+           was->overlords == is.overlords;
+}
+
 /// Those of the file, or the discovered ones if the agent finds them as before.
 ServerList servers_after_reload(const ServerList& known, const config::Cluster& was,
                                 const config::Cluster& is) {
@@ -54,14 +60,17 @@ void configure(ZooKeeperView& view, const config::ZooKeeper& zookeeper,
     set_intervals(view, checks_of<ZooKeeperView>, global);
 }
 
-void configure(MetadataView& view, const config::MetadataStore& store,
+void configure(MetadataView& view, const config::MetadataStore& store, bool keeps_reported,
                const config::Global& global) {
-    auto hosts = std::exchange(view.endpoint, {}).value_or(DatabaseEndpoint{}).hosts;
+    auto endpoint = std::exchange(view.endpoint, {}).value_or(DatabaseEndpoint{});
     if (store.endpoint) {
-        set_addresses(hosts, {{.node = to_string(store.endpoint->endpoint)}});
-        set_intervals(hosts.front(), std::tie(checks::database_endpoint), global);
-        view.endpoint = {.hosts = std::move(hosts)};
+        set_addresses(endpoint.hosts, {{.node = to_string(store.endpoint->endpoint)}});
+        endpoint = {.hosts = std::move(endpoint.hosts)};
     }
+    for (auto& host : endpoint.hosts)
+        set_intervals(host, std::tie(checks::database_endpoint), global);
+    if (store.endpoint || (endpoint.reported_by_druid && keeps_reported))
+        view.endpoint = std::move(endpoint);
     view.max_lag_time = store.max_lag_time;
     view.max_lag_bytes = store.max_lag_bytes;
     view.max_retained = store.max_retained_bytes;
@@ -73,8 +82,9 @@ void configure(MetadataView& view, const config::MetadataStore& store,
         view.druid_user = {.name = store.druid_user, .is_configured = true};
 }
 
-void configure(DruidView& view, const config::Druid& druid, bool keeps_discovered,
+void configure(DruidView& view, const config::Druid& druid, const std::optional<config::Druid>& was,
                const config::Global& global) {
+    const bool keeps_discovered = was && was->discovery == druid.discovery;
     view.looks_for_masters = druid.finds_all_kinds() || !druid.coordinators.empty();
     view.looks_for_brokers = druid.finds_all_kinds() || !druid.brokers.empty();
     auto list = configured_nodes(druid);
@@ -84,7 +94,7 @@ void configure(DruidView& view, const config::Druid& druid, bool keeps_discovere
     for (auto& old : before.processes) {
         if (auto* node = list.find(old.tier, old.node)) {
             old.url = node->url;
-            old.roles = node->roles;
+            if (!has_same_masters(was, druid)) old.roles = node->roles;
             old.configured = true;
             old.on_trial = false;
             *node = std::move(old);
@@ -153,10 +163,10 @@ void reconfigure(ClusterView& view, const config::Cluster& was, const config::Cl
     if (is.asks_kubernetes()) view.kubernetes.edit();
     if (!is.druid) view.druid.reset();
     if (is.zookeeper) configure(old_or_new(view.zookeeper), *is.zookeeper, global);
-    if (store) configure(old_or_new(view.metadata), *store, global);
-    if (is.druid)
-        configure(old_or_new(view.druid), *is.druid,
-                  was.druid && was.druid->discovery == is.druid->discovery, global);
+    if (store)
+        configure(old_or_new(view.metadata), *store,
+                  is.druid && has_same_masters(was.druid, *is.druid), global);
+    if (is.druid) configure(old_or_new(view.druid), *is.druid, was.druid, global);
     set_servers(view, std::move(servers), global);
     follow_database_user(view);
     follow_connect_uri(view, global);

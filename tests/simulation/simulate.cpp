@@ -1,4 +1,5 @@
 #include <atomic>
+#include <fstream>
 #include <iostream>
 #include <mutex>
 #include <thread>
@@ -18,14 +19,27 @@ namespace options = boost::program_options;
 using namespace druidwatch;
 using namespace druidwatch::simulation;
 
+using Seeds = std::vector<std::uint64_t>;
+
+/// Reads lines such as:
+///
+///     9698 a reload forgot that Druid's address had led to the primary
+Seeds mended_seeds() {
+    std::ifstream file(DRUIDWATCH_SOURCES "/tests/simulation/mended_seeds.txt");
+    if (!file) throw std::runtime_error("mended_seeds.txt can't be read");
+    Seeds seeds;
+    for (std::string line; std::getline(file, line);) seeds.push_back(std::stoull(line));
+    return seeds;
+}
+
 /// Prints each mistake. Returns how many seeds had one.
-std::uint64_t play(std::uint64_t first, std::uint64_t count, unsigned jobs,
-                   std::uint64_t most_failed, Tally& tally) {
-    std::atomic<std::uint64_t> next{first};
+std::uint64_t play(const Seeds& seeds, unsigned jobs, std::uint64_t most_failed, Tally& tally) {
+    std::atomic<std::size_t> next{0};
     std::atomic<std::uint64_t> failed{0};
     std::mutex output;
     const auto work = [&] {
-        for (auto seed = next++; seed < first + count && failed < most_failed; seed = next++) {
+        for (auto i = next++; i < seeds.size() && failed < most_failed; i = next++) {
+            const auto seed = seeds[i];
             const auto report = simulate(seed);
             const std::lock_guard lock(output);
             tally.add(report.tally);
@@ -54,6 +68,7 @@ int main(int argc, char** argv) {
          "how many stories to play")                                                       //
         ("first", options::value(&first)->default_value(1), "the first seed")              //
         ("jobs", options::value(&jobs)->default_value(cores), "how many to play at once")  //
+        ("mended", "first play the seeds that once had a mistake")                         //
         ("fail-fast", "stop at the first mistake")                                         //
         ("promises", "check the promised times of alerts")                                 //
         ("story", options::value(&story), "tell all that happens in the story of this seed");
@@ -76,14 +91,16 @@ int main(int argc, char** argv) {
         for (const auto& line : report.story) std::cout << line << '\n';
         return report.mistakes.empty() ? 0 : 1;
     }
+    auto all = given.contains("mended") ? mended_seeds() : Seeds();
+    for (auto seed = first; seed < first + seeds; ++seed) all.push_back(seed);
     Tally tally;
     const auto failed =
-        play(first, seeds, std::max(1U, jobs), given.contains("fail-fast") ? 1 : seeds, tally);
+        play(all, std::max(1U, jobs), given.contains("fail-fast") ? 1 : all.size(), tally);
     if (failed > 0 && given.contains("fail-fast")) return 1;
     tally.print(std::cout);
     const bool has_all = seeds < seeds_of_a_round || tally.has_demanded_all(std::cout);
     std::cout << fmt::format(
         "\n{} of {} seeds had a mistake. {} simulated hours took {} s of CPU time.\n", failed,
-        seeds, tally.played / 1h, std::clock() / CLOCKS_PER_SEC);
+        all.size(), tally.played / 1h, std::clock() / CLOCKS_PER_SEC);
     return failed == 0 && has_all ? 0 : 1;
 }

@@ -18,7 +18,6 @@ constexpr milliseconds alerts_end_within = 90s;
 constexpr milliseconds watched_after = 12s;
 /// An agent that is not calm after this time never will be.
 constexpr milliseconds calm_within = 12min;
-constexpr milliseconds judged_every = 250ms;
 
 const KindOfFault* fault_played_alone(std::uint64_t seed) {
     const auto number = seed % seeds_of_a_round;

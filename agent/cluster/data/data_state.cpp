@@ -8,12 +8,6 @@ bool keeps_no_copy(const Rule& rule) {
     return rule.action == Rule::Action::load && rule.copies.empty();
 }
 
-bool has_rule_without_copy(const DataSource& source, const ByDruidTier<TierSize>& tiers) {
-    return std::ranges::any_of(source.rules, [&](const Rule& rule) {
-        return !rule.copies.empty() && copies_left(rule, tiers) == 0;
-    });
-}
-
 int most_copies_in(const std::string& tier, const DataSource& source) {
     int most = 0;
     for (const auto& rule : source.rules) {
@@ -68,6 +62,12 @@ int copies_left(const Rule& rule, const ByDruidTier<TierSize>& tiers) {
         left += std::max(0, std::min(wanted - size.absent, size.serving));
     }
     return left;
+}
+
+bool has_rule_without_copy(const DataSource& source, const ByDruidTier<TierSize>& tiers) {
+    return std::ranges::any_of(source.rules, [&](const Rule& rule) {
+        return !rule.copies.empty() && copies_left(rule, tiers) == 0;
+    });
 }
 
 ByDruidTier<TierSize> DataState::tier_sizes(Monotonic since,

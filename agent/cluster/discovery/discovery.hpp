@@ -36,7 +36,9 @@ std::optional<bool> ended_normally(const DruidView& view, const Process& node,
                                    std::optional<Monotonic> failing);
 template <class Node>
 std::optional<bool> ended_normally(const DruidView& view, const Node& node) {
-    return ended_normally(view, node, failing_since(node));
+    return ended_normally(
+        view, node,
+        failing_since(node) ? liveness_checks(node).front()->answered_until() : std::nullopt);
 }
 
 /// Whether a process stopped answering less than five minutes ago. Kubernetes may have replaced it,

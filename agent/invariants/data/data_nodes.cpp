@@ -34,7 +34,7 @@ bool watches_historicals(const cluster::DruidView& druid) {
 
 bool was_stopped(const ClusterView& view, const Historical& node) {
     if (const auto* pod = view.pod_of(node.node)) return pod->state == cluster::PodState::ending;
-    const auto failing = node.ready.failing_since();
+    const auto failing = node.ready.answered_until();
     if (!failing || !node.ready.last_answer() || node.ready.newest()->answer.error().was_accepted)
         return false;
     if (ended_normally(*view.druid, node) == true) return true;

@@ -124,10 +124,7 @@ bool may_have_no_copy_without(const std::set<std::string>& servers, const DataSo
                               const DataState& data) {
     if (source.replicated_at || source.missing_copies || !wants_several_copies(source))
         return data.is_exposed(source, servers);
-    const auto tiers = data.tier_sizes({}, servers);
-    return std::ranges::any_of(source.rules, [&](const cluster::Rule& rule) {
-        return !rule.copies.empty() && copies_left(rule, tiers) == 0;
-    });
+    return has_rule_without_copy(source, data.tier_sizes({}, servers));
 }
 
 /// How many servers may fail before a segment of this rule has no copy.

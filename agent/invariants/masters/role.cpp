@@ -126,6 +126,7 @@ bool is_given_up(const ClusterView& view, Role role, const Master& master, Monot
 
 /// Whether this master may lead although it gives the agent no answer.
 bool may_lead_unseen(const ClusterView& view, Role role, const Master& master, Monotonic now) {
+    if (!master.role(role)->leads.newest()) return true;
     if (master.role(role)->leads.current(now) || liveness_of(view, master, now) == Liveness::down) {
         return false;
     }

@@ -228,6 +228,8 @@ void evaluate_possible_followers(Ensemble& ensemble, Monotonic now) {
         if (!member.voter || member.serves || denies_it) continue;
         if (!member.may_follow && refuses_since(*member.asked)) {
             --counted;  // it has refused only since the leader was asked, which still counted it
+        } else if (state && takes_part(*state)) {
+            --counted;  // it only grants no session
         } else {
             ++out_of_reach;
         }

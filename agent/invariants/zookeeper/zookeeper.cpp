@@ -52,6 +52,20 @@ bool says_that_it_works(const Ensemble::Member& member, Monotonic now) {
            (state->mode == ServerMode::leader || state->mode == ServerMode::follower);
 }
 
+/// Whether each member that grants sessions has restarted since it was asked for its ensemble. With
+/// a wrong file it runs alone, and grants them without the others.
+bool is_granted_only_after_restart(const Ensemble& ensemble, Monotonic now) {
+    bool does_any_grant = false;
+    for (const auto& member : ensemble.members) {
+        if (!member.ours || quorum_evidence_of(*member.asked, now) != QuorumEvidence::proves_quorum)
+            continue;
+        const auto* list = member.asked->membership.newest();
+        if (!list || member.asked->ruok.timeline().since_restart().contains(*list)) return false;
+        does_any_grant = true;
+    }
+    return does_any_grant;
+}
+
 struct Leader {
     const Ensemble::Member* member;
     bool credible;  ///< a quorum follows it
@@ -134,7 +148,12 @@ EvidenceList evidence_of(const std::vector<const Ensemble::Member*>& members) {
 
 Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
     const auto& view = *ensemble.view;
-    if (ensemble.proven) return holds();
+    if (ensemble.proven) {
+        if (!is_granted_only_after_restart(ensemble, now)) return holds();
+        return unknown(
+            "A member that has started again grants sessions, but has not yet told its ensemble.",
+            all_sessions(ensemble));
+    }
     const bool others_may_work = others_may_have_quorum(ensemble, now);
     const auto untried = names_of(ensemble, QuorumEvidence::none, now);
     if (others_may_work && !untried.empty()) {

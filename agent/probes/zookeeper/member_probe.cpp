@@ -72,6 +72,7 @@ net::Task<void> MemberProbe::send_commands(Round& round) {
     auto said = co_await send_command(loop(), member_, "ruok", deadline(), short_answer);
     auto ruok = observe(std::move(said), parse_ruok);
     if (!was_reached(ruok.answer)) {
+        membership_known_ = false;
         report(checks::mntr, round,
                Observation<ServerState>{.asked = ruok.asked,
                                         .answered = ruok.answered,

@@ -107,4 +107,19 @@ TEST_CASE("Derby is no metadata store that could be watched") {
     CHECK(followed(scene).empty());
 }
 
+TEST_CASE("a reload keeps what the masters have told, unless the file names other masters") {
+    auto scene = reported("jdbc:postgresql://vip/druid", "jdbc:postgresql://vip/druid");
+    REQUIRE(followed(scene) == Names{"vip:5432"});
+    scene.endpoint_leads_to("pg1").master("m1").roles.back().reset();
+    auto was = test::small_cluster();
+    was.metadata_store->endpoint.reset();
+    auto is = was;
+    const bool has_same_masters = GENERATE(true, false);
+    if (!has_same_masters) is.druid->coordinators.pop_back();
+    reconfigure(scene.view(), was, is, {});
+    CHECK((scene.view().metadata->endpoint->hosts.front().state.newest() != nullptr) ==
+          has_same_masters);
+    CHECK((scene.master("m1").role(Role::overlord) == nullptr) == has_same_masters);
+}
+
 }  // namespace test_told_endpoint

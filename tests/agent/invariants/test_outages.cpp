@@ -249,4 +249,56 @@ TEST_CASE("Overlords that win the latch and never lead fail to start") {
                   "Within 10 min, the first entry in the latch changed 4 times. Overlords win"));
 }
 
+TEST_CASE("databases that are all silent for a minute are an outage") {
+    auto scene = healthy();
+    const auto fall_silent = [&](milliseconds at) {
+        scene.at(at)
+            .fails_database("pg1", Reason::timed_out)
+            .fails_database("pg2", Reason::timed_out)
+            .fails_endpoint(Reason::timed_out);
+    };
+    fall_silent(1s);
+    fall_silent(59s);
+    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::unknown);
+    fall_silent(62s);
+    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::violated);
+    SECTION("unless a standby streams") { scene.is_standby("pg2"); }
+    SECTION("unless Druid's address takes writes") {
+        scene.view().metadata->endpoint->hosts.front().state.record(
+            scene.answer(primary_state("pg1", 0x3000000, 1)));
+    }
+    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::unknown);
+}
+
+TEST_CASE("a Coordinator without any rule does not do its work") {
+    auto scene = healthy();
+    CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::holds);
+    scene.at(1s).master("m1").rules.record(scene.answer(cluster::Rules()));
+    CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::violated);
+}
+
+TEST_CASE("a silent address of Routers is an outage if no Router is announced") {
+    auto scene = healthy();
+    scene.view().druid->balancers.clear();
+    scene.at(1s).fails_router("r1", Reason::timed_out).router("r1").node = "service:8888";
+    auto listed = announcements_of({"m1", "m2", "b1", "b2"}, "zk1");
+    const bool has_router = GENERATE(true, false);
+    if (has_router)
+        listed.processes.push_back({.role = "ROUTER", .host = "r1", .plaintext_port = 8888});
+    scene.view().zookeeper->record_announcements(scene.answer(listed));
+    CHECK(state(scene, Tier::router, "NoneServing") ==
+          (has_router ? State::unknown : State::violated));
+}
+
+TEST_CASE(
+    "a member that has restarted ends a lost quorum only after it was asked for its ensemble") {
+    auto scene = healthy();
+    for (const auto* member : {"zk1", "zk2", "zk3"})
+        scene.at(1s).fails_session(member, Reason::refused).fails_ruok(member, Reason::refused);
+    scene.at(2s).says_imok("zk1").grants_session("zk1");
+    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::unknown);
+    scene.says_membership("zk1", membership_of(1, 3));
+    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::holds);
+}
+
 }  // namespace test_outages

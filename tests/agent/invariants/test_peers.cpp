@@ -106,4 +106,20 @@ TEST_CASE("a cluster that only a peer reaches is not out of reach, and one warni
     CHECK(state(scene, Tier::cluster, "Unreachable") == State::violated);
 }
 
+TEST_CASE("a silent ensemble and a silent leader are left to the peer that reaches them") {
+    auto scene = healthy();
+    for (const auto at : {1s, 2s}) {
+        for (const auto* member : {"zk1", "zk2", "zk3"})
+            scene.at(at)
+                .fails_session(member, Reason::timed_out)
+                .fails_ruok(member, Reason::timed_out);
+    }
+    scene.fails_master("m1", Reason::timed_out).view().druid->routers.clear();
+    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::violated);
+    CHECK(state(scene, Tier::coordinator, "LeaderUnhealthy", "m1") == State::violated);
+    peer_reaches(scene.at(3s), {"zk1", "zk2", "zk3", "m1"});
+    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::unknown);
+    CHECK(state(scene, Tier::coordinator, "LeaderUnhealthy", "m1") == State::holds);
+}
+
 }  // namespace test_peers

@@ -11,7 +11,8 @@ namespace druidwatch::simulation {
 /// Every way in which an alert may differ from the truth. The judge accepts no other.
 BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_witness, second_fault,
                         blocking_request, pod_starts, changing_cause, old_answer, old_proof,
-                        own_network, some_queries_fail, event, kept, unseen_node, unwatched_cause)
+                        early_beginning, own_network, long_silence, some_queries_fail, event, kept,
+                        unseen_node, unwatched_cause, outlasts_cause)
 
 struct AllowanceRow {
     std::string_view reason;
@@ -44,9 +45,14 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     // An alert fires without its fault.
     {"the fault has ended, and the agent has not seen that yet", "health.md",
      "An alert may fire just after its fault has ended, because the last answer still shows it."},
+    {"the agent does not know when between two answers the fault began", "health.md",
+     "An alert may date its fault up to 5 s too early."},
     {"the agent gets the same answers as in an outage", "health.md",
      "If the agent's network hides a whole tier or its leader, and there is no witness, the agent "
      "pages."},
+    {"no other node tells whether it is down", "health.md",
+     "A silent MySQL replica counts as down after three minutes, and a silent member with only "
+     "`srvr` after one."},
     {"the agent's queries may be among those that fail", "health.md",
      "A load balancer or a Router that fails only some queries may page, too."},
     {"it tells of the last quarter of an hour", "health.md",
@@ -59,6 +65,9 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     // One fault sends a second message.
     {"the file leaves out what shows the common cause", "health.md",
      "If the file leaves out ZooKeeper or the pods, one fault may send several messages."},
+    {"Alertmanager holds back a warning only while its cause fires", "health.md",
+     "A warning that lasts longer than its cause, or that is about the agent, may be a message of "
+     "its own."},
 });
 
 /// Returns whether the docs have each sentence, and name each allowance. Prints what they lack.

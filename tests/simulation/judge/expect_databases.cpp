@@ -19,6 +19,13 @@ void expect_of_database(Expectations& alerts, const Databases::Node& node) {
 
     alerts.must(named("NodeDown"), 20s, itself, [&] { return server.is_stopped(); });
     alerts.must(named("NodeDown"), 90s, by_other, [&] { return !server.works(); });
+    for (const auto& alert : {named("NodeDown"), std::string("metadata NoFailoverCandidate")}) {
+        alerts.allow(alert, Allowance::long_silence, [&, hidden = Duration()]() mutable {
+            return hidden.of(world.setup.store == Store::mysql && world.is_out_of_sight(server),
+                             world.now) >= 3min;
+        });
+    }
+
     const auto gets_nothing = [&] { return !node.is_writable && !node.streams; };
     alerts.must(named("ReplicationBroken"), 30s, itself,
                 [&, gets_nothing] { return server.works() && gets_nothing(); });

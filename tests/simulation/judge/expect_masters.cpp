@@ -70,6 +70,12 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     alerts.must(tier + " NoLeader", timeout + 15s, by_masters,
                 [&, all_reply] { return election.leaders() == 0 && all_reply(); });
     alerts.may(tier + " NoLeader", [&] { return election.leaders() == 0; });
+    // Until the agent has found the masters, it knows only what the Router finds.
+    alerts.allow(tier + " NoLeader", Allowance::no_past, [&] {
+        return world.setup.discovery == Discovery::router && !past.has_seen_whole() &&
+               (!election.holder() || !election.holder()->leads() ||
+                !world.druid.router().can_read());
+    });
     alerts.must(tier + " MultipleLeaders", 5s, by_masters, [&] { return election.leaders() > 1; });
     alerts.allow(
         tier + " MultipleLeaders", Allowance::kept, [&] { return election.leaders() > 1; }, 5min);

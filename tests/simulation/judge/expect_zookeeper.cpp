@@ -41,7 +41,7 @@ void expect_of_member(Expectations& alerts, const Ensemble::Member& member) {
     if (!only_srvr) return;
     // No leader counts its followers. Then a silence of a minute must be proof enough.
     for (const auto& alert : {named("MemberDown"), std::string("zookeeper QuorumAtRisk")})
-        alerts.allow(alert, Allowance::own_network, [&] { return world.is_out_of_sight(server); });
+        alerts.allow(alert, Allowance::long_silence, [&] { return world.is_out_of_sight(server); });
     alerts.may("agent TargetUnknown " + server.name, [] { return true; });
 }
 

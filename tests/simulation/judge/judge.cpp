@@ -5,8 +5,7 @@ namespace {
 
 /// For `Allowance::old_proof`: two intervals of the usual slow questions.
 constexpr milliseconds oldest_proof = 20s;
-/// An alert counts from when the agent asked, which may be one timeout and one interval before the
-/// fault.
+/// For `Allowance::early_beginning`: one timeout and one interval.
 constexpr milliseconds asked_before = 5s;
 
 }  // namespace
@@ -83,8 +82,10 @@ void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert)
         report_.excuse(now, name, current ? *reason->allowance : Allowance::old_proof);
     const auto since = std::chrono::duration_cast<Time>(alert.violated_since - story_begins);
     if (reason->allowance == Allowance::event ||
-        explanation_of(name, since - oldest_proof, since + asked_before))
+        explanation_of(name, since - oldest_proof, since + judged_every))
         return;
+    if (explanation_of(name, since, since + asked_before))
+        return report_.excuse(now, name, Allowance::early_beginning);
     if (past_.blind_at() >= since) return report_.excuse(now, name, Allowance::out_of_sight);
     report_.complain(
         now, fmt::format("wrong beginning: {}: all was right at {}", name, clock_time(since)));

@@ -6,6 +6,8 @@
 
 namespace druidwatch::simulation {
 
+constexpr milliseconds judged_every = 250ms;
+
 /// Compares each alert with the expectations: it fires only with its fault, it fires in time, and
 /// it ends.
 class Judge {

@@ -60,10 +60,10 @@ bool Notifications::is_inhibited(const Alertmanager::Alert& alert, Time now) con
         const bool is_target = name_of(alert.key.tier) == inhibition.target_tier &&
                                std::ranges::count(inhibition.targets, alert.key.name) > 0;
         const bool on_one_node = std::ranges::count(inhibition.equal, "node") > 0;
-        // The agent learns of the end of a consequence a moment after the end of its cause.
+
         return is_target &&
                any_of(alerts_ | std::views::values, [&](const alerting::Alert& source) {
-                   return story_begins + now < source.resolved_at + 3s &&
+                   return story_begins + now < source.resolved_at &&
                           has_source(inhibition, source) &&
                           (!on_one_node || source.key.node == alert.key.node);
                });
@@ -73,10 +73,7 @@ bool Notifications::is_inhibited(const Alertmanager::Alert& alert, Time now) con
 void Notifications::check_warnings(Time now) {
     std::map<std::string, std::set<std::string>> firing;
     for (const auto& [name, alert] : alerts_) {
-        // LeaderFlapping looks back ten minutes, so it may fire for longer than its cause.
-        const bool is_of_fault =
-            alert.key.tier != Tier::agent && alert.key.name != "LeaderFlapping";
-        if (alert.fires() && alert.severity == Severity::warning && is_of_fault)
+        if (alert.fires() && alert.severity == Severity::warning)
             firing[group_of(alert)].insert(name);
     }
     std::erase_if(groups_, [&](const auto& one) { return !firing.contains(one.first); });
@@ -84,8 +81,15 @@ void Notifications::check_warnings(Time now) {
         auto& group = groups_.try_emplace(key, Group{now + first_warning_after}).first->second;
         if (now < group.next_flush) continue;
         group.next_flush = now + next_warning_after;
-        std::erase_if(names,
-                      [&](const std::string& name) { return is_inhibited(alerts_.at(name), now); });
+        std::erase_if(names, [&](const std::string& name) {
+            const auto& alert = alerts_.at(name);
+            if (is_inhibited(alert, now)) return true;
+            const bool is_excused = alert.key.tier == Tier::agent ||
+                                    alert.key.name == "LeaderFlapping" ||
+                                    is_inhibited(alert, now - 3s);
+            if (is_excused) report_.excuse(now, name, Allowance::outlasts_cause);
+            return is_excused;
+        });
         if (std::ranges::includes(std::exchange(group.reported, names), names)) continue;
         const auto before = std::exchange(notified_, *names.begin());
         if (!before.empty()) note_second(notified_, before, now);

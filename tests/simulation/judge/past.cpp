@@ -113,6 +113,14 @@ bool Past::may_block_requests() const {
     });
 }
 
+/// Whether the file names only a Router through which to find this master, and that is away.
+bool Past::is_beyond_discovery(const Server& server) const {
+    const auto& router = world_.druid.router().server;
+    return world_.setup.discovery == Discovery::router &&
+           (server.kind == Kind::master || server.kind == Kind::overlord) &&
+           (!router.works() || world_.is_out_of_sight(router));
+}
+
 std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
     const auto is_hidden = [&](const Server* its) { return world_.is_out_of_sight(*its); };
     const auto is_new_pod = [&](const Server* its) { return world_.pod_of(*its)->is_new; };
@@ -121,7 +129,10 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
         return Allowance::out_of_sight;
     if (!proof.has_witness) return Allowance::no_witness;
     const bool has_past = has_seen_whole_ || world_.setup.has_second_agent;
-    if (proof.needs_past && !has_past) return Allowance::no_past;
+    if (!has_past && (proof.needs_past || any_of(proof.about, [&](const Server* its) {
+                          return is_beyond_discovery(*its);
+                      })))
+        return Allowance::no_past;
     if (!all_of(proof.witnesses, &Server::is_sound)) return Allowance::second_fault;
     if ((proof.needs_quorum || proof.needs_blocking_request) && !has_quorum_in_sight())
         return Allowance::second_fault;

@@ -70,6 +70,7 @@ class Past {
     bool is_paused() const;
     bool has_quorum_in_sight() const;
     bool may_block_requests() const;
+    bool is_beyond_discovery(const Server& server) const;
 
     const World& world_;
     std::array<Succession, 2> leaders_;  ///< by Role

@@ -1,3 +1,5 @@
+#include <ifaddrs.h>
+
 #include "net/loop/background.hpp"
 #include "net/loop/system_timer.hpp"
 #include "simulation/transports/network.hpp"
@@ -26,3 +28,9 @@ void Background::run(Ending, std::move_only_function<void()> work) { work(); }
 bool Background::start_thread() { return true; }
 
 }  // namespace druidwatch::net
+
+/// The addresses of the real machine must not change a story.
+extern "C" int getifaddrs(struct ifaddrs** found) {
+    *found = nullptr;
+    return 0;
+}
