@@ -88,7 +88,8 @@ std::set<std::string> silent_without_witness(const ClusterView& view,
     std::set<std::string> silent;
     if (view.zookeeper && !has_witness_of_members(ensemble)) {
         for (const auto& member : view.zookeeper->members) {
-            if (probe_status(member.new_session, now) == ProbeStatus::no_response)
+            if (probe_status(member.new_session, now) == ProbeStatus::no_response &&
+                !member.ruok.current(now))
                 silent.insert(member.node);
         }
     }

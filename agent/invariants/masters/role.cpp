@@ -98,7 +98,11 @@ bool may_soon_name_leader(const ClusterView& view, Role role, Monotonic now) {
     for (const auto& master : view.druid->masters) {
         const auto* answers = master.role(role);
         if (!answers) continue;
-        if (answers->leader.newest()) return false;
+        // While one blocking request hangs, the agent sends no other.
+        const bool is_blocked = std::ranges::any_of(master.roles, [](const auto& its) {
+            return its && (its->leader.failing_since() || its->request.failing_since());
+        });
+        if (answers->leader.newest() || is_blocked) return false;
         any_answers = any_answers || answers->leads.current(now);
     }
     return !view.zookeeper && any_answers;

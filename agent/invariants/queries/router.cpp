@@ -211,9 +211,12 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
             (entry.status == Status::untested && router.query.current(now)))
             return holds();
         append(evidence, entry.evidence);
-        const bool is_its_fault =
-            entry.status == Status::fails &&
-            (router.knows_no_broker(now) || !broker::may_have_failed_query(view, entry.asked, now));
+        // A Router takes its Brokers in turn, so one broken Broker does not fail each query.
+        const bool fails_again =
+            !entry.hangs && router.query.failing_since().value_or(now) < entry.asked;
+        const bool is_its_fault = entry.status == Status::fails &&
+                                  (router.knows_no_broker(now) || fails_again ||
+                                   !broker::may_have_failed_query(view, entry.asked, now));
         const bool is_lost = entry.status == Status::unknown && entry.hangs &&
                              !router.reached_by(now) && is_none_listed;
         all_fail = all_fail && (entry.status == Status::down || is_its_fault || is_lost);

@@ -301,4 +301,16 @@ TEST_CASE(
     CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::holds);
 }
 
+TEST_CASE("a silent Broker explains one failed query through a Router, but not each") {
+    auto scene = healthy();
+    scene.view().druid->balancers.clear();
+    scene.at(1s)
+        .checks_router("r1")
+        .fails_broker("b2", Reason::timed_out)
+        .fails_query_through("r1", Reason::unavailable);
+    CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
+    scene.at(2s).fails_query_through("r1", Reason::unavailable);
+    CHECK(state(scene, Tier::router, "NoneServing") == State::violated);
+}
+
 }  // namespace test_outages

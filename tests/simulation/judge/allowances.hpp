@@ -9,10 +9,10 @@
 namespace druidwatch::simulation {
 
 /// Every way in which an alert may differ from the truth. The judge accepts no other.
-BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_witness, second_fault,
-                        blocking_request, pod_starts, changing_cause, old_answer, old_proof,
-                        early_beginning, own_network, long_silence, some_queries_fail, event, kept,
-                        unseen_node, unwatched_cause, outlasts_cause)
+BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_session, no_witness,
+                        second_fault, blocking_request, pod_starts, changing_cause, old_answer,
+                        old_proof, early_beginning, own_network, long_silence, some_queries_fail,
+                        event, kept, unseen_node, unwatched_cause, outlasts_cause)
 
 struct AllowanceRow {
     std::string_view reason;
@@ -29,6 +29,8 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
      "It also begins again while the agent's network hides a node that the proof needs."},
     {"the proof is a change, or discovery does not list the node", "health.md",
      "An agent that starts during a fault may not know which nodes are missing."},
+    {"the member may as well be down behind a proxy", "health.md",
+     "If a ZooKeeper member grants no new session, only an older one shows why."},
     {"silence alone does not prove that a node is down", "health.md",
      "Without a witness, the verdict is *unknown*"},
     {"a node that the proof needs has a fault of its own", "health.md",

@@ -17,7 +17,7 @@ void expect_of_member(Expectations& alerts, const Ensemble::Member& member) {
         .about = world.all(Kind::member), .needs_quorum = true, .is_warning_about_pods = true};
     const Proof by_others{.about = {&member.server}, .witnesses = others, .needs_quorum = true};
     auto by_change = by_others;
-    by_change.needs_past = true;
+    by_change.needs_old_session = true;
 
     alerts.must(named("MemberDown"), 20s, by_quorum, [&] { return server.is_stopped(); });
     alerts.must(named("MemberDown"), only_srvr ? 90s : 40s, by_quorum,

@@ -31,7 +31,9 @@ void Past::step(bool is_whole) {
         has_read_pods_ =
             answers_for > std::clamp<milliseconds>((now - *restarted_at_) / 2, 1s, 35s);
     }
-    if (may_block_requests()) blocked_at_ = now;
+    if (may_block_requests() || (world_.setup.watches_zookeeper && !has_quorum_in_sight()))
+        blocked_at_ = now;
+    follow_sessions();
     if (const auto length = starvation_.of(agent.is_starved, now); length > 0ms) {
         starved_at_ = now;
         starved_for_ = length;
@@ -89,6 +91,18 @@ void Past::follow(Succession& succession, const Server* leader, Kind kind) {
     succession.last_seen = leader;
 }
 
+void Past::follow_sessions() {
+    int ends = world_.edition_of_file + world_.agent.restarts;
+    for (const auto& member : world_.ensemble.members()) ends += member.elections;
+    if (std::exchange(session_ends_, ends) != ends || world_.agent.is_starved)
+        sessions_ended_at_ = world_.now;
+    const auto is_defect = [](const Server* its) {
+        return its->has(Defect::behind_leader) || its->has(Defect::no_free_connection);
+    };
+    has_old_sessions_ = !is_recent(sessions_ended_at_, 5s) &&
+                        (has_old_sessions_ || none_of(world_.servers, is_defect));
+}
+
 bool Past::is_paused() const {
     return !world_.setup.has_second_agent &&
            (world_.agent.is_starved || is_recent(restarted_at_, 1s));
@@ -113,8 +127,15 @@ bool Past::may_block_requests() const {
     });
 }
 
-/// Whether the file names only a Router through which to find this master, and that is away.
+bool Past::lacks_past_for(const Proof& proof) const {
+    return !has_seen_whole_ && (proof.needs_past || any_of(proof.about, [&](const Server* its) {
+                                    return is_beyond_discovery(*its);
+                                }));
+}
+
+/// Whether this master announces itself elsewhere, or the Router is away that leads to it.
 bool Past::is_beyond_discovery(const Server& server) const {
+    if (server.has(Defect::other_base_path)) return world_.setup.discovery != Discovery::fixed;
     const auto& router = world_.druid.router().server;
     return world_.setup.discovery == Discovery::router &&
            (server.kind == Kind::master || server.kind == Kind::overlord) &&
@@ -129,15 +150,12 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
         return Allowance::out_of_sight;
     if (!proof.has_witness) return Allowance::no_witness;
     const bool has_past = has_seen_whole_ || world_.setup.has_second_agent;
-    if (!has_past && (proof.needs_past || any_of(proof.about, [&](const Server* its) {
-                          return is_beyond_discovery(*its);
-                      })))
-        return Allowance::no_past;
+    if (!has_past && lacks_past_for(proof)) return Allowance::no_past;
+    if (proof.needs_old_session && !has_old_sessions_) return Allowance::no_old_session;
     if (!all_of(proof.witnesses, &Server::is_sound)) return Allowance::second_fault;
     if ((proof.needs_quorum || proof.needs_blocking_request) && !has_quorum_in_sight())
         return Allowance::second_fault;
-    if (proof.needs_blocking_request && is_recent(blocked_at_, 1min))
-        return Allowance::blocking_request;
+    if (proof.needs_blocking_request && was_blocked()) return Allowance::blocking_request;
     if (!world_.setup.watches_pods()) return {};
     if (!has_past && !has_read_pods_) return Allowance::no_past;
     if (proof.is_warning_about_pods && any_of(proof.about, is_new_pod))

@@ -12,6 +12,8 @@ struct Proof {
     bool needs_past = false;    ///< it must have seen the cluster without a fault since its start
     bool needs_quorum = false;  ///< of ZooKeeper, if there is one
     bool needs_blocking_request = false;
+    bool needs_old_session = false;  ///< with a member that grants no new one
+
     bool has_witness = true;  ///< false if the file or the cluster has none at all
     bool is_warning_about_pods = false;
 };
@@ -62,12 +64,17 @@ class Past {
         return is_recent(starved_at_, 5s) ? *starved_at_ - starved_for_ : world_.now;
     }
     bool has_seen_whole() const { return has_seen_whole_; }
+    /// Whether the first agent has started too late for this proof.
+    bool lacks_past_for(const Proof& proof) const;
+    /// Whether the agent may still hold back its blocking requests.
+    bool was_blocked() const { return is_recent(blocked_at_, 1min); }
     /// Whether the API server has not answered since the first agent started.
     bool may_lack_pods() const { return !has_read_pods_; }
 
   private:
     void follow(Succession& succession, const Server* leader, Kind kind);
     bool is_paused() const;
+    void follow_sessions();
     bool has_quorum_in_sight() const;
     bool may_block_requests() const;
     bool is_beyond_discovery(const Server& server) const;
@@ -87,6 +94,9 @@ class Past {
     bool has_had_fault_ = false;
     Duration api_server_;
     bool has_read_pods_ = true;
+    int session_ends_ = 0;
+    std::optional<Time> sessions_ended_at_;
+    bool has_old_sessions_ = true;
 };
 
 }  // namespace druidwatch::simulation

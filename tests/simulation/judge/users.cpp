@@ -81,19 +81,31 @@ void Users::step(bool is_called_healthy, Time cause_changed_at) {
         }
         if (!outage) continue;
         if (world_.agent.is_starved) outage->agent_runs_since = world_.now;
-        if (is_called_healthy) check_health(need, *outage);
+        if (is_called_healthy) {
+            check_health(need, *outage, cause_changed_at);
+        } else {
+            outage->called_healthy_since = world_.now;
+        }
         check_page(need, *outage, cause_changed_at);
     }
 }
 
-void Users::check_health(const Need& need, Outage& outage) {
-    const bool lacks_past = need.proof.needs_past && !past_.has_seen_whole();
-    if (world_.now - outage.agent_runs_since > need.known_within && !lacks_past) {
-        report_.complain(world_.now, "called healthy: " + need.name);
-    } else if (!std::exchange(outage.was_called_healthy, true)) {
-        report_.excuse(world_.now, need.name,
-                       lacks_past ? Allowance::no_past : Allowance::old_answer);
+void Users::check_health(const Need& need, Outage& outage, Time cause_changed_at) {
+    // The agent may see the end of one cause before it sees the next one.
+    const auto since =
+        std::max(outage.agent_runs_since, std::min(outage.called_healthy_since, cause_changed_at));
+    const bool is_of_leader = need.normal_gap > 0s;
+    std::optional<Allowance> allowance;
+    if (world_.now - since <= need.known_within) {
+        allowance = Allowance::old_answer;
+    } else if (is_of_leader && past_.was_blocked() && world_.now - since <= 32s) {
+        allowance = Allowance::blocking_request;
+    } else if (past_.lacks_past_for(need.proof)) {
+        allowance = Allowance::no_past;
     }
+    if (!allowance) return report_.complain(world_.now, "called healthy: " + need.name);
+    if (std::exchange(outage.healthy_by, allowance) != allowance)
+        report_.excuse(world_.now, need.name, *allowance);
 }
 
 void Users::check_page(const Need& need, Outage& outage, Time cause_changed_at) {

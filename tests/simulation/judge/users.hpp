@@ -33,16 +33,17 @@ class Users {
     struct Outage {
         Time since;
         Time agent_runs_since = since;
+        Time called_healthy_since = since;
         Time unpaged_since = since;
         Time provable_since = since;
         std::optional<Allowance> obstacle{};
-        bool was_called_healthy = false;
+        std::optional<Allowance> healthy_by{};
         bool was_demanded = false;
         bool was_paged = false;
         bool was_excused = false;
     };
 
-    void check_health(const Need& need, Outage& outage);
+    void check_health(const Need& need, Outage& outage, Time cause_changed_at);
     void check_page(const Need& need, Outage& outage, Time cause_changed_at);
 
     const World& world_;
