@@ -123,8 +123,11 @@ std::string Lifecycle::cause_in_the_past(const AlertInput& input) const {
         for (const auto& [key, entry] : entries_) {
             const bool is_it =
                 key.cluster == input.key.cluster && key.tier == id.tier && key.name == id.name;
-            const bool lasted = entry.alert.state == AlertState::resolved &&
-                                entry.alert.resolved_at >= input.since->wall;
+            const bool lasted = entry.alert.state == AlertState::resolved
+                                    ? entry.alert.resolved_at >= input.since->wall
+                                    : entry.alert.state == AlertState::firing &&
+                                          entry.proved_at >= input.since->mono &&
+                                          input.looks_back > 0ms;
             if (is_it && lasted) return to_string(id);
         }
     }

@@ -45,6 +45,8 @@ bool fails_to_read_election(const ClusterView& view, Role role, const cluster::M
     if (!(timeline.since_silence() & timeline.since_restart()).contains(*seen)) return false;
     const auto reason = seen->answer.error().reason;
     if (reason == Reason::unavailable) return true;
+    // An election has worked since. If the request still waits, it times out again.
+    if (!view.druid->term(role).contains(seen->answered.mono)) return false;
     // After an outage of ZooKeeper, Curator lets the answer wait. The latch shows more then.
     return reason == Reason::timed_out && !view.zookeeper &&
            seen->answered.mono - *answers.leader.failing_since() >= longer_than_a_slow_answer;

@@ -90,6 +90,29 @@ std::string unknown_leader(const ClusterView& view, Role role, Monotonic now) {
     return {};
 }
 
+struct Timeout {
+    cluster::Evidence evidence;
+    Monotonic at;
+};
+
+/// The last request that timed out while the master tried to read the election. It may be about
+/// either role, because the agent sends no other one meanwhile.
+std::optional<Timeout> election_timeout(const Master& master, Monotonic now) {
+    std::optional<Timeout> newest;
+    for (const auto role : master.role_list()) {
+        const auto& answers = *master.role(role);
+        const auto look_at = [&](const auto& question) {
+            const auto* seen = question.evidence(now, answers.leads.timeline().since_silence());
+            if (seen && probe_status(question, now) == ProbeStatus::no_response &&
+                (!newest || seen->answered.mono > newest->at))
+                newest = {said(master.node, *seen, {}), seen->answered.mono};
+        };
+        look_at(answers.leader);
+        if (!master.claims(role, now)) look_at(answers.request);
+    }
+    return newest;
+}
+
 /// Whether a master that answers may soon name the leader for the first time. After a start, a
 /// master is asked for the leader (`/leader`) a moment after `isLeader`. If the latch can be seen,
 /// that is not needed.
@@ -98,11 +121,7 @@ bool may_soon_name_leader(const ClusterView& view, Role role, Monotonic now) {
     for (const auto& master : view.druid->masters) {
         const auto* answers = master.role(role);
         if (!answers) continue;
-        // While one blocking request hangs, the agent sends no other.
-        const bool is_blocked = std::ranges::any_of(master.roles, [](const auto& its) {
-            return its && (its->leader.failing_since() || its->request.failing_since());
-        });
-        if (answers->leader.newest() || is_blocked) return false;
+        if (answers->leader.newest() || election_timeout(master, now)) return false;
         any_answers = any_answers || answers->leads.current(now);
     }
     return !view.zookeeper && any_answers;
@@ -130,7 +149,7 @@ bool is_given_up(const ClusterView& view, Role role, const Master& master, Monot
 
 /// Whether this master may lead although it gives the agent no answer.
 bool may_lead_unseen(const ClusterView& view, Role role, const Master& master, Monotonic now) {
-    if (!master.role(role)->leads.newest()) return true;
+    if (!master.role(role)->leads.evidence(now)) return true;
     if (master.role(role)->leads.current(now) || liveness_of(view, master, now) == Liveness::down) {
         return false;
     }
@@ -291,18 +310,45 @@ std::optional<cluster::Evidence> leader_behind_router(const ClusterView& view, R
 }
 
 /// The verdict of NoLeader by the Routers, if neither the masters nor the latch show who leads.
-/// Returns `unclear` if the Routers prove nothing.
-Verdict by_routers(const ClusterView& view, Role role, Verdict unclear, Monotonic now) {
+/// Returns `otherwise` if the Routers prove nothing.
+Verdict by_routers(const ClusterView& view, Role role, Verdict otherwise, Monotonic now) {
     const auto witnesses = router::none_reaches_leader(view, role, now);
     const bool is_any_seen = std::ranges::any_of(view.druid->masters, [&](const Master& master) {
         return master.role(role) && (view.zookeeper || master.reached_by(now));
     });
-    if (witnesses.empty() || is_any_seen) return unclear;
-    append(unclear.evidence, witnesses);
+    if (witnesses.empty() || is_any_seen) return otherwise;
+    append(otherwise.evidence, witnesses);
     return violated(fmt::format("Neither a Router nor this agent reaches a leading {}.",
                                 display_name(role)),
-                    std::move(unclear.evidence))
+                    std::move(otherwise.evidence))
         .after(failover_budget(view));
+}
+
+/// The verdict of NoLeader if the masters that may lead are silent, and all others wait for the
+/// election. Without the latch, nothing else shows that ZooKeeper went with the leader's host.
+std::optional<Verdict> by_waiting_standbys(const ClusterView& view, Role role, Monotonic now) {
+    if (view.zookeeper) return {};
+    auto evidence = evidence_of_all(view, role);
+    std::optional<Monotonic> proved_at;
+    for (const auto& master : view.druid->masters) {
+        if (!master.role(role)) continue;
+        const auto status = probe_status(master.role(role)->leads, now);
+        if ((status == ProbeStatus::no_response || status == ProbeStatus::down) &&
+            !master.reached_by(now))
+            continue;
+        const auto timeout = election_timeout(master, now);
+        if (status != ProbeStatus::answers || !timeout) return {};
+        evidence.push_back(timeout->evidence);
+        proved_at = std::min(proved_at.value_or(now), timeout->at);
+    }
+    if (!proved_at) return {};
+    return violated(
+               fmt::format(
+                   "No leading {} answers, and the others can't reach {}, where they elect it.",
+                   display_name(role), place_of_election(view)),
+               std::move(evidence))
+        .after(failover_budget(view))
+        .proved_at(*proved_at);
 }
 
 /// The verdict of NoLeader if the agent knows no master of the role.
@@ -368,7 +414,10 @@ Verdict no_leader(const ClusterView& view, Role role, Monotonic now) {
     if (!unclear.empty()) {
         auto text =
             fmt::format("It is not known who leads: no answer from {}.", enumerate(unclear));
-        return by_routers(view, role, unknown(std::move(text), std::move(evidence)), now);
+        return by_routers(view, role,
+                          by_waiting_standbys(view, role, now)
+                              .value_or(unknown(std::move(text), std::move(evidence))),
+                          now);
     }
     if (const auto url = unknown_leader(view, role, now); !url.empty()) {
         return unknown(fmt::format("The leader may be {}, which is not watched.", url),

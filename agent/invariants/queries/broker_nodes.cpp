@@ -98,20 +98,30 @@ bool is_steady(const cluster::ObservationHistory<cluster::ServersSeen>& history,
     });
 }
 
+/// Since the Historical last came, left or restarted. The Coordinator's lists may miss a restart.
+cluster::Epoch since_change_of(const std::string& server, const cluster::DruidView& druid) {
+    const auto listed = druid.data->servers.find(server);
+    if (listed == druid.data->servers.end()) return {};
+    const cluster::Epoch epoch(listed->second.listing_changed_at);
+    const auto node = std::ranges::find_if(druid.historicals, [&](const auto& one) {
+        return one.node == server || std::ranges::count(one.also, server) > 0;
+    });
+    const bool runs = node != druid.historicals.end() && !node->ready.failing_since();
+    return runs ? epoch & node->ready.timeline().since_restart() : epoch;
+}
+
 /// Since when Broker and Coordinator differ about the same server, by their last two answers; else
 /// nullopt. They are asked at different times. So while Historicals restart one after the other,
 /// each lacks another one.
 std::optional<Instant> differ_since(const cluster::Broker& broker, const cluster::Master& leader,
-                                    const cluster::DataState& data) {
+                                    const cluster::DruidView& druid) {
     const auto& known = leader.servers.newest()->answer->historicals;
     std::vector<std::string> differing;
     std::ranges::set_symmetric_difference(known, broker.servers.newest()->answer->historicals,
                                           std::back_inserter(differing));
     for (const auto& server : differing) {
         const bool listed = std::ranges::binary_search(known, server);
-        const cluster::Epoch since_change(data.servers.contains(server)
-                                              ? data.servers.at(server).listing_changed_at
-                                              : Monotonic{});
+        const auto since_change = since_change_of(server, druid);
         if (since_change.contains(*broker.servers.newest()) &&
             is_steady(leader.servers, server, listed) && is_steady(broker.servers, server, !listed))
             return since_change.proved_since(broker.servers.observations().back().asked);
@@ -230,7 +240,7 @@ Verdicts view_diverges(const ClusterView& view, Monotonic now) {
             const auto unseen = without_segments(broker, *known, *view.druid->data);
             return unseen.empty() ? holds() : lacks_segments(broker, unseen, now);
         }
-        const auto since = differ_since(broker, *leader, *view.druid->data);
+        const auto since = differ_since(broker, *leader, *view.druid);
         if (!since) return holds();  // for one round, a difference is normal
         return violated(differences(broker.node, *seen, *known),
                         {said(broker.node, *broker.servers.newest(), "sees " + describe(*seen)),

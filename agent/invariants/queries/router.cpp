@@ -7,6 +7,7 @@
 #include "invariants/queries/broker.hpp"
 #include "invariants/queries/entry_points.hpp"
 #include "invariants/reported_processes.hpp"
+#include "invariants/zookeeper/ensemble.hpp"
 
 namespace druidwatch::invariants::router {
 namespace {
@@ -47,11 +48,15 @@ Route route_of(const Router& router, Role role, Monotonic now) {
 
 /// Whether the Router says that it has no way to the leader, or waits for the leader in vain while
 /// it answers other questions.
-bool fails_to_reach(const Router& router, Role role, Monotonic now) {
+bool fails_to_reach(const ClusterView& view, const Router& router, Role role, Monotonic now) {
     if (!router.healthy.current(now)) return false;
     const auto& history = router.routed_leader[static_cast<std::size_t>(role)];
+    auto epoch = router.healthy.timeline().since_silence();
+    // After a failover, the request still waits for the old leader.
+    if (view.zookeeper && !view.zookeeper->latch_of(role).turns.empty())
+        epoch = epoch & cluster::Epoch(view.zookeeper->latch_of(role).turns.front().mono);
     const bool waits = cluster::probe_status(history, now) == ProbeStatus::no_response &&
-                       router.healthy.timeline().since_silence().contains(*history.newest());
+                       epoch.contains(*history.newest());
     return waits || route_of(router, role, now) == Route::broken;
 }
 
@@ -78,6 +83,8 @@ std::string why_route_is_unclear(const Router& router, Monotonic now) {
 
 /// Whether a Broker hangs and stays announced. Then Routers go on sending queries to it.
 bool hangs_in_rotation(const ClusterView& view, const cluster::Broker& broker, Monotonic now) {
+    if (view.zookeeper && !(reported_processes(view, now) && assess(*view.zookeeper, now).proven))
+        return false;
     return broker.ready.timeline().was_accepted_while_silent() &&
            liveness_of(view, broker, now) != Liveness::down &&
            *broker.ready.failing_since() + failover_budget(view) < now;
@@ -259,7 +266,7 @@ EvidenceList none_reaches_leader(const ClusterView& view, Role role, Monotonic n
         if (route_of(router, role, now) == Route::leads) return {};
         if (role == Role::coordinator && waits_for_list(router, now))
             evidence.push_back(said(router.node, *router.cluster.newest(), {}));
-        if (!fails_to_reach(router, role, now)) continue;
+        if (!fails_to_reach(view, router, role, now)) continue;
         evidence.push_back(said(router.node,
                                 *router.routed_leader[static_cast<std::size_t>(role)].newest(),
                                 fmt::format("reaches no leading {}", role::display_name(role))));

@@ -26,9 +26,18 @@ BalancerProbe::BalancerProbe(ProbeContext context, HttpTarget http,
                              const cluster::Balancer& node)
     : HttpProbe(std::move(context), std::move(http), std::move(dependencies), node) {
     poll(checks::balancer_readiness, [this](Round& round) { return ask_readiness(round); });
-    poll(checks::balancer_query, [this](Round& round) -> net::Task<void> {
-        if (!has_routers_) co_await run(checks::balancer_query, round);
-    });
+    poll(checks::balancer_query, [this](Round& round) { return ask_query(round); });
+}
+
+net::Task<void> BalancerProbe::ask_query(Round& round) {
+    if (has_routers_) co_return;
+    co_await run(checks::balancer_query, round);
+    // If two agents are the only clients, an even number of requests may lie between two of these
+    // questions for ever. Two in a row show the next Broker, too.
+    if (round.began < next_pair_at_) co_return;
+    next_pair_at_ = round.began + pairs_apart;
+    co_await run(checks::answered_by, round);
+    co_await run(checks::answered_by, round);
 }
 
 net::Task<void> BalancerProbe::ask_readiness(Round& round) {

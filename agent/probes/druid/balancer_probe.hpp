@@ -15,7 +15,11 @@ class BalancerProbe final : public HttpProbe {
   private:
     net::Task<void> ask_readiness(Round& round);
     net::Task<void> ask_routers(Round& round);
+    net::Task<void> ask_query(Round& round);
 
+    static constexpr milliseconds pairs_apart = 3min;
+
+    Monotonic next_pair_at_ = loop().in(pairs_apart);
     bool has_routers_ = false;  ///< behind it, by its last answer
 };
 

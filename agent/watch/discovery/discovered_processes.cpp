@@ -277,6 +277,8 @@ Reported by_routers(const ClusterView& view, const config::Druid& druid, net::Re
 
 /// What the name server says about the names of a file with `discovery: dns`.
 struct ResolvedNames {
+    bool is_hurried = false;  ///< a process is missing, so an old answer may blame it wrongly
+
     Announcements processes;
     std::vector<cluster::UnresolvedName> unresolved;
 
@@ -286,7 +288,8 @@ struct ResolvedNames {
             const auto endpoint = endpoint_of_url(url);
             if (!endpoint) continue;
             // The resolver keeps the last addresses even if the name has none any more.
-            const auto addresses = resolver.known(endpoint->host);
+            const auto addresses =
+                is_hurried ? resolver.known(endpoint->host, 5s) : resolver.known(endpoint->host);
             const auto error = resolver.last_error(endpoint->host);
             const bool has_none = error && !error->is_temporary;
             if (has_none || !addresses) {
@@ -303,8 +306,9 @@ struct ResolvedNames {
     }
 };
 
-ResolvedNames resolve_names(const config::Druid& druid, net::Resolver& resolver) {
-    ResolvedNames names;
+ResolvedNames resolve_names(const config::Druid& druid, net::Resolver& resolver,
+                            bool is_hurried = false) {
+    ResolvedNames names{.is_hurried = is_hurried};
     names.add(druid.coordinators, "COORDINATOR", resolver);
     names.add(druid.overlords.empty() ? druid.coordinators : druid.overlords, "OVERLORD", resolver);
     for_each_process_kind(*cluster::view_of_all_tables().druid,
@@ -316,9 +320,12 @@ ResolvedNames resolve_names(const config::Druid& druid, net::Resolver& resolver)
     return names;
 }
 
-Reported by_dns(const config::Druid& druid, net::Resolver& resolver, Instant now) {
+Reported by_dns(const ClusterView& view, const config::Druid& druid, net::Resolver& resolver,
+                Instant now) {
     return Observation<Announcements>{
-        .asked = now, .answered = now, .answer = resolve_names(druid, resolver).processes};
+        .asked = now,
+        .answered = now,
+        .answer = resolve_names(druid, resolver, is_any_missing(*view.druid, now.mono)).processes};
 }
 
 }  // namespace
@@ -333,7 +340,7 @@ Reported discovered_processes(const ClusterView& view, const config::Druid& drui
         case config::Discovery::router:
             return by_routers(view, druid, resolver, now);
         case config::Discovery::dns:
-            return by_dns(druid, resolver, now);
+            return by_dns(view, druid, resolver, now);
         case config::Discovery::kubernetes:
             break;  // see `cluster::with_pods`
         case config::Discovery::fixed:

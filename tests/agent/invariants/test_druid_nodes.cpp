@@ -56,7 +56,7 @@ TEST_CASE("a process that ended normally is not down, one that crashed is") {
     auto scene = healthy();
     scene.broker("b2").service = "druid/broker";
     scene.broker("b2").configured = false;
-    scene.at(60s).fails_broker("b2", Reason::refused);
+    scene.at(59s).broker_serves("b2").at(60s).fails_broker("b2", Reason::refused);
     const auto unannounced_at = [&](milliseconds when) {
         scene.broker("b2").unannounced_since = scene.at(when).now();
         scene.fails_broker("b2", Reason::refused).broker_serves("b1");
@@ -68,6 +68,10 @@ TEST_CASE("a process that ended normally is not down, one that crashed is") {
     CHECK(unannounced_at(59s) == State::holds);
     CHECK(state(scene, Tier::broker, "NoRedundancy") == State::violated);
 
+    SECTION("an agent that had no CPU time sees both ends at once") {
+        scene.at(90s).broker_serves("b2");
+        CHECK(unannounced_at(130s) == State::violated);
+    }
     SECTION("a Broker that is in the configuration is missed") {
         scene.broker("b2").configured = true;
         CHECK(state(scene, Tier::broker, "NodeDown", "b2") == State::violated);

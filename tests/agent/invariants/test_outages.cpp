@@ -313,4 +313,15 @@ TEST_CASE("a silent Broker explains one failed query through a Router, but not e
     CHECK(state(scene, Tier::router, "NoneServing") == State::violated);
 }
 
+TEST_CASE("a silent leader is an outage if its standby waits for the election") {
+    auto scene = on_kubernetes();
+    scene.at(1s).fails_master("m1", Reason::timed_out).denies_both("m2");
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
+    fail_leader_question(scene.at(2s), "m2", Reason::timed_out);
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
+    scene.master("m1").peer_observation =
+        cluster::PeerObservation{"watch2:19105", scene.instant(), scene.now()};
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
+}
+
 }  // namespace test_outages

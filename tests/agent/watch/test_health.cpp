@@ -145,4 +145,11 @@ TEST_CASE("without a known failover manager a cluster is healthy, and says what 
     CHECK(found.sentence.ends_with("Not watched: the failover of the metadata store."));
 }
 
+TEST_CASE("a leader is proved only by work of its term") {
+    auto scene = healthy();
+    scene.at(1s).denies_both("m1").at(2s).leads_both("m1");
+    CHECK(state(health(scene), "overlord") == "unknown");
+    CHECK(state(health(scene.at(3s).works("m1")), "overlord") == "proved");
+}
+
 }  // namespace test_health

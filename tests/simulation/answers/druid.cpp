@@ -97,7 +97,7 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
         return fmt::format(
             R"({{"hot":{{"events":{}}}}})",
             ((~run.historicals).count() + druid.unloaded_segments) * world.setup.copies);
-    if (path == "cluster") return list_of_processes(world);
+
     return path.ends_with("/segments") ? segments_of_server(world, path) : "{}";
 }
 
@@ -131,6 +131,8 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     if (what == "isLeader")
         return master->claims ? http(200, R"({"leader":true})") : http(404, R"({"leader":false})");
     if (what == "leader" || !master->claims) return redirect(election, *master, path);
+    // This needs only the announcements, and no database (ClusterResource.java).
+    if (what == "cluster") return http(200, list_of_processes(world));
     if (!master->does_its_work()) return http(500);
     return http(200, election.role() == Role::overlord ? work_of_overlord(world, what)
                                                        : work_of_coordinator(world, *master, what));

@@ -46,6 +46,13 @@ void expect_of_master(Expectations& alerts, const Election& election,
         return leads_alone() && server.has(Defect::hanging_duties) &&
                world.druid.last_run_of(server).at > master.leads_since;
     });
+    alerts.allow(
+        named("DutiesStale"), Allowance::unseen_node,
+        [&, &past = alerts.past, stale_at = std::optional<Time>()]() mutable {
+            if (server.has(Defect::hanging_duties)) stale_at = world.now;
+            return past.is_recent(stale_at, 1min) && past.is_recent(past.restarted_at(), 1s);
+        },
+        15min);
     alerts.may(named("DutiesStale"), [&] {
         return master.claims && world.now - world.druid.last_run_of(server).at > 2 * Druid::period;
     });
@@ -70,11 +77,19 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     alerts.must(tier + " NoLeader", timeout + 15s, by_masters,
                 [&, all_reply] { return election.leaders() == 0 && all_reply(); });
     alerts.may(tier + " NoLeader", [&] { return election.leaders() == 0; });
+    alerts.allow(tier + " NoLeader", Allowance::own_network, [&] {
+        const auto* leader = election.leader();
+        return leader && world.is_out_of_sight(leader->server()) &&
+               (leader != election.holder() || !world.druid.router().can_read() ||
+                any_of(masters, [](const auto& one) {
+                    return one.server().works() && !one.process.can_read();
+                }));
+    });
     // Until the agent has found the masters, it knows only what the Router finds.
-    alerts.allow(tier + " NoLeader", Allowance::no_past, [&] {
+    alerts.allow(tier + " NoLeader", Allowance::no_past, [&, all_reply] {
         return world.setup.discovery == Discovery::router && !past.has_seen_whole() &&
-               (!election.holder() || !election.holder()->leads() ||
-                !world.druid.router().can_read());
+               ((!all_reply() && !world.setup.watches_zookeeper) || !election.holder() ||
+                !election.holder()->leads() || !world.druid.router().can_read());
     });
     alerts.must(tier + " MultipleLeaders", 5s, by_masters, [&] { return election.leaders() > 1; });
     alerts.allow(

@@ -48,6 +48,11 @@ void expect_of_host(Expectations& alerts, const Server& server) {
             return !its->works() || world.is_out_of_sight(*its);
         });
     });
+    alerts.allow(alert, Allowance::no_past, [&, neighbours, &past = alerts.past] {
+        return !server.works() && all_of(neighbours, [&](const Server* its) {
+            return !its->works() || past.may_not_know(*its);
+        });
+    });
     if (setup.is_on_kubernetes && !setup.watches_pods()) return;  // no address shows the machine
     alerts.must(alert, setup.watches_pods() ? 70s : setup.session_timeout + 30s,
                 {.about = neighbours,
@@ -85,14 +90,22 @@ void expect_of_agent(Expectations& alerts) {
         return its->kind != Kind::api_server &&
                (its->kind != Kind::member || world.setup.watches_zookeeper);
     };
-    alerts.must("cluster Unreachable", 30s, {}, [&, is_watched] {
+    const auto says_nothing = [&, is_watched](const Server* its) {
+        return !is_watched(its) || its->is_silent() || world.is_out_of_sight(*its);
+    };
+    alerts.must("cluster Unreachable", 30s, {},
+                [&, says_nothing] { return all_of(world.servers, says_nothing); });
+    alerts.allow("cluster Unreachable", Allowance::no_past, [&, says_nothing, &past = alerts.past] {
         return all_of(world.servers, [&](const Server* its) {
-            return !is_watched(its) || its->is_silent() || world.is_out_of_sight(*its);
+            return says_nothing(its) || past.may_not_know(*its);
         });
     });
     alerts.allow("cluster Unreachable", Allowance::no_past,
                  [&past = alerts.past] { return past.may_lack_pods(); });
     alerts.may("agent PeerSilent agent1:19105", [&] { return agent.is_starved || !agent.runs; });
+    alerts.may("agent ResourcesExhausted *", [members = world.all(Kind::member)] {
+        return std::ranges::count(members, Defect::no_free_connection, &Server::defect) > 0;
+    });
     alerts.may("agent TargetUnknown *", [&] {
         return agent.has_no_name_server || any_of(world.servers, [](const Server* its) {
                    return !its->is_sound() || its->is_cut_off_from_agent;

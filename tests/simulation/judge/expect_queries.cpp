@@ -26,6 +26,12 @@ void expect_of_brokers(Expectations& alerts) {
             return !broker.serves() || world.is_out_of_sight(broker.server);
         });
     });
+    alerts.allow("broker NoneServing", Allowance::no_past, [&, &past = alerts.past] {
+        return all_of(druid.all(Kind::broker), [&](const Process& broker) {
+            return !broker.serves() || (!broker.is_announced && past.may_not_know(broker.server));
+        });
+    });
+
     // Without ZooKeeper, the agent waits 30 s for a new Broker in the place of the old one.
     alerts.must("broker NoRedundancy", world.setup.watches_zookeeper ? 30s : 1min,
                 {.about = servers, .needs_past = needs_past, .is_warning_about_pods = true}, [=] {

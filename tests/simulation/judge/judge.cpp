@@ -50,14 +50,20 @@ void Judge::check_deadline(Watched& one) {
         one.obstacle = obstacle;
         one.provable_since = now;
     }
+    if (const auto silent = count_if(one.proof.about, &Server::is_silent);
+        std::exchange(one.silent_servers, silent) != silent)
+        one.cause_changed_at = now;
     if (now - one.periods.back().from <= one.within) return;
-    const bool is_due = now - one.provable_since > one.within;
+    const auto waited = now - one.provable_since;
+    const bool is_due = waited > one.within &&
+                        (now - one.cause_changed_at > one.within || waited > 2 * *one.within);
     if (is_due && !std::exchange(one.was_demanded, true)) ++report_.row_of(one.alert).demanded;
     if (alertmanager_.fires(one.alert)) return;
     if (is_due) {
         report_.complain(now, fmt::format("missed: {} within {}", one.alert, human(*one.within)));
     } else if (!std::exchange(one.was_excused, true)) {
-        report_.excuse(now, one.alert, *one.obstacle);
+        report_.excuse(now, one.alert,
+                       waited > one.within ? Allowance::changing_cause : *one.obstacle);
     }
 }
 

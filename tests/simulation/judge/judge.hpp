@@ -33,6 +33,9 @@ class Judge {
         std::vector<Period> periods{};  ///< in which it was true, oldest first
         bool is_true_now = false;
         Time provable_since{0};
+        std::ptrdiff_t silent_servers = 0;  ///< of those that the proof is about
+        Time cause_changed_at{0};           ///< when that number changed
+
         std::optional<Allowance> obstacle{};  ///< the last one
         bool was_demanded = false;
         bool was_excused = false;

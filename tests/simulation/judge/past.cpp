@@ -2,6 +2,14 @@
 
 namespace druidwatch::simulation {
 
+namespace {
+
+bool is_master(const Server* server) {
+    return server->kind == Kind::master || server->kind == Kind::overlord;
+}
+
+}  // namespace
+
 void Past::step(bool is_whole) {
     const auto now = world_.now;
     const auto& agent = world_.agent;
@@ -137,8 +145,7 @@ bool Past::lacks_past_for(const Proof& proof) const {
 bool Past::is_beyond_discovery(const Server& server) const {
     if (server.has(Defect::other_base_path)) return world_.setup.discovery != Discovery::fixed;
     const auto& router = world_.druid.router().server;
-    return world_.setup.discovery == Discovery::router &&
-           (server.kind == Kind::master || server.kind == Kind::overlord) &&
+    return world_.setup.discovery == Discovery::router && is_master(&server) &&
            (!router.works() || world_.is_out_of_sight(router));
 }
 
@@ -151,6 +158,10 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
     if (!proof.has_witness) return Allowance::no_witness;
     const bool has_past = has_seen_whole_ || world_.setup.has_second_agent;
     if (!has_past && lacks_past_for(proof)) return Allowance::no_past;
+    // Until a master has told its session timeout, the agent waits as for the default one.
+    if (!has_past && any_of(proof.about, is_master) &&
+        is_recent(restarted_at_, 30s - world_.setup.session_timeout))
+        return Allowance::no_past;
     if (proof.needs_old_session && !has_old_sessions_) return Allowance::no_old_session;
     if (!all_of(proof.witnesses, &Server::is_sound)) return Allowance::second_fault;
     if ((proof.needs_quorum || proof.needs_blocking_request) && !has_quorum_in_sight())

@@ -48,13 +48,6 @@ std::string_view word_for(Discovery discovery) {
     return words[static_cast<std::size_t>(discovery)];
 }
 
-bool is_in_file(Kind kind, Discovery discovery) {
-    if (kind == Kind::balancer) return true;
-    if (discovery == Discovery::coordinator) return kind == Kind::master;
-    if (discovery == Discovery::router) return kind == Kind::router;
-    return discovery == Discovery::fixed || discovery == Discovery::dns;
-}
-
 /// Writes the host and the port of each server of this kind into `format`.
 std::string list_of(const Servers& servers, Kind kind, std::string_view format) {
     std::vector<std::string> items;
@@ -152,6 +145,13 @@ std::string file_of(const Setup& setup, const Servers& servers, int edition) {
                         ? "['host=db port=5432 user=druidwatch']\n    discovery: kubernetes"
                         : list_of(servers, Kind::database, "'host={} port={} user=druidwatch'"));
     return text + druid_section(setup, servers);
+}
+
+bool is_in_file(Kind kind, Discovery discovery) {
+    if (kind == Kind::balancer) return true;
+    if (discovery == Discovery::coordinator) return kind == Kind::master;
+    if (discovery == Discovery::router) return kind == Kind::router;
+    return discovery == Discovery::fixed || discovery == Discovery::dns;
 }
 
 std::string_view service_of(Kind kind) {

@@ -37,6 +37,8 @@ std::deque<Server> servers_of(const Setup& setup);
 
 /// The agent's configuration file. Each `edition` differs, so that a reload replaces all probes.
 std::string file_of(const Setup& setup, const Servers& servers, int edition);
+/// Whether its `druid` section names this kind.
+bool is_in_file(Kind kind, Discovery discovery);
 
 /// The name in DNS that has the address of each ready pod of this kind: "brokers".
 std::string_view service_of(Kind kind);
