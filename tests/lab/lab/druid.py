@@ -1,5 +1,5 @@
 """Runs Apache Druid's processes with so little memory that a whole cluster fits on the machine of a test."""
-from . import ask, class_archives
+from . import ask, class_archives, wait
 from .artifacts import druid_classpath
 from .druid_hosts import as_seen_on_loopback
 from .druid_releases import DEFAULT, RELEASES
@@ -134,6 +134,11 @@ class Master(Druid):
     def leads(self, as_role="coordinator"):
         """Whether it says that it leads as "coordinator" or "overlord"."""
         return ask.says_ok(f"{self.url}/druid/{'indexer' if as_role == 'overlord' else as_role}/v1/isLeader", context=self.context)
+
+    def read_database(self) -> None:
+        """Makes the leading Coordinator send a query to the metadata store."""
+        url = f"{self.url}/druid/coordinator/v1/metadata/datasources?includeUnused"
+        wait.for_server(lambda: ask.says_ok(url, context=self.context), f"{self.name} reads the metadata store")
 
     def has_rules(self) -> bool:
         """Whether the leading Coordinator has read its rules."""

@@ -82,6 +82,7 @@ def database_left_behind(cluster):
     left.terminate()  # it ends normally, so that the standby gets all of its log
     successor.promote()
     left.follow_as_it_is(successor).await_ready()
+    cluster.leader().read_database()  # by itself, an idle Druid connects again only at its next poll
     return [left.name, successor.name]
 
 
