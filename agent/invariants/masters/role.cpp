@@ -153,8 +153,10 @@ bool may_lead_unseen(const ClusterView& view, Role role, const Master& master, M
     if (master.role(role)->leads.current(now) || liveness_of(view, master, now) == Liveness::down) {
         return false;
     }
-    return place_in_latch(view, role, master, now) != LatchPlace::absent &&
-           !is_given_up(view, role, master, now);
+    const auto place = place_in_latch(view, role, master, now);
+    if (place == LatchPlace::unreported && !proof_of_no_master(view, role, now).empty())
+        return false;
+    return place != LatchPlace::absent && !is_given_up(view, role, master, now);
 }
 
 /// How long nobody may lead: as long as a failover takes, or less if no master can take over.

@@ -18,8 +18,8 @@ using cluster::ProbeStatus;
 namespace {
 
 constexpr std::ptrdiff_t failures_that_count = 2;
-constexpr milliseconds newest_failure_within = 5s;
-constexpr milliseconds newest_pass_within = 7s;  // three requests in a row may time out
+constexpr milliseconds newest_failure_within = 7s;  // a reload drops the request that waits
+constexpr milliseconds newest_pass_within = 7s;     // three requests in a row may time out
 constexpr milliseconds dead_broker_found_within = 1min;
 
 std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {
@@ -109,7 +109,11 @@ Verdict passes_queries(const cluster::ClusterView& view, const Balancer& balance
             .ending_alert();
     }
     if (entry.status != EntryPoint::Status::fails) return holds();
-    if (broker::is_any_serving(view, now) != true ||
+    // A balancer takes a Broker back some seconds after that serves again.
+    const bool had_no_broker = std::ranges::any_of(balancer.recent_requests, [&](const auto& one) {
+        return !one.passed && one.answered.mono + config::Poll{}.balancer.interval >= entry.asked;
+    });
+    if (had_no_broker || broker::is_any_serving(view, now) != true ||
         broker::may_have_failed_query(view, entry.asked, now)) {
         return unknown(
                    fmt::format("A query through {} failed, perhaps at a Broker.", balancer.node),

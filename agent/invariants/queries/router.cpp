@@ -208,6 +208,8 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
     const auto* listed = reported_processes(view, now);
     const bool is_none_listed =
         listed && !listed->processes.empty() && names_of_kind(*listed, "ROUTER").empty();
+    // Nothing of Druid answers, so no witness will come.
+    const bool is_alone = !listed && view.druid->masters.empty() && view.druid->brokers.empty();
     bool all_fail = true;
     bool all_refuse = true;
     bool is_any_untested = false;
@@ -225,7 +227,7 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
                                   (router.knows_no_broker(now) || fails_again ||
                                    !broker::may_have_failed_query(view, entry.asked, now));
         const bool is_lost = entry.status == Status::unknown && entry.hangs &&
-                             !router.reached_by(now) && is_none_listed;
+                             !router.reached_by(now) && (is_none_listed || is_alone);
         all_fail = all_fail && (entry.status == Status::down || is_its_fault || is_lost);
         all_refuse = all_refuse && entry.status == Status::down && !entry.hangs;
         is_any_untested = is_any_untested || (entry.status == Status::untested && !entry.hangs);

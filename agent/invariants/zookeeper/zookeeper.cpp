@@ -52,15 +52,20 @@ bool says_that_it_works(const Ensemble::Member& member, Monotonic now) {
            (state->mode == ServerMode::leader || state->mode == ServerMode::follower);
 }
 
-/// Whether each member that grants sessions has restarted since it was asked for its ensemble. With
-/// a wrong file it runs alone, and grants them without the others.
+/// Whether each member that grants sessions has just restarted, and was not asked for its ensemble
+/// since. With a wrong file it runs alone, and grants them without the others.
 bool is_granted_only_after_restart(const Ensemble& ensemble, Monotonic now) {
+    constexpr milliseconds asked_within = 10s;
     bool does_any_grant = false;
     for (const auto& member : ensemble.members) {
         if (!member.ours || quorum_evidence_of(*member.asked, now) != QuorumEvidence::proves_quorum)
             continue;
         const auto* list = member.asked->membership.newest();
-        if (!list || member.asked->ruok.timeline().since_restart().contains(*list)) return false;
+        const auto* tree = member.asked->base_node.newest();
+        const auto restart = member.asked->ruok.timeline().since_restart();
+        if (!list || restart.contains(now - asked_within) ||
+            (restart.contains(*list) && (!tree || restart.contains(*tree))))
+            return false;
         does_any_grant = true;
     }
     return does_any_grant;

@@ -324,4 +324,15 @@ TEST_CASE("a silent leader is an outage if its standby waits for the election") 
     CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
 }
 
+TEST_CASE("a query that failed before the balancer took a Broker back is not its fault") {
+    auto scene = healthy();
+    scene.at(1s)
+        .fails_balancer(Reason::unavailable)
+        .at(1200ms)
+        .fails_query_through("lb", Reason::unavailable);
+    CHECK(state(scene.at(2s).passes_balancer(), Tier::balancer, "Down") == State::unknown);
+    CHECK(state(scene.at(3s).fails_query_through("lb", Reason::unavailable), Tier::balancer,
+                "Down") == State::violated);
+}
+
 }  // namespace test_outages

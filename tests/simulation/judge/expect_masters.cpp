@@ -170,6 +170,12 @@ void expect_of_masters(Expectations& alerts) {
             return !its->works() || world.is_out_of_sight(*its);
         });
     });
+    alerts.allow("master NoneServing", Allowance::no_past, [&, servers] {
+        return all_of(servers, [&](const Server* its) {
+            return !its->works() ||
+                   (past.may_not_know(*its) && !world.druid.process_of(*its).is_announced);
+        });
+    });
     alerts.must("master ConfigurationDiverges", 90s,
                 {.about = servers,
                  .witnesses = {servers.front()},

@@ -18,7 +18,7 @@ void expect_of_brokers(Expectations& alerts) {
         [=] { return stopped() == 2; });
     alerts.must("broker NoneServing", 30s,
                 {.about = servers,
-                 .witnesses = world.all(world.setup.has_balancer ? Kind::balancer : Kind::router),
+                 .witnesses = world.all(Kind::balancer) + world.all(Kind::router),
                  .needs_past = needs_past},
                 [=] { return serving() == 0; });
     alerts.allow("broker NoneServing", Allowance::own_network, [&] {
@@ -28,7 +28,8 @@ void expect_of_brokers(Expectations& alerts) {
     });
     alerts.allow("broker NoneServing", Allowance::no_past, [&, &past = alerts.past] {
         return all_of(druid.all(Kind::broker), [&](const Process& broker) {
-            return !broker.serves() || (!broker.is_announced && past.may_not_know(broker.server));
+            return !broker.serves() || ((!broker.is_announced || !router_answers(world)) &&
+                                        past.may_not_know(broker.server));
         });
     });
 
