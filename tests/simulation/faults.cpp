@@ -269,6 +269,15 @@ Fault two_leaders(World& world) {
     return fault;
 }
 
+/// The latch can be read, and keeps the entry of the old process.
+Fault restart_while_disks_stall(World& world) {
+    auto fault =
+        defect(Defect::stalled_disk, "the disk stalls, and m1 restarts")(world, majority(world));
+    fault.meanwhile = {{2s, [&world] { restart(world, world.server("m1")); }}};
+    fault.is_single = false;
+    return fault;
+}
+
 Fault slow_failover(World& world) {
     auto fault = killed(world, all_masters(world));
     fault.text += ", and the second ones return first";
@@ -311,6 +320,15 @@ Fault removed_from_file(World& world, const Servers& brokers) {
     auto fault =
         both(killed(world, brokers), {"a reload removes it", {}, [] {}, edit(Defect::none)});
     fault.meanwhile = {{15s, edit(Defect::not_in_file)}};
+    return fault;
+}
+
+/// The new agent has no alert from before its start, which would go on without a proof.
+Fault killed_while_no_agent_runs(World& world, const Servers& servers) {
+    auto fault = both(killed_before_agent_starts(world, servers),
+                      {"the agent stops", {}, [&world] { world.agent.runs = false; }, [] {}});
+    fault.meanwhile.emplace_back(fault.meanwhile.front().first,
+                                 [&world] { world.agent.runs = true; });
     return fault;
 }
 
@@ -366,6 +384,10 @@ bool has_copies(const Setup& setup) {
     return setup.copies == Copies;
 }
 bool has_one_agent(const Setup& setup) { return !setup.has_second_agent; }
+
+bool finds_entry_by_dns(const Setup& setup) {
+    return setup.discovery == Discovery::dns && !setup.has_balancer && has_one_agent(setup);
+}
 
 Fault at(Time begins, milliseconds duration, Fault fault) {
     for (const auto& [after, action] : fault.meanwhile) duration = std::max(duration, after);
@@ -474,6 +496,7 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         // Of the masters.
         {2, 0s, two_leaders, has_zookeeper},
         {1, 0s, slow_failover},
+        {0, 90s, restart_while_disks_stall, watches_zookeeper},
         {1, 0s, leaders_restart, has_zookeeper},
         {2, 1min, happens(hanging, all_masters)},
         {1, 2min, happens(hanging, first_master), has_both_roles},
@@ -511,6 +534,7 @@ const std::vector<KindOfFault>& kinds_of_faults() {
          has_balancer<true>},
         {1, 1min, happens(killed, all<Kind::balancer>), has_balancer<true>},
         {1, 1min, happens(killed, all<Kind::router>), has_balancer<false>},
+        {0, 90s, happens(killed_while_no_agent_runs, all<Kind::router>), finds_entry_by_dns},
     };
     return kinds;
 }

@@ -31,6 +31,10 @@ void RollingRestart::take(const stopping::Answer& answer) {
     if (outcome == Outcome::yes) {
         World::terminate(server);
         world_.start(server);
+        const auto members = world_.all(Kind::member);
+        if (server.kind == Kind::member &&
+            2 * count_if(members, &Server::works) <= std::ssize(members))
+            report_.complain(world_.now, "a stop takes the quorum: " + server.name);
         ++report_.row_of("users restart").demanded;
     } else if (outcome != Outcome::no) {
         if (world_.now - waits_since_ < 5min) return;

@@ -26,8 +26,9 @@ void expect_of_master(Expectations& alerts, const Election& election,
                  [&, holds] { return holds() && world.is_out_of_sight(server); });
     alerts.must(named("LeaderNotInitialized"), timeout + 30s, by_request,
                 [&] { return master.leads() && !master.does_its_work(); });
-    alerts.may(named("LeaderNotInitialized"),
-               [&, holds] { return holds() && server.works() && !master.claims; });
+    alerts.may(named("LeaderNotInitialized"), [&, holds] {
+        return holds() && server.works() && !master.claims && world.ensemble.writes();
+    });
     alerts.must(named("StandbyNotCandidate"), 2min, by_latch,
                 [&] { return server.works() && !master.claims && !election.is_candidate(master); });
     alerts.may(named("StandbyNotCandidate"),
