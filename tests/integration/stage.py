@@ -224,6 +224,10 @@ class Stage(Watched):
         def told_last():
             return {name: status for receiver in ("critical", "warning") for notification in shipped.notified(self.webhook, receiver)
                     for name, status in notification.items()}
+        tiers = [invariant(name)[0] for name, cause in must.items() if cause == ""]
+        if len(set(tiers)) < len(tiers):
+            # A group of the last fault lives until its next turn. That turn may lie between two of these alerts.
+            wait.let_pass(shipped.longest("group_interval", self.alertmanager.configuration))
         names = {invariant(name) for name in must}
         wait.perhaps(lambda: all(status != "firing" for name, status in told_last().items() if name in names),
                      shipped.longest("group_interval", self.alertmanager.configuration), poll=1)

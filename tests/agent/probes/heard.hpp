@@ -41,8 +41,9 @@ class Heard {
     std::shared_ptr<State> state_ = std::make_shared<State>();
 };
 
-/// Once at the start, then only when poked.
-inline constexpr config::PollInterval on_demand{.interval = 1h, .fast = 1h};
+/// Once at the start, then only when poked. Regular rounds follow the uptime of the machine, so
+/// with a shorter interval one may fall into a test.
+inline constexpr config::PollInterval on_demand{.interval = 7 * 24h, .fast = 7 * 24h};
 
 using Intervals =
     std::vector<std::pair<config::PollInterval config::Poll::*, config::PollInterval>>;
