@@ -83,8 +83,12 @@ cluster::Epoch since_replying(const cluster::ObservationHistory<bool>& ruok) {
 /// after a silence of `ruok` proves nothing either, because the next new session may be granted.
 bool runs_but_grants_nothing(const ZooKeeperMember& member) {
     const auto silent_since = fails_since(member);
-    return silent_since && cluster::Epoch(silent_since->mono).contains(*member.ruok.newest()) &&
-           since_replying(member.ruok).contains(*member.new_session.newest());
+    const auto& session = *member.new_session.newest();
+    const auto is_within_silence = [&](const auto& ruok) {
+        return ruok.asked.mono >= silent_since->mono && ruok.answered.mono <= session.answered.mono;
+    };
+    return silent_since && std::ranges::any_of(member.ruok.observations(), is_within_silence) &&
+           since_replying(member.ruok).contains(session);
 }
 
 /// `ours`: whether the member belongs to the watched ensemble.
@@ -228,7 +232,8 @@ void evaluate_possible_followers(Ensemble& ensemble, Monotonic now) {
         if (!member.voter || member.serves || denies_it) continue;
         if (!member.may_follow && refuses_since(*member.asked)) {
             --counted;  // it has refused only since the leader was asked, which still counted it
-        } else if (state && takes_part(*state)) {
+        } else if (state ? takes_part(*state)
+                         : probe_status(member.asked->new_session, now) == ProbeStatus::rejected) {
             --counted;  // it only grants no session
         } else {
             ++out_of_reach;

@@ -255,8 +255,10 @@ TEST_CASE("a balancer that loses every second request routes to a dead Broker") 
     const auto verdict = judged(scene, Tier::balancer, "RoutesToDead", "lb");
     CHECK(verdict.state == State::violated);
     CHECK(verdict.text.contains("2 of the last 5 requests through it failed"));
-    scene.at(9s).passes_balancer();
-    CHECK(state(scene, Tier::balancer, "RoutesToDead", "lb") == State::holds);
+    CHECK(state(scene.at(10s).passes_balancer(), Tier::balancer, "RoutesToDead", "lb") ==
+          State::violated);
+    CHECK(state(scene.at(11s).passes_balancer(), Tier::balancer, "RoutesToDead", "lb") ==
+          State::holds);
 }
 
 TEST_CASE("a balancer that passed one request long ago does not route to the dead") {

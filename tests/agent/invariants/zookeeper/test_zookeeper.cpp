@@ -580,6 +580,8 @@ TEST_CASE("an imok from before the silence does not make the hold shorter") {
     CHECK(nobody.hold == 15s);
     // The survivor of a frozen majority is asked again. Its alert must not start anew.
     scene.at(3500ms).took(1ms).says_imok("zk1");
+    CHECK(judged(scene, Tier::zookeeper, "QuorumLost").hold == 15s);  // the network may be back
+    scene.at(4250ms).took(1250ms).fails_session("zk1", Reason::timed_out);
     const auto one_answers = judged(scene, Tier::zookeeper, "QuorumLost");
     CHECK(one_answers.hold == 3s);
     REQUIRE(nobody.since);
