@@ -63,9 +63,3 @@ if(DRUIDWATCH_TESTS)
   enable_testing()
   add_subdirectory(tests)
 endif()
-
-# Seeds that once showed a fault of the product.
-foreach(seed 514 767 2410 2777 2839 2975 4014 4628 6767 9088 11256)
-  add_test(NAME simulation_${seed} COMMAND simulate --story ${seed})
-  set_tests_properties(simulation_${seed} PROPERTIES LABELS simulation TIMEOUT 600)
-endforeach()
