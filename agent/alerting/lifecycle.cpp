@@ -115,8 +115,8 @@ Lifecycle::Entry Lifecycle::begin(const AlertInput& input, Instant now) const {
             .cause_fired = cause_fired};
 }
 
-/// Finds a cause that is over already. A slow failover, for example, is reported only after it has
-/// ended, and its cause may have ended before.
+/// Finds a cause that is not violated any more. A slow failover, for example, is reported only
+/// after it has ended, and its cause may have ended before.
 std::string Lifecycle::cause_in_the_past(const AlertInput& input) const {
     if (!input.since || !input.cause.empty()) return {};
     for (const auto& id : input.possible_causes) {

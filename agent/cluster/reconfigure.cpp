@@ -26,7 +26,8 @@ bool does_any_stay(const std::vector<Node>& nodes, const std::vector<ServerAddre
     return std::ranges::any_of(nodes, [&](const Node& one) { return has_node(servers, one.node); });
 }
 
-/// If so, what the masters have told stays true: their roles, and the address of the database.
+/// Whether both files name the same masters. Then what these have told stays true: their roles, and
+/// the address of the database.
 bool has_same_masters(const std::optional<config::Druid>& was, const config::Druid& is) {
     return was && was->discovery == is.discovery && was->coordinators == is.coordinators &&
            was->overlords == is.overlords;

@@ -86,7 +86,7 @@ struct TierSize {
 /// How many copies of a segment are left in the worst case, if it had all that the rule and the
 /// sizes of the tiers allow.
 int copies_left(const Rule& rule, const ByDruidTier<TierSize>& tiers);
-/// Whether that is 0 for a rule that wants copies.
+/// Whether a rule wants copies, and `copies_left` is 0 for it.
 bool has_rule_without_copy(const DataSource& source, const ByDruidTier<TierSize>& tiers);
 
 /// Concludes from the leading Coordinator's answers which segments are missing, and whether they

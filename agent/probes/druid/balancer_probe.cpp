@@ -32,8 +32,8 @@ BalancerProbe::BalancerProbe(ProbeContext context, HttpTarget http,
 net::Task<void> BalancerProbe::ask_query(Round& round) {
     if (has_routers_) co_return;
     co_await run(checks::balancer_query, round);
-    // If two agents are the only clients, an even number of requests may lie between two of these
-    // questions for ever. Two in a row show the next Broker, too.
+    // A balancer takes its Brokers in turn. If two agents are its only clients, each `answered_by`
+    // may reach the same Broker. Two in a row reach two Brokers.
     if (round.began < next_pair_at_) co_return;
     next_pair_at_ = round.began + pairs_apart;
     co_await run(checks::answered_by, round);
