@@ -1,6 +1,7 @@
 #include "invariants/queries/balancer.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -99,6 +100,16 @@ bool may_keep_us_on_a_dead_broker(const cluster::ClusterView& view, const Balanc
            });
 }
 
+/// Whether the last requests before `at` all failed. A balancer takes a Broker back only some
+/// seconds after that Broker serves again.
+bool had_no_broker(const Balancer& balancer, Monotonic at) {
+    constexpr std::ptrdiff_t in_a_row = 3;
+    const auto is_later = [&](const auto& request) { return request.answered.mono > at; };
+    auto before =
+        balancer.recent_requests | std::views::drop_while(is_later) | std::views::take(in_a_row);
+    return !before.empty() && std::ranges::none_of(before, &cluster::BalancerRequest::passed);
+}
+
 /// Evaluates a balancer through which a ready Broker answers. Queries may fail all the same.
 Verdict passes_queries(const cluster::ClusterView& view, const Balancer& balancer, Monotonic now) {
     auto entry = entry_point(view, balancer, now);
@@ -109,11 +120,7 @@ Verdict passes_queries(const cluster::ClusterView& view, const Balancer& balance
             .ending_alert();
     }
     if (entry.status != EntryPoint::Status::fails) return holds();
-    // A balancer takes a Broker back some seconds after that serves again.
-    const bool had_no_broker = std::ranges::any_of(balancer.recent_requests, [&](const auto& one) {
-        return !one.passed && one.answered.mono + config::Poll{}.balancer.interval >= entry.asked;
-    });
-    if (had_no_broker || broker::is_any_serving(view, now) != true ||
+    if (had_no_broker(balancer, entry.asked) || broker::is_any_serving(view, now) != true ||
         broker::may_have_failed_query(view, entry.asked, now)) {
         return unknown(
                    fmt::format("A query through {} failed, perhaps at a Broker.", balancer.node),

@@ -326,13 +326,28 @@ TEST_CASE("a silent leader is an outage if its standby waits for the election") 
 
 TEST_CASE("a query that failed before the balancer took a Broker back is not its fault") {
     auto scene = healthy();
-    scene.at(1s)
-        .fails_balancer(Reason::unavailable)
-        .at(1200ms)
-        .fails_query_through("lb", Reason::unavailable);
+    for (const auto at : {500ms, 750ms, 1000ms}) scene.at(at).fails_balancer(Reason::unavailable);
+    scene.at(1200ms).fails_query_through("lb", Reason::unavailable);
     CHECK(state(scene.at(2s).passes_balancer(), Tier::balancer, "Down") == State::unknown);
     CHECK(state(scene.at(3s).fails_query_through("lb", Reason::unavailable), Tier::balancer,
                 "Down") == State::violated);
+}
+
+TEST_CASE("a balancer that fails queries is down, also if its readiness fails now and then") {
+    auto scene = healthy();
+    scene.at(750ms).passes_balancer().at(1s).fails_balancer(Reason::unavailable);
+    scene.at(1200ms).fails_query_through("lb", Reason::unavailable);
+    CHECK(state(scene.at(2s).passes_balancer(), Tier::balancer, "Down") == State::violated);
+}
+
+TEST_CASE("only a request from after a failover shows that a Router reaches no leader") {
+    auto scene = healthy();
+    scene.view().druid->masters.clear();
+    scene.at(1s).fails_route("r1", Role::coordinator, Reason::timed_out);
+    scene.at(1200ms).shows_latch(Role::coordinator, {"m2"});
+    CHECK(state(scene, Tier::coordinator, "NoLeader") == State::unknown);
+    scene.at(2s).fails_route("r1", Role::coordinator, Reason::timed_out);
+    CHECK(state(scene, Tier::coordinator, "NoLeader") == State::violated);
 }
 
 }  // namespace test_outages
