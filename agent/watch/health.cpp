@@ -157,20 +157,6 @@ bool is_druid_user_unknown(const HealthInput& input) {
     });
 }
 
-/// Whether the part has a leader that has not done its work lately. The agent does not ask for it
-/// while blocking requests must wait.
-bool is_work_unproved(const PartRule& part, const HealthInput& input) {
-    const auto now = input.now.mono;
-    return std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
-        const auto* leader =
-            part.has(tier_of(role)) ? input.view.druid->sole_leader(role, now) : nullptr;
-        if (!leader) return false;
-        const auto& answers = *leader->role(role);
-        return !answers.request.current(now, answers.term()) &&
-               probe_status(answers.request, now) != cluster::ProbeStatus::not_allowed;
-    });
-}
-
 PartState state_of(const PartRule& part, const HealthInput& input) {
     const auto is_its = [&](const Alert& alert) {
         return is_critical_now(alert) && part.has(alert.key.tier);
@@ -193,7 +179,12 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
         part.has(Tier::router) ? input.verdict_of({Tier::router, "NoneServing"}) : nullptr;
     if (routers && routers->state != State::holds) is_proved = false;
     if (part.has(Tier::metadata) && is_druid_user_unknown(input)) is_proved = false;
-    return is_proved && !is_work_unproved(part, input) ? PartState::proved : PartState::unknown;
+    for (const auto role : cluster::both_roles) {
+        if (part.has(tier_of(role)) &&
+            invariants::role::is_work_unknown(input.view, role, input.now.mono))
+            is_proved = false;
+    }
+    return is_proved ? PartState::proved : PartState::unknown;
 }
 
 /// Why the part is not proved, as a sentence after a space.

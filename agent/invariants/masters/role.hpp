@@ -33,6 +33,10 @@ Verdicts standby_not_candidate(const cluster::ClusterView& view, Role role, Mono
 Verdicts leader_not_initialized(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdicts duties_stale(const cluster::ClusterView& view, Role role, Monotonic now);
 
+/// Whether a master leads, and no recent answer shows that it does a leader's work. The agent does
+/// not ask for that while blocking requests must wait.
+bool is_work_unknown(const cluster::ClusterView& view, Role role, Monotonic now);
+
 /// Whether the leading Coordinator is older than Druid 32. Then nothing shows that its duties
 /// run, and DutiesStale has a verdict only after its load queues have shown that they don't.
 bool lists_no_duties(const cluster::ClusterView& view, Monotonic now);

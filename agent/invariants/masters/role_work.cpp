@@ -260,6 +260,14 @@ Verdicts leader_not_initialized(const ClusterView& view, Role role, Monotonic no
     });
 }
 
+bool is_work_unknown(const ClusterView& view, Role role, Monotonic now) {
+    const auto* leader = view.druid->sole_leader(role, now);
+    if (!leader) return false;
+    const auto& answers = *leader->role(role);
+    return !answers.request.current(now, answers.term()) &&
+           probe_status(answers.request, now) != cluster::ProbeStatus::not_allowed;
+}
+
 bool lists_no_duties(const ClusterView& view, Monotonic now) {
     return std::ranges::any_of(view.druid->masters, [&](const Master& master) {
         const auto* duties = master.duties.current(now);
