@@ -68,9 +68,7 @@ class Story {
             judge();
             is_over = judge_end();
         }
-        for (const auto& difference :
-             recorded_ ? recorded_->differences() : std::vector<std::string>{})
-            report_.complain(world_.now, difference);
+        if (recorded_) recorded_->check_replay(world_.now, report_);
         report_.tally.played = world_.now - begins;
         return std::move(report_);
     }

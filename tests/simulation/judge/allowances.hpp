@@ -12,7 +12,7 @@ namespace druidwatch::simulation {
 BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_session, no_witness,
                         second_fault, blocking_request, pod_starts, changing_cause, old_answer,
                         old_proof, early_beginning, own_network, long_silence, some_queries_fail,
-                        event, kept, unseen_node, unwatched_cause, outlasts_cause)
+                        event, kept, unseen_node, unwatched_cause, outlasts_cause, replay_timing)
 
 struct AllowanceRow {
     std::string_view reason;
@@ -70,6 +70,9 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     {"Alertmanager holds back a warning only while its cause fires", "health.md",
      "A warning that lasts longer than its cause, or that is about the agent, may be a message of "
      "its own."},
+    // A replay differs.
+    {"the recording does not have the exact time of each answer", "recording.md",
+     "So a replay may raise or end an alert a moment earlier or later than the agent did."},
 });
 
 /// Returns whether the docs have each sentence, and name each allowance. Prints what they lack.

@@ -33,25 +33,25 @@ void add_alerts(const std::vector<alerting::Alert>& alerts, WallTime now, Record
     }
 }
 
-/// The alerts that fired in `some` and not in `others`, and when they fired. The replay judges a
-/// little earlier or later. So an alert does not count if it fired only for a moment, or if its
-/// hold in `others` ran almost until then.
-std::vector<std::string> only_in(const Recorded::Alerts& some, const Recorded::Alerts& others) {
-    std::vector<std::string> names;
+/// Reports each alert that fired in `some` and not in `others`. `Allowance::replay_timing` accepts
+/// one that fired only for a moment, or whose hold in `others` ran almost until then.
+void compare(const Recorded::Alerts& some, const Recorded::Alerts& others,
+             std::string_view complaint, Time now, Report& report) {
     for (const auto& [name, course] : some) {
         const auto& period = course.firing.longest;
-        if (!period || period->to - period->from <= 1s) continue;
-        if (const auto other = others.find(name); other != others.end()) {
-            const auto is_close = [&](WallTime end) {
-                return std::chrono::abs(end - period->from) <= 3s;
-            };
-            const auto& [firing, pending_ends, is_pending] = other->second;
-            if (firing.longest || std::ranges::any_of(pending_ends, is_close)) continue;
+        const auto other = others.contains(name) ? others.at(name) : Recorded::Course{};
+        if (!period || other.firing.longest) continue;
+        const auto is_close = [&](WallTime end) {
+            return std::chrono::abs(end - period->from) <= 3s;
+        };
+        if (period->to - period->from <= 1s || std::ranges::any_of(other.pending_ends, is_close)) {
+            report.excuse(now, name, Allowance::replay_timing);
+        } else {
+            report.complain(now, fmt::format("{} {}, from {} to {}", complaint, name,
+                                             rfc3339(period->from).substr(14, 9),
+                                             rfc3339(period->to).substr(14, 9)));
         }
-        names.push_back(fmt::format("{}, from {} to {}", name, rfc3339(period->from).substr(14, 9),
-                                    rfc3339(period->to).substr(14, 9)));
     }
-    return names;
 }
 
 }  // namespace
@@ -64,22 +64,16 @@ void Recorded::take(watch::SnapshotPtr snapshot, watch::InputEvents inputs) {
     last_ = std::move(snapshot);
 }
 
-std::vector<std::string> Recorded::differences() const {
+void Recorded::check_replay(Time now, Report& report) const {
     Alerts again;
     recording::Replay replay([&](const watch::Snapshot& snapshot) {
         add_alerts(snapshot.clusters.front().alerts, snapshot.taken.wall, again);
     });
     if (const auto played = play(recording::lines_of(text_), WallTime::max(), replay); !played) {
-        return {"the recording can't be played: " + played.error()};
+        return report.complain(now, "the recording can't be played: " + played.error());
     }
-    std::vector<std::string> found;
-    for (const auto& name : only_in(alerts_, again)) {
-        found.push_back("the replay does not raise " + name);
-    }
-    for (const auto& name : only_in(again, alerts_)) {
-        found.push_back("only the replay raises " + name);
-    }
-    return found;
+    compare(alerts_, again, "the replay does not raise", now, report);
+    compare(again, alerts_, "only the replay raises", now, report);
 }
 
 }  // namespace druidwatch::simulation

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "recording/frame_writer.hpp"
+#include "simulation/judge/report.hpp"
 #include "watch/cluster_state.hpp"
 
 namespace druidwatch::simulation {
@@ -32,8 +33,8 @@ class Recorded {
     using Alerts = std::map<std::string, Course>;
 
     void take(watch::SnapshotPtr snapshot, watch::InputEvents inputs);
-    /// Replays what was recorded. Returns each alert that fired only here or only there.
-    std::vector<std::string> differences() const;
+    /// Replays what was recorded. Reports each alert that fired only here or only there.
+    void check_replay(Time now, Report& report) const;
 
   private:
     watch::SnapshotPtr last_;
