@@ -343,6 +343,9 @@ TEST_CASE("a balancer that fails queries is down, also if its readiness fails no
 TEST_CASE("only a request from after a failover shows that a Router reaches no leader") {
     auto scene = healthy();
     scene.view().druid->masters.clear();
+    auto announced = announcements_of({"m2"}, "zk1");
+    announced.processes.front().role = "COORDINATOR";
+    scene.view().zookeeper->record_announcements(scene.answer(std::move(announced)));
     scene.at(1s).fails_route("r1", Role::coordinator, Reason::timed_out);
     scene.at(1200ms).shows_latch(Role::coordinator, {"m2"});
     CHECK(state(scene, Tier::coordinator, "NoLeader") == State::unknown);
