@@ -224,10 +224,6 @@ class Stage(Watched):
         def told_last():
             return {name: status for receiver in ("critical", "warning") for notification in shipped.notified(self.webhook, receiver)
                     for name, status in notification.items()}
-        tiers = [invariant(name)[0] for name, cause in must.items() if cause == ""]
-        if len(set(tiers)) < len(tiers):
-            # A group of the last fault lives until its next turn. That turn may lie between two of these alerts.
-            wait.let_pass(shipped.longest("group_interval", self.alertmanager.configuration))
         names = {invariant(name) for name in must}
         wait.perhaps(lambda: all(status != "firing" for name, status in told_last().items() if name in names),
                      shipped.longest("group_interval", self.alertmanager.configuration), poll=1)
@@ -238,14 +234,23 @@ class Stage(Watched):
         if not WHOLE:
             return
         causes = {invariant(name) for name, cause in must.items() if cause == ""}
+        # The agent and Prometheus repeat the end of an alert for 15 minutes. That keeps its group in Alertmanager, and an old group does
+        # not wait. So after an earlier fault, warnings may be sent while only some of these alerts fire (alerts/README.md).
+        is_first = not any(request.at < since for request in list(self.webhook.received) if request.path in ("/critical", "/warning"))
+        complete_at = since if is_first else time.monotonic() + SENT
         wait.let_pass(shipped.longest("group_wait", self.alertmanager.configuration) + SENT)
         (cluster,) = self.agent.clusters()
         shown, _ = self.tiles.one("overview", "Is it healthy?", "druidwatch", cluster["name"])
         self.assertEqual(shown, WORDS[cluster["stands"]], what)
 
-        def firing():
-            return [name for receiver in ("critical", "warning") for notification in shipped.notified(self.webhook, receiver, since)
+        def sent(receiver, after):
+            return [name for notification in shipped.notified(self.webhook, receiver, after)
                     for name, status in notification.items() if status == "firing"]
+
+        def firing():
+            consequences = set(map(invariant, must)) - causes
+            later = sent("warning", complete_at)
+            return [*sent("critical", since), *later, *(set(sent("warning", since)) - set(later) - consequences)]
 
         # If the group has just notified of an earlier fault, Alertmanager waits for its group_interval.
         wait.perhaps(lambda: causes <= set(firing()), shipped.longest("group_interval", self.alertmanager.configuration))
