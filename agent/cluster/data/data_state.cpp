@@ -170,11 +170,18 @@ void DataState::take(const ServersSeen& list, Instant asked) {
 }
 
 void DataState::follow_loss(DataSource& source) const {
-    if (!uncounted.empty() && (source.loss || source.percent < source.baseline)) {
-        // New segments lower the share, too. So the servers must have been able to cause it.
-        auto& loss = is_exposed(source) ? source.loss : source.suspected_loss;
-        if (!loss) loss = {{}, source.baseline};
+    const auto blame_departures = [&](std::optional<DataSource::Loss>& loss, double before) {
+        if (uncounted.empty()) return;
+        if (!loss) loss = {{}, before};
         loss->servers.insert(uncounted.begin(), uncounted.end());
+    };
+    if (source.loss || source.percent < source.baseline) {
+        // New segments lower the share, too. So the servers must have been able to cause it.
+        blame_departures(is_exposed(source) ? source.loss : source.suspected_loss, source.baseline);
+    } else if (source.percent < source.enough && !source.unloaded_share.is_stalled &&
+               is_exposed(source)) {
+        // Segments that were loaded since the last count may hide the fall.
+        blame_departures(source.suspected_loss, source.enough);
     }
     source.baseline = std::max(source.baseline, source.percent);  // no departure causes a rise
 
@@ -231,8 +238,11 @@ void DataState::take(const UnavailableSegments& unavailable, Instant asked) {
             source.is_short_since_start ||
                 (source.unloaded_share.is_stalled && !source.may_have_cold_segments()));
         if (count == 0) {
-            source.loss = source.suspected_loss = std::nullopt;
             if (source.may_have_cold_segments()) source.enough = source.percent;
+            // The last share may be of the time of the loss. The next loss would not lower it.
+            if (source.loss && source.loss->percent_before > source.percent)
+                source.percent = source.baseline = *source.loss->percent_before;
+            source.loss = source.suspected_loss = std::nullopt;
             source.is_short_since_start = false;
         } else if (source.suspected_loss && !source.loss && source.unloaded_segments.is_stalled) {
             source.loss = source.suspected_loss;

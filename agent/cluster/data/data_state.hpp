@@ -53,8 +53,8 @@ struct DataSource {
     double enough = 100;      ///< the percent at which nothing was unavailable by the rules
     bool is_short_since_start = false;  ///< of the agent, which may have missed a loss
     std::optional<Loss> loss;
-    /// The share fell when servers left, although the last count showed enough copies elsewhere. It
-    /// is a loss only if nothing is loaded afterwards.
+    /// Segments are missing since servers left. But the last count showed enough copies elsewhere,
+    /// or no higher share. It is a loss only if nothing is loaded afterwards.
     std::optional<Loss> suspected_loss;
 
     // From a run of the duties after the last change; else nullopt.

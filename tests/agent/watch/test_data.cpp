@@ -373,4 +373,43 @@ TEST_CASE("a Historical that leaves again right after a freeze pages again") {
     CHECK(druid.firing().contains(lost));
 }
 
+TEST_CASE("a loss pages also if the last share is of the loss before") {
+    DataCluster druid(1);
+    druid.count_takes = 1s;  // so the next share comes after the runs that end the loss
+    druid.pass(3min);
+    druid.stop(0);
+    druid.pass(20s);
+    REQUIRE(druid.firing().contains(lost));
+    for (auto& segment : druid.segments) {
+        if (segment.servers.contains("h0:8083")) segment.servers = {"h2:8083"};
+    }
+    const auto counted = druid.druid().data->counted_at->mono;
+    while (druid.firing().contains(lost) && druid.time < 10min) druid.pass(5s);
+    REQUIRE(druid.druid().data->counted_at->mono == counted);
+    druid.stop(1);
+    druid.pass(30s);
+    CHECK(druid.firing()[lost].contains("h1:8083"));
+}
+
+TEST_CASE("a loss pages also if more segments were loaded since the last count") {
+    DataCluster druid(1);
+    druid.pass(2min);
+    druid.segments.resize(60);
+    while (druid.druid().data->sources.at("events").percent == 100 && druid.time < 10min)
+        druid.pass(5s);
+    druid.pass(15s);
+    const auto load_on_h0 = [&](const std::set<std::string>& servers) {
+        for (auto& segment : druid.segments) {
+            if (segment.servers == servers) segment.servers = {"h0:8083"};
+        }
+    };
+    load_on_h0({});
+    druid.stop(1);
+    druid.pass(1min);
+    const bool is_loaded_again = GENERATE(false, true);
+    if (is_loaded_again) load_on_h0({"h1:8083"});
+    druid.pass(5min);
+    CHECK(druid.fired == (is_loaded_again ? Alerts{} : Alerts{lost}));
+}
+
 }  // namespace test_data
