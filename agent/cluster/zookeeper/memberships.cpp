@@ -149,7 +149,6 @@ MemberGroups groups_of(const ZooKeeperView& view, Monotonic now) {
             group->push_back(i);
         }
     }
-    std::ranges::sort(groups, std::ranges::greater{}, [](const auto& one) { return one.size(); });
     return groups;
 }
 
@@ -239,9 +238,9 @@ std::string_view own_host(const ZooKeeperMember& member) {
     return is_wildcard(host) ? std::string_view{} : host;
 }
 
-/// Whether the list names some member as the agent's file does.
-bool has_our_names(const Membership& list, const ZooKeeperView& view) {
-    return std::ranges::any_of(
+/// How many members the list names as the agent's file does.
+std::ptrdiff_t our_names_in(const Membership& list, const ZooKeeperView& view) {
+    return std::ranges::count_if(
         view.members, [&](const auto& member) { return server_at(list, member.node) != nullptr; });
 }
 
@@ -262,7 +261,8 @@ bool may_be(const ZooKeeperMember& member, const ListedServer& server, const Mem
                may_be_same_host(own, host_of_server(server.address));
     }
     // A member that answers may have another name here than in the list.
-    return answers(member, now) || is_named_by(server, member.node) || !has_our_names(list, view);
+    return answers(member, now) || is_named_by(server, member.node) ||
+           our_names_in(list, view) == 0;
 }
 
 /// Gives the ids that are left to the members that tell none: a voter gets the id of a voter, and
@@ -387,8 +387,15 @@ bool same_ensemble(const ZooKeeperMember& a, const ZooKeeperMember& b, Monotonic
 Memberships compare_memberships(const ZooKeeperView& view, Monotonic now) {
     Memberships result{.of = std::vector(view.members.size(), MembershipStatus::unreported),
                        .ids = std::vector(view.members.size(), Membership::nobody)};
-    const auto groups = groups_of(view, now);
-    const bool undecided = groups.size() > 1 && groups[0].size() == groups[1].size();
+    auto groups = groups_of(view, now);
+    // The watched ensemble is the largest group. Of two that are as large, it is the one whose list
+    // also names members of the other. Its own names prove nothing: a list may have addresses.
+    const auto rank = [&](const MemberGroup& group) {
+        const auto names = our_names_in(*told_by(view.members[group.front()]), view);
+        return std::pair(group.size(), std::max(names, std::ssize(group)));
+    };
+    std::ranges::sort(groups, std::ranges::greater{}, rank);
+    const bool undecided = groups.size() > 1 && rank(groups[0]) == rank(groups[1]);
     if (!undecided)
         result.of_the_ensemble = newest(view, groups.empty() ? MemberGroup{} : groups[0], now);
     for (const auto& group : groups) {

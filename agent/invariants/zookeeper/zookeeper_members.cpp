@@ -114,19 +114,21 @@ std::optional<Instant> fails_while_running_since(const ZooKeeperMember& member) 
     return (timeline.since_silence() & timeline.since_restart()).proved_since(*since);
 }
 
-/// Whether another member has granted each of its last sessions in time, and was not silent lately.
-/// Otherwise a member may be silent because the whole ensemble writes slowly, or because the quorum
-/// has just come back and this member has not caught up yet.
-bool others_grant_in_time(const Ensemble& ensemble, const Member& member, Monotonic now) {
-    return std::ranges::any_of(ensemble.members, [&](const Member& other) {
+/// Since when another member grants sessions in time; nullopt if each one has failed or was silent
+/// lately. Then a member may be silent because the whole ensemble writes slowly, or because the
+/// quorum has just come back and this member has not caught up yet.
+std::optional<cluster::Epoch> since_others_grant(const Ensemble& ensemble, const Member& member,
+                                                 Monotonic now) {
+    const auto is_granted = [](const auto& seen) { return seen.answer && !seen.answer->read_only; };
+    for (const auto& other : ensemble.members) {
         const auto in_sight = other.asked->new_session.timeline().since_silence();
-        if (!in_sight.contains(now - ensemble.view->gives_up_after())) return false;
         const auto sessions = other.asked->new_session.observations();
-        return &other != &member && other.ours && !sessions.empty() &&
-               std::ranges::all_of(sessions, [](const auto& seen) {
-                   return seen.answer && !seen.answer->read_only;
-               });
-    });
+        if (&other != &member && other.ours &&
+            in_sight.contains(now - ensemble.view->gives_up_after()) && !sessions.empty() &&
+            std::ranges::all_of(sessions, is_granted))
+            return in_sight;
+    }
+    return {};
 }
 
 /// The leader may count only some of the voters that do not answer the agent. Then the others are
@@ -379,7 +381,8 @@ Verdicts session_unusable(const Ensemble& ensemble, Monotonic now) {
                 evidence_of(member));
         }
         if (knows_no_quorum(*state)) return holds();
-        if (is_mute && !others_grant_in_time(ensemble, member, now)) {
+        const auto others_grant = since_others_grant(ensemble, member, now);
+        if (is_mute && !others_grant) {
             return unknown(fmt::format("{} grants no session in time. Perhaps the whole ensemble "
                                        "writes slowly.",
                                        node),
@@ -390,7 +393,7 @@ Verdicts session_unusable(const Ensemble& ensemble, Monotonic now) {
                                         "answer requests for a new session.",
                                         node),
                             evidence_of(member))
-                .from(*since);
+                .from(others_grant->proved_since(*since));
         }
         return violated(
             fmt::format("ZooKeeper member {} serves but rejects new sessions: {}", node,

@@ -314,10 +314,18 @@ TEST_CASE("an ensemble with a copy of the data is another one, because its log d
     CHECK(third_with_log_at(0x600000001) == MembershipStatus::member);
 }
 
+TEST_CASE("of two ensembles with equally many members, the one with our names is meant") {
+    auto scene = three_members();
+    scene.view().zookeeper->members.pop_back();
+    scene.says_membership("zk1", reported(1, {"zk1:1:2", "zk2:1:2", "zk3:1:2"}));
+    scene.says_membership("zk2", reported(3, {"x:1:2", "y:1:2", "zk2:1:2"}));
+    CHECK(belonging(scene) == std::vector{MembershipStatus::member, MembershipStatus::elsewhere});
+}
+
 TEST_CASE("two ensembles with equally many of the configured members are both foreign") {
     auto scene = three_members();
     scene.view().zookeeper->members.pop_back();
-    scene.says_membership("zk2", reported(3, {"x:1:2", "y:1:2", "z:1:2"}));
+    scene.says_membership("zk2", reported(3, {"x:1:2", "y:1:2", "zk2:1:2"}));
     const auto memberships = compare_memberships(*scene.view().zookeeper, scene.now());
     CHECK(memberships.of == std::vector(2, MembershipStatus::elsewhere));
     CHECK(!memberships.of_the_ensemble);

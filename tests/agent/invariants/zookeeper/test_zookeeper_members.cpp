@@ -361,6 +361,7 @@ TEST_CASE("the time in which no member granted sessions does not count for Sessi
     };
     for (auto when = 11s; when < 24s; ++when) CHECK(look(when) != State::violated);
     CHECK(look(25s) == State::violated);
+    CHECK(zk(scene, "SessionUnusable", "zk3").since.value().mono >= scene.now() - 15s);
 }
 
 TEST_CASE("the time in which a member was frozen or down does not count for SessionUnusable") {
