@@ -1,4 +1,5 @@
 """Runs Alertmanager and Prometheus with the files of alerts/, filled in for the servers of a test."""
+import math
 import re
 import subprocess
 
@@ -45,9 +46,9 @@ def prometheus(lab, agent, manager):
     return Prometheus(lab, configuration=text, rules={"druidwatch.rules.yml": printed(agent, "prometheus")})
 
 
-def notified(webhook, receiver, since=0):
-    """Every notification to the receiver since this time, as {(tier, alert without DruidHa): status}. If it has the same alert about
+def notified(webhook, receiver, since=0, before=math.inf):
+    """Every notification to the receiver in this time, as {(tier, alert without DruidHa): status}. If it has the same alert about
     several nodes, the status is "firing" while one of them fires."""
     return [{(alert["labels"]["tier"], alert["labels"]["alertname"].removeprefix("DruidHa")): alert["status"]
              for alert in sorted(request.json["alerts"], key=lambda alert: alert["status"] == "firing")}
-            for request in list(webhook.received) if request.path == f"/{receiver}" and request.at >= since]
+            for request in list(webhook.received) if request.path == f"/{receiver}" and since <= request.at < before]

@@ -1,4 +1,5 @@
 """The base of the integration tests: it breaks real servers while an agent watches them, and checks which alerts fire."""
+import math
 import os
 import subprocess
 import sys
@@ -37,6 +38,11 @@ def identity(alert):
 def invariant(name):
     """The tier and the name in an identity."""
     return tuple(name.split()[:2])
+
+
+def group(tier, name):
+    """The group of an invariant's alerts in the shipped alertmanager.yml."""
+    return name if name == "HostDown" else "master" if tier in ("coordinator", "overlord") else tier
 
 
 def alerting(holds=()):
@@ -181,6 +187,7 @@ class Stage(Watched):
 
     shape = {}
     settings = {}
+    old_groups = frozenset()  # of warnings, which Alertmanager still had when the fault began
 
     @classmethod
     def setUpClass(cls):
@@ -227,6 +234,9 @@ class Stage(Watched):
         names = {invariant(name) for name in must}
         wait.perhaps(lambda: all(status != "firing" for name, status in told_last().items() if name in names),
                      shipped.longest("group_interval", self.alertmanager.configuration), poll=1)
+        # The agent repeats the end of an alert as long as it lists it. That keeps the group.
+        self.old_groups = {group(*invariant(identity(alert))) for alert in self.agent.alerts(severity="warning")
+                           if alert["state"] != "pending"}
 
     def check_notified(self, what, must, may, since):
         """With DRUIDWATCH_EXTENDED=1, keeps the fault until Alertmanager has notified. Each cause must be told once, and nothing that
@@ -234,23 +244,23 @@ class Stage(Watched):
         if not WHOLE:
             return
         causes = {invariant(name) for name, cause in must.items() if cause == ""}
-        # The agent and Prometheus repeat the end of an alert for 15 minutes. That keeps its group in Alertmanager, and an old group does
-        # not wait. So after an earlier fault, warnings may be sent while only some of these alerts fire (alerts/README.md).
-        is_first = not any(request.at < since for request in list(self.webhook.received) if request.path in ("/critical", "/warning"))
-        complete_at = since if is_first else time.monotonic() + SENT
+        complete_at = time.monotonic() + SENT
         wait.let_pass(shipped.longest("group_wait", self.alertmanager.configuration) + SENT)
         (cluster,) = self.agent.clusters()
         shown, _ = self.tiles.one("overview", "Is it healthy?", "druidwatch", cluster["name"])
         self.assertEqual(shown, WORDS[cluster["stands"]], what)
 
-        def sent(receiver, after):
-            return [name for notification in shipped.notified(self.webhook, receiver, after)
+        def sent(receiver, after, before=math.inf):
+            return [name for notification in shipped.notified(self.webhook, receiver, after, before)
                     for name, status in notification.items() if status == "firing"]
 
         def firing():
-            consequences = set(map(invariant, must)) - causes
+            """An old group does not wait (alerts/README.md). So it may send a warning while only some of these alerts fire."""
+            in_old_group = {name for name in map(invariant, must) if group(*name) in self.old_groups}
             later = sent("warning", complete_at)
-            return [*sent("critical", since), *later, *(set(sent("warning", since)) - set(later) - consequences)]
+            early = [name for name in sent("warning", since, complete_at)
+                     if name not in in_old_group or (name in causes and name not in later)]
+            return [*sent("critical", since), *early, *later]
 
         # If the group has just notified of an earlier fault, Alertmanager waits for its group_interval.
         wait.perhaps(lambda: causes <= set(firing()), shipped.longest("group_interval", self.alertmanager.configuration))
