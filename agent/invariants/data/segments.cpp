@@ -161,6 +161,8 @@ std::optional<std::string> why_count_is_stale(const cluster::DruidView& druid, M
     const bool has_loss = std::ranges::any_of(
         data.sources, [](const auto& one) { return one.second.loss.has_value(); });
     if (!data.uncounted.empty() && !has_loss) return because(" A Historical has just left.");
+    if (has_loss && !leader->loaded.current(now, role.term()))
+        return because(" The leader is new, and the lost segments may be back.");
     if (!data.counted_at || now - data.counted_at->mono > 2 * count_interval(data, *leader) + 1min)
         return because("");
     return {};

@@ -367,6 +367,22 @@ Verdict without_known_master(const ClusterView& view, Role role, Monotonic now) 
     return violated(std::move(text), std::move(proof)).after(failover_budget(view));
 }
 
+/// The verdict of NoLeader if the masters name a leader that the agent does not know. A new agent
+/// may never find it: on Kubernetes, DNS does not list a pod that hangs.
+Verdict with_unknown_leader(const ClusterView& view, Role role, const std::string& url,
+                            EvidenceList evidence, Monotonic now) {
+    const auto witnesses = router::none_reaches_leader(view, role, now);
+    if (witnesses.empty())
+        return unknown(fmt::format("The leader may be {}, which is not watched.", url),
+                       std::move(evidence));
+    append(evidence, witnesses);
+    return violated(fmt::format("The leading {} may be {}, but no Router reaches it, and this "
+                                "agent does not watch it.",
+                                display_name(role), url),
+                    std::move(evidence))
+        .after(failover_budget(view));
+}
+
 /// Says since when nobody leads, and why if the answers show it. Adds these answers to `evidence`.
 std::string why_nobody_leads(const ClusterView& view, Role role, EvidenceList& evidence,
                              Monotonic now) {
@@ -421,10 +437,8 @@ Verdict no_leader(const ClusterView& view, Role role, Monotonic now) {
                               .value_or(unknown(std::move(text), std::move(evidence))),
                           now);
     }
-    if (const auto url = unknown_leader(view, role, now); !url.empty()) {
-        return unknown(fmt::format("The leader may be {}, which is not watched.", url),
-                       std::move(evidence));
-    }
+    if (const auto url = unknown_leader(view, role, now); !url.empty())
+        return with_unknown_leader(view, role, url, std::move(evidence), now);
     if (may_soon_name_leader(view, role, now)) {
         return unknown("The masters were not asked yet who leads.", std::move(evidence));
     }

@@ -353,4 +353,13 @@ TEST_CASE("only a request from after a failover shows that a Router reaches no l
     CHECK(state(scene, Tier::coordinator, "NoLeader") == State::violated);
 }
 
+TEST_CASE("a leader that is not watched is an outage if no Router reaches it") {
+    auto scene = healthy();
+    scene.view().druid->masters.pop_front();
+    CHECK(state(scene.at(1s), Tier::overlord, "NoLeader") != State::violated);
+    scene.at(2s).fails_route("r1", Role::overlord, Reason::timed_out);
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
+    CHECK(state(scene, Tier::coordinator, "NoLeader") != State::violated);
+}
+
 }  // namespace test_outages

@@ -373,6 +373,17 @@ TEST_CASE("a Historical that leaves again right after a freeze pages again") {
     CHECK(druid.firing().contains(lost));
 }
 
+TEST_CASE("an election does not hold back the page for a loss") {
+    DataCluster druid(1);
+    druid.pass(1min);
+    druid.stop(0);
+    for (int i = 0; i < 6; ++i) {
+        druid.pass(5s);
+        if (i < 2) druid.elect();
+    }
+    CHECK(druid.firing().contains(lost));
+}
+
 TEST_CASE("a loss pages also if the last share is of the loss before") {
     DataCluster druid(1);
     druid.count_takes = 1s;  // so the next share comes after the runs that end the loss
