@@ -1,11 +1,11 @@
 """A stand-in for a mail server, inside the test process. It keeps every mail. It has no TLS and no login."""
 import contextlib
-import email
 import email.policy
 import socketserver
 import threading
 from collections.abc import Iterator
-from email.message import Message
+from email.message import EmailMessage, Message
+from email.parser import BytesParser
 
 
 @contextlib.contextmanager
@@ -26,7 +26,7 @@ def standin_smtp(port: int) -> Iterator[list[Message]]:
             text = b""
             for line in self.rfile:
                 if line == b".\r\n":
-                    mails.append(email.message_from_bytes(text, policy=email.policy.default))
+                    mails.append(BytesParser(EmailMessage, policy=email.policy.default).parsebytes(text))
                     return
                 text += line.removeprefix(b".")
 
