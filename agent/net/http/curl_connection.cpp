@@ -41,7 +41,8 @@ CurlConnection::CurlConnection(std::shared_ptr<CurlMulti> multi, Stream stream, 
     set(CURLOPT_SHARE, cache_);
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_PROTOCOLS_STR, "http,https");
-    set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
+    constexpr long http_version = CURL_HTTP_VERSION_1_1;  // older versions of libcurl have an enum
+    set(CURLOPT_HTTP_VERSION, http_version);
     set(CURLOPT_USERAGENT, "druidwatch");
     set(CURLOPT_ERRORBUFFER, error_.data());
     set(CURLOPT_CA_CACHE_TIMEOUT, 0L);
