@@ -65,6 +65,7 @@ frontend masters
             answer(404, "", "{ path /druid/coordinator/v1/duties }"),
             f"  http-request redirect location {leader}%[pathq] code 307 if !leads\n",
             answer(200, "[]", "{ path /druid/coordinator/v1/servers }"),
+            answer(200, '{"_default":[{"type":"loadForever","tieredReplicants":{"hot":2}}]}', "{ path /druid/coordinator/v1/rules }"),
             answer(200, "{}", "TRUE")])
 
     def answered(self):
