@@ -239,7 +239,8 @@ void DataState::take(const UnavailableSegments& unavailable, Instant asked) {
                 (source.unloaded_share.is_stalled && !source.may_have_cold_segments()));
         if (count == 0) {
             if (source.may_have_cold_segments()) source.enough = source.percent;
-            // The last share may be of the time of the loss. The next loss would not lower it.
+            // The agent may have counted the share during this loss. If it kept that low share,
+            // the next loss would show no fall.
             if (source.loss && source.loss->percent_before > source.percent)
                 source.percent = source.baseline = *source.loss->percent_before;
             source.loss = source.suspected_loss = std::nullopt;

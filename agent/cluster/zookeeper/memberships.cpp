@@ -388,8 +388,9 @@ Memberships compare_memberships(const ZooKeeperView& view, Monotonic now) {
     Memberships result{.of = std::vector(view.members.size(), MembershipStatus::unreported),
                        .ids = std::vector(view.members.size(), Membership::nobody)};
     auto groups = groups_of(view, now);
-    // The watched ensemble is the largest group. Of two that are as large, it is the one whose list
-    // also names members of the other. Its own names prove nothing: a list may have addresses.
+    // The watched ensemble is the largest group. If two have the same size, it is the one whose
+    // list also names members of the other. The names of a group's own members do not count,
+    // because the other list may have IP addresses instead of names.
     const auto rank = [&](const MemberGroup& group) {
         const auto names = our_names_in(*told_by(view.members[group.front()]), view);
         return std::pair(group.size(), std::max(names, std::ssize(group)));

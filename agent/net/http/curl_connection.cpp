@@ -47,7 +47,7 @@ CurlConnection::CurlConnection(std::shared_ptr<CurlMulti> multi, Stream stream, 
     set(CURLOPT_ERRORBUFFER, error_.data());
     set(CURLOPT_CA_CACHE_TIMEOUT, 0L);
     // Since libcurl 8.12, all connections of a multi handle share their TLS sessions (curl #15982).
-    // A connection that resumes the session of another one would not check the CA of its own.
+    // A connection that resumes the session of another one would not check its own CA.
     set(CURLOPT_SSL_SESSIONID_CACHE, 0L);
     for (const auto file :
          {CURLOPT_CAINFO, CURLOPT_CAPATH, CURLOPT_PROXY_CAINFO, CURLOPT_PROXY_CAPATH})
