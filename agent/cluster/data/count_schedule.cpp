@@ -53,7 +53,9 @@ bool is_count_due(const DataState& data, const Master& leader, Monotonic now) {
     const auto waited = now - last->answered.mono;
     const auto cost = cost_of(leader.loaded);
     if (!last->answer) return waited >= std::clamp<Duration>(10 * cost, 5s, 3min);
-    if (!data.uncounted.empty()) return waited >= 2 * cost;  // the alert waits for this count
+    const bool alert_waits =
+        !data.uncounted.empty() || (!leader.coordinator_term().contains(*last) && data.has_loss());
+    if (alert_waits) return waited >= 2 * cost;
     if (data.changed_at > last->asked.mono && waited >= wait_in_fault * cost) return true;
     return waited >= count_interval(data, leader);
 }

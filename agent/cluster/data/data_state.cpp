@@ -88,6 +88,11 @@ bool DataState::is_exposed(const DataSource& source, const std::set<std::string>
     return has_rule_without_copy(source, tier_sizes(*source.replicated_at, failing));
 }
 
+bool DataState::has_loss() const {
+    return std::ranges::any_of(sources,
+                               [](const auto& one) { return one.second.loss.has_value(); });
+}
+
 std::set<std::string> DataState::absent_since(Monotonic since) const {
     std::set<std::string> absent;
     for (const auto& [name, server] : servers) {

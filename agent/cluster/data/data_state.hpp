@@ -123,6 +123,7 @@ struct DataState {
     bool is_clone(const std::string& server) const {
         return std::ranges::count(config.clones, server) > 0;
     }
+    bool has_loss() const;
     std::set<std::string> absent_since(Monotonic since) const;
     /// Servers that left before `since` do not count. Those in `failing` count as absent although
     /// they are listed.

@@ -158,8 +158,7 @@ std::optional<std::string> why_count_is_stale(const cluster::DruidView& druid, M
         return because(last_error(leader->node, leader->servers, now));
     if (!leader->loaded.current(now)) return because(last_error(leader->node, leader->loaded, now));
     // A loss that is known stays true when another server leaves.
-    const bool has_loss = std::ranges::any_of(
-        data.sources, [](const auto& one) { return one.second.loss.has_value(); });
+    const bool has_loss = data.has_loss();
     if (!data.uncounted.empty() && !has_loss) return because(" A Historical has just left.");
     if (has_loss && !leader->loaded.current(now, role.term()))
         return because(" The leader is new, and the lost segments may be back.");

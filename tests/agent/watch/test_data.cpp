@@ -375,6 +375,7 @@ TEST_CASE("a Historical that leaves again right after a freeze pages again") {
 
 TEST_CASE("an election does not hold back the page for a loss") {
     DataCluster druid(1);
+    druid.count_takes = GENERATE(0ms, 500ms);
     druid.pass(1min);
     druid.stop(0);
     for (int i = 0; i < 6; ++i) {
