@@ -1,7 +1,6 @@
 #include "invariants/queries/balancer.hpp"
 
 #include <algorithm>
-#include <ranges>
 
 #include <fmt/format.h>
 
@@ -100,14 +99,17 @@ bool may_keep_us_on_a_dead_broker(const cluster::ClusterView& view, const Balanc
            });
 }
 
-/// Whether the last requests before `at` all failed. A balancer takes a Broker back only some
-/// seconds after that Broker serves again.
+/// Whether the last three requests before `at` failed, and all since its queries began to fail. A
+/// balancer takes a Broker back only some seconds after that Broker serves again.
 bool had_no_broker(const Balancer& balancer, Monotonic at) {
-    constexpr std::ptrdiff_t in_a_row = 3;
-    const auto is_later = [&](const auto& request) { return request.answered.mono > at; };
-    auto before =
-        balancer.recent_requests | std::views::drop_while(is_later) | std::views::take(in_a_row);
-    return !before.empty() && std::ranges::none_of(before, &cluster::BalancerRequest::passed);
+    int failed = 0;
+    for (const auto& request : balancer.recent_requests) {
+        if (request.answered.mono > at) continue;
+        if (request.passed)
+            return failed >= 3 && request.answered.mono < balancer.query.failing_since();
+        ++failed;
+    }
+    return failed > 0;
 }
 
 /// Evaluates a balancer through which a ready Broker answers. Queries may fail all the same.

@@ -340,6 +340,17 @@ TEST_CASE("a balancer that fails queries is down, also if its readiness fails no
     CHECK(state(scene.at(2s).passes_balancer(), Tier::balancer, "Down") == State::violated);
 }
 
+TEST_CASE("a balancer that keeps failing queries is down, also if its readiness often fails") {
+    auto scene = healthy();
+    for (const auto round : {0s, 1s}) {
+        for (const auto at : {200ms, 400ms, 600ms})
+            scene.at(round + at).fails_balancer(Reason::unavailable);
+        scene.at(round + 800ms).fails_query_through("lb", Reason::unavailable);
+        scene.at(round + 1s).passes_balancer();
+    }
+    CHECK(state(scene, Tier::balancer, "Down") == State::violated);
+}
+
 TEST_CASE("only a request from after a failover shows that a Router reaches no leader") {
     auto scene = healthy();
     scene.view().druid->masters.clear();
