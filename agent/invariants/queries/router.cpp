@@ -85,9 +85,12 @@ std::string why_route_is_unclear(const Router& router, Monotonic now) {
 bool hangs_in_rotation(const ClusterView& view, const cluster::Broker& broker, Monotonic now) {
     if (view.zookeeper && !(reported_processes(view, now) && assess(*view.zookeeper, now).proven))
         return false;
+    // ZooKeeper tells of each change. The Coordinator's list shows only the time of its request.
+    const auto* list = view.zookeeper ? nullptr : last_reported_processes(view);
+    const auto announced_until = list ? list->asked.mono : now;
     return broker.ready.timeline().was_accepted_while_silent() &&
            liveness_of(view, broker, now) != Liveness::down &&
-           *broker.ready.failing_since() + failover_budget(view) < now;
+           *broker.ready.failing_since() + failover_budget(view) < announced_until;
 }
 
 /// nullopt if the Router neither forwards SQL nor lists its Brokers.

@@ -112,6 +112,18 @@ TEST_CASE("a failed query is the fault of its entry point only if no Broker expl
     CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
 }
 
+TEST_CASE("only a new list of the Coordinator shows that a hanging Broker stays announced") {
+    auto scene = healthy();
+    scene.view().zookeeper.reset();
+    const auto list = announcements_of({"b1", "b2"}, "m1");
+    scene.at(1s).again().fails_query_through("r1", Reason::timed_out).hangs("b2");
+    const auto old_list = scene.answer(list);
+    scene.at(1min).again().master("m1").cluster.record(old_list);
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::unknown);
+    scene.master("m1").cluster.record(scene.answer(list));
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::violated);
+}
+
 TEST_CASE("a Router that knows no Broker is blamed, and not the Brokers") {
     auto scene = healthy();
     scene.view().druid->balancers.clear();
