@@ -78,10 +78,12 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     alerts.must(tier + " NoLeader", timeout + 15s, by_masters,
                 [&, all_reply] { return election.leaders() == 0 && all_reply(); });
     alerts.may(tier + " NoLeader", [&] { return election.leaders() == 0; });
-    alerts.allow(tier + " NoLeader", Allowance::own_network, [&] {
+    alerts.allow(tier + " NoLeader", Allowance::own_network, [&, all_reply] {
         const auto* leader = election.leader();
+        // The Router is no witness while the agent's only request waits for the old leader.
+        const bool router_waits = !all_reply() && !world.setup.watches_zookeeper;
         return leader && world.is_out_of_sight(leader->server()) &&
-               (leader != election.holder() || !world.druid.router().can_read() ||
+               (leader != election.holder() || !world.druid.router().can_read() || router_waits ||
                 any_of(masters, [](const auto& one) {
                     return one.server().works() && !one.process.can_read();
                 }));

@@ -40,6 +40,8 @@ bool has_source(const Inhibition& inhibition, const alerting::Alert& source) {
 void Notifications::check_page(const std::string& name, const Alertmanager::Alert& alert,
                                Time now) {
     if (!alert.is_critical() || !alert.probable_cause.empty()) return;
+    // Alertmanager also holds it back if only the other agent has proved the cause.
+    if (setup_.has_second_agent && is_inhibited(alert, now)) return;
     const auto& [first, paged_at] =
         pages_.try_emplace(outage_of(alert.key.tier), name, now).first->second;
     const bool is_same_page =

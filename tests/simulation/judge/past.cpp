@@ -100,15 +100,18 @@ void Past::follow(Succession& succession, const Server* leader, Kind kind) {
 }
 
 void Past::follow_sessions() {
-    int ends = world_.edition_of_file + world_.agent.restarts;
-    for (const auto& member : world_.ensemble.members()) ends += member.elections;
-    if (std::exchange(session_ends_, ends) != ends || world_.agent.is_starved)
-        sessions_ended_at_ = world_.now;
-    const auto is_defect = [](const Server* its) {
-        return its->has(Defect::behind_leader) || its->has(Defect::no_free_connection);
-    };
-    has_old_sessions_ = !is_recent(sessions_ended_at_, 5s) &&
-                        (has_old_sessions_ || none_of(world_.servers, is_defect));
+    const int starts = world_.edition_of_file + world_.agent.restarts;
+    const bool do_all_end =
+        std::exchange(starts_of_probes_, starts) != starts || world_.agent.is_starved;
+    for (const auto& member : world_.ensemble.members()) {
+        const auto& server = member.server;
+        auto& session = sessions_[server.index];
+        if (do_all_end || !member.votes() || world_.is_out_of_sight(server))
+            session.ended_at = world_.now;
+        const bool grants_none =
+            server.has(Defect::behind_leader) || server.has(Defect::no_free_connection);
+        session.is_held = !is_recent(session.ended_at, 5s) && (session.is_held || !grants_none);
+    }
 }
 
 bool Past::is_paused() const {
@@ -162,7 +165,8 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
     if (!has_past && any_of(proof.about, is_master) &&
         is_recent(restarted_at_, 30s - world_.setup.session_timeout))
         return Allowance::no_past;
-    if (proof.needs_old_session && !has_old_sessions_) return Allowance::no_old_session;
+    if (proof.needs_old_session && !sessions_[proof.about.front()->index].is_held)
+        return Allowance::no_old_session;
     if (!all_of(proof.witnesses, &Server::is_sound)) return Allowance::second_fault;
     if ((proof.needs_quorum || proof.needs_blocking_request) && !has_quorum_in_sight())
         return Allowance::second_fault;

@@ -41,7 +41,7 @@ class Past {
         std::uint64_t first_entry = 0;
     };
 
-    explicit Past(const World& world) : world_(world) {}
+    explicit Past(const World& world) : world_(world), sessions_(world.ensemble.members().size()) {}
 
     /// Call it after each step of the model. `is_whole`: no fault lasts.
     void step(bool is_whole);
@@ -77,6 +77,12 @@ class Past {
     bool may_lack_pods() const { return !has_read_pods_; }
 
   private:
+    /// The session that the agent keeps with one ZooKeeper member.
+    struct Session {
+        std::optional<Time> ended_at;
+        bool is_held = true;
+    };
+
     void follow(Succession& succession, const Server* leader, Kind kind);
     bool is_paused() const;
     void follow_sessions();
@@ -99,9 +105,8 @@ class Past {
     bool has_had_fault_ = false;
     Duration api_server_;
     bool has_read_pods_ = true;
-    int session_ends_ = 0;
-    std::optional<Time> sessions_ended_at_;
-    bool has_old_sessions_ = true;
+    int starts_of_probes_ = 0;
+    std::vector<Session> sessions_;  ///< by member
 };
 
 }  // namespace druidwatch::simulation
