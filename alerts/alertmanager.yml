@@ -405,6 +405,15 @@ inhibit_rules:
       - tier = "coordinator"
     equal: [druid_cluster]
   - source_matchers:
+      - alertname = "DruidHaLatchMismatch"
+      - tier = "coordinator"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaRedirectBroken"
+      - tier = "coordinator"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
       - alertname = "DruidHaStandbyNotCandidate"
       - tier = "coordinator"
       - severity !~ "info|none"
@@ -461,6 +470,15 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaNoLeader"
       - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaLatchMismatch"
+      - tier = "overlord"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaRedirectBroken"
+      - tier = "overlord"
+      - severity != "critical"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaStandbyNotCandidate"

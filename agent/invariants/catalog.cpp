@@ -465,7 +465,7 @@ std::vector<Invariant> of_role() {
          .severity = warning,
          .hold = 30s,
          .of_a_node = true,
-         .because_of = {no_leader, quorum_lost},
+         .because_of = {no_leader, quorum_lost, {tier, "LatchMismatch"}},
          .summary = "A standby does not redirect to the leader.",
          .phrase = fmt::format("has a standby {} that does not redirect", named),
          .rule = rule<role::redirect_broken, Which>},

@@ -58,6 +58,14 @@ TEST_CASE(
     CHECK(find(all, Tier::coordinator, "NoStandby").cause == "coordinator StandbyNotCandidate");
 }
 
+TEST_CASE("a leader without the latch is the cause of a wrong redirect") {
+    Scene scene;
+    scene.at(0s).all_is_well().at(1s).shows_latch(cluster::Role::coordinator, {"m2"});
+    scene.at(2s).again().redirects("m2", "m2");
+    CHECK(find(evaluated(scene), Tier::coordinator, "RedirectBroken", "m2").cause ==
+          "coordinator LatchMismatch");
+}
+
 TEST_CASE("a fault of one node is not the cause of another node's fault") {
     const auto& lag = *invariants::find({Tier::metadata, "ReplicationLag"});
     const auto& broken = *invariants::find({Tier::metadata, "ReplicationBroken"});
