@@ -233,7 +233,9 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
                              !router.reached_by(now) && (is_none_listed || is_alone);
         all_fail = all_fail && (entry.status == Status::down || is_its_fault || is_lost);
         all_refuse = all_refuse && entry.status == Status::down && !entry.hangs;
-        is_any_untested = is_any_untested || (entry.status == Status::untested && !entry.hangs);
+        // A Router that has just started may know no Broker. The next query shows that.
+        const bool waits = entry.hangs || probe_status(router.query, now) == ProbeStatus::down;
+        is_any_untested = is_any_untested || (entry.status == Status::untested && !waits);
     }
     const auto brokers_serve = broker::is_any_serving(view, now);
     if (!all_fail || brokers_serve == false) {

@@ -150,6 +150,16 @@ TEST_CASE("a Router that refuses the login is unknown, and its alert can end") {
     CHECK(state(scene, Tier::agent, "TargetUnknown", "r1") == State::violated);
 }
 
+TEST_CASE("the page for a Router that has started again ends only with an answered query") {
+    auto scene = healthy();
+    scene.view().druid->balancers.clear();
+    scene.at(1s).fails_router("r1", Reason::refused).fails_query_through("r1", Reason::refused);
+    scene.at(2s).router("r1").healthy.record(scene.answer(true));
+    CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
+    CHECK_FALSE(judged(scene, Tier::router, "NoneServing").ends_alert);
+    CHECK(state(scene.passes_query("r1"), Tier::router, "NoneServing") == State::holds);
+}
+
 TEST_CASE("masters that hang are an outage, unless a Router reaches the leader") {
     auto scene = healthy();
     scene.at(1s).hangs("m1").hangs("m2");
