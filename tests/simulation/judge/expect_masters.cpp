@@ -170,7 +170,10 @@ void expect_of_masters(Expectations& alerts) {
     alerts.may("master NoneServing", [=] { return none_of(servers, &Server::works); });
     alerts.allow("master NoneServing", Allowance::own_network, [&, servers] {
         return all_of(servers, [&](const Server* its) {
-            return !its->works() || world.is_out_of_sight(*its);
+            // A new agent finds the Overlords only through a Coordinator.
+            const bool is_not_found =
+                world.setup.discovery == Discovery::coordinator && past.may_not_know(*its);
+            return !its->works() || world.is_out_of_sight(*its) || is_not_found;
         });
     });
     alerts.allow("master NoneServing", Allowance::no_past, [&, servers] {
