@@ -139,6 +139,7 @@ struct HostState {
     bool any_up = false;
     bool any_up_for_us = false;  ///< not only for a peer
     bool any_down = false;
+    bool any_refuses = false;
     bool any_unclear = false;
     bool any_silent = false;          ///< without a witness
     bool any_out_of_service = false;  ///< see `nodes_not_in_service`
@@ -157,7 +158,10 @@ struct HostState {
         any_unclear = any_unclear || verdict.state == State::unknown;
     }
 
-    bool all_down() const { return any_down && !any_up && !any_unclear; }
+    /// A host that refuses a connection runs. So a silent node there needs a witness of its own.
+    bool all_down() const {
+        return any_down && !any_up && !any_unclear && !(any_silent && any_refuses);
+    }
     bool all_up() const { return any_up && !any_down && !any_unclear && !any_silent; }
 };
 
@@ -178,11 +182,12 @@ std::map<std::string, HostState> states_of_hosts(const ClusterView& view,
             auto& host = hosts[name];
             host.add(tier, verdict,
                      silent.contains(verdict.node) && !view.is_pod_unready(verdict.node));
+            const bool refuses = results.contains(verdict.node) &&
+                                 results.at(verdict.node).reach == ProbeStatus::down;
+            host.any_refuses |= refuses;
             // Pods that crash together are no lost worker: only a worker that runs refuses
             // connections.
-            if (pod && results.contains(verdict.node) &&
-                results.at(verdict.node).reach == ProbeStatus::down)
-                host.any_up = host.any_up_for_us = true;
+            if (pod && refuses) host.any_up = host.any_up_for_us = true;
             host.any_out_of_service |= !verdict.by_peer && not_in_service.contains(verdict.node);
         }
     }

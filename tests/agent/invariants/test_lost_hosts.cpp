@@ -118,6 +118,16 @@ TEST_CASE("where only a database is watched, nothing tells about its host") {
     CHECK_FALSE(proof_of_lost_host(view, "node2:5432", scene.instant().mono));
 }
 
+TEST_CASE("a database that refuses does not prove that a silent member on its host is down") {
+    const SharedHosts shared;
+    auto scene = host_2_is_lost();
+    scene.view().druid.reset();
+    scene.fails_state("zk1", Reason::timed_out).fails_database("pg2", Reason::refused);
+    CHECK(states(scene).empty());
+    scene.fails_session("zk2", Reason::refused).fails_ruok("zk2", Reason::refused);
+    CHECK(states(scene)["node2:2181"] == State::violated);
+}
+
 TEST_CASE("a lost host is told for each node there, and for no other") {
     const SharedHosts shared;
     auto scene = host_2_is_lost();
