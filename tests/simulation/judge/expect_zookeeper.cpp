@@ -18,11 +18,14 @@ void expect_of_member(Expectations& alerts, const Ensemble::Member& member) {
     const Proof by_others{.about = {&member.server}, .witnesses = others, .needs_quorum = true};
     auto by_change = by_others;
     by_change.needs_old_session = true;
+    // A leader with leaderServes=no does not serve either. So the leader must be known.
+    auto by_leader = by_quorum;
+    by_leader.needs_mntr_of_leader = true;
 
     alerts.must(named("MemberDown"), 20s, by_quorum, [&] { return server.is_stopped(); });
     alerts.must(named("MemberDown"), only_srvr ? 90s : 40s, by_quorum,
                 [&] { return !server.works(); });
-    alerts.must(named("MemberNotServing"), 35s, by_quorum,
+    alerts.must(named("MemberNotServing"), 35s, by_leader,
                 [&] { return server.works() && !member.serves() && !member.is_foreign(); });
     alerts.may(named("MemberNotServing"), [&] { return server.works() && !member.votes(); });
     alerts.must(named("MemberForeign"), 30s, by_others,

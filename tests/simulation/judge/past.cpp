@@ -8,6 +8,10 @@ bool is_master(const Server* server) {
     return server->kind == Kind::master || server->kind == Kind::overlord;
 }
 
+bool is_full_leader(const Ensemble::Member& member) {
+    return member.mode == Ensemble::Mode::leading && member.server.has(Defect::no_free_connection);
+}
+
 }  // namespace
 
 void Past::step(bool is_whole) {
@@ -168,6 +172,8 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
     if (proof.needs_old_session && !sessions_[proof.about.front()->index].is_held)
         return Allowance::no_old_session;
     if (!all_of(proof.witnesses, &Server::is_sound)) return Allowance::second_fault;
+    if (proof.needs_mntr_of_leader && any_of(world_.ensemble.members(), is_full_leader))
+        return Allowance::second_fault;
     if ((proof.needs_quorum || proof.needs_blocking_request) && !has_quorum_in_sight())
         return Allowance::second_fault;
     if (proof.needs_blocking_request && was_blocked()) return Allowance::blocking_request;

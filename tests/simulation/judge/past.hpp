@@ -13,6 +13,7 @@ struct Proof {
     bool needs_quorum = false;  ///< of ZooKeeper, if there is one
     bool needs_blocking_request = false;
     bool needs_old_session = false;  ///< with a member that grants no new one
+    bool needs_mntr_of_leader = false;
 
     bool has_witness = true;  ///< false if the file or the cluster has none at all
     bool is_warning_about_pods = false;
