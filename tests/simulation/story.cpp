@@ -63,6 +63,8 @@ class Story {
             past_.step(lasting_faults_ == 0);
             if (std::exchange(version_, world_.version()) != world_.version())
                 changed_at_ = world_.now;
+            // The next stop may follow a start at once. The judge must see the moment between them.
+            if (rolling_restart_) judge_.step();
             run_agents();
             if (world_.now % judged_every != 0ms) continue;
             judge();

@@ -94,6 +94,12 @@ void expect_of_role(Expectations& alerts, const Election& election) {
                ((!all_reply() && !world.setup.watches_zookeeper) || !election.holder() ||
                 !election.holder()->leads() || !world.druid.router().can_read());
     });
+    // A new agent can't discover a leader that announces itself under another base path.
+    alerts.allow(tier + " NoLeader", Allowance::no_past, [&] {
+        const auto* leader = election.leader();
+        return leader && leader->server().has(Defect::other_base_path) &&
+               past.may_not_know(leader->server());
+    });
     alerts.must(tier + " MultipleLeaders", 5s, by_masters, [&] { return election.leaders() > 1; });
     alerts.allow(
         tier + " MultipleLeaders", Allowance::kept, [&] { return election.leaders() > 1; }, 5min);
