@@ -99,8 +99,9 @@ bool may_keep_us_on_a_dead_broker(const cluster::ClusterView& view, const Balanc
            });
 }
 
-/// Whether the last three requests before `at` failed, and all since its queries began to fail. A
-/// balancer takes a Broker back only some seconds after that Broker serves again.
+/// Whether the last three readiness requests before `at` failed, and none passed between the first
+/// failed query and `at`. A balancer takes a Broker back only some seconds after that Broker serves
+/// again.
 bool had_no_broker(const Balancer& balancer, Monotonic at) {
     int failed = 0;
     for (const auto& request : balancer.recent_requests) {

@@ -8,6 +8,7 @@ bool is_master(const Server* server) {
     return server->kind == Kind::master || server->kind == Kind::overlord;
 }
 
+/// A leader without a free connection does not answer `mntr`.
 bool is_full_leader(const Ensemble::Member& member) {
     return member.mode == Ensemble::Mode::leading && member.server.has(Defect::no_free_connection);
 }
