@@ -82,12 +82,14 @@ std::string why_route_is_unclear(const Router& router, Monotonic now) {
 }
 
 /// Whether a Broker hangs and stays announced. Then Routers go on sending queries to it.
-bool hangs_in_rotation(const ClusterView& view, const cluster::Broker& broker, Monotonic now) {
+bool hangs_in_rotation(const ClusterView& view, const cluster::Broker& broker,
+                       Monotonic query_asked, Monotonic now) {
     if (view.zookeeper && !(reported_processes(view, now) && assess(*view.zookeeper, now).proven))
         return false;
     // ZooKeeper tells of each change. The Coordinator's list shows only the time of its request.
+    // If no new list comes, a later query that hangs shows the same.
     const auto* list = view.zookeeper ? nullptr : last_reported_processes(view);
-    const auto announced_until = list ? list->asked.mono : now;
+    const auto announced_until = list ? std::max(list->asked.mono, query_asked) : now;
     return broker.ready.timeline().was_accepted_while_silent() &&
            liveness_of(view, broker, now) != Liveness::down &&
            *broker.ready.failing_since() + failover_budget(view) < announced_until;
@@ -130,7 +132,7 @@ std::optional<Verdict> broker_route_of(const ClusterView& view, const Router& ro
             .proved_by(router.query);
     }
     append(entry.evidence, broker::evidence_of(*failing));
-    if (hangs_in_rotation(view, *failing, now)) {
+    if (hangs_in_rotation(view, *failing, entry.asked, now)) {
         return violated(fmt::format("Queries through Router {} hang. It may send them to Broker "
                                     "{}, which hangs but is still announced.",
                                     router.node, failing->node),

@@ -1,3 +1,4 @@
+#include "agent/invariants/judged.hpp"
 #include "invariants/lost_hosts.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
@@ -124,6 +125,7 @@ TEST_CASE("a database that refuses does not prove that a silent member on its ho
     scene.view().druid.reset();
     scene.fails_state("zk1", Reason::timed_out).fails_database("pg2", Reason::refused);
     CHECK(states(scene).empty());
+    CHECK(test::state(scene, Tier::metadata, "NodeDown", "pg2") == State::violated);
     scene.fails_session("zk2", Reason::refused).fails_ruok("zk2", Reason::refused);
     CHECK(states(scene)["node2:2181"] == State::violated);
 }

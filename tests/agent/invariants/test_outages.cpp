@@ -112,15 +112,19 @@ TEST_CASE("a failed query is the fault of its entry point only if no Broker expl
     CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
 }
 
-TEST_CASE("only a new list of the Coordinator shows that a hanging Broker stays announced") {
+TEST_CASE("an old list of the Coordinator does not show that a hanging Broker stays announced") {
     auto scene = healthy();
     scene.view().zookeeper.reset();
     const auto list = announcements_of({"b1", "b2"}, "m1");
     scene.at(1s).again().fails_query_through("r1", Reason::timed_out).hangs("b2");
     const auto old_list = scene.answer(list);
+    auto old_query = *scene.router("r1").query.newest();
     scene.at(1min).again().master("m1").cluster.record(old_list);
+    old_query.answered = scene.instant();
+    scene.router("r1").query.record(old_query);
     CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::unknown);
-    scene.master("m1").cluster.record(scene.answer(list));
+    SECTION("a new list does") { scene.master("m1").cluster.record(scene.answer(list)); }
+    SECTION("a new query that hangs does") { scene.fails_query_through("r1", Reason::timed_out); }
     CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::violated);
 }
 
