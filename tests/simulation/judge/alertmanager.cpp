@@ -31,6 +31,7 @@ void Alertmanager::take(std::string_view body) {
         alert.description = text("/annotations/description");
         alert.probable_cause = text("/annotations/probable_cause");
         alert.evidence_lines = text("/annotations/evidence");
+        alert.starts[text("/annotations/agent")].insert(text("/startsAt"));
         update_state(name, alert);
     }
 }
@@ -39,7 +40,6 @@ void Alertmanager::update_state(const std::string& name, Alert& alert) {
     const bool fires_now = alert.resolved_at > story_begins + world_.now + step_length;
     if (fires_now == alert.fires()) return;
     alert.state = fires_now ? alerting::AlertState::firing : alerting::AlertState::resolved;
-    if (fires_now) ++alert.times_fired;
     changes_.emplace_back(name, alert);
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <set>
+
 #include "alerting/alert.hpp"
 #include "simulation/model/world.hpp"
 
@@ -11,7 +13,8 @@ class Alertmanager {
   public:
     struct Alert : alerting::Alert {
         std::string evidence_lines{};
-        int times_fired = 0;
+        /// Each `startsAt`, by agent. One agent may fire twice while the other one goes on firing.
+        std::map<std::string, std::set<std::string>> starts{};
 
         bool fires() const { return state == alerting::AlertState::firing; }
         bool is_critical() const { return severity == invariants::Severity::critical; }

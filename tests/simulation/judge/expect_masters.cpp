@@ -78,16 +78,20 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     alerts.must(tier + " NoLeader", timeout + 15s, by_masters,
                 [&, all_reply] { return election.leaders() == 0 && all_reply(); });
     alerts.may(tier + " NoLeader", [&] { return election.leaders() == 0; });
-    alerts.allow(tier + " NoLeader", Allowance::own_network, [&, all_reply] {
-        const auto* leader = election.leader();
-        // The Router is no witness while the agent's only request waits for the old leader.
-        const bool router_waits = !all_reply() && !world.setup.watches_zookeeper;
-        return leader && world.is_out_of_sight(leader->server()) &&
-               (leader != election.holder() || !world.druid.router().can_read() || router_waits ||
-                any_of(masters, [](const auto& one) {
-                    return one.server().works() && !one.process.can_read();
-                }));
-    });
+    alerts.allow(tier + " NoLeader", Allowance::own_network,
+                 [&, all_reply, silence = Duration()]() mutable {
+                     const auto* leader = election.leader();
+                     // The Router is no witness while the agent's only request waits for the old
+                     // leader.
+                     const auto silent_for = silence.of(!all_reply(), world.now);
+                     const bool router_waits =
+                         silent_for > 0s && silent_for <= 3min && !world.setup.watches_zookeeper;
+                     return leader && world.is_out_of_sight(leader->server()) &&
+                            (leader != election.holder() || !world.druid.router().can_read() ||
+                             router_waits || any_of(masters, [](const auto& one) {
+                                 return one.server().works() && !one.process.can_read();
+                             }));
+                 });
     // Until the agent has found the masters, it knows only what the Router finds.
     alerts.allow(tier + " NoLeader", Allowance::no_past, [&, all_reply] {
         return world.setup.discovery == Discovery::router && !past.has_seen_whole() &&

@@ -107,10 +107,9 @@ void Judge::check_left() {
     const auto now = world_.now;
     for (const auto& [name, alert] : alertmanager_.alerts()) {
         if (!alert.fires() || explanation_of(name, now - oldest_proof, now)) continue;
-        // Alertmanager does not show that one agent fired twice while the other one went on firing.
-        const auto* fault = explanation_of(name, now - 7min, now);
-        const bool is_kept = fault && (alert.times_fired >= 4 || (world_.setup.has_second_agent &&
-                                                                  fault->periods.size() >= 4));
+        const bool is_kept =
+            explanation_of(name, now - 7min, now) &&
+            any_of(alert.starts, [](const auto& of_agent) { return of_agent.second.size() >= 4; });
         if (!is_kept &&
             !past_.is_recent(past_.restarted_at(), alert.key.node.empty() ? 70s : 11min)) {
             report_.complain(now, "not resolved: " + name);
