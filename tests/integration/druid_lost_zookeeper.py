@@ -63,7 +63,9 @@ class LostZooKeeper:
             wait.until(lambda: self.named_false(role) & false, PROVED, f"the false {role} is named")
             self.assertEqual(len(self.named_false(role)), 1)
             self.alertmanager.await_alert(SENT, alertname="DruidHaMultipleLeaders", tier=role)
-        self.check_notified("two-leaders", {f"{role} MultipleLeaders": "" for role in roles}, ON_THE_WAY, began)
+        # In the other role, the standby may return to the latch after half a minute. That is too short for StandbyNotCandidate.
+        late = [f"{role} NoStandby" for role in ("coordinator", "overlord") if role not in roles]
+        self.check_notified("two-leaders", {f"{role} MultipleLeaders": "" for role in roles}, ON_THE_WAY + late, began)
         self.cluster.repair()
         self.await_calm()
 
