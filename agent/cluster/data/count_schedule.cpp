@@ -25,28 +25,6 @@ std::optional<Monotonic> asked_at(const ObservationHistory<T>& history) {
     return history.newest() ? std::optional(history.newest()->asked.mono) : std::nullopt;
 }
 
-/// Druid drops a Historical at once after a normal stop, and after a crash when its session ends.
-/// When one is back, the agent wants to see its size before the Coordinator drops surplus copies.
-bool is_list_due(const DruidView& view, const Master& leader, Monotonic now) {
-    const auto asked = asked_at(leader.servers);
-    if (!asked || now - *asked >= 10s) return true;
-    // A count may show the segments of a server that is back. Without a list that shows the server,
-    // too, the agent would miss it if it leaves again.
-    if (asked < asked_at(leader.loaded) && !view.data->absent_since({}).empty()) return true;
-    const auto ends_within = view.session_timeout().value_or(30s) + 15s;
-    return now - *asked >= 900ms &&
-           std::ranges::any_of(view.historicals, [&](const Historical& node) {
-               const auto gone_since = std::max(node.ready.failing_since(), node.unannounced_since);
-               const bool is_recent =
-                   gone_since ? now - *gone_since <= ends_within
-                              : !node.ready.timeline().since_restart().contains(now - ends_within);
-               const auto* server =
-                   is_recent && node.ready.last_answer() ? view.server_of(node) : nullptr;
-               return server &&
-                      (gone_since ? server->second.is_listed : server->second.absence.has_value());
-           });
-}
-
 bool is_count_due(const DataState& data, const Master& leader, Monotonic now) {
     const auto* last = leader.loaded.newest();
     if (!last) return true;
@@ -58,6 +36,41 @@ bool is_count_due(const DataState& data, const Master& leader, Monotonic now) {
     if (alert_waits) return waited >= 2 * cost;
     if (data.changed_at > last->asked.mono && waited >= wait_in_fault * cost) return true;
     return waited >= count_interval(data, leader);
+}
+
+/// Whether the last list does not show yet that this Historical has just left or returned. Druid
+/// drops one at once after a normal stop, and after a crash when its session ends. When one is
+/// back, the agent wants to see its size before the Coordinator drops surplus copies.
+bool is_list_behind(const DruidView& view, const Historical& node, Monotonic lately) {
+    const auto gone_since = std::max(node.ready.failing_since(), node.unannounced_since);
+    const auto& timeline = node.ready.timeline();
+    const bool is_recent =
+        gone_since ? *gone_since >= lately
+                   : !(timeline.since_restart() & timeline.since_silence()).contains(lately);
+    const auto* found = is_recent && node.ready.last_answer() ? view.server_of(node) : nullptr;
+    if (!found) return false;
+    const auto& server = found->second;
+    return gone_since ? server.is_listed : !server.is_listed || server.absence;
+}
+
+/// A count may show the segments of an absent server that is back. If no list shows that server,
+/// the agent does not see it leave again. So a list comes before and after each such count.
+bool does_count_need_list(const DataState& data, const Master& leader, Monotonic now) {
+    if (data.absent_since({}).empty()) return false;
+    const auto& list = *leader.servers.newest();
+    return list.asked.mono < asked_at(leader.loaded) ||
+           (data.uncounted.empty() && now - list.answered.mono >= 500ms &&
+            is_count_due(data, leader, now));
+}
+
+bool is_list_due(const DruidView& view, const Master& leader, Monotonic now) {
+    const auto asked = asked_at(leader.servers);
+    if (!asked || now - *asked >= 10s || does_count_need_list(*view.data, leader, now)) return true;
+    const auto lately = now - view.session_timeout().value_or(30s) - 15s;
+    return now - *asked >= 900ms &&
+           std::ranges::any_of(view.historicals, [&](const Historical& node) {
+               return is_list_behind(view, node, lately);
+           });
 }
 
 }  // namespace

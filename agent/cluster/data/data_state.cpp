@@ -197,7 +197,11 @@ void DataState::follow_loss(DataSource& source) const {
         return (loss.percent_before && source.percent >= *loss.percent_before) ||
                std::ranges::all_of(loss.servers, is_back);
     };
-    if (source.loss && is_over(*source.loss)) source.loss.reset();
+    if (source.loss && is_over(*source.loss)) {
+        // The share may be low because a server has left again. Only the next list shows that.
+        source.baseline = std::max(source.baseline, source.loss->percent_before.value_or(0));
+        source.loss.reset();
+    }
     if (source.suspected_loss && is_over(*source.suspected_loss)) source.suspected_loss.reset();
 }
 

@@ -122,6 +122,7 @@ struct DataCluster {
     bool autoscales = false;
     std::set<const cluster::CheckInfo*> forbidden;
     std::function<void()> each_step;
+    std::function<void()> before_data_check;
     milliseconds count_takes{};
     int counts = 0;
     std::set<std::string> fired;
@@ -206,6 +207,7 @@ struct DataCluster {
 
     void answer_data_check(const cluster::CheckInfo* check) {
         namespace checks = cluster::checks;
+        if (before_data_check) before_data_check();
         if (check == &checks::coordinator_servers) {
             std::vector<std::string> names;
             std::vector<std::string> tiers;

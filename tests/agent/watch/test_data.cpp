@@ -373,6 +373,43 @@ TEST_CASE("a Historical that leaves again right after a freeze pages again") {
     CHECK(druid.firing().contains(lost));
 }
 
+TEST_CASE("a loss pages again if its Historical is back for only a few requests") {
+    const int requests = GENERATE(range(1, 6));
+    const auto lost_for = GENERATE(30s, 240s);
+    const auto failure = GENERATE(as<std::optional<Reason>>(), std::nullopt, Reason::refused);
+    CAPTURE(requests, lost_for, failure.has_value());
+    DataCluster druid(1);
+    for (auto& [name, server] : druid.servers) server.failure = failure;  // a firewall
+    druid.pass(1min);
+    druid.stop(0);
+    druid.pass(lost_for);
+    druid.servers["h0:8083"] = {.failure = failure};
+    int left = requests;
+    druid.before_data_check = [&] {
+        if (left-- == 0) druid.stop(0);
+    };
+    while (left >= 0 && druid.time < 10min) druid.pass(5s);
+    druid.pass(30s);
+    CHECK(druid.firing().contains(lost));
+}
+
+TEST_CASE("a Historical that gets the only copies back and leaves at once pages again") {
+    DataCluster druid(1);
+    druid.pass(1min);
+    druid.crash(0, GENERATE(Reason::timed_out, Reason::refused));
+    const auto before = druid.segments;
+    for (auto& segment : druid.segments) {
+        if (segment.servers.contains("h0:8083")) segment.servers = {"h1:8083"};
+    }
+    druid.pass(GENERATE(270s, 275s));
+    druid.start(0);
+    druid.segments = before;
+    druid.pass(5s);
+    druid.stop(0);
+    druid.pass(30s);
+    CHECK(druid.firing().contains(lost));
+}
+
 TEST_CASE("an election does not hold back the page for a loss") {
     DataCluster druid(1);
     druid.count_takes = GENERATE(0ms, 500ms);
