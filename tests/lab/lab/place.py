@@ -90,6 +90,8 @@ class Lab:
         for log in self.root.glob("*/log"):
             if log.is_file():
                 shutil.move(log, folder / f"{self.root.name}-{log.parent.name}.log")
+        for recording in self.root.glob("*/recording"):  # of an agent; `druidwatch replay` shows what it knew
+            shutil.move(recording, folder / f"{self.root.name}-{recording.parent.name}-recording")
 
     def __enter__(self):
         return self
