@@ -70,10 +70,10 @@ class DruidFootprint(unittest.TestCase):
             cls.agent.start().await_ready()
             wait.until(lambda: cls.rounds() > SUSPICIOUS_SECONDS, SUSPICIOUS_SECONDS,
                        "its first seconds are over, in which it asks more", poll=1)
-            begun, own = cls.rounds(), cpu_seconds(cls.agent)
+            begun, own = cls.rounds(), lifetime_cpu_seconds(cls.agent)  # each login has a thread that ends
             shares, seconds = cls.shares(WATCHED_SECONDS)  # nobody scrapes the agent in this time
             cls.watched.append(shares)
-            cls.agents.append((cpu_seconds(cls.agent) - own) / seconds)
+            cls.agents.append((lifetime_cpu_seconds(cls.agent) - own) / seconds)
             if cls.rounds() < begun + 0.8 * WATCHED_SECONDS:
                 raise AssertionError("it did not ask every second")
             cls.agent.terminate()
