@@ -41,12 +41,12 @@ bool is_count_due(const DataState& data, const Master& leader, Monotonic now) {
 /// Whether the last list does not show yet that this Historical has just left or returned. Druid
 /// drops one at once after a normal stop, and after a crash when its session ends. When one is
 /// back, the agent wants to see its size before the Coordinator drops surplus copies.
-bool is_list_behind(const DruidView& view, const Historical& node, Monotonic lately) {
+bool is_list_outdated(const DruidView& view, const Historical& node, Monotonic recent_since) {
     const auto gone_since = std::max(node.ready.failing_since(), node.unannounced_since);
     const auto& timeline = node.ready.timeline();
     const bool is_recent =
-        gone_since ? *gone_since >= lately
-                   : !(timeline.since_restart() & timeline.since_silence()).contains(lately);
+        gone_since ? *gone_since >= recent_since
+                   : !(timeline.since_restart() & timeline.since_silence()).contains(recent_since);
     const auto* found = is_recent && node.ready.last_answer() ? view.server_of(node) : nullptr;
     if (!found) return false;
     const auto& server = found->second;
@@ -58,6 +58,8 @@ bool is_list_behind(const DruidView& view, const Historical& node, Monotonic lat
 bool does_count_need_list(const DataState& data, const Master& leader, Monotonic now) {
     if (data.absent_since({}).empty()) return false;
     const auto& list = *leader.servers.newest();
+    // A list of the last 500 ms is of this round. After a departure, each list is followed by the
+    // rules, so slow rules and new lists would delay the count for ever.
     return list.asked.mono < asked_at(leader.loaded) ||
            (data.uncounted.empty() && now - list.answered.mono >= 500ms &&
             is_count_due(data, leader, now));
@@ -66,10 +68,10 @@ bool does_count_need_list(const DataState& data, const Master& leader, Monotonic
 bool is_list_due(const DruidView& view, const Master& leader, Monotonic now) {
     const auto asked = asked_at(leader.servers);
     if (!asked || now - *asked >= 10s || does_count_need_list(*view.data, leader, now)) return true;
-    const auto lately = now - view.session_timeout().value_or(30s) - 15s;
+    const auto recent_since = now - view.session_timeout().value_or(30s) - 15s;
     return now - *asked >= 900ms &&
            std::ranges::any_of(view.historicals, [&](const Historical& node) {
-               return is_list_behind(view, node, lately);
+               return is_list_outdated(view, node, recent_since);
            });
 }
 

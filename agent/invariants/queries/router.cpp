@@ -87,7 +87,7 @@ bool hangs_in_rotation(const ClusterView& view, const cluster::Broker& broker,
     if (view.zookeeper && !(reported_processes(view, now) && assess(*view.zookeeper, now).proven))
         return false;
     // ZooKeeper tells of each change. The Coordinator's list shows only the time of its request.
-    // If no new list comes, a later query that hangs shows the same.
+    // If no new list comes, a later query that fails counts instead.
     const auto* list = view.zookeeper ? nullptr : last_reported_processes(view);
     const auto announced_until = list ? std::max(list->asked.mono, query_asked) : now;
     return broker.ready.timeline().was_accepted_while_silent() &&
