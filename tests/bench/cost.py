@@ -10,7 +10,7 @@ import time
 import contest
 from lab import wait
 from lab.place import Lab
-from lab.usage import lifetime_cpu_seconds
+from lab.usage import cpu_seconds
 from lab.webhook import Webhook
 
 CLUSTER = 10  # masters in a cluster: five Coordinators and five Overlords
@@ -37,9 +37,9 @@ def measure(masters, interval, seconds):
 
         processes = {"druidwatch": [watcher], "blackbox": [exporter, stack]}
         began, asked = time.monotonic(), druid.counts()
-        used = {name: [lifetime_cpu_seconds(server) for server in servers] for name, servers in processes.items()}
+        used = {name: [cpu_seconds(server) for server in servers] for name, servers in processes.items()}
         wait.let_pass(seconds)
-        used = {name: [lifetime_cpu_seconds(server) - before for server, before in zip(servers, used[name])]
+        used = {name: [cpu_seconds(server) - before for server, before in zip(servers, used[name])]
                 for name, servers in processes.items()}
         took, answered = time.monotonic() - began, druid.counts()
         return {name: {"probes": answered[name] - asked[name],

@@ -2,7 +2,7 @@
 TLS."""
 from lab.cluster import DruidCluster
 from lab.questions import COMPILERS, PROPERTIES, QUESTIONS, ask
-from lab.usage import lifetime_cpu_seconds
+from lab.usage import cpu_seconds
 
 WARM_UP = 300  # times that each question is asked first; only then has the JVM compiled the code that answers it
 ASKED = 200
@@ -10,9 +10,9 @@ ASKED = 200
 
 def milliseconds(druid, question, anew):
     ask(druid, question, WARM_UP, anew)
-    before = lifetime_cpu_seconds(druid, but_for=COMPILERS)
+    before = cpu_seconds(druid, but_for=COMPILERS)
     ask(druid, question, ASKED, anew)
-    return (lifetime_cpu_seconds(druid, but_for=COMPILERS) - before) / ASKED * 1000
+    return (cpu_seconds(druid, but_for=COMPILERS) - before) / ASKED * 1000
 
 
 def measure(tls):

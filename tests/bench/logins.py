@@ -10,7 +10,7 @@ from lab.mariadb import MariaDB
 from lab.place import Lab
 from lab.postgresql import PostgreSQL
 from lab.tls import Authority
-from lab.usage import lifetime_cpu_seconds
+from lab.usage import cpu_seconds
 
 
 def stores_of(lab):
@@ -40,9 +40,9 @@ def milliseconds_per_login(lab, server, kind, words, seconds):
     # With a short interval, the agent's other work counts little.
     agent = Agent(lab, json.dumps({"global": {"poll": {"database_endpoint": "250ms"}},
                                    "clusters": [{"name": "logins", "metadata_store": store}]})).start().await_ready()
-    logins_before, cpu_before = logins(server), lifetime_cpu_seconds(agent)
+    logins_before, cpu_before = logins(server), cpu_seconds(agent)
     wait.let_pass(seconds)
-    cost = 1000 * (lifetime_cpu_seconds(agent) - cpu_before) / (logins(server) - logins_before)
+    cost = 1000 * (cpu_seconds(agent) - cpu_before) / (logins(server) - logins_before)
     assert agent.clusters()[0]["stands"], "the agent does not log in"
     agent.kill()
     return cost

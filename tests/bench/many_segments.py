@@ -9,7 +9,7 @@ from lab import ask as http
 from lab import wait
 from lab.cluster import DruidCluster
 from lab.questions import COMPILERS, ask
-from lab.usage import lifetime_cpu_seconds
+from lab.usage import cpu_seconds
 
 API = "/druid/coordinator/v1/"
 QUESTIONS = ("loadstatus", "loadqueue?simple", "duties", "servers?simple", "isLeader")
@@ -32,7 +32,7 @@ FROM (SELECT 'datasource' || (number %% %(datasources)d) AS name, to_char(hour, 
 
 
 def cpu(druid):
-    return lifetime_cpu_seconds(druid, but_for=COMPILERS)
+    return cpu_seconds(druid, but_for=COMPILERS)
 
 
 def milliseconds_of(druid, path, times):

@@ -6,13 +6,13 @@ from lab import wait
 from lab.agent import Agent, password_file
 from lab.patroni import Patroni
 from lab.place import Lab
-from lab.usage import lifetime_cpu_seconds
+from lab.usage import cpu_seconds
 
 
 def share_of_core(member, seconds):
-    before = lifetime_cpu_seconds(member)
+    before = cpu_seconds(member)
     wait.let_pass(seconds)
-    return (lifetime_cpu_seconds(member) - before) / seconds
+    return (cpu_seconds(member) - before) / seconds
 
 
 def main():

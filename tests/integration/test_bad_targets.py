@@ -10,7 +10,7 @@ from lab.agent import password_file
 from lab.replication import Replication
 from lab.rogue import BEHAVIOURS, Rogue
 from lab.standin_druid import StandInDruid
-from lab.usage import lifetime_cpu_seconds, peak_bytes
+from lab.usage import cpu_seconds, peak_bytes
 from lab.webhook import Webhook
 from lab.zookeeper import Ensemble
 
@@ -131,7 +131,7 @@ class BadTargets(unittest.TestCase):
                    "suspicion is over", poll=0.2)
         asked = {behaviour: len(self.asked_to_lead(behaviour)) for behaviour in BEHAVIOURS}
         missed, _ = missed_rounds(self.agent)
-        resident, used, began = self.agent.resident_bytes, lifetime_cpu_seconds(self.agent), time.monotonic()
+        resident, used, began = self.agent.resident_bytes, cpu_seconds(self.agent), time.monotonic()
         oldest = 0.0
 
         def all_fresh():
@@ -149,13 +149,13 @@ class BadTargets(unittest.TestCase):
         missed_in_all, allowed = missed_rounds(self.agent)
         missed = missed_in_all - missed
         print(f"in {took:.1f} s: missed rounds {missed:g}, isLeader of the neighbours {sorted(rounds.values())}, oldest answer "
-              f"{oldest:.1f} s, CPU {(lifetime_cpu_seconds(self.agent) - used) / took:.1%}, RSS {resident / 2**20:.1f} → "
+              f"{oldest:.1f} s, CPU {(cpu_seconds(self.agent) - used) / took:.1%}, RSS {resident / 2**20:.1f} → "
               f"{self.agent.resident_bytes / 2**20:.1f} MiB, at most {peak_bytes(self.agent) / 2**20:.1f} MiB")
         self.assertLessEqual(missed, allowed)
         for behaviour, count in rounds.items():
             self.assertGreaterEqual(count, int(took) - 1, behaviour)
         self.assertLess(oldest, 3 * 10)  # the rarest answers in a row are those to four-letter words, asked every 10 s
-        self.assertLess((lifetime_cpu_seconds(self.agent) - used) / took, 0.5, "of a processor")
+        self.assertLess((cpu_seconds(self.agent) - used) / took, 0.5, "of a processor")
         if optimised(self.agent.binary):  # with a sanitizer, freed memory stays in use
             self.assertLess(peak_bytes(self.agent), 64 << 20, "an answer without end was kept")
             self.assertLess(self.agent.resident_bytes - resident, 4 << 20)

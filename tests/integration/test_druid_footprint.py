@@ -12,7 +12,7 @@ from measured import Metrics, optimised
 from stage import DruidCluster, Unavailable, alerting, wait
 from lab.place import in_parallel
 from lab.questions import OF_ITSELF, QUESTIONS, ask
-from lab.usage import cpu_seconds, lifetime_cpu_seconds
+from lab.usage import cpu_seconds
 from yardstick import Curl
 
 BROKERS = 4
@@ -70,10 +70,10 @@ class DruidFootprint(unittest.TestCase):
             cls.agent.start().await_ready()
             wait.until(lambda: cls.rounds() > SUSPICIOUS_SECONDS, SUSPICIOUS_SECONDS,
                        "its first seconds are over, in which it asks more", poll=1)
-            begun, own = cls.rounds(), lifetime_cpu_seconds(cls.agent)  # each login has a thread that ends
+            begun, own = cls.rounds(), cpu_seconds(cls.agent)
             shares, seconds = cls.shares(WATCHED_SECONDS)  # nobody scrapes the agent in this time
             cls.watched.append(shares)
-            cls.agents.append((lifetime_cpu_seconds(cls.agent) - own) / seconds)
+            cls.agents.append((cpu_seconds(cls.agent) - own) / seconds)
             if cls.rounds() < begun + 0.8 * WATCHED_SECONDS:
                 raise AssertionError("it did not ask every second")
             cls.agent.terminate()
@@ -93,7 +93,7 @@ class DruidFootprint(unittest.TestCase):
     def shares(cls, long):
         """The share of a core that each of Druid's processes uses, measured for `long` seconds; and how many seconds these really
         were."""
-        return spent_in(long, lambda: [lifetime_cpu_seconds(druid, but_for=OF_ITSELF) for druid in cls.cluster.druids])
+        return spent_in(long, lambda: [cpu_seconds(druid, but_for=OF_ITSELF) for druid in cls.cluster.druids])
 
     def test_the_agent_takes_little_of_a_core(self):
         share = min(self.agents)  # the smallest, because other work on this machine can only increase it

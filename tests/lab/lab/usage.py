@@ -1,6 +1,7 @@
 """Reads what the kernel has counted for a server's process: its CPU time and its memory."""
 import os
 import re
+import time
 from pathlib import Path
 
 
@@ -31,22 +32,15 @@ def cpu_by_thread(server):
     return {thread.name: _seconds(thread) for thread in _threads(server)}
 
 
-def cpu_seconds(server):
-    """The CPU seconds of all running threads."""
-    return sum(cpu_by_thread(server).values())
-
-
 def cpu_seconds_of_threads(server, name):
     """The CPU seconds of the running threads whose names begin with `name`."""
     return sum(_seconds_if_named(thread, name) for thread in _threads(server))
 
 
-def lifetime_cpu_seconds(server, but_for=()):
-    """The CPU seconds of all threads, also of those that have ended, exact to a hundredth. Leaves out running threads whose names begin
-    with `but_for`."""
-    words = Path(f"/proc/{server.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
-    left_out = cpu_seconds_of_threads(server, but_for) if but_for else 0
-    return (int(words[11]) + int(words[12])) / os.sysconf("SC_CLK_TCK") - left_out
+def cpu_seconds(server, but_for=()):
+    """The CPU seconds of all threads, also of those that have ended. Leaves out running threads whose names begin with `but_for`."""
+    clock = ~server.process.pid << 3 | 2  # the result of clock_getcpuclockid(3) on Linux; Python lacks that function
+    return time.clock_gettime(clock) - (cpu_seconds_of_threads(server, but_for) if but_for else 0)
 
 
 def _status(server, field):
