@@ -349,6 +349,7 @@ void RunningAgent::set_receivers(const watch::Settings& settings) {
     const config::OwnLabels labels(settings.config);
     webhooks_.set_targets(watch::webhooks_of(alerting, settings.secrets), labels);
     alertmanagers_.set_labels(labels);
+    alertmanagers_.set_resolve_delay(alerting.resolve_delay);
     alertmanagers_.set_alertmanagers(
         alerting.alertmanagers,
         watch::credentials_of(alerting.alertmanagers_client, settings.secrets));

@@ -344,6 +344,7 @@ struct Alerting {
     FlapDamping flap_damping;
     Labels external_labels{};
     std::vector<Webhook> webhooks{};
+    milliseconds resolve_delay{0};
 
     bool operator==(const Alerting&) const = default;
 };

@@ -2,7 +2,9 @@
 All times are the shipped ones. `scripts/test --release prometheus` fetches the programs and runs this."""
 import re
 import textwrap
+import time
 import unittest
+from datetime import datetime
 
 import shipped
 from lab import ask, wait, yaml
@@ -23,6 +25,10 @@ def documented(beginning):
     return textwrap.dedent(re.search(rf"^    {beginning}.*\n(?:    .*\n)+", text, re.MULTILINE)[0])
 
 
+def has_ended(alert):
+    return datetime.fromisoformat(alert["endsAt"]).timestamp() <= time.time()
+
+
 def version(text):
     return tuple(map(int, text.split(".")[:2]))
 
@@ -36,10 +42,11 @@ class CurrentPrometheus(unittest.TestCase):
         self.copies = self.enterContext(Webhook(self.lab, "copies"))  # stands in for a second Alertmanager, which only the rules reach
         self.manager = shipped.alertmanager(self.lab, self.person).start().await_ready()
         self.assertGreaterEqual(version(ask.get(self.manager.url + "/api/v2/status").json["versionInfo"]["version"]), (0, 30))
-        self.agent = Agent(self.lab, yaml.dump({
+        self.configuration = yaml.dump({
             "clusters": [{"name": "lab", "druid": {"discovery": "static", "coordinators": druid.masters,
                                                    "brokers": druid.brokers + self.failing.brokers}}],
-            "alerting": {"alertmanagers": [self.manager.url]}})).start().await_ready()
+            "alerting": {"alertmanagers": [self.manager.url]}})
+        self.agent = Agent(self.lab, self.configuration).start().await_ready()
         self.rules = {"druidwatch.rules.yml": shipped.printed(self.agent, "prometheus")}
 
     def filled_in(self, text):
@@ -49,12 +56,16 @@ class CurrentPrometheus(unittest.TestCase):
         self.assertNotRegex(text, r'targets: \[(?!"127)')
         return text
 
+    def notifications(self):
+        return [request for request in list(self.person.received) if request.path != "/watchdog"]
+
     def told(self):
         """For each notification: the status, name and node of its alerts."""
         return [sorted((alert["status"], alert["labels"]["alertname"], alert["labels"].get("node")) for alert in request.json["alerts"])
-                for request in list(self.person.received) if request.path != "/watchdog"]
+                for request in self.notifications()]
 
-    def assert_one_notification_for_the_start_and_one_for_the_end(self):
+    def assert_one_notification_for_the_start_and_one_for_the_end(self, seconds_left):
+        """The fault ends `seconds_left` before Alertmanager's next time for a notification."""
         nodes = sorted(url.removeprefix("http://") for url in self.failing.brokers)
         firing, resolved = ([(status, "DruidHaNodeDown", node) for node in nodes] for status in ("firing", "resolved"))
 
@@ -68,8 +79,11 @@ class CurrentPrometheus(unittest.TestCase):
         wait.let_pass(GROUP_INTERVAL + 5)
         self.assertEqual(self.told(), [firing])
 
+        wait.let_pass((self.notifications()[0].at - seconds_left - time.monotonic()) % GROUP_INTERVAL)
         self.failing.start().await_ready()
         wait.until(lambda: resolved in self.told(), BY_RULE + GROUP_INTERVAL, "the end is told")
+        # A rule that still fires would send the alert again within a minute.
+        wait.until(lambda: all(map(has_ended, by_rules().values())), 2, "the rules have ended the alerts, too")
         wait.let_pass(GROUP_INTERVAL + 5)
         self.assertEqual(self.told(), [firing, resolved])
 
@@ -77,9 +91,11 @@ class CurrentPrometheus(unittest.TestCase):
         configuration = self.filled_in((shipped.ALERTS / "prometheus.yml").read_text())
         prometheus = Prometheus(self.lab, configuration=configuration, rules=self.rules).start().await_ready()
         self.assertGreaterEqual(version(ask.get(prometheus.url + "/api/v1/status/buildinfo").json["data"]["version"]), (3, 0))
-        self.assert_one_notification_for_the_start_and_one_for_the_end()
+        # Without resolve_delay, this holds only if the time is enough for a scrape and an evaluation.
+        self.assert_one_notification_for_the_start_and_one_for_the_end(seconds_left=45)
 
     def test_with_vmalert(self):
+        self.agent.reload(self.configuration.replace("alerting:\n", documented("alerting:")))
         job = {"job_name": "druidwatch", "scrape_interval": "15s", "static_configs": [{"targets": [f"127.0.0.1:{self.agent.port}"]}]}
         store = Victoria(self.lab, "store", "victoria-metrics", ["-storageDataPath=data", "-promscrape.config=scrape.yml"],
                          {"scrape.yml": yaml.dump({"scrape_configs": [job]})}).start().await_ready()
@@ -87,7 +103,7 @@ class CurrentPrometheus(unittest.TestCase):
         program, *flags = re.sub(r"http://\S+", store.url, documented("vmalert ")).replace("\\", "").split()
         files = {**self.rules, "notifiers.yml": self.filled_in(documented("static_configs:"))}
         Victoria(self.lab, "vmalert", program, flags, files).start().await_ready()
-        self.assert_one_notification_for_the_start_and_one_for_the_end()
+        self.assert_one_notification_for_the_start_and_one_for_the_end(seconds_left=15)
 
 
 if __name__ == "__main__":

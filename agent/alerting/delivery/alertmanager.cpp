@@ -76,8 +76,8 @@ class AlertmanagerClient::AlertmanagerSender {
     }
 
     void update(const std::string& cluster, std::span<const Alert> alerts,
-                const PeerAlerts& of_peers) {
-        outbox_.update(cluster, alerts, of_peers, now());
+                const PeerAlerts& of_peers, milliseconds resolve_delay) {
+        outbox_.update(cluster, alerts, of_peers, now(), resolve_delay);
         wakeup_.wake();
     }
 
@@ -195,7 +195,8 @@ void AlertmanagerClient::set_alertmanagers(
 
 void AlertmanagerClient::update(const std::string& cluster, std::span<const Alert> alerts,
                                 const PeerAlerts& of_peers) {
-    for (const auto& running : senders_) running.sender->update(cluster, alerts, of_peers);
+    for (const auto& running : senders_)
+        running.sender->update(cluster, alerts, of_peers, resolve_delay_);
 }
 
 bool AlertmanagerClient::waits_for_peers() const {

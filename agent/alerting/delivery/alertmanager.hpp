@@ -34,6 +34,9 @@ class AlertmanagerClient {
     /// For Alertmanager, alerts with other labels are new ones. The old ones expire.
     void set_labels(config::OwnLabels labels) { links_.labels = std::move(labels); }
 
+    /// See `Outbox::update`.
+    void set_resolve_delay(milliseconds delay) { resolve_delay_ = delay; }
+
     /// Takes the current alerts of one cluster, pending ones included. Sends what changed at once,
     /// but the end of an alert only when no other agent sends this alert as firing.
     void update(const std::string& cluster, std::span<const Alert> alerts,
@@ -57,6 +60,7 @@ class AlertmanagerClient {
     net::Loop& loop_;
     net::HttpClient& http_;
     AgentLinks links_;
+    milliseconds resolve_delay_{0};
     std::vector<RunningSender> senders_;
 };
 

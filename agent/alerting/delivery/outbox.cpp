@@ -7,7 +7,7 @@
 namespace druidwatch::alerting {
 
 void Outbox::update(const std::string& cluster, std::span<const Alert> alerts,
-                    const PeerAlerts& of_peers, Instant now) {
+                    const PeerAlerts& of_peers, Instant now, milliseconds resolve_delay) {
     for (const auto& alert : alerts) {
         if (alert.ends_elsewhere) {
             erase({alert.key, alert.severity});
@@ -31,7 +31,7 @@ void Outbox::update(const std::string& cluster, std::span<const Alert> alerts,
         const bool asked_before = of_peers.asked && *of_peers.asked <= entry.changed_at;
         dequeue(entry);
         entry.may_fire_elsewhere =
-            asked_before ||
+            asked_before || now.mono < entry.changed_at + resolve_delay ||
             (!of_peers.labels.empty() && of_peers.labels.contains(labels_of(entry.alert)));
         enqueue(entry);
     }

@@ -59,8 +59,11 @@ class Outbox {
     /// The end of an alert waits while `of_peers` has the same alert, because Alertmanager keeps
     /// the state that it got last: it would end the alert and let it fire again, in turns. The end
     /// also waits until every other agent was asked after it.
+    ///
+    /// A rule is such a sender, too, but nobody can ask it. So each end waits for `resolve_delay`.
+    /// Meanwhile the alert is not sent at all, and the rule can end it.
     void update(const std::string& cluster, std::span<const Alert> alerts,
-                const PeerAlerts& of_peers, Instant now);
+                const PeerAlerts& of_peers, Instant now, milliseconds resolve_delay = 0s);
 
     /// The alerts to send now, at most `batch_limit`: first those that changed, the most urgent
     /// first, then those that are due first. nullopt while the result of the last batch has
@@ -92,7 +95,7 @@ class Outbox {
         std::uint64_t tried = 0;    ///< the version last sent
         std::uint64_t taken = 0;    ///< the version last taken; 0 once a later request failed
         bool refused = false;  ///< it was refused when it was sent alone, so it is sent alone again
-        bool may_fire_elsewhere = false;  ///< another agent sends it as firing, or may do so
+        bool may_fire_elsewhere = false;  ///< another agent or a rule may send it as firing
         bool is_present = false;          ///< during `update`: it is among the current alerts
         Monotonic sent_at;
         Monotonic changed_at;  ///< when its state changed

@@ -121,6 +121,10 @@ Codec<Alerting> alerting_section() {
              "link `silence`. Without this key, it uses the first URL of `alertmanagers`."),
          key("alertmanagers_client", &Alerting::alertmanagers_client, map_of(client_keys()),
              "The login, TLS and proxy for the Alertmanagers."),
+         // Alertmanager ends an alert by itself after four minutes without news.
+         key("resolve_delay", &Alerting::resolve_delay, duration(0s, 3min),
+             "How long the agent waits before it tells Alertmanager that an alert has ended. Set "
+             "it if vmalert sends the same alerts, because vmalert sees their end later."),
          key("webhooks", &Alerting::webhooks,
              list_of(webhook_section(), std::mem_fn(&Webhook::url_file)),
              "Receivers that get messages without an Alertmanager."),

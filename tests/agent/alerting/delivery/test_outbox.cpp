@@ -17,10 +17,13 @@ class Scene {
   public:
     Outbox outbox;
     PeerAlerts of_peers;
+    milliseconds resolve_delay{0};
     Instant now{Monotonic{} + 1h, WallTime{} + 24h * 20'000};
 
     void pass(milliseconds time) { now = now + time; }
-    void update(std::vector<Alert> alerts) { outbox.update("production", alerts, of_peers, now); }
+    void update(std::vector<Alert> alerts) {
+        outbox.update("production", alerts, of_peers, now, resolve_delay);
+    }
 
     /// The names of what is sent now, as "firing NoLeader".
     std::vector<std::string> sent() {
@@ -98,6 +101,28 @@ TEST_CASE("an empty outbox has no next request") {
     CHECK(scene.sent().empty());
     CHECK(!scene.outbox.next_due());
     CHECK(scene.outbox.waiting() == 0);
+}
+
+TEST_CASE("resolve_delay holds back the end of an alert, but never its beginning") {
+    Scene scene;
+    scene.resolve_delay = 90s;
+    scene.update({firing("NoLeader")});
+    CHECK(scene.sent_and(Delivery::accepted) == Names{"firing NoLeader"});
+    scene.update({resolved("NoLeader")});
+    scene.pass(89s);
+    scene.update({resolved("NoLeader")});
+    CHECK(scene.sent().empty());
+    CHECK(scene.outbox.waiting() == 0);
+
+    SECTION("the delay passes") {
+        scene.pass(1s);
+        scene.update({resolved("NoLeader")});
+        CHECK(scene.sent() == Names{"resolved NoLeader"});
+    }
+    SECTION("the fault returns") {
+        scene.update({firing("NoLeader")});
+        CHECK(scene.sent() == Names{"firing NoLeader"});
+    }
 }
 
 TEST_CASE("an alert that resolves is sent at once, and again for a quarter of an hour") {
