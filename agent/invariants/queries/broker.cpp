@@ -227,6 +227,25 @@ bool does_a_router_have_all_brokers(const ClusterView& view, Monotonic now) {
     });
 }
 
+/// Whether a Router lists a Broker that the agent does not watch, and has refused no query. Only
+/// the next query shows whether that Broker serves. The last one may still wait for a lost host.
+bool may_unwatched_broker_serve(const ClusterView& view, Monotonic now) {
+    const auto is_watched = [&](const std::string& name) {
+        return std::ranges::any_of(view.druid->brokers,
+                                   [&](const Broker& broker) { return broker.is_called(name); });
+    };
+    for (const auto& router : view.druid->routers) {
+        const auto* known = router.brokers.current(now);
+        const auto entry = entry_point(view, router, now);
+        const bool may_answer = entry.status == EntryPoint::Status::answers || entry.hangs;
+        if (!known || !may_answer) continue;
+        for (const auto& service : known->services) {
+            if (!std::ranges::all_of(service.brokers, is_watched)) return true;
+        }
+    }
+    return false;
+}
+
 }  // namespace
 
 bool are_missing(const ClusterView& view) {
@@ -303,7 +322,8 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
         auto none_serves = violated(fmt::format("No {} is ready and answers SELECT 1: {}.", title,
                                                 what_users_lose(others_serve)),
                                     group.evidence());
-        return group.may_be_busy ? std::move(none_serves).after(hang_hold) : none_serves;
+        const bool may_serve = group.may_be_busy || may_unwatched_broker_serve(view, now);
+        return may_serve ? std::move(none_serves).after(hang_hold) : none_serves;
     });
     if (verdict.state == State::violated) return verdict;
     return service_without_broker(view, now).value_or(std::move(verdict));

@@ -85,6 +85,23 @@ TEST_CASE("a query through an entry point refutes the outage, if it is newer tha
     CHECK(judged(scene, Tier::broker, "NoRedundancy").text.contains("are answered, but"));
 }
 
+TEST_CASE("the outage waits for the next query if a Router has a Broker that is not watched") {
+    auto scene = healthy();
+    const auto waits = [&] {
+        REQUIRE(state(scene, Tier::broker, "NoneServing") == State::violated);
+        return judged(scene, Tier::broker, "NoneServing").hold == invariants::hang_hold;
+    };
+    fail_brokers(scene.at(1s), Reason::refused);
+    scene.router_knows("r1", {{"druid/broker", {"b1:8082", "b2:8082"}}});
+    CHECK(!waits());
+    scene.router_knows("r1", {{"druid/broker", {"b3:8082"}}});
+    CHECK(waits());
+    scene.fails_query_through("r1", Reason::timed_out);
+    CHECK(waits());
+    scene.fails_query_through("r1", Reason::unavailable);
+    CHECK(!waits());
+}
+
 TEST_CASE("a balancer that refuses is down, also if nothing is known of the Brokers") {
     auto scene = healthy();
     scene.view().druid->routers.clear();
