@@ -176,7 +176,7 @@ void EventDetector::note_overlaps(const ClusterSnapshot& known, Monotonic now, R
             const auto proven = proven_overlap(so_far);
             if (proven) {
                 const auto at = proven->other.answered.wall;
-                // A master that is down denies nothing, so its old claims would prove the same
+                // A silent master denies nothing, so its old claims would prove the same
                 // overlap again.
                 if (!seen.overlap && proven->other.answered.mono <= seen.overlap_until) continue;
                 if (!seen.overlap) {

@@ -77,6 +77,9 @@ bool DruidView::record_claim(Master& master, Role role, Observation<bool> observ
         auto& since = master.role(role)->leads_since;
         if (!claim->made) since.reset();
         if (claim->made && !since) since = claim->asked;
+    } else if (!is_silent(observation) && master.role(role)->leads_since) {
+        // The process has ended. Its claims prove nothing about the next one at its address.
+        remember(past.claims, {master.node, false, observation.asked, observation.answered});
     }
     if (past.leader == master.node) {
         const bool leads = claim && claim->made;

@@ -150,6 +150,14 @@ TEST_CASE("a hand-over is not two leaders") {
     CHECK(coordinator(scene, "NoLeader") == State::holds);
 }
 
+TEST_CASE("a claim from before a restart is no part of the proof of two leaders") {
+    auto scene = healthy();
+    scene.at(1s).fails_master("m1", Reason::refused).at(2s).leads("m2").at(3s).leads("m1");
+    CHECK(coordinator(scene, "MultipleLeaders") == State::unknown);
+    scene.at(3100ms).leads("m2");
+    CHECK(coordinator(scene, "MultipleLeaders") == State::violated);
+}
+
 TEST_CASE("a thawed ex-leader that soon denies is not two leaders any more") {
     auto scene = healthy();
     scene.at(1s).leads("m2").at(1100ms).leads("m1");
