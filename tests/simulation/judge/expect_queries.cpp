@@ -4,6 +4,10 @@
 namespace druidwatch::simulation {
 namespace {
 
+bool has_router_broken_broker(const Druid& druid) {
+    return (druid.router().brokers & ~druid.those_that(Kind::broker, &Process::serves)).any();
+}
+
 void expect_of_brokers(Expectations& alerts) {
     const auto& world = alerts.world;
     const auto& druid = world.druid;
@@ -31,6 +35,11 @@ void expect_of_brokers(Expectations& alerts) {
             return !broker.serves() || ((!broker.is_announced || !router_answers(world)) &&
                                         past.may_not_know(broker.server));
         });
+    });
+    // Without a leader, nobody names the Brokers. Then a new agent has only the Router's answers.
+    alerts.allow("broker NoneServing", Allowance::some_queries_fail, [&, &past = alerts.past] {
+        return world.setup.discovery == Discovery::router && !past.has_seen_whole() &&
+               !druid.election(Role::coordinator).leader() && has_router_broken_broker(druid);
     });
 
     // Without ZooKeeper, the agent waits 30 s for a new Broker in the place of the old one.
@@ -104,9 +113,7 @@ void expect_of_router(Expectations& alerts) {
     const auto& server = router.server;
     const Proof by_brokers{
         .about = {&router.server}, .witnesses = world.all(Kind::broker), .needs_past = true};
-    const auto fails_some = [&] {
-        return (router.brokers & ~druid.those_that(Kind::broker, &Process::serves)).any();
-    };
+    const auto fails_some = [&] { return has_router_broken_broker(druid); };
 
     alerts.must("router NoBrokerRoute r1", 40s, by_brokers,
                 [&] { return server.has(Defect::failing_queries); });
