@@ -80,6 +80,15 @@ bool has_a_serving_broker(const cluster::ClusterView& view, const Balancer& bala
     });
 }
 
+/// Whether a request has passed while this Broker gave no answer. Then another Broker got it.
+bool has_passed_without(const Balancer& balancer, const cluster::Broker& broker) {
+    constexpr milliseconds last_answer_arrives_within = 1s;
+    const auto since = broker.ready.failing_since();
+    return since && std::ranges::any_of(balancer.recent_requests, [&](const auto& request) {
+               return request.passed && request.answered.mono > *since + last_answer_arrives_within;
+           });
+}
+
 /// Whether the balancer may still send the agent to a Broker that does not serve, while others get
 /// another Broker. Some balancers keep each client on one Broker (`balance source` of HAProxy,
 /// `sessionAffinity: ClientIP` of Kubernetes). Their checks need some time to find a Broker that
@@ -95,7 +104,8 @@ bool may_keep_us_on_a_dead_broker(const cluster::ClusterView& view, const Balanc
         std::ranges::count(recent_backends, recent_backends.front()) == std::ssize(recent_backends);
     return is_one && std::ranges::any_of(view.druid->brokers, [&](const cluster::Broker& broker) {
                return broker.is_called(recent_backends.front()) &&
-                      broker::serves(view, broker, now) != true;
+                      broker::serves(view, broker, now) != true &&
+                      !has_passed_without(balancer, broker);
            });
 }
 

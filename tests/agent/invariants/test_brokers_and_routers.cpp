@@ -391,6 +391,18 @@ TEST_CASE("a balancer that keeps the agent on a Broker that hangs is not down fo
     CHECK(lose_b1_at(71s) == State::violated);
 }
 
+TEST_CASE("a lost Broker does not excuse a balancer that has passed a request without it") {
+    auto scene = healthy();
+    auto& balancer = scene.view().druid->balancers.front();
+    balancer.recent_backends = {"b1:8082"};
+    const auto passed_at = GENERATE(1100ms, 2500ms);
+    scene.at(1s).fails_broker("b1", Reason::timed_out);
+    balancer.record_request(scene.at(passed_at).answer(true));
+    scene.at(3s).broker_serves("b2").fails_balancer(Reason::timed_out);
+    CHECK(state(scene, Tier::balancer, "Down", "lb") ==
+          (passed_at > 2s ? State::violated : State::unknown));
+}
+
 TEST_CASE("of ten Brokers, one may be missed for longer") {
     auto scene = healthy();
     auto& brokers = scene.view().druid->brokers;
