@@ -10,9 +10,10 @@ namespace druidwatch::simulation {
 
 /// Every way in which an alert may differ from the truth. The judge accepts no other.
 BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_session, no_witness,
-                        second_fault, blocking_request, pod_starts, changing_cause, old_answer,
-                        old_proof, early_beginning, own_network, long_silence, some_queries_fail,
-                        event, kept, unseen_node, unwatched_cause, outlasts_cause, replay_timing)
+                        like_normal_end, second_fault, blocking_request, pod_starts, changing_cause,
+                        old_answer, old_proof, early_beginning, own_network, long_silence,
+                        some_queries_fail, event, kept, unseen_node, unwatched_cause,
+                        outlasts_cause, replay_timing)
 
 struct AllowanceRow {
     std::string_view reason;
@@ -33,6 +34,9 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
      "If a ZooKeeper member grants no new session, only an older one shows why."},
     {"silence alone does not prove that a node is down", "health.md",
      "Without a witness, the verdict is *unknown*"},
+    {"its announcement ends as soon as in a scale-down", "druid.md",
+     "If a process crashes after it has lost contact with ZooKeeper, that may look like a normal "
+     "end."},
     {"a node that the proof needs has a fault of its own", "health.md",
      "A second fault may hide the proof of the first one until it has ended."},
     {"more requests would use up Druid's threads", "safety.md",

@@ -14,7 +14,10 @@ std::string alert_about(const Server& server, std::string_view alert) {
 void expect_of_process(Expectations& alerts, Server& server) {
     const auto& setup = alerts.world.setup;
     const auto alert = alert_about(server, "NodeDown");
-    alerts.must(alert, 20s, {.about = {&server}, .needs_past = setup.discovery != Discovery::fixed},
+    alerts.must(alert, 20s,
+                {.about = {&server},
+                 .needs_past = setup.discovery != Discovery::fixed,
+                 .needs_sign_of_crash = !is_in_file(server.kind, setup.discovery)},
                 [&] {
                     return server.is_stopped() && server.has_crashed &&
                            server.defect != Defect::not_in_file;

@@ -172,6 +172,9 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
         return Allowance::no_past;
     if (proof.needs_old_session && !sessions_[proof.about.front()->index].is_held)
         return Allowance::no_old_session;
+    if (proof.needs_sign_of_crash &&
+        world_.druid.process_of(*proof.about.front()).has_lost_session_early)
+        return Allowance::like_normal_end;
     if (!all_of(proof.witnesses, &Server::is_sound)) return Allowance::second_fault;
     if (proof.needs_mntr_of_leader && any_of(world_.ensemble.members(), is_full_leader))
         return Allowance::second_fault;

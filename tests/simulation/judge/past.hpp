@@ -14,6 +14,7 @@ struct Proof {
     bool needs_blocking_request = false;
     bool needs_old_session = false;  ///< with a member that grants no new one
     bool needs_mntr_of_leader = false;
+    bool needs_sign_of_crash = false;  ///< a normal end of this process would be no fault
 
     bool has_witness = true;  ///< false if the file or the cluster has none at all
     bool is_warning_about_pods = false;

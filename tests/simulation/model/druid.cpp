@@ -34,7 +34,13 @@ void Druid::step(Time now) {
 void Druid::step(Process& process, Time now) {
     const auto& server = process.server;
     if (process.client) process.client->step(now);
+    const bool was_announced = process.is_announced;
     announce(process);
+    const auto stopped_for = process.stopped.of(server.is_stopped(), now);
+    if (process.client && was_announced != process.is_announced) {
+        process.has_lost_session_early =
+            server.is_stopped() && server.has_crashed && stopped_for < setup_.session_timeout / 2;
+    }
     if (process.connected.of(process.can_read(), now) >= 3s) process.has_started = true;
     if (server.is_stopped()) {
         process.has_started = false;

@@ -22,6 +22,9 @@ struct Process {
     Indexes historicals{};       ///< the same
     bool is_in_rotation = true;  ///< of the load balancer
     Duration unready{};
+    Duration stopped{};
+    /// It has crashed, and its session ended within half the timeout: it was silent before.
+    bool has_lost_session_early = false;
 
     /// Whether ZooKeeper or the API server answers it now.
     bool can_read() const {
