@@ -50,13 +50,15 @@ void note_whether_it_leads(RoleAnswers& answers, const Observation<bool>& observ
         did_not_lead.reset();
         return;
     }
-    const TimeWithoutLead::Period begun{observation.asked.mono, observation.asked.mono};
+    // The master has answered at some time between request and answer. That is a long time if the
+    // agent got no CPU time. So only the time from the first answer to the last request is proved.
+    const TimeWithoutLead::Period begun{observation.answered.mono, observation.answered.mono};
     if (!did_not_lead) {
         did_not_lead = {.last = begun};
     } else if (answers.leads.newest() && is_silent(*answers.leads.newest())) {
         did_not_lead = {.last = begun, .before_silence = did_not_lead->last};
     }
-    did_not_lead->last.to = observation.answered.mono;
+    did_not_lead->last.to = std::max(did_not_lead->last.from, observation.asked.mono);
 }
 
 }  // namespace
@@ -121,7 +123,7 @@ Monotonic::duration DruidView::proved_gap(Role role, std::string_view old_leader
     // If the old leader was alive and then fell silent, it may have led again.
     const auto& of_old = answers->did_not_lead->last;
     const auto* last = answers->leads.last_answer();
-    const bool was_alive = last && last->answered.mono == of_old.to;
+    const bool was_alive = last && last->answered.mono >= of_old.to;
     const auto overlap = [&](const TimeWithoutLead::Period& of_new) {
         const auto until = was_alive ? std::min(of_new.to, of_old.to) : of_new.to;
         return until - std::max(of_old.from, of_new.from);

@@ -133,8 +133,21 @@ TEST_CASE("of a failover that was seen in part, only that part counts") {
     for (auto when = 1s; when <= 41s; ++when) scene.at(when).denies("m1").denies("m2");
     scene.at(60s).denies("m1").fails_master("m2", Reason::timed_out);
     scene.at(61s).leads("m2");
-    CHECK(judged(scene, Tier::coordinator, "FailoverSlow")
-              .text.contains("took at least 40 s, longer"));
+    CHECK(
+        judged(scene, Tier::coordinator, "FailoverSlow")
+            .text.contains("took at least 39 s, longer"));  // the last request was just before 41 s
+}
+
+TEST_CASE("answers that waited for the agent prove no time without a leader") {
+    auto scene = healthy();
+    if (GENERATE(true, false)) scene.at(1s).denies("m1").denies("m2");
+    auto denial = scene.at(2s).answer(false);
+    denial.answered = scene.at(50s).instant();
+    for (const auto* name : {"m1", "m2"})
+        scene.view().druid->record_claim(scene.master(name), cluster::Role::coordinator, denial);
+    scene.at(51s).leads("m2");
+    CHECK(state(scene, Tier::coordinator, "FailedOver") == State::violated);
+    CHECK(state(scene, Tier::coordinator, "FailoverSlow") == State::holds);
 }
 
 }  // namespace test_role_failovers
