@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "cluster/discovery/announced_names.hpp"
 #include "invariants/liveness.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/queries/broker.hpp"
@@ -89,6 +90,10 @@ bool hangs_in_rotation(const ClusterView& view, const cluster::Broker& broker,
     // ZooKeeper tells of each change. The Coordinator's list shows only the time of its request.
     // If no new list comes, a later query that fails counts instead.
     const auto* list = view.zookeeper ? nullptr : last_reported_processes(view);
+    // Discovery ignores the last list of a Coordinator that has stopped leading.
+    const auto is_its = [&](const auto& process) { return is_announced_as(broker, process); };
+    if (list && broker.was_announced && std::ranges::none_of(list->answer->processes, is_its))
+        return false;
     const auto announced_until = list ? std::max(list->asked.mono, query_asked) : now;
     return broker.ready.timeline().was_accepted_while_silent() &&
            liveness_of(view, broker, now) != Liveness::down &&

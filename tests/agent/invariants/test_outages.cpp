@@ -145,6 +145,18 @@ TEST_CASE("an old list of the Coordinator does not show that a hanging Broker st
     CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::violated);
 }
 
+TEST_CASE("a new list shows that a hanging Broker stays announced only if it has this Broker") {
+    auto scene = healthy();
+    scene.view().zookeeper.reset();
+    scene.broker("b2").was_announced = true;
+    scene.at(1s).again().fails_query_through("r1", Reason::timed_out).hangs("b2");
+    auto& lists = scene.at(1min).again().master("m1").cluster;
+    lists.record(scene.answer(announcements_of({"b1", "b2"}, "m1")));
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::violated);
+    lists.record(scene.answer(announcements_of({"b1"}, "m1")));
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::unknown);
+}
+
 TEST_CASE("a Router that knows no Broker is blamed, and not the Brokers") {
     auto scene = healthy();
     scene.view().druid->balancers.clear();
