@@ -157,6 +157,19 @@ bool leads(const ZooKeeperMember& member, Monotonic now) {
     return state && state->mode == ServerMode::leader;
 }
 
+/// Whether the member told of another ensemble before its restart. Its tree may show that it has
+/// joined this group before it tells its new list.
+bool has_list_of_former_ensemble(const ZooKeeperMember& member, const ZooKeeperView& view,
+                                 const MemberGroup& group) {
+    const auto is_of_this_start = [](const ZooKeeperMember& one) {
+        return one.ruok.timeline().since_restart().contains(*one.membership.last_answer());
+    };
+    return !is_of_this_start(member) && std::ranges::any_of(group, [&](std::size_t index) {
+        const auto& other = view.members[index];
+        return is_of_this_start(other) && !same_ensemble(*told_by(member), *told_by(other));
+    });
+}
+
 /// The list of servers that is in force. An old answer still counts, because the list changes only
 /// by a reconfiguration. If lists of one version differ, the leader's is in force.
 const Membership* newest(const ZooKeeperView& view, const MemberGroup& group, Monotonic now) {
@@ -164,6 +177,7 @@ const Membership* newest(const ZooKeeperView& view, const MemberGroup& group, Mo
     const auto version = [](const Membership& reported) { return reported.version.value_or(0); };
     for (const auto index : group) {
         const auto& member = view.members[index];
+        if (has_list_of_former_ensemble(member, view, group)) continue;
         const auto* reported = told_by(member);
         const bool is_in_force = best && version(*reported) == version(*best) && leads(member, now);
         if (!best || version(*reported) > version(*best) || is_in_force) best = reported;

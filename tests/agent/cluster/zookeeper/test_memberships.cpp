@@ -300,6 +300,16 @@ TEST_CASE(
     CHECK(belonging(two_networks({{}, {}, {}}))[2] == MembershipStatus::elsewhere);
 }
 
+TEST_CASE("the list that a member had in another ensemble does not remove the other members") {
+    constexpr NodeCreation druid{.czxid = 0x100000005, .ctime = 1'700'000'000'000};
+    auto scene = three_members();
+    scene.says_membership("zk1", reported(1, {"x:1:2"}, 0x900000000));
+    scene.at(1s).fails_ruok("zk1", Reason::refused).at(2s).says_imok("zk1");
+    for (auto& member : scene.view().zookeeper->members)
+        member.base_node.record(scene.answer(druid));
+    CHECK(belonging(scene) == std::vector(3, MembershipStatus::member));
+}
+
 TEST_CASE("an ensemble with a copy of the data is another one, because its log differs") {
     constexpr NodeCreation druid{.czxid = 0x100000005, .ctime = 1'700'000'000'000};
     const auto third_with_log_at = [&](std::uint64_t zxid) {
