@@ -56,9 +56,9 @@ struct DataCluster {
     }
     /// The new leader keeps the numbers of its last term until its start delay is over.
     void elect() {
-        leader = leader == "m1:8081" ? "m2:8081" : "m1:8081";
-        last_run_end.clear();
-        next_run = time + 5min;
+        leader_ = leader_ == "m1:8081" ? "m2:8081" : "m1:8081";
+        last_run_end_.clear();
+        next_run_ = time + 5min;
     }
 
     void restart_agent() {
@@ -82,7 +82,7 @@ struct DataCluster {
         for (const auto end = time + length; time < end;) {
             time += 5s;
             if (each_step) each_step();
-            if (time >= next_run) run_duties();
+            if (time >= next_run_) run_duties();
             answer_polls();
             while (const auto* check = due_data_check(
                        druid(), *druid().sole_leader(cluster::Role::coordinator, now().mono),
@@ -112,7 +112,7 @@ struct DataCluster {
         return std::string(name_of(state->snapshot(now()).health.parts.back().state));
     }
     const cluster::DruidView& druid() const { return *state->view().druid; }
-    Instant now() const { return Instant{Monotonic{1h}, WallTime{1h}} + time + tick; }
+    Instant now() const { return Instant{Monotonic{1h}, WallTime{1h}} + time + tick_; }
 
     std::map<std::string, Server> servers;
     std::vector<Segment> segments;
@@ -138,19 +138,19 @@ struct DataCluster {
     }
 
     void run_duties() {
-        next_run = time + 1min;
-        last_run_end = std::to_string(time.count());
+        next_run_ = time + 1min;
+        last_run_end_ = std::to_string(time.count());
         if (config.is_paused) return;
-        unavailable = {};
-        missing = {};
+        unavailable_ = {};
+        missing_ = {};
         for (const auto& segment : segments) {
             auto wanted = rules.at(segment.rule).copies;
             if (rules.at(segment.rule).action == cluster::Rule::Action::broadcast) {
                 for (const auto& [node, server] : servers) wanted[server.tier] += server.is_listed;
             }
-            unavailable.segments["events"] += !wanted.empty() && copies_of(segment, false) == 0;
+            unavailable_.segments["events"] += !wanted.empty() && copies_of(segment, false) == 0;
             for (const auto& [tier, copies] : wanted)
-                missing.copies[tier]["events"] +=
+                missing_.copies[tier]["events"] +=
                     std::max(0, copies - copies_of(segment, false, tier));
         }
     }
@@ -161,7 +161,7 @@ struct DataCluster {
         if (forbidden.contains(&check))
             result = std::unexpected(Failure{Reason::not_allowed, "GET", node, "HTTP 403"});
         const auto asked = now();
-        tick += took + 1us;
+        tick_ += took + 1us;
         state->apply(
             cluster::Answer(check, node, {.asked = asked, .answered = now(), .answer = result}),
             now());
@@ -171,9 +171,9 @@ struct DataCluster {
         using enum cluster::Role;
         namespace checks = cluster::checks;
         for (const auto& master :
-             {std::string(leader == "m1:8081" ? "m2:8081" : "m1:8081"), leader}) {
-            say(checks::is_leader<coordinator>, master, master == leader);
-            say(checks::is_leader<overlord>, master, master == leader);
+             {std::string(leader_ == "m1:8081" ? "m2:8081" : "m1:8081"), leader_}) {
+            say(checks::is_leader<coordinator>, master, master == leader_);
+            say(checks::is_leader<overlord>, master, master == leader_);
         }
         cluster::Announcements announced;
         for (const auto& [node, server] : servers) {
@@ -182,13 +182,13 @@ struct DataCluster {
                 announced.processes.push_back(
                     {.role = "HISTORICAL", .host = host, .plaintext_port = port});
         }
-        say(checks::coordinator_processes, leader, announced);
-        say(checks::dynamic_config, leader, config);
-        say(checks::rules, leader, cluster::Rules{{{"_default", rules}}});
-        say(checks::duties, leader,
-            cluster::Duties{{{"HistoricalManagementDuties", 1min, last_run_end}}});
-        say(checks::leaders_work<overlord>, leader, cluster::LeaderRequest{.workers = workers});
-        say(checks::autoscaling, leader, autoscales);
+        say(checks::coordinator_processes, leader_, announced);
+        say(checks::dynamic_config, leader_, config);
+        say(checks::rules, leader_, cluster::Rules{{{"_default", rules}}});
+        say(checks::duties, leader_,
+            cluster::Duties{{{"HistoricalManagementDuties", 1min, last_run_end_}}});
+        say(checks::leaders_work<overlord>, leader_, cluster::LeaderRequest{.workers = workers});
+        say(checks::autoscaling, leader_, autoscales);
         auto nodes = node_list(druid());
         for (const auto& [node, server] : servers) {
             auto* listed = nodes.find(Tier::historical, node);
@@ -220,16 +220,16 @@ struct DataCluster {
                     return one.servers.contains(names.back());
                 }));
             }
-            return say(checks::coordinator_servers, leader,
+            return say(checks::coordinator_servers, leader_,
                        cluster::ServersSeen{.historicals = names, .bytes = bytes, .tiers = tiers});
         }
         if (check == &checks::rules)
-            return say(checks::rules, leader, cluster::Rules{{{"_default", rules}}});
+            return say(checks::rules, leader_, cluster::Rules{{{"_default", rules}}});
         ++counts;
         if (check == &checks::unavailable_segments)
-            return say(checks::unavailable_segments, leader, unavailable, count_takes);
+            return say(checks::unavailable_segments, leader_, unavailable_, count_takes);
         if (check == &checks::missing_copies)
-            return say(checks::missing_copies, leader, missing, count_takes);
+            return say(checks::missing_copies, leader_, missing_, count_takes);
         REQUIRE(check == &checks::loaded_shares);
         const auto loaded = std::ranges::count_if(
             segments, [&](const Segment& one) { return copies_of(one, true) > 0; });
@@ -237,15 +237,15 @@ struct DataCluster {
         if (!segments.empty())
             shares.percent["events"] =
                 100.0 * static_cast<double>(loaded) / static_cast<double>(segments.size());
-        say(checks::loaded_shares, leader, shares, count_takes);
+        say(checks::loaded_shares, leader_, shares, count_takes);
     }
 
-    std::string leader = "m1:8081";
-    std::string last_run_end;
-    seconds next_run{};
-    std::chrono::microseconds tick{};
-    cluster::UnavailableSegments unavailable;
-    cluster::MissingCopies missing;
+    std::string leader_ = "m1:8081";
+    std::string last_run_end_;
+    seconds next_run_{};
+    std::chrono::microseconds tick_{};
+    cluster::UnavailableSegments unavailable_;
+    cluster::MissingCopies missing_;
 };
 
 }  // namespace druidwatch::test
