@@ -9,7 +9,7 @@
 namespace druidwatch::cluster {
 
 /// One node's own answer to whether it leads, or whether it is the writable primary. A question
-/// that got no answer is no claim.
+/// that got no answer is no claim. But a former leading master that refuses connections denies.
 struct Claim {
     std::string node;
     bool made = false;  ///< false: the node denies it

@@ -5,6 +5,7 @@
 
 #include "base/json_fields.hpp"
 #include "cluster/data/count_schedule.hpp"
+#include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/zookeeper/ensemble.hpp"
 #include "probes/druid/sql.hpp"
@@ -160,6 +161,8 @@ net::Task<void> DetailsReader::read_segments() {
     if (!co_await ask_leader(Role::coordinator, "config", cluster::parse_dynamic_config,
                              segments.config, error))
         co_return;
+    if (invariants::role::is_work_unknown(view_, Role::coordinator, now_))
+        co_await loop_.wheel().sleep_until(loop_.in(cluster::loadstatus_delay));
     if (!co_await ask_leader(Role::coordinator, "loadstatus?full", cluster::parse_missing_copies,
                              segments.missing, error))
         co_return;

@@ -11,6 +11,7 @@ from pathlib import Path
 from lab.alertmanager import Alertmanager
 from lab.cluster import DruidCluster
 from lab.data import ROWS
+from lab.debugger import hold_thread
 from lab.prometheus import Prometheus
 from stage import WHOLE, Agent, wait
 
@@ -78,6 +79,14 @@ class RealSegments(unittest.TestCase):
 
     def test_a_loss_pages_right_after_an_election(self):
         self.lose("terminate", lambda: self.cluster.leader().terminate())
+
+    def test_the_agent_does_not_deadlock_a_new_leader(self):
+        leader = self.cluster.leader()
+        (standby,) = [master for master in self.cluster.masters if master is not leader]
+        self.addCleanup(standby.kill)  # a deadlock would fail the next tests, too
+        # Here the new leader has the lock, and has not yet started to poll.
+        hold_thread(standby, "org.apache.druid.metadata.SqlSegmentsMetadataManager$PeriodicDatabasePoll.<init>", 0.3, leader.kill)
+        self.assertIn("single", self.data.get("loadstatus"))
 
     def test_maintenance_during_ingestion_pages_nobody(self):
         def pages():

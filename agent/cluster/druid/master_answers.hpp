@@ -105,6 +105,14 @@ constexpr std::string_view leader_request_path(Role role, bool proved) {
     return proved ? "/druid/coordinator/v1/loadqueue?simple" : "/druid/coordinator/v1/loadstatus";
 }
 
+/// For how long a Coordinator must have led before it is asked for any `loadstatus`. It says that
+/// it leads some milliseconds before it starts to poll its segments. A request in between can wait
+/// for the first poll while it holds the lock that this poll needs. Then the Coordinator hangs
+/// until it is restarted (SqlSegmentsMetadataManager.java, seen with Druid 33). A Coordinator that
+/// lists duties or load queues needs no delay: it creates them after that start
+/// (DruidCoordinator.java). Rules are no such proof, because a standby reads them, too.
+inline constexpr seconds loadstatus_delay{1};
+
 /// The time that a new leader has for this answer. `loadstatus` took 35 ms of CPU time with 500,000
 /// segments that no Historical had loaded (Druid 33). It takes longer with more segments and with
 /// more loaded segments, and a new leader is busy.

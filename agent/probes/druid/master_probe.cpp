@@ -16,7 +16,8 @@ MasterProbe::MasterProbe(ProbeContext context, HttpTarget http,
           poll(checks::master_properties, [this](Round& round) { return ask_properties(round); })) {
     add_role<Role::coordinator>(node);
     add_role<Role::overlord>(node);
-    poll(roles_.front().leader, [this](Round& round) { return run_blocking_round(round); });
+    blocking_round_ =
+        &poll(roles_.front().leader, [this](Round& round) { return run_blocking_round(round); });
     for (auto& state : roles_)
         poll(state.leads, [this, &state](Round& round) { return ask_leads(state, round); });
 }
@@ -53,6 +54,7 @@ void MasterProbe::record_is_leader(RoleState& state, const Result<bool>& answer)
         ++state.term;
     }
     if (!says || says == before) return;
+    if (state.role == Role::coordinator) loadstatus_from_ = loop().in(cluster::loadstatus_delay);
     // A Service of Kubernetes may lead to another process now. Its properties tell which one leads.
     if (*says) properties_.ask_now();
     // After the first answer, the blocking requests have their first round anyway.
@@ -87,6 +89,7 @@ net::Task<void> MasterProbe::run_blocking_round(Round& round) {
 }
 
 net::Task<void> MasterProbe::ask_work(RoleState& state, Round& round) {
+    if (state.role == Role::coordinator && postpone_for_new_leader(*blocking_round_)) co_return;
     const bool leads = state.is_leader == true;
     const auto term = state.term;
     const bool is_settled = !leads || state.has_worked;
@@ -149,6 +152,7 @@ net::Task<std::optional<cluster::Observation<T>>> MasterProbe::ask_if_leading(
 
 /// Also asks whether the duties are paused, because the list of duties does not say so.
 net::Task<void> MasterProbe::ask_duties(Round& round) {
+    const auto term = roles_.front().term;
     const auto config = co_await ask_if_leading(checks::dynamic_config);
     if (config) report(checks::dynamic_config, round, *config);
     if (config && !config->answer &&
@@ -163,12 +167,15 @@ net::Task<void> MasterProbe::ask_duties(Round& round) {
     if (seen->answer && config->answer) {
         for (auto& group : seen->answer->groups) group.paused = config->answer->is_paused;
     }
+    if (seen->answer && !seen->answer->groups.empty()) end_loadstatus_delay(term);
     const bool is_before_32 = seen->answer && !seen->answer->are_listed;
     report(checks::duties, round, *std::move(seen));
     data_->ask_now();
     if (!is_before_32) co_return;
-    if (auto queues = co_await ask_if_leading(checks::load_queues))
-        report(checks::load_queues, round, *std::move(queues));
+    auto queues = co_await ask_if_leading(checks::load_queues);
+    if (!queues) co_return;
+    if (queues->answer && !queues->answer->servers.empty()) end_loadstatus_delay(term);
+    report(checks::load_queues, round, *std::move(queues));
 }
 
 net::Task<void> MasterProbe::ask_about_data(Round& round) {
@@ -185,7 +192,8 @@ net::Task<void> MasterProbe::ask_about_data(Round& round) {
 template <class T>
 net::Task<void> MasterProbe::run_if_due(const Check<T>& check, Round& round,
                                         milliseconds at_least) {
-    if (dependencies().due_data_check(target()) != &check) co_return;
+    if (dependencies().due_data_check(target()) != &check || postpone_for_new_leader(*data_))
+        co_return;
     if (auto seen = co_await ask_if_leading(check, at_least))
         report(check, round, *std::move(seen));
 }
@@ -194,6 +202,20 @@ bool MasterProbe::is_leading_coordinator() const {
     return std::ranges::any_of(roles_, [](const RoleState& one) {
         return one.role == Role::coordinator && one.is_leader == true;
     });
+}
+
+bool MasterProbe::postpone_for_new_leader(Poller& poller) {
+    const auto left = loadstatus_from_ - loop().now().mono;
+    if (!is_leading_coordinator() || left <= 0s) return false;
+    poller.ask_again_within(std::chrono::ceil<milliseconds>(left));
+    return true;
+}
+
+void MasterProbe::end_loadstatus_delay(unsigned term) {
+    if (term != roles_.front().term || loadstatus_from_ <= loop().now().mono) return;
+    loadstatus_from_ = {};
+    blocking_round_->ask_now();
+    data_->ask_now();
 }
 
 }  // namespace druidwatch::probes::druid

@@ -75,10 +75,16 @@ class MasterProbe final : public HttpProbe {
     template <class T>
     net::Task<void> run_if_due(const Check<T>& check, Round& round, milliseconds at_least = {});
     bool is_leading_coordinator() const;
+    /// True if it is too early for `loadstatus`. Then `poller` runs again when the delay is over.
+    bool postpone_for_new_leader(Poller& poller);
+    /// Call it with a proof that the Coordinator polls its segments in this term.
+    void end_loadstatus_delay(unsigned term);
 
     std::vector<RoleState> roles_;
     Poller& properties_;
-    Poller* data_ = nullptr;  ///< once it has led as Coordinator
+    Poller* blocking_round_ = nullptr;
+    Poller* data_ = nullptr;     ///< once it has led as Coordinator
+    Monotonic loadstatus_from_;  ///< the end of `loadstatus_delay`
     EarlyRepeat properties_recheck_;
     std::size_t blocking_rounds_ = 0;  ///< how many have begun
 };

@@ -182,6 +182,18 @@ TEST_CASE("`loadstatus` is asked only until a new leader has answered it once") 
     });
 }
 
+TEST_CASE("a leader without duties is not asked for `loadstatus` in its first second") {
+    MasterStage stage;
+    stage.master->answer(coordinator + "duties", 200, R"({"dutyGroups":[]})");
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        const auto probe = stage.start({Role::coordinator});
+        const auto claim = co_await stage.coordinator_leads.next();
+        const auto work = co_await stage.coordinator_request.next();
+        CHECK(work.asked.mono - claim.answered.mono >= 1s);
+        CHECK(stage.master->asked(coordinator + "loadstatus") == 1);
+    });
+}
+
 TEST_CASE("the duties are reported together with whether they are paused") {
     MasterStage stage;
     stage.master->answer(coordinator + "config", 200, R"({"pauseCoordination":true})");
