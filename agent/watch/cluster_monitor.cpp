@@ -23,7 +23,7 @@ ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shar
       known_(std::make_shared<ClusterState>(cluster, shared_.settings->config.global,
                                             shared_.settings->config.alerting, starts)),
       setup_(setup()),
-      evaluated_at_(starts.mono) {
+      evaluated_at_(before ? before->evaluated_at_ : starts.mono) {
     if (before) {
         missed_before_ = before->missed_rounds();  // a counter never goes down
         known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
