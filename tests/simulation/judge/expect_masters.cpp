@@ -109,6 +109,8 @@ void expect_of_role(Expectations& alerts, const Election& election) {
         tier + " MultipleLeaders", Allowance::kept, [&] { return election.leaders() > 1; }, 5min);
     alerts.must(tier + " LatchMismatch", timeout + 45s, by_latch,
                 [&] { return election.leader() && election.leader() != election.holder(); });
+    // Of two leaders, one does not hold the latch. The agent may hear only that one.
+    alerts.may(tier + " LatchMismatch", [&] { return election.leaders() > 1; });
     alerts.must(tier + " LeadersDisagree", timeout + 45s,
                 {.about = servers, .needs_past = true, .needs_blocking_request = true},
                 [&, servers] {
