@@ -6,6 +6,7 @@ void Timeline::add(const Failure* failure, Instant asked, Instant ended) {
     is_late_ = !failure && ended.mono - asked.mono >= freeze_after;
     if (is_late_) freeze_ = Epoch(ended.mono);
     if (!failure) {
+        last_process_ = restart_;
         failing_since_.reset();
         was_accepted_ = false;
         return;

@@ -48,6 +48,8 @@ class Timeline {
 
     /// Since the host last refused a connection. What answers now is another process.
     Epoch since_restart() const { return restart_; }
+    /// Since the process started that gave the last answer. It may have ended.
+    Epoch of_last_process() const { return last_process_; }
     /// Since the node last gave no response: it was frozen, or out of the agent's sight.
     Epoch since_silence() const { return silence_; }
     /// Since the last freeze that was too short for a timeout. While the answers are still late,
@@ -63,6 +65,7 @@ class Timeline {
 
   private:
     Epoch restart_;
+    Epoch last_process_;
     Epoch silence_;
     Epoch freeze_;
     std::optional<Monotonic> failing_since_;

@@ -419,11 +419,13 @@ bool is_any_missing(const DruidView& view, Monotonic now) {
 }
 
 std::optional<bool> ended_normally(const DruidView& view, const Process& node,
-                                   std::optional<Monotonic> failing) {
+                                   std::optional<Monotonic> failing, Epoch last_process) {
     // Kubernetes kills a process 30 s after it has asked it to end, if nobody sets another time.
     constexpr milliseconds longest_end = 2min;
     if (!node.unannounced_since || node.service.empty()) return {};  // DNS knows no services
     if (!failing) return true;
+    // It was started again, and ended before it could announce itself.
+    if (!last_process.contains(*node.unannounced_since)) return false;
     // A process pings ZooKeeper three times in each session timeout. So if it dies, its session
     // lasts for two thirds of that time at least. The agent learns within 5 s that an announcement
     // is gone, also from the leading Coordinator.

@@ -33,12 +33,12 @@ bool is_localhost_elsewhere(const Announcement& announced, std::string_view told
 /// announcement stays until the end of ZooKeeper's session timeout; with Kubernetes' discovery, as
 /// long as its pod. nullopt if that is not known: DNS also drops the address of a pod that crashed.
 std::optional<bool> ended_normally(const DruidView& view, const Process& node,
-                                   std::optional<Monotonic> failing);
+                                   std::optional<Monotonic> failing, Epoch last_process);
 template <class Node>
 std::optional<bool> ended_normally(const DruidView& view, const Node& node) {
-    return ended_normally(
-        view, node,
-        failing_since(node) ? liveness_checks(node).front()->answered_until() : std::nullopt);
+    const auto* check = liveness_checks(node).front();
+    return ended_normally(view, node, failing_since(node) ? check->answered_until() : std::nullopt,
+                          check->timeline().of_last_process());
 }
 
 /// Whether a process stopped answering less than five minutes ago. Kubernetes may have replaced it,

@@ -72,6 +72,11 @@ TEST_CASE("a process that ended normally is not down, one that crashed is") {
         scene.at(90s).broker_serves("b2");
         CHECK(unannounced_at(130s) == State::violated);
     }
+    SECTION("the next process crashes before it is announced") {
+        scene.at(85s).fails_broker("b2", Reason::refused).at(90s).broker_serves("b2");
+        scene.at(91s).fails_broker("b2", Reason::refused);
+        CHECK(state(scene, Tier::broker, "NodeDown", "b2") == State::violated);
+    }
     SECTION("a Broker that is in the configuration is missed") {
         scene.broker("b2").configured = true;
         CHECK(state(scene, Tier::broker, "NodeDown", "b2") == State::violated);
