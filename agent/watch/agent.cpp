@@ -151,7 +151,9 @@ void Agent::publish(bool changed) {
                                                         .peers = peers_.status(),
                                                         .config = {settings_, &settings_->config}});
     snapshot->clusters.reserve(clusters_.size());
-    for (const auto& cluster : clusters_) {
+    for (auto& cluster : clusters_) {
+        cluster.note_pause(
+            snapshot->taken);  // a replay must know of it before it reaches this time
         snapshot->clusters.push_back(cluster.snapshot());
         snapshot->counters.missed_rounds += cluster.snapshot()->counters.missed_rounds;
     }

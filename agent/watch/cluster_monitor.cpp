@@ -23,7 +23,8 @@ ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shar
       known_(std::make_shared<ClusterState>(cluster, shared_.settings->config.global,
                                             shared_.settings->config.alerting, starts)),
       setup_(setup()),
-      evaluated_at_(before ? before->evaluated_at_ : starts.mono) {
+      evaluated_at_(starts.mono),
+      pauses_noted_until_(before ? before->pauses_noted_until_ : starts.mono) {
     if (before) {
         missed_before_ = before->missed_rounds();  // a counter never goes down
         known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
@@ -117,9 +118,7 @@ ChangeKind ClusterMonitor::evaluate() {
         std::exchange(has_new_answers_, false) || were_compared != are_names_compared();
     bool has_new_alerts = false;
     const auto now = shared_.loop.now();
-    // A busy agent is always a little late, and still hears the answers. Its holds must run.
-    const auto late = shared_.loop.wheel().delays().late_time(evaluated_at_, now.mono, renewal);
-    if (late > renewal) known_->apply(Pause{late}, now + -late);
+    note_pause(now);
     if (shared_.loop.log().writes(os::LogLevel::debug)) {
         const auto evaluated = known_->evaluated();
         const auto alerts = known_->alerts();
@@ -135,6 +134,13 @@ ChangeKind ClusterMonitor::evaluate() {
     wait_for_deadline();
     if (has_new_alerts) return ChangeKind::alerts;
     return has_new_answers ? ChangeKind::answers : ChangeKind::nothing;
+}
+
+void ClusterMonitor::note_pause(Instant now) {
+    const auto from = std::exchange(pauses_noted_until_, now.mono);
+    // A busy agent is always a little late, and still hears the answers. Its holds must run.
+    const auto late = shared_.loop.wheel().delays().late_time(from, now.mono, renewal);
+    if (late > renewal) known_->apply(Pause{late}, now + -late);
 }
 
 void ClusterMonitor::log(const std::vector<Change>& changes) const {

@@ -60,6 +60,8 @@ class ClusterMonitor {
 
     /// Evaluates what is known now.
     ChangeKind evaluate();
+    /// If the agent had no CPU time since the last call, leaves that time out of the holds.
+    void note_pause(Instant now);
 
     /// As it was last evaluated. Its times are at most `renewal` old.
     std::shared_ptr<const ClusterSnapshot> snapshot() const { return snapshot_; }
@@ -99,6 +101,7 @@ class ClusterMonitor {
     /// The last list of processes, until all of its names have been compared with the nodes.
     std::optional<cluster::Observation<cluster::Announcements>> half_compared_;
     Monotonic evaluated_at_;
+    Monotonic pauses_noted_until_;
     Monotonic hosts_compared_at_{};
     bool has_new_answers_ = false;  ///< since then, an answer has come that means something new
     std::shared_ptr<const ClusterSnapshot> snapshot_;
