@@ -127,7 +127,10 @@ void expect_of_router(Expectations& alerts) {
                     });
                 });
     if (world.setup.has_balancer) return;
-    alerts.must("router NoneServing", 10s, by_brokers, [&] { return server.is_stopped(); });
+    // Without a Broker, "broker NoneServing" is the one page for the queries.
+    alerts.must("router NoneServing", 10s, by_brokers, [&] {
+        return server.is_stopped() && any_of(druid.all(Kind::broker), &Process::serves);
+    });
     alerts.may("router NoneServing", [&] { return !router_answers(world); });
     alerts.allow("router NoneServing", Allowance::own_network,
                  [&] { return world.is_out_of_sight(server); });
