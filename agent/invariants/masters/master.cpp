@@ -122,6 +122,15 @@ Verdict none_is_known(const ClusterView& view, Monotonic now) {
     return violated(std::move(text), std::move(evidence));
 }
 
+/// Whether only load balancers answer for Druid, so that no witness of a silent master will come.
+/// An agent that starts without masters can't discover the Brokers and Routers.
+bool has_only_balancers(const ClusterView& view, Monotonic now) {
+    const auto& druid = *view.druid;
+    return !view.zookeeper && !view.kubernetes && druid.brokers.empty() && druid.routers.empty() &&
+           std::ranges::any_of(druid.balancers,
+                               [&](const auto& one) { return one.query.current(now); });
+}
+
 std::string base_path_advice(const ClusterView& view) {
     return fmt::format(
         "ZooKeeper has no Druid process below {}. If druid.zk.service.host ends with a path (a "
@@ -169,7 +178,9 @@ Verdict none_serving(const ClusterView& view, Monotonic now) {
         const auto witness =
             witness_of_failure(view, master, *liveness_checks(master).front(), now);
         if (witness) evidence.push_back(*witness);
-        if (!witness || master.reached_by(now)) unclear.push_back(master.node);
+        const bool is_lost = probe_status(master, now) == cluster::ProbeStatus::no_response &&
+                             has_only_balancers(view, now);
+        if ((!witness && !is_lost) || master.reached_by(now)) unclear.push_back(master.node);
     }
     if (are_all_down)
         return violated("Every master is down: no Coordinator, no Overlord.", std::move(evidence));

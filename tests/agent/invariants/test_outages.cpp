@@ -202,6 +202,17 @@ TEST_CASE("masters that hang are an outage, unless a Router reaches the leader")
     CHECK(state(scene, Tier::overlord, "NoLeader") == State::holds);
 }
 
+TEST_CASE("silent masters page if only a load balancer answers") {
+    auto scene = healthy();
+    scene.view().zookeeper.reset();
+    scene.view().druid->routers.clear();
+    scene.at(1s).fails_master("m1", Reason::timed_out).fails_master("m2", Reason::timed_out);
+    scene.view().druid->brokers.clear();
+    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
+    scene.view().druid->balancers.clear();
+    CHECK(state(scene, Tier::master, "NoneServing") == State::unknown);
+}
+
 TEST_CASE(
     "without ZooKeeper, a Router or a process on their hosts is a witness of silent masters") {
     auto scene = healthy();
