@@ -9,7 +9,8 @@
 namespace druidwatch::cluster {
 
 /// One node's own answer to whether it leads, or whether it is the writable primary. A question
-/// that got no answer is no claim. But a former leading master that refuses connections denies.
+/// that got no answer is no claim. But if a master has led and now refuses connections, that counts
+/// as a denial.
 struct Claim {
     std::string node;
     bool made = false;  ///< false: the node denies it

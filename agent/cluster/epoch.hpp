@@ -48,7 +48,7 @@ class Timeline {
 
     /// Since the host last refused a connection. What answers now is another process.
     Epoch since_restart() const { return restart_; }
-    /// Since the process started that gave the last answer. It may have ended.
+    /// Since the start of the process that gave the last answer, even if that process has ended.
     Epoch of_last_process() const { return last_process_; }
     /// Since the node last gave no response: it was frozen, or out of the agent's sight.
     Epoch since_silence() const { return silence_; }

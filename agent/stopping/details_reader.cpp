@@ -161,6 +161,7 @@ net::Task<void> DetailsReader::read_segments() {
     if (!co_await ask_leader(Role::coordinator, "config", cluster::parse_dynamic_config,
                              segments.config, error))
         co_return;
+    // The leader may be new, and an early `loadstatus` could deadlock it.
     if (invariants::role::is_work_unknown(view_, Role::coordinator, now_))
         co_await loop_.wheel().sleep_until(loop_.in(cluster::loadstatus_delay));
     if (!co_await ask_leader(Role::coordinator, "loadstatus?full", cluster::parse_missing_copies,

@@ -152,8 +152,8 @@ void Agent::publish(bool changed) {
                                                         .config = {settings_, &settings_->config}});
     snapshot->clusters.reserve(clusters_.size());
     for (auto& cluster : clusters_) {
-        cluster.note_pause(
-            snapshot->taken);  // a replay must know of it before it reaches this time
+        // A pause must be recorded before the time that follows it, or a replay lets the holds run.
+        cluster.note_pause(snapshot->taken);
         snapshot->clusters.push_back(cluster.snapshot());
         snapshot->counters.missed_rounds += cluster.snapshot()->counters.missed_rounds;
     }
