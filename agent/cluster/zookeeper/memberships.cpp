@@ -421,10 +421,11 @@ Memberships compare_memberships(const ZooKeeperView& view, Monotonic now) {
                                                                    : MembershipStatus::member;
         }
     }
-    if (view.members.size() > 1) {
-        for (std::size_t i = 0; i < view.members.size(); ++i) {
-            if (is_standalone(view.members[i], now)) result.of[i] = MembershipStatus::standalone;
-        }
+    // A standalone server has no list of servers. If it is the only member, it is the ensemble.
+    const auto of_standalone =
+        view.members.size() > 1 ? MembershipStatus::standalone : MembershipStatus::member;
+    for (std::size_t i = 0; i < view.members.size(); ++i) {
+        if (is_standalone(view.members[i], now)) result.of[i] = of_standalone;
     }
     if (result.of_the_ensemble) find_in_list(view, now, result);
     return result;

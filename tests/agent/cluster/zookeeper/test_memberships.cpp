@@ -357,4 +357,11 @@ TEST_CASE("/zookeeper/config has the weights that an AdminServer leaves out") {
     CHECK(memberships.of == std::vector(3, MembershipStatus::member));
 }
 
+TEST_CASE("a standalone server that is the only member is the ensemble") {
+    Scene scene;
+    scene.view().zookeeper->members.resize(1);
+    scene.at(0s).says_state("zk1", state_of(ServerMode::standalone));
+    CHECK(belonging(scene) == std::vector{MembershipStatus::member});
+}
+
 }  // namespace test_memberships
