@@ -11,7 +11,8 @@ namespace druidwatch::stopping {
 
 namespace {
 
-/// Boost.JSON throws if a field is missing or has another type.
+/// Boost.JSON throws if a field is missing or has another type. Here one such entry spoils the
+/// whole list: the entry may be about a node that stops, so no yes is possible without it.
 template <class Read>
 auto read_strictly(int status, std::string_view body, Read read)
     -> Result<decltype(read(boost::json::value()))> {

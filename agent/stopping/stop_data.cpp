@@ -68,7 +68,8 @@ int copies_wanted(const Segments& segments, const std::string& source) {
         segments.missing.copies | std::views::values,
         [&](const auto& missing) { return missing.contains(source) && missing.at(source) > 0; });
     if (numbers.empty()) return 1;
-    return lacks_copies ? *numbers.rbegin() : *numbers.begin();
+    const bool is_unknown = std::ranges::count(segments.missing.unreadable, source) > 0;
+    return lacks_copies || is_unknown ? *numbers.rbegin() : *numbers.begin();
 }
 
 /// What becomes of a segment that has a copy on a server that stops.
@@ -259,11 +260,15 @@ void judge_historicals(Stop& stop) {
                             {},
                             "Run `druidwatch ok-to-stop`."});
     }
-    if (stop.details.segments->rules.chains.empty())
+    if (stop.details.segments->rules.is_empty())
         return stop.object({Outcome::unknown,
                             "The Coordinator has not read its rules.",
                             {},
                             "If that lasts, restart it."});
+    if (const auto& names = stop.details.segments->rules.unreadable; !names.empty())
+        return stop.object(
+            {Outcome::unknown, fmt::format("druidwatch does not understand the rules of {}.",
+                                           enumerate_some(names))});
     if (!are_own_segments_known(stop))
         return stop.object({Outcome::unknown,
                             "The Coordinator does not know which segments these nodes have now.",

@@ -13,33 +13,39 @@ namespace json = boost::json;
 
 namespace {
 
-/// Returns a reader of an object whose values `read` understands. A reader returns nullopt for
-/// anything else.
-template <class Read>
-auto each_field(Read read) {
-    using Map = std::map<std::string, typename std::invoke_result_t<Read, json::value>::value_type>;
-    return [read](const json::value& object) -> std::optional<Map> {
-        if (!object.is_object()) return {};
-        Map map;
-        for (const auto& [name, value] : object.get_object()) {
-            auto item = read(value);
-            if (!item) return {};
-            // A data source may have any letters, and names that differ must stay different.
-            std::string key(name);
-            std::ranges::replace_if(key, [](unsigned char c) { return c < ' '; }, '?');
-            map.emplace(std::move(key), *std::move(item));
+/// The fields of a JSON object, such as one for each data source.
+template <class T>
+struct Fields {
+    std::map<std::string, T> values;
+    std::vector<std::string> unreadable;  ///< the names of the fields that were not understood
+};
+
+/// `read` returns nullopt for a value that it does not understand. The result is nullopt only if
+/// `object` is no object.
+template <class Read, class T = std::invoke_result_t<Read, json::value>::value_type>
+std::optional<Fields<T>> read_fields(const json::value& object, Read read) {
+    if (!object.is_object()) return {};
+    Fields<T> fields;
+    for (const auto& [name, value] : object.get_object()) {
+        // A data source may have any letters, and names that differ must stay different.
+        std::string key(name);
+        std::ranges::replace_if(key, [](unsigned char c) { return c < ' '; }, '?');
+        if (auto item = read(value)) {
+            fields.values.emplace(std::move(key), *std::move(item));
+        } else {
+            fields.unreadable.push_back(std::move(key));
         }
-        return map;
-    };
+    }
+    return fields;
 }
 
 template <class T>
-Result<T> parse_with(int status, std::string_view body, auto read,
+Result<T> parse_with(int status, std::string_view body, std::optional<T> (*read)(json::value),
                      Permission needed = Permission::state_read) {
     if (status != 200) return std::unexpected(failure_of_answer(status, body, needed));
     auto value = read(parse_json(body));
     if (!value) return std::unexpected(unreadable(body));
-    return T{*std::move(value)};
+    return *std::move(value);
 }
 
 /// The limits keep sums and products from overflowing.
@@ -61,12 +67,52 @@ std::optional<std::vector<Rule>> read_chain(const json::value& list) {
         if (type.starts_with("broadcast")) rule.action = Rule::Action::broadcast;
         if (rule.action != Rule::Action::load) continue;
         const auto* tiers = value.get_object().if_contains("tieredReplicants");
-        auto copies = tiers ? each_field(read_amount<int>)(*tiers) : std::nullopt;
-        if (!copies) return {};
-        std::erase_if(*copies, [](const auto& tier) { return tier.second == 0; });
-        rule.copies = *std::move(copies);
+        auto copies = tiers ? read_fields(*tiers, read_amount<int>) : std::nullopt;
+        if (!copies || !copies->unreadable.empty()) return {};
+        rule.copies = std::move(copies->values);
+        std::erase_if(rule.copies, [](const auto& tier) { return tier.second == 0; });
     }
     return chain;
+}
+
+std::optional<Rules> read_rules(json::value answer) {
+    auto chains = read_fields(answer, read_chain);
+    if (!chains) return {};
+    return Rules{std::move(chains->values), std::move(chains->unreadable)};
+}
+
+std::optional<LoadedShares> read_shares(json::value answer) {
+    auto shares = read_fields(answer, read_amount<double, 100>);
+    if (!shares) return {};
+    // Druid 37 also lists a data source that has no used segment yet, and divides 0 by 0
+    // (DruidCoordinator.java). Such a data source has nothing to lose.
+    std::erase_if(shares->unreadable, [&](const std::string& name) {
+        const auto* share = answer.get_object().if_contains(name);
+        return share && *share == "NaN";
+    });
+    return LoadedShares{std::move(shares->values), std::move(shares->unreadable)};
+}
+
+std::optional<Fields<std::int64_t>> read_counts(const json::value& object) {
+    return read_fields(object, read_amount<std::int64_t>);
+}
+
+std::optional<UnavailableSegments> read_unavailable(json::value answer) {
+    auto counts = read_counts(answer);
+    if (!counts) return {};
+    return UnavailableSegments{std::move(counts->values)};
+}
+
+std::optional<MissingCopies> read_missing_copies(json::value answer) {
+    const auto tiers = read_fields(answer, read_counts);
+    // Each data source may lack copies in a tier that is not understood.
+    if (!tiers || !tiers->unreadable.empty()) return {};
+    MissingCopies missing;
+    for (const auto& [tier, counts] : tiers->values) {
+        missing.copies[tier] = counts.values;
+        std::ranges::copy(counts.unreadable, std::back_inserter(missing.unreadable));
+    }
+    return missing;
 }
 
 std::optional<DynamicConfig> read_dynamic_config(json::value value) {
@@ -93,29 +139,30 @@ std::int64_t sum_of(const ByDataSource<std::int64_t>& counts) {
 }  // namespace
 
 Result<LoadedShares> parse_loaded_shares(int status, std::string_view body) {
-    return parse_with<LoadedShares>(status, body, each_field(read_amount<double, 100>));
+    return parse_with(status, body, read_shares);
 }
 
 Result<UnavailableSegments> parse_unavailable_segments(int status, std::string_view body) {
-    return parse_with<UnavailableSegments>(status, body, each_field(read_amount<std::int64_t>));
+    return parse_with(status, body, read_unavailable);
 }
 
 Result<MissingCopies> parse_missing_copies(int status, std::string_view body) {
-    return parse_with<MissingCopies>(status, body,
-                                     each_field(each_field(read_amount<std::int64_t>)));
+    return parse_with(status, body, read_missing_copies);
 }
 
 Result<Rules> parse_rules(int status, std::string_view body) {
-    return parse_with<Rules>(status, body, each_field(read_chain));
+    return parse_with(status, body, read_rules);
 }
 
 Result<DynamicConfig> parse_dynamic_config(int status, std::string_view body) {
-    return parse_with<DynamicConfig>(status, body, read_dynamic_config, Permission::config_read);
+    return parse_with(status, body, read_dynamic_config, Permission::config_read);
 }
 
 std::vector<Rule> Rules::of(const std::string& data_source) const {
     std::vector<Rule> used;
-    for (const auto chain : {chains.find(data_source), chains.find("_default")}) {
+    for (const auto& name : {data_source, std::string("_default")}) {
+        if (std::ranges::count(unreadable, name) > 0) return {};
+        const auto chain = chains.find(name);
         if (chain == chains.end()) continue;
         for (const auto& rule : chain->second) {
             used.push_back(rule);

@@ -8,6 +8,9 @@
 namespace druidwatch::cluster {
 
 // What the leading Coordinator answers about segments. All paths are below /druid/coordinator/v1/.
+//
+// If the entry of one data source is not understood, the other entries still count. `unreadable`
+// then has the name of this data source.
 
 template <class T>
 using ByDataSource = std::map<std::string, T>;
@@ -21,13 +24,14 @@ inline constexpr std::size_t data_answer_limit = 8 << 20;
 /// in deep storage on purpose counts as missing.
 struct LoadedShares {
     ByDataSource<double> percent;
+    std::vector<std::string> unreadable{};
 
     bool operator==(const LoadedShares&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(LoadedShares, (), (percent))
+BOOST_DESCRIBE_STRUCT(LoadedShares, (), (percent, unreadable))
 std::string describe(const LoadedShares& shares);
 
-/// Reads `loadstatus`: {"events":66.66666666666667,"users":100.0}
+/// Reads `loadstatus`: {"events":66.66666666666667,"users":100.0,"new_stream":"NaN"}
 Result<LoadedShares> parse_loaded_shares(int status, std::string_view body);
 
 /// How many segments should have a copy and had none, in the last run of the Coordinator's duties.
@@ -45,10 +49,11 @@ Result<UnavailableSegments> parse_unavailable_segments(int status, std::string_v
 /// How many copies were missing in that run, with those of unavailable segments.
 struct MissingCopies {
     ByDruidTier<ByDataSource<std::int64_t>> copies;
+    std::vector<std::string> unreadable{};
 
     bool operator==(const MissingCopies&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(MissingCopies, (), (copies))
+BOOST_DESCRIBE_STRUCT(MissingCopies, (), (copies, unreadable))
 std::string describe(const MissingCopies& missing);
 
 /// Reads `loadstatus?full`: {"_default_tier":{"events":10,"users":20}}
@@ -69,12 +74,16 @@ BOOST_DESCRIBE_STRUCT(Rule, (), (action, is_forever, copies))
 
 struct Rules {
     ByDataSource<std::vector<Rule>> chains;
+    std::vector<std::string> unreadable{};
 
+    /// Whether the Coordinator has not read its rules. Druid always has a default rule.
+    bool is_empty() const { return chains.empty() && unreadable.empty(); }
     /// The rules that may match a segment: those of its data source, and then the default ones.
+    /// Empty if they are not known.
     std::vector<Rule> of(const std::string& data_source) const;
     bool operator==(const Rules&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Rules, (), (chains))
+BOOST_DESCRIBE_STRUCT(Rules, (), (chains, unreadable))
 std::string describe(const Rules& rules);
 
 /// Reads `rules`:

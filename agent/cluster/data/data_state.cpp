@@ -206,7 +206,10 @@ void DataState::follow_loss(DataSource& source) const {
 }
 
 void DataState::take(const LoadedShares& shares, Instant asked) {
-    std::erase_if(sources, [&](const auto& one) { return !shares.percent.contains(one.first); });
+    std::erase_if(sources, [&](const auto& one) {
+        return !shares.percent.contains(one.first) &&
+               std::ranges::count(shares.unreadable, one.first) == 0;
+    });
     for (const auto& [name, percent] : shares.percent) {
         const auto [entry, is_new] = sources.try_emplace(name);
         auto& source = entry->second;
@@ -269,6 +272,7 @@ void DataState::count_copies(const std::string& name, DataSource& source,
                              const MissingCopies& missing, Monotonic asked) const {
     source.missing_copies.reset();
     if (!source.unavailable || source.rules.empty()) return;
+    if (std::ranges::count(missing.unreadable, name) > 0) return;
     for (const auto& [tier, counts] : missing.copies) {
         if (!counts.contains(name)) continue;
         const auto wanted = most_copies_in(tier, source);
@@ -307,7 +311,7 @@ void DataState::take(const MissingCopies& missing, Instant asked) {
 
 void DataState::take(const Rules& new_rules, Instant asked) {
     if (rules == new_rules) return;
-    if (!rules.chains.empty()) note_change(asked.mono);
+    if (!rules.is_empty()) note_change(asked.mono);
     rules = new_rules;
     for (auto& [name, source] : sources) {
         const auto before = std::exchange(source.rules, rules.of(name));

@@ -52,14 +52,18 @@ Result<Announcements> parse_cluster_listing(int status, std::string_view body) {
     Announcements listing;
     for (const auto& [name, value] : *roles) {
         const auto* processes = value.if_array();
-        if (!processes) return std::unexpected(unreadable(body));
+        if (!processes) {
+            listing.whole = false;
+            continue;
+        }
         const auto role = announced_role(name);
         for (const auto& entry : *processes) {
             auto process = read_process(role, entry);
-            if (!process) return std::unexpected(unreadable(body));
-            listing.processes.push_back(std::move(*process));
+            if (process) listing.processes.push_back(std::move(*process));
+            listing.whole &= process.has_value();
         }
     }
+    if (!listing.whole && listing.processes.empty()) return std::unexpected(unreadable(body));
     return listing;
 }
 
@@ -73,12 +77,13 @@ Result<Announcements> parse_sys_processes(int status, std::string_view body) {
     Announcements listing{.whole = false};
     for (const auto& value : *rows) {
         const auto* row = value.if_object();
-        if (!row || !row->contains("host")) return std::unexpected(unreadable(body));
+        if (!row || !row->contains("host")) continue;
         listing.processes.push_back({.role = announced_role(text_of(*row, "server_type")),
                                      .host = host_of_druid(*row),
                                      .plaintext_port = port_of(*row, "plaintext_port"),
                                      .tls_port = port_of(*row, "tls_port")});
     }
+    if (listing.processes.empty() && !rows->empty()) return std::unexpected(unreadable(body));
     return listing;
 }
 
@@ -106,15 +111,18 @@ Result<ServersSeen> read(int status, std::string_view body, Permission needed,
     std::vector<std::string> brokers;
     std::vector<std::string> others;
     const bool is_of_coordinator = !columns.tier.empty();
+    bool is_understood = rows->empty();
     for (const auto& value : *rows) {
         const auto* row = value.if_object();
         auto server = row ? text_of(*row, columns.name) : std::string{};
-        if (server.empty()) return std::unexpected(unreadable(body));
+        if (server.empty()) continue;
+        is_understood = true;
         const auto type = text_of(*row, columns.type);
         if (type == "broker") brokers.push_back(server);
         if (type != "historical" && is_of_coordinator) others.push_back(server);
         if (type == "historical") historicals.emplace(std::move(server), row);
     }
+    if (!is_understood) return std::unexpected(unreadable(body));
     sort_without_doubles(brokers);
     sort_without_doubles(others);
 

@@ -8,7 +8,8 @@
 #include "cluster/zookeeper/zookeeper_answers.hpp"
 
 // The answers that several kinds of Druid's processes give, and their parsers. A status that is no
-// answer becomes the failure that `failure_of_answer` makes.
+// answer becomes the failure that `failure_of_answer` makes. An entry of a list that is not
+// understood is left out. If no entry is understood, the answer is a failure, not an empty list.
 
 namespace druidwatch::cluster {
 

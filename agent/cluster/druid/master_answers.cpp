@@ -210,10 +210,9 @@ Result<Duties> parse_duties(int status, std::string_view body) {
 
     Duties duties;
     for (const auto& value : *groups) {
-        auto group = read_group(value);
-        if (!group) return std::unexpected(unreadable(body));
-        duties.groups.push_back(std::move(*group));
+        if (auto group = read_group(value)) duties.groups.push_back(std::move(*group));
     }
+    if (duties.groups.empty() && !groups->empty()) return std::unexpected(unreadable(body));
     return duties;
 }
 
@@ -224,9 +223,9 @@ Result<LoadQueues> parse_load_queues(int status, std::string_view body) {
     if (!document.is_object()) return std::unexpected(unreadable(body));
     std::vector<std::string> servers;
     for (const auto& [server, queue] : document.get_object()) {
-        if (!queue.is_object()) return std::unexpected(unreadable(body));
-        servers.push_back(excerpt(server));
+        if (queue.is_object()) servers.push_back(excerpt(server));
     }
+    if (servers.empty() && !document.get_object().empty()) return std::unexpected(unreadable(body));
     std::ranges::sort(servers);
     return LoadQueues{std::move(servers)};
 }

@@ -30,15 +30,17 @@ Result<RouterBrokers> parse_router_brokers(int status, std::string_view body) {
     if (!services) return std::unexpected(unreadable(body));
     RouterBrokers known;
     for (const auto& [name, brokers] : *services) {
-        if (!brokers.is_array()) return std::unexpected(unreadable(body));
+        if (!brokers.is_array()) continue;
         RouterBrokers::Service service{.name = excerpt(name)};
         for (const auto& broker : brokers.get_array()) {
-            if (!broker.is_string()) return std::unexpected(unreadable(body));
-            service.brokers.push_back(excerpt(broker.get_string()));
+            if (broker.is_string()) service.brokers.push_back(excerpt(broker.get_string()));
         }
+        // An empty list would say that the Router knows no Broker of this service.
+        if (service.brokers.empty() && !brokers.get_array().empty()) continue;
         sort_without_doubles(service.brokers);
         known.services.push_back(std::move(service));
     }
+    if (known.services.empty() && !services->empty()) return std::unexpected(unreadable(body));
     return known;
 }
 

@@ -208,6 +208,13 @@ Verdict segments_lost(const ClusterView& view, Monotonic now) {
     if (auto text = exposed_by(unproved_servers(view, now)); !text.empty())
         return unknown(std::move(text));
 
+    const auto& unreadable =
+        view.druid->sole_leader(Role::coordinator, now)->loaded.current(now)->unreadable;
+    if (!unreadable.empty())
+        return unknown(
+            fmt::format("druidwatch does not understand what `loadstatus` says about {}.",
+                        enumerate_some(unreadable)));
+
     // An alert from before the agent's start must go on.
     const auto unexplained = sources_where(
         data, [&](const DataSource& source) { return source.loss || is_old_gap(source); });

@@ -120,6 +120,7 @@ struct DataCluster {
     cluster::DynamicConfig config;
     std::optional<std::size_t> workers = 0;
     bool autoscales = false;
+    std::vector<std::string> unreadable_sources;  ///< beside "events"
     std::set<const cluster::CheckInfo*> forbidden;
     std::function<void()> each_step;
     std::function<void()> before_data_check;
@@ -233,7 +234,7 @@ struct DataCluster {
         REQUIRE(check == &checks::loaded_shares);
         const auto loaded = std::ranges::count_if(
             segments, [&](const Segment& one) { return copies_of(one, true) > 0; });
-        cluster::LoadedShares shares;
+        cluster::LoadedShares shares{.unreadable = unreadable_sources};
         if (!segments.empty())
             shares.percent["events"] =
                 100.0 * static_cast<double>(loaded) / static_cast<double>(segments.size());

@@ -461,4 +461,14 @@ TEST_CASE("a loss pages also if more segments were loaded since the last count")
     CHECK(druid.fired == (is_loaded_again ? Alerts{} : Alerts{lost}));
 }
 
+TEST_CASE("a share that is not understood proves nothing, and hides no other loss") {
+    DataCluster druid(1);
+    druid.unreadable_sources = {"other"};
+    druid.pass(1min);
+    CHECK(druid.part() == "unknown");
+    druid.stop(1);
+    druid.pass(30s);
+    CHECK(druid.firing().contains(lost));
+}
+
 }  // namespace test_data

@@ -14,7 +14,7 @@ TEST_CASE("the counts of Druid 33 are read") {
 }
 
 TEST_CASE("an answer that is no count is a failure, also with status 200") {
-    for (const auto* body : {"No used segment found", "[]", R"({"a":-1})", R"({"a":"NaN"})"}) {
+    for (const auto* body : {"No used segment found", "[]"}) {
         CHECK(!parse_loaded_shares(200, body));
         CHECK(!parse_unavailable_segments(200, body));
         CHECK(!parse_missing_copies(200, body));
@@ -49,6 +49,39 @@ TEST_CASE("no check asks for what is too expensive or misleading") {
             CHECK(!check.request.sql.contains(text));
         }
     });
+}
+
+TEST_CASE("a new data source of Druid 37 has the share NaN, and is left out") {
+    CHECK(parse_loaded_shares(200, R"({"events":50.0,"fresh":"NaN"})") ==
+          LoadedShares{{{"events", 50}}});
+}
+
+TEST_CASE("an entry about a data source that is not understood spoils only this data source") {
+    CHECK(parse_loaded_shares(200, R"({"a":-1,"b":50})") == LoadedShares{{{"b", 50}}, {"a"}});
+    CHECK(parse_unavailable_segments(200, R"({"a":"?","b":3})") == UnavailableSegments{{{"b", 3}}});
+    CHECK(parse_missing_copies(200, R"({"hot":{"a":null,"b":3}})") ==
+          MissingCopies{{{"hot", {{"b", 3}}}}, {"a"}});
+    const auto rules = parse_rules(200, R"({"a":[{"type":"loadLater"}],
+        "_default":[{"type":"loadForever","tieredReplicants":{"hot":2}}]})")
+                           .value();
+    CHECK(rules.of("a").empty());  // not the default rule
+    CHECK(rules.of("b").size() == 1);
+}
+
+TEST_CASE("an entry of another list that is not understood is left out") {
+    const auto processes = parse_cluster_listing(200, R"({"broker":[7,{"host":"b1"}],"new":1})");
+    CHECK(processes.value().processes.size() == 1);
+    CHECK(!processes->whole);
+    CHECK(parse_sys_processes(200, R"([7,{"host":"b1"}])").value().processes.size() == 1);
+    CHECK(parse_coordinator_servers(200, R"([{},{"host":"h1:1","type":"historical"}])")
+              .value()
+              .historicals.size() == 1);
+    CHECK(parse_duties(200, R"({"dutyGroups":[{"name":"a"},{"name":"b","period":"PT5S"}]})")
+              .value()
+              .groups.size() == 1);
+    CHECK(parse_load_queues(200, R"({"h1:1":{},"total":1})") == LoadQueues{{"h1:1"}});
+    CHECK(describe(parse_router_brokers(200, R"({"a":[7,"b1:1"],"b":[7],"c":7})").value()) ==
+          "a: b1:1");
 }
 
 }  // namespace test_data_answers
