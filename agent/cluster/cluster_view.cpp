@@ -9,6 +9,8 @@
 namespace druidwatch::cluster {
 namespace {
 
+constexpr milliseconds time_to_take_over = 5s;
+
 /// Whether the URI names localhost while masters run on other hosts than the agent. Then localhost
 /// is the host of the masters, not the agent's. A proxy to the metadata store may listen there.
 /// Usually it accepts connections from its own host only, so the agent can't ask it.
@@ -68,12 +70,19 @@ std::string ClusterView::host_of(const std::string& node) const {
 }
 
 milliseconds session_timeout(const ClusterView& view) {
-    const auto reported = view.druid ? view.druid->session_timeout() : std::nullopt;
-    return reported.value_or(30s);
+    return view.druid ? view.druid->session_timeout : default_session_timeout;
 }
 
 milliseconds failover_budget(const ClusterView& view) {
-    return view.failover_budget.value_or(session_timeout(view) + 5s);
+    return view.failover_budget.value_or(session_timeout(view) + time_to_take_over);
+}
+
+void follow_session_timeout(ClusterView& view) {
+    if (!view.druid) return;
+    auto timeout = view.druid->wanted_session_timeout().value_or(view.druid->session_timeout);
+    if (view.zookeeper && view.druid->discovery_type() == "curator")
+        timeout = view.zookeeper->granted_session_timeout(timeout).value_or(timeout);
+    view.druid->session_timeout = std::min(timeout, longest_delay_by_server - time_to_take_over);
 }
 
 bool follow_connect_uri(ClusterView& view, const config::Global& global) {

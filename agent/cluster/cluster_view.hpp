@@ -77,8 +77,13 @@ void set_servers(ClusterView& view, ServerList servers, const config::Global& gl
 /// s.
 milliseconds failover_budget(const ClusterView& view);
 
-/// The longest session timeout that Druid's masters tell, or else Druid's default of 30 s.
+/// The session timeout of Druid's masters, or else Druid's default of 30 s.
 milliseconds session_timeout(const ClusterView& view);
+
+/// Sets that timeout to what ZooKeeper grants. For example, the masters ask for one hour, and
+/// ZooKeeper grants 40 s by default (maxSessionTimeout). The failover budget that follows from the
+/// timeout is never longer than `longest_delay_by_server`.
+void follow_session_timeout(ClusterView& view);
 
 /// Makes the address in Druid's connectURI the endpoint of the metadata store, unless the
 /// configuration names one. There is none if the masters disagree, or if the agent can't ask that

@@ -8,6 +8,10 @@
 
 namespace druidwatch::cluster {
 
+/// Some alerts wait for a time that a server reports, such as a session timeout. Such a setting may
+/// be an hour. So the agent takes at most this time from a server.
+inline constexpr milliseconds longest_delay_by_server = 2min;
+
 /// The time since the last event that makes older answers unreliable: a restart, a freeze, a time
 /// without sight, or a change of leader. A rule names the epochs that an answer depends on, and
 /// gets the answer only if it belongs to all of them. The default epoch contains every answer.

@@ -147,6 +147,8 @@ Effects record_answer(ClusterView& view, const Answer& answer, const config::Glo
         recorder.conclude(node, seen);
         if (is_first || !effects.changed) effects.suspect.reset();
     });
+    if (answer.to(checks::master_properties) || answer.to(checks::conf))
+        follow_session_timeout(view);
     if (answer.to(checks::master_properties)) {
         effects.properties_reported = true;
         follow_database_user(view);

@@ -124,6 +124,7 @@ DruidProperties Scene::properties() {
 
 Scene& Scene::tells(const std::string& name, DruidProperties properties) {
     master(name).properties.record(answer(std::move(properties)));
+    follow_session_timeout(view_);
     return *this;
 }
 

@@ -68,7 +68,7 @@ bool does_count_need_list(const DataState& data, const Master& leader, Monotonic
 bool is_list_due(const DruidView& view, const Master& leader, Monotonic now) {
     const auto asked = asked_at(leader.servers);
     if (!asked || now - *asked >= 10s || does_count_need_list(*view.data, leader, now)) return true;
-    const auto recent_since = now - view.session_timeout().value_or(30s) - 15s;
+    const auto recent_since = now - view.session_timeout - 15s;
     return now - *asked >= 900ms &&
            std::ranges::any_of(view.historicals, [&](const Historical& node) {
                return is_list_outdated(view, node, recent_since);
@@ -101,7 +101,7 @@ const CheckInfo* due_data_check(const DruidView& view, const Master& leader, Mon
         return &checks::rules;
     // A new leader needs a moment to read its rules.
     if (const auto* rules = leader.rules.current(now);
-        rules && rules->chains.empty() && now - *asked_at(leader.rules) >= 2s)
+        rules && rules->is_empty() && now - *asked_at(leader.rules) >= 2s)
         return &checks::rules;
     if (is_count_due(data, leader, now)) return &checks::loaded_shares;
     if (!data.has_run_since_change() || data.sources.empty() || !leader.loaded.current(now))

@@ -429,8 +429,7 @@ std::optional<bool> ended_normally(const DruidView& view, const Process& node,
     // A process pings ZooKeeper three times in each session timeout. So if it dies, its session
     // lasts for two thirds of that time at least. The agent learns within 5 s that an announcement
     // is gone, also from the leading Coordinator.
-    const auto timeout = view.session_timeout().value_or(30s);
-    return *node.unannounced_since - *failing <= timeout / 3 &&
+    return *node.unannounced_since - *failing <= view.session_timeout / 3 &&
            *failing - *node.unannounced_since <= longest_end;
 }
 

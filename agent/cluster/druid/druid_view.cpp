@@ -208,7 +208,7 @@ std::string_view DruidView::discovery_type() const {
     return {};
 }
 
-std::optional<milliseconds> DruidView::session_timeout() const {
+std::optional<milliseconds> DruidView::wanted_session_timeout() const {
     std::optional<milliseconds> longest;
     for (const auto& master : masters) {
         const auto* reported = master.properties.last_answer();

@@ -105,6 +105,8 @@ struct DruidView : DiscoveryState {
     std::list<Historical> historicals;
     CopyOnWrite<DataState> data{DataState()};
     bool had_workers = false;  ///< a leading Overlord has listed some
+    /// How long the election keeps a master that has died. See `follow_session_timeout`.
+    milliseconds session_timeout = default_session_timeout;
 
     std::array<RoleHistory, 2> history;
     /// Whether the agent looks for masters or Brokers. If it finds none, their state is unknown.
@@ -152,8 +154,8 @@ struct DruidView : DiscoveryState {
     /// druid.discovery.type, as a master reported it: "curator", "k8s" or "consul"; else empty.
     std::string_view discovery_type() const;
 
-    /// The longest session timeout that a master reported; nullopt if no master reported one.
-    std::optional<milliseconds> session_timeout() const;
+    /// The longest session timeout that a master asks for; nullopt if no master reported one.
+    std::optional<milliseconds> wanted_session_timeout() const;
 
   private:
     Monotonic::duration proved_gap(Role role, std::string_view old_leader,

@@ -186,7 +186,7 @@ DruidProperties properties_of(const json::object& properties) {
     };
     const auto base_path = value_if_reported("druid.zk.paths.base", "druid");
     DruidProperties reported{
-        .session_timeout = 30s,
+        .session_timeout = default_session_timeout,
         .zookeeper = value_if_reported("druid.zk.service.host", "localhost"),
         .base_path = base_path.empty() ? std::string() : normalised_path(base_path),
         .connect_uri =

@@ -10,6 +10,9 @@
 
 namespace druidwatch::cluster {
 
+/// Druid's default of druid.zk.service.sessionTimeoutMs.
+inline constexpr milliseconds default_session_timeout = 30s;
+
 /// The settings of a process, from `/status/properties`, without credentials. A text is empty if
 /// the process does not tell the setting and Druid has no default for it.
 struct DruidProperties {

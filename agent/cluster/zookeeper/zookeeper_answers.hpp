@@ -93,10 +93,15 @@ struct Membership {
     int sync_limit = 5;  ///< ticks
     std::vector<ListedServer> servers;
     std::optional<std::uint64_t> version;  ///< grows with every reconfiguration
+    /// The member grants a session timeout between these two, whatever a client asks for.
+    std::optional<milliseconds> min_session_timeout{};
+    std::optional<milliseconds> max_session_timeout{};
 
     bool operator==(const Membership&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Membership, (), (server_id, tick_time, sync_limit, servers, version))
+BOOST_DESCRIBE_STRUCT(Membership, (),
+                      (server_id, tick_time, sync_limit, servers, version, min_session_timeout,
+                       max_session_timeout))
 
 /// When a znode was created. These values never change. Both are 0 if the node does not exist, and
 /// for the root.

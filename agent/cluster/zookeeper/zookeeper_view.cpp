@@ -123,6 +123,17 @@ milliseconds ZooKeeperView::sync_time() const {
     });
 }
 
+std::optional<milliseconds> ZooKeeperView::granted_session_timeout(milliseconds wanted) const {
+    std::optional<milliseconds> longest;
+    for (const auto& member : members) {
+        const auto* seen = member.membership.last_answer();
+        if (!seen || !seen->answer->max_session_timeout) continue;
+        const auto at_least = std::max(wanted, seen->answer->min_session_timeout.value_or(0ms));
+        longest = std::max(longest, {std::min(at_least, *seen->answer->max_session_timeout)});
+    }
+    return longest;
+}
+
 bool ZooKeeperView::has_local_sessions() const {
     return std::ranges::any_of(members, &ZooKeeperMember::has_local_sessions);
 }

@@ -127,7 +127,12 @@ struct ZooKeeperView {
     milliseconds sync_time() const;
     /// How long a leader counts a silent follower, and a follower follows a silent leader. They
     /// look only once in a tick or two.
-    milliseconds gives_up_after() const { return sync_time() + 2 * tick_time(); }
+    milliseconds gives_up_after() const {
+        return std::min(sync_time() + 2 * tick_time(), longest_delay_by_server);
+    }
+    /// The longest session timeout that a member grants a client that asks for `wanted`. nullopt if
+    /// no member reports its limits.
+    std::optional<milliseconds> granted_session_timeout(milliseconds wanted) const;
 
     /// Whether members create sessions without a committed write, as with localSessionsEnabled.
     bool has_local_sessions() const;

@@ -72,8 +72,8 @@ milliseconds start_delay_of(const Master& master) {
 bool may_still_read_segments(const ClusterView& view, Role role, const Master& master,
                              Monotonic now) {
     const auto& answers = *master.role(role);
-    const bool is_new =
-        answers.leads_since && now < answers.leads_since->mono + start_delay_of(master);
+    const auto time_to_read = std::min(start_delay_of(master), cluster::longest_delay_by_server);
+    const bool is_new = answers.leads_since && now < answers.leads_since->mono + time_to_read;
     const bool may_read = !view.metadata || view.metadata->primary(now);
     return role == Role::coordinator && is_new && may_read && request_hangs_at(master, role, now);
 }
@@ -82,7 +82,7 @@ bool may_still_read_segments(const ClusterView& view, Role role, const Master& m
 /// its election never reads the rules. It answers all requests, and loads no segment.
 Verdict has_rules(const ClusterView& view, const Master& leader, Monotonic now) {
     const auto* rules = leader.rules.current(now, leader.coordinator_term());
-    if (!rules || !rules->chains.empty()) return holds();
+    if (!rules || !rules->is_empty()) return holds();
     return violated(fmt::format("Coordinator {} leads, but has not read its rules, so it loads no "
                                 "segments. Restart it.",
                                 leader.node),

@@ -200,7 +200,8 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
                 : "No member grants a new session: there is no quorum, or its new leader is not "
                   "ready yet.";
         return violated(std::move(text), all_sessions(ensemble))
-            .after(std::max(quorum_lost_hold, 3 * view.tick_time() / 2))
+            .after(std::clamp<milliseconds>(3 * view.tick_time() / 2, quorum_lost_hold,
+                                            cluster::longest_delay_by_server))
             .from(ensemble.last_sign);
     }
     if (all_sessions(ensemble).empty()) return unknown("No member belongs to the ensemble.");

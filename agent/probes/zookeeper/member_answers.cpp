@@ -211,6 +211,11 @@ std::optional<int> parse_limit(std::string_view figure) {
     return number && *number > 0 && *number <= most ? number : std::nullopt;
 }
 
+std::optional<milliseconds> parse_timeout(std::string_view figure) {
+    const auto number = to_integer<int>(figure);
+    return number > 0 ? std::optional(milliseconds{*number}) : std::nullopt;
+}
+
 ListedServer* find(Membership& membership, int id) {
     const auto found = std::ranges::find(membership.servers, id, &ListedServer::id);
     return found == membership.servers.end() ? nullptr : &*found;
@@ -243,6 +248,8 @@ void take(Membership& membership, std::string_view key, std::string_view value) 
     const auto limit = parse_limit(value);
     if (key == "tickTime" && limit) membership.tick_time = milliseconds{*limit};
     if (key == "syncLimit" && limit) membership.sync_limit = *limit;
+    if (key == "minSessionTimeout") membership.min_session_timeout = parse_timeout(value);
+    if (key == "maxSessionTimeout") membership.max_session_timeout = parse_timeout(value);
     if (key == "version") membership.version = to_integer<std::uint64_t>(value, 16);
     const auto numbered = split_at_first(key, '.');
     const auto number = numbered ? to_integer<int>(numbered->after) : std::optional<int>{};
@@ -381,10 +388,16 @@ Result<Membership> parse_admin_configuration(int status, std::string_view body) 
     const auto number = id ? to_integer<int>(mntr_text(*id)) : std::nullopt;
     if (!number) return std::unexpected(unreadable(body));
     const Membership usual;
+    const auto timeout_of = [&](std::string_view key) {
+        const auto* value = answer->if_contains(key);
+        return value ? parse_timeout(mntr_text(*value)) : std::nullopt;
+    };
     return Membership{.server_id = *number,
                       .tick_time = milliseconds{limit_of(
                           *answer, "tick_time", static_cast<int>(usual.tick_time.count()))},
-                      .sync_limit = limit_of(*answer, "sync_limit", usual.sync_limit)};
+                      .sync_limit = limit_of(*answer, "sync_limit", usual.sync_limit),
+                      .min_session_timeout = timeout_of("min_session_timeout"),
+                      .max_session_timeout = timeout_of("max_session_timeout")};
 }
 
 Result<int> parse_admin_client_port(int status, std::string_view body) {

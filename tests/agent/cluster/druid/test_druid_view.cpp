@@ -102,6 +102,7 @@ TEST_CASE("the session timeout is the longest that a master told") {
     auto& masters = scene.view().druid->masters;
     masters.front().properties.record({.answer = DruidProperties{.session_timeout = 6s}});
     masters.back().properties.record({.answer = DruidProperties{.session_timeout = 8s}});
+    follow_session_timeout(scene.view());
     CHECK(session_timeout(scene.view()) == 8s);
     CHECK(failover_budget(scene.view()) == 13s);
 }

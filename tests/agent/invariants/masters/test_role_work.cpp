@@ -1,4 +1,5 @@
 #include "../judged.hpp"
+#include "cluster/record_answer.hpp"
 
 namespace test_role_work {
 
@@ -61,13 +62,13 @@ TEST_CASE("a new Coordinator may be silent while it reads its segments from the 
     CHECK(state(scene, Tier::overlord, "LeaderNotInitialized", "m1") == State::violated);
     scene.fails_work("m1", Role::coordinator, Reason::unavailable);
     CHECK(it() == State::violated);
-    be_silent(2min);
+    be_silent(90s);
     scene.fails_database("pg1", Reason::refused);
     CHECK(it() == State::violated);
     scene.is_primary("pg1");
-    be_silent(5min - 1s);
+    be_silent(2min - 1s);
     CHECK(it() == State::unknown);
-    be_silent(5min);  // by default, the duties begin now
+    be_silent(2min);  // although the start delay is 5 min
     CHECK(it() == State::violated);
 }
 
@@ -238,6 +239,28 @@ TEST_CASE("a master whose process has ended is no leader that fails to work") {
     scene.at(1s).again().fails_work("m1", Role::overlord, Reason::unavailable);
     scene.at(2s).fails_master("m1", Reason::refused);
     CHECK(state(scene, Tier::overlord, "LeaderNotInitialized", "m1") == State::holds);
+}
+
+TEST_CASE("a page waits for the session timeout that ZooKeeper grants, and 2 min at most") {
+    auto scene = healthy();
+    auto properties = Scene::properties();
+    properties.session_timeout = 1h;
+    scene.tells("m1", properties);
+    const auto hold = [&] {
+        scene.fails_work("m1", Role::overlord, Reason::timed_out);
+        return judged(scene, Tier::overlord, "LeaderNotInitialized", "m1").hold;
+    };
+    const auto grant_at_most = [&](milliseconds timeout) {
+        auto conf = membership_of(1, 3);
+        conf.max_session_timeout = timeout;
+        record_answer(scene.view(), {cluster::checks::conf, Scene::node("zk1"), scene.answer(conf)},
+                      {});
+    };
+    CHECK(hold() == 2min);
+    grant_at_most(40s);
+    CHECK(hold() == 45s);
+    grant_at_most(1h);
+    CHECK(hold() == 2min);
 }
 
 }  // namespace test_role_work

@@ -22,6 +22,8 @@ TEST_CASE("conf has the voters and the limits of the ensemble") {
     CHECK(membership.server_id == 1);
     CHECK(membership.tick_time == 2s);
     CHECK(membership.sync_limit == 5);
+    CHECK(membership.min_session_timeout == 4s);
+    CHECK(membership.max_session_timeout == 40s);
     CHECK(membership.version == 0);
     REQUIRE(membership.servers.size() == 3);
     CHECK(membership.servers[2] ==
