@@ -246,6 +246,7 @@ void add_gaps(const ClusterView& view, Monotonic now, Gaps& gaps) {
         if (!name.error.empty() && !gaps.contains(name.node))
             add(evidence_of(name, wall_time(view, now)));
     }
+    if (!view.druid->names_compared) return;  // discovery may be about to add the others
     // With a single watched master or Broker, the agent can't tell whether another one could take
     // over.
     if (view.druid->brokers.size() == 1) add(broker::unwatched_brokers(view, now));

@@ -232,6 +232,8 @@ TEST_CASE("an address that leads to several masters does not count as the only m
     CHECK(judged(scene, Tier::agent, "TargetUnknown", "m1").text ==
           "m1:8081 can be watched only in part: Druid has the Coordinators 10.0.0.1:8081 and "
           "10.0.0.2:8081. Write the address of each in `coordinators`, or set `discovery`.");
+    scene.view().druid->names_compared = false;
+    CHECK(judged(scene, Tier::agent, "TargetUnknown", "m1").state != State::violated);
 }
 
 TEST_CASE("nothing is concluded from nodes whose names are not compared yet") {
