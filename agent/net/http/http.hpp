@@ -35,6 +35,8 @@ struct HttpRequest {
     /// A regular question to Druid. With plain credentials, it takes a `LeanConnection` instead of
     /// libcurl.
     bool is_poll = false;
+    /// A poll is sent without a token if that takes long. But a command has no next poll.
+    bool waits_for_token = false;
     /// Gets the body of a 200 in parts, as it comes, without a limit. It returns false to end the
     /// request, which then fails. Not for polls. Set `new_connection`, or a retry may repeat parts.
     std::function<bool(std::string_view)> take_body{};

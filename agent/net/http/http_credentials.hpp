@@ -50,6 +50,21 @@ struct HttpCredentials {
     Proxies proxies{};
     FollowedRedirects redirects = FollowedRedirects::none;
 
+    bool operator==(const HttpCredentials&) const = default;
+
+    /// Headers with a secret count, too: a gateway may take its login from them.
+    bool has_login() const {
+        return !username.empty() || !authorization.empty() || oauth2 || kerberos ||
+               !secrets.empty();
+    }
+    /// The same way to the server, as nobody.
+    HttpCredentials without_login() const {
+        return {.tls = tls,
+                .headers = secrets.empty() ? headers : std::vector<std::string>(),
+                .proxies = proxies,
+                .redirects = redirects};
+    }
+
     /// Whether it has only TLS and a password.
     bool is_plain() const {
         return authorization.empty() && sigv4.empty() && !oauth2 && !kerberos && headers.empty() &&

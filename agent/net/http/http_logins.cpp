@@ -21,8 +21,9 @@ Task<Result<HttpResponse>> HttpLogins::send_with_token(HttpRequest request, cons
     if (!server || (!given->oauth2 && !given->kerberos))
         co_return co_await send_one(std::move(request));
     // A poll that waits for long would look like a server that hangs.
-    const auto max_wait =
-        request.is_poll ? std::min<milliseconds>(request.deadline / 4, 500ms) : request.deadline;
+    const auto max_wait = request.is_poll && !request.waits_for_token
+                              ? std::min<milliseconds>(request.deadline / 4, 500ms)
+                              : request.deadline;
     auto asked = given->oauth2 ? tokens_of(*given->oauth2).authorization(send_one, max_wait)
                                : kerberos_.try_emplace(*given->kerberos, loop_, *given->kerberos)
                                      .first->second.authorization(server->host, max_wait);

@@ -10,16 +10,21 @@
 namespace druidwatch::net {
 namespace {
 
+/// Returns "user:password"; empty if the URL has no user.
+std::string login_in(std::string_view text) {
+    if (!text.contains('@')) return {};
+    const auto url = boost::urls::parse_uri({text.data(), text.size()});
+    if (!url || !url->has_userinfo()) return {};
+    return url->user() + ":" + url->password();
+}
+
 /// Returns "user:password": of the credentials, or else of the URL. Empty if there is no user.
 std::string login_of(const HttpRequest& request) {
     const auto& credentials = request.credentials;
     if (credentials && !credentials->username.empty()) {
         return credentials->username + ":" + credentials->password;
     }
-    if (!request.url.contains('@')) return {};
-    const auto url = boost::urls::parse_uri({request.url.data(), request.url.size()});
-    if (!url || !url->has_userinfo()) return {};
-    return url->user() + ":" + url->password();
+    return login_in(request.url);
 }
 
 /// Returns the host for the header `Host`, which has no port if that is the usual one.
@@ -73,8 +78,11 @@ void remove_secrets(HttpResponse& response, const HttpRequest& request) {
     const auto& header = request.credentials->authorization;
     const auto sent =
         header.empty() ? to_base64(login_of(request)) : header.substr(header.find(' ') + 1);
-    remove_secret(response.body, sent);
-    remove_secret(response.location, sent);
+    const auto of_proxy = login_in(request.credentials->proxies.for_url(request.url));
+    for (const auto& encoded : {sent, to_base64(of_proxy)}) {
+        remove_secret(response.body, encoded);
+        remove_secret(response.location, encoded);
+    }
     for (const auto& secret : request.credentials->secrets) {
         if (response.status != 200) remove_secret(response.body, secret);
     }
@@ -83,7 +91,9 @@ void remove_secrets(HttpResponse& response, const HttpRequest& request) {
     const bool is_regular =
         response.status == 200 &&
         (body.starts_with('{') || body.starts_with('[') || body.starts_with("http"));
-    if (!is_regular) remove_secret(response.body, request.credentials->password);
+    if (is_regular) return;
+    remove_secret(response.body, request.credentials->password);
+    remove_secret(response.body, of_proxy.substr(of_proxy.find(':') + 1));
 }
 
 std::string to_base64(const std::string& text) {

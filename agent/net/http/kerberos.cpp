@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <gssapi/gssapi_ext.h>
 
+#include "net/backoff.hpp"
 #include "net/http/http_request.hpp"
 
 namespace druidwatch::net {
@@ -78,25 +79,37 @@ Token make_token(const KerberosLogin& login, const std::string& host) {
 
 }  // namespace
 
-/// Makes one token at a time, and repeats an error for a while. Otherwise each question would ask
-/// the KDC.
+/// Makes one token at a time, and repeats an error for ever longer. Otherwise each question would
+/// ask the KDC, which may lock the account.
 class KerberosTokens::Tickets {
   public:
     explicit Tickets(KerberosLogin login) : login_(std::move(login)) {}
 
     Token token_for(const std::string& host) {
         const std::lock_guard lock(mutex_);
-        auto& [error, until] = errors_[host];
-        if (system_now().mono < until) return std::unexpected(error);
+        auto& failed = failures_[host];
+        if (system_now().mono < failed.until) return std::unexpected(failed.error);
         auto token = make_token(login_, host);
-        if (!token) errors_[host] = {token.error(), system_now().mono + 10s};
+        if (token) {
+            failed = {};
+        } else {
+            failed.error = token.error();
+            failed.until = system_now().mono + failed.pauses.next_pause();
+        }
         return token;
     }
 
   private:
+    struct Failed {
+        std::string error;
+        Monotonic until{};
+        /// No reload ends this pause, so it is shorter than that of other logins.
+        Backoff pauses{10s, 5min};
+    };
+
     KerberosLogin login_;
     std::mutex mutex_;
-    std::map<std::string, std::pair<std::string, Monotonic>> errors_;
+    std::map<std::string, Failed> failures_;  ///< by host
 };
 
 KerberosTokens::KerberosTokens(Loop& loop, KerberosLogin login)

@@ -8,6 +8,19 @@
 
 namespace druidwatch::net {
 
+namespace {
+
+bool is_login_refused(const Result<HttpResponse>& response) {
+    return response && (response->status == 400 || response->status == 401);
+}
+
+}  // namespace
+
+void OAuth2Tokens::note_refusal() {
+    if (std::exchange(is_refused_, true)) return;
+    renew_at_ = std::min(renew_at_, asked_at_ + after_refused_token_.next_pause());
+}
+
 Task<std::expected<std::string, std::string>> OAuth2Tokens::authorization(Send send,
                                                                           milliseconds max_wait) {
     const auto now = [this] { return loop_.now().mono; };
@@ -25,12 +38,13 @@ Task<std::expected<std::string, std::string>> OAuth2Tokens::authorization(Send s
 Task<void> OAuth2Tokens::renew(std::shared_ptr<OAuth2Tokens> self, Send send) {
     auto response = co_await send(self->request());
     // RFC 6749 has two places for the login, and some services know only one.
-    if (response && (response->status == 400 || response->status == 401)) {
+    if (is_login_refused(response)) {
         self->sends_login_in_body_ = !self->sends_login_in_body_;
         response = co_await send(self->request());
     }
     self->error_ = self->take(response);
-    if (!self->error_.empty()) self->renew_at_ = self->loop_.in(self->backoff_.next_pause());
+    auto& backoff = is_login_refused(response) ? self->after_refused_login_ : self->after_failure_;
+    if (!self->error_.empty()) self->renew_at_ = self->loop_.in(backoff.next_pause());
     self->is_renewing_ = false;
 }
 
@@ -73,13 +87,15 @@ std::string OAuth2Tokens::take(const Result<HttpResponse>& response) {
         return "its answer has no usable access_token";
     token_ = *token;
     const auto& written = (*fields)["expires_in"];
-    const auto lifetime = to_finite(written.is_string() ? text_of(*fields, "expires_in")
-                                                        : boost::json::serialize(written))
-                              .value_or(3600);
+    const auto reported = to_finite(written.is_string() ? text_of(*fields, "expires_in")
+                                                        : boost::json::serialize(written));
+    const auto lifetime = reported > 0 ? *reported : 3600;  // some services write 0 for "not known"
     const milliseconds lasts = seconds(static_cast<int>(std::clamp(lifetime, 1.0, 86'400.0)));
     expires_at_ = asked_at_ + lasts;
     renew_at_ = asked_at_ + lasts / 2;
-    backoff_.begin_anew();
+    after_failure_.begin_anew();
+    after_refused_login_.begin_anew();
+    if (!std::exchange(is_refused_, false)) after_refused_token_.begin_anew();
     return {};
 }
 

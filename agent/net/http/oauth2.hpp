@@ -23,8 +23,9 @@ class OAuth2Tokens : public std::enable_shared_from_this<OAuth2Tokens> {
     /// service has had `max_wait`.
     Task<std::expected<std::string, std::string>> authorization(Send send, milliseconds max_wait);
 
-    /// A server has answered 401. The token may be revoked.
-    void note_refusal() { renew_at_ = std::min(renew_at_, asked_at_ + 5s); }
+    /// A server has answered 401. The token may be revoked. But the server may also refuse every
+    /// token, so each further one comes later.
+    void note_refusal();
 
   private:
     static Task<void> renew(std::shared_ptr<OAuth2Tokens> self, Send send);
@@ -40,7 +41,10 @@ class OAuth2Tokens : public std::enable_shared_from_this<OAuth2Tokens> {
     Monotonic asked_at_{};
     Monotonic renew_at_{};
     Monotonic expires_at_{};
-    Backoff backoff_{1s, 15s};
+    bool is_refused_ = false;  ///< the present token, by a server
+    Backoff after_failure_{1s, 15s};
+    Backoff after_refused_login_{1s, 1h};
+    Backoff after_refused_token_{5s, 1h};
 };
 
 }  // namespace druidwatch::net

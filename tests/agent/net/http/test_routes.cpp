@@ -37,4 +37,13 @@ TEST_CASE("a redirect takes the credentials to the same server only") {
     CHECK(after("http://a", 308, "file:///etc/passwd") == "not followed");
 }
 
+TEST_CASE("the login of a proxy is removed from an answer that quotes it") {
+    const HttpCredentials credentials{.proxies = {.for_http = "http://user:of-the-proxy@p:1"}};
+    HttpResponse response{.status = 403,
+                          .body = "Basic " + to_base64("user:of-the-proxy") + " is of-the-proxy"};
+    remove_secrets(response, {.url = "http://a",
+                              .credentials = std::make_shared<HttpCredentials>(credentials)});
+    CHECK(response.body == "Basic *** is ***");
+}
+
 }  // namespace test_routes
