@@ -181,7 +181,20 @@ bool Resolver::is_due(const Name& name, milliseconds max_age) {
     return early_in_this_second_++ < early_in_a_second;
 }
 
+/// The probes renew their names often, so the oldest answers are of names that nobody uses.
+void Resolver::forget_idle_names() {
+    std::vector<Monotonic> times;
+    times.reserve(names_.size());
+    for (const auto& [host, name] : names_) times.push_back(name->answered);
+    const auto middle = times.begin() + std::ssize(times) / 2;
+    std::ranges::nth_element(times, middle);
+    std::erase_if(names_, [&](const auto& one) {
+        return !one.second->in_flight && one.second->answered <= *middle;
+    });
+}
+
 std::shared_ptr<Resolver::Name> Resolver::renewed(const std::string& host, milliseconds max_age) {
+    if (names_.size() >= most_names) forget_idle_names();
     auto& name = names_[host];
     if (!name) name = std::make_shared<Name>(Name{.first_asked = wheel_.now().mono});
     if (name->in_flight || !is_due(*name, max_age)) return name;

@@ -83,6 +83,10 @@ class Resolver {
     struct Name;
     struct Mailbox;
 
+    /// A visitor of `/probe` can ask for any number of names.
+    static constexpr std::size_t most_names = 50'000;
+
+    void forget_idle_names();
     std::shared_ptr<Name> renewed(const std::string& host, milliseconds max_age = renew_after);
     bool is_due(const Name& name, milliseconds max_age);
     void answered(const std::string& host, std::expected<Addresses, NoAddress> answer);
