@@ -17,13 +17,11 @@
 #include <sys/socket.h>
 
 #include "base/url.hpp"
-#include "exporters/prometheus/probe/probe_runner.hpp"
 #include "exporters/web/history_lookup.hpp"
 #include "exporters/web/http/connection.hpp"
 #include "exporters/web/http/listen_address.hpp"
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
-#include "exporters/web/stop_adviser.hpp"
 #include "net/loop/awaited_error.hpp"
 #include "os/descriptors.hpp"
 
@@ -144,8 +142,6 @@ class WebServer::Impl {
         io_.stop();
         if (thread_.joinable()) thread_.join();
         // These must stop before the loop that they answer to.
-        if (settings_.probes) settings_.probes->stop();
-        if (settings_.adviser) settings_.adviser->stop();
         if (settings_.history) settings_.history->stop();
         if (settings_.recording) settings_.recording->stop();
         service_.passwords.stop();

@@ -29,8 +29,8 @@ struct WebSettings {
     LinkBases links;
     WebLimits limits;
     FeedIntervals events;
-    std::shared_ptr<ProbeRunner> probes{};   ///< runs the probes for /probe; stops with the server
-    std::shared_ptr<StopAdviser> adviser{};  ///< stops with the server, too
+    std::shared_ptr<ProbeRunner> probes{};         ///< runs the probes for /probe
+    std::shared_ptr<StopAdviser> adviser{};        ///< answers /api/v1/ok-to-stop
     std::shared_ptr<HistoryLookup> history{};      ///< looks events up; stops with the server
     std::shared_ptr<RecordingLookup> recording{};  ///< tells what was known; stops with the server
     std::shared_ptr<const ReloadRequests> reload{};  ///< reads the configuration again

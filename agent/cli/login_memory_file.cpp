@@ -1,13 +1,10 @@
 #include "cli/login_memory_file.hpp"
 
 #include <algorithm>
-#include <cstdlib>
-#include <fstream>
-#include <iterator>
 
 #include <boost/json.hpp>
-#include <unistd.h>
 
+#include "cli/cache_file.hpp"
 #include "recording/json_codec.hpp"
 
 namespace druidwatch::cli {
@@ -32,13 +29,6 @@ struct RememberedLogins {
     std::vector<RememberedLogin> logins;
 };
 BOOST_DESCRIBE_STRUCT(RememberedLogins, (), (boot, logins))
-
-std::string text_of_file(const fs::path& path) {
-    std::ifstream file(path, std::ios::binary);
-    return {std::istreambuf_iterator<char>(file), {}};
-}
-
-std::string this_boot() { return text_of_file("/proc/sys/kernel/random/boot_id"); }
 
 /// Whether a source has changed since the file was written. Nobody knows that of an environment
 /// variable (`env:NAME`), so it counts as changed.
@@ -84,32 +74,12 @@ void LoginMemoryFile::save(const probes::LoginMemory& logins) const {
         all.logins.push_back({login, failed.last, failed.since.time_since_epoch(),
                               failed.next.time_since_epoch(), failed.counted, failed.early});
     }
-    std::error_code error;
-    if (all.logins.empty()) {
-        fs::remove(*file_, error);
-        return;
-    }
-    fs::create_directories(file_->parent_path(), error);
-    // Two runs may end at the same time.
-    auto partial = *file_;
-    partial += "." + std::to_string(getpid());
-    std::ofstream(partial, std::ios::binary) << recording::json_of(all);
-    fs::rename(partial, *file_, error);
-    if (error) fs::remove(partial, error);
+    replace_file(*file_, all.logins.empty() ? "" : json::serialize(recording::json_of(all)));
 }
 
 std::optional<fs::path> path_of_login_memory(const fs::path& config_file) {
-    fs::path cache;
-    if (const char* chosen = std::getenv("XDG_CACHE_HOME"); chosen && *chosen) {
-        cache = chosen;
-    } else if (const char* home = std::getenv("HOME"); home && *home) {
-        cache = fs::path(home) / ".cache";
-    }
-    if (cache.empty() || config_file.empty()) return {};
     std::error_code error;
-    auto name = fs::absolute(config_file, error).string();
-    std::ranges::replace(name, '/', '+');
-    return cache / "druidwatch" / "failed-logins" / (name + ".json");
+    return path_in_cache("failed-logins", fs::absolute(config_file, error).string());
 }
 
 }  // namespace druidwatch::cli

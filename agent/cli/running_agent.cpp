@@ -130,6 +130,7 @@ class RunningAgent {
     std::shared_ptr<history::HistoryWriter> archive_;
     std::unique_ptr<recording::RecordingThread> recording_;  ///< nullptr: nothing is recorded
     net::Loop loop_;
+    probes::Gates gates_{loop_};
     net::HttpClient http_{loop_};
     net::HttpClient alerting_http_{loop_, {.kept_as = os::DescriptorUse::alert}};
     std::shared_ptr<exporters::ProbeRunner> probes_;
@@ -168,14 +169,12 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const os::Lo
           system_now, log)),
       recording_(recording_of(settings_->config.storage, log)),
       loop_(system_now, log),
-      probes_(std::make_shared<exporters::ProbeRunner>(settings_->config, settings_->secrets,
-                                                       agent_info(options))),
+      probes_(std::make_shared<exporters::ProbeRunner>(gates_, settings_, agent_info(options))),
       web_(serve()),
       alertmanagers_(loop_, alerting_http_, agent_links(options)),
       heartbeat_(heartbeat_of(*settings_)),
-      agent_(loop_, http_, settings_, agent_info(options), board_, listeners()),
+      agent_(gates_, http_, settings_, agent_info(options), board_, listeners()),
       config_text_(std::move(startup.config_text)) {
-    probes_->use_settings(settings_);
     set_receivers(*settings_);
     agent_.restore(remembered_alerts(*archive_, loop_.now().wall));
     webhooks_.restore(archive_->remembered());
@@ -213,8 +212,8 @@ watch::Listeners RunningAgent::listeners() {
 std::unique_ptr<exporters::WebServer> RunningAgent::serve() {
     auto settings = web_settings(options_, log_);
     settings.probes = probes_;
-    settings.adviser = std::make_shared<exporters::StopAdviser>(
-        board_, [probes = probes_] { return probes->settings(); });
+    settings.adviser =
+        std::make_shared<exporters::StopAdviser>(gates_, board_, [this] { return settings_; });
     settings.history = std::make_shared<exporters::HistoryLookup>(archive_);
     settings.recording =
         std::make_shared<exporters::RecordingLookup>(recording_folder(settings_->config.storage));
@@ -251,6 +250,7 @@ void RunningAgent::run() {
 void RunningAgent::await_hangup() {
     hangup_.async_wait([this](const boost::system::error_code& error, int) {
         if (error) return;
+        logins_->something_changed();  // only the agent's own user can send a signal
         request_reload([](const ReloadRequests::Errors&) {});
         await_hangup();
     });
@@ -308,7 +308,10 @@ watch::ReloadPlan RunningAgent::change_settings(config::Config config, watch::Se
     auto next = std::make_shared<const watch::Settings>(watch::without_restart_only_changes(
         settings_->config,
         {.config = std::move(config), .secrets = std::move(secrets), .logins = logins_}));
-    logins_->something_changed();
+    // Everybody may ask for a reload over HTTP, so that alone must cause no failed login.
+    const bool has_changed =
+        next->config != settings_->config || next->secrets != settings_->secrets;
+    has_changed ? logins_->something_changed() : logins_->retry_connections();
     auto plan = watch::plan_reload(*settings_, *next);
     set_receivers(*next);
     if (!same_heartbeat(*settings_, *next)) heartbeat_ = heartbeat_of(*next);

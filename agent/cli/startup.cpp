@@ -11,6 +11,7 @@
 #include "base/endpoint.hpp"
 #include "base/url.hpp"
 #include "base/utf8.hpp"
+#include "cli/cluster_access.hpp"
 #include "cli/config_check/config_check.hpp"
 #include "cli/config_check/config_mistakes.hpp"
 #include "cli/discover/search.hpp"
@@ -32,14 +33,18 @@ std::string host_name() {
 
 /// Finds the cluster by the address on the command line.
 std::expected<Startup, std::vector<std::string>> with_found_cluster(Startup startup,
-                                                                    const Options& options) {
+                                                                    const Options& options,
+                                                                    ClusterAccess* access) {
     const auto address = discovering::parse_address(options.address);
     if (!address)
         return std::unexpected(
             std::vector{address.error().message + ": " + address.error().remedy});
     auto login = read_http_config_file(options.http_config_file);
     if (!login) return std::unexpected(std::vector{login.error()});
-    const auto found = discovering::search(*address, options.address, *login, options.timeout);
+    std::optional<ClusterAccess> own;
+    auto& gates = (access ? *access : own.emplace(options)).gates();
+    const auto found =
+        discovering::search(gates, *address, options.address, *login, options.timeout);
     for (const auto& [what, remedy] : found.gaps)
         startup.gaps.push_back(without_control_characters(fmt::format("{}; {}", what, remedy)));
     auto config = discovering::config_of(found, options.cluster_name.value_or("druid"));
@@ -56,7 +61,8 @@ std::expected<Startup, std::vector<std::string>> with_found_cluster(Startup star
 
 }  // namespace
 
-std::expected<Startup, std::vector<std::string>> prepare(const Options& options) {
+std::expected<Startup, std::vector<std::string>> prepare(const Options& options,
+                                                         ClusterAccess* access) {
     Startup startup{.config = config::default_config(), .config_text = watched_text(options)};
     std::optional<config::ConfigFile> file;
     if (!options.config_file.empty()) {
@@ -71,7 +77,7 @@ std::expected<Startup, std::vector<std::string>> prepare(const Options& options)
     for (const auto& warning : warnings_of((*web)->config)) {
         startup.warnings.push_back(fmt::format("{}: {}", options.web_config_file, warning));
     }
-    if (!options.address.empty()) return with_found_cluster(std::move(startup), options);
+    if (!options.address.empty()) return with_found_cluster(std::move(startup), options, access);
     if (!file) return startup;
     auto secrets = watch::read_secrets(startup.config);
     if (!secrets) return std::unexpected(lines_of(errors_of(*file, secrets.error())));

@@ -10,6 +10,8 @@
 
 namespace druidwatch::cli {
 
+class ClusterAccess;
+
 /// What a command needs before it can ask its first question.
 struct Startup {
     config::Config config;
@@ -21,8 +23,10 @@ struct Startup {
 };
 
 /// Reads the configuration and its secrets, or finds the cluster by an address. If there are
-/// errors: all of them, one line each.
-std::expected<Startup, std::vector<std::string>> prepare(const Options& options);
+/// errors: all of them, one line each. The search uses `access` if the command goes on to ask the
+/// cluster.
+std::expected<Startup, std::vector<std::string>> prepare(const Options& options,
+                                                         ClusterAccess* access = nullptr);
 
 /// With --config.auto-reload, the text of the configuration file now. Else empty.
 std::string watched_text(const Options& options);

@@ -11,12 +11,40 @@
 
 namespace druidwatch::cluster {
 
-/// What a check sends over HTTP: a GET of `path`, or else the query `sql`.
+/// What a request costs the server. `probes::Gate` limits the request accordingly.
+enum class Cost : std::uint8_t {
+    from_memory,
+    /// Druid may wait for ZooKeeper, the leader or the metadata store before it answers.
+    may_block,
+    grows_with_data,  ///< it may block, too, and the Coordinator goes over all segments
+};
+
+/// What `probes::Gate` proves right before it sends a request.
+enum class Precondition : std::uint8_t {
+    none,
+    /// A new Coordinator says that it leads some milliseconds before it starts to poll its
+    /// segments. A `loadstatus` in between can wait for the first poll while it holds the lock that
+    /// this poll needs. Then the Coordinator hangs until it is restarted
+    /// (SqlSegmentsMetadataManager.java, seen with Druid 33).
+    polls_segments,
+};
+
+/// What is sent over HTTP: a GET of `path`, or else the query `sql`. The defaults are the careful
+/// ones.
 struct CheckRequest {
     std::string_view path{};
-    std::string_view sql{};
+    std::string_view sql{};           ///< must need no escapes in JSON
     std::size_t max_body = 64 << 10;  ///< bytes of the answer
+    Cost cost = Cost::may_block;
+    Precondition precondition = Precondition::none;
+    /// False for the requests that Druid answers to everybody. They show whether the node runs.
+    bool needs_login = true;
 };
+
+/// A request that Druid answers from memory, and to everybody.
+constexpr CheckRequest liveness_request(std::string_view path) {
+    return {.path = path, .cost = Cost::from_memory, .needs_login = false};
+}
 
 /// When `HttpProbe` runs a check.
 enum class Schedule {
@@ -31,12 +59,9 @@ struct CheckInfo {
     std::string_view id;     ///< public: the label `question` of metrics
     std::string_view title;  ///< public: on the page, in the API and in recordings
     config::PollInterval config::Poll::* interval;
-    CheckRequest request{};
+    CheckRequest request{.cost = Cost::from_memory};  ///< empty if the check does not use HTTP
     /// The node answers it from memory, so it shows whether the node runs.
     bool is_liveness = false;
-    /// Druid waits for ZooKeeper or the leader before it answers. See
-    /// `probes::BlockingRequestLimiter`.
-    bool may_block = false;
     Schedule schedule = Schedule::always;
     /// The first view is complete without it. That is also true if it may block.
     bool is_optional = false;
@@ -47,7 +72,8 @@ struct CheckInfo {
     /// All nodes give nearly the same long answer, so a recording has only the differences.
     bool is_alike_on_all_nodes = false;
 
-    bool is_needed_for_first_view() const { return !may_block && !is_optional; }
+    bool may_block() const { return request.cost != Cost::from_memory; }
+    bool is_needed_for_first_view() const { return !may_block() && !is_optional; }
     /// The same request to another kind of node.
     constexpr CheckInfo in_tier(Tier other) const {
         auto info = *this;

@@ -266,13 +266,15 @@ void note_witnesses(ClusterView& view, Monotonic now) {
     }
     if (!view.metadata) return;
     for (auto& node : view.metadata->nodes) {
+        const auto* pod = view.pod_of(node.node);
+        node.is_pod_ending = pod && pod->state == cluster::PodState::ending;
         node.witness_of_loss.reset();
         if (probe_status(node.state, now) != ProbeStatus::no_response) continue;
         const auto is_unlisted = [&](const auto& one) {
             return one.node == node.node && one.unlisted_since;
         };
         if (view.is_pod_unready(node.node)) {
-            node.witness_of_loss = evidence_of(*view.pod_of(node.node), wall_time(view, now));
+            node.witness_of_loss = evidence_of(*pod, wall_time(view, now));
         } else if (std::ranges::any_of(view.servers->databases, is_unlisted)) {
             node.witness_of_loss = {"the name server", "does not list " + node.node,
                                     wall_time(view, now)};

@@ -21,8 +21,7 @@ DatabaseProbe::DatabaseProbe(ProbeContext context, const Endpoint& endpoint, Kin
       kind_(kind),
       check_(is_endpoint() ? checks::database_endpoint : checks::database_node),
       login_(std::move(counted_login)),
-      logins_(context.logins && !login_.empty() ? std::move(context.logins)
-                                                : std::make_shared<LoginMemory>()),
+      logins_(login_.empty() ? std::make_shared<LoginMemory>() : std::move(context.logins)),
       poller_(ask_every(check_, [this](Round& round) { return ask(round); })) {}
 
 void DatabaseProbe::ask_now(Trigger trigger) { poller_.ask_now(trigger); }
@@ -54,6 +53,7 @@ void DatabaseProbe::note_failed_login(const Failure& failure, Monotonic now, boo
 
 net::Task<void> DatabaseProbe::ask(Round& round) {
     const auto until = deadline();
+    const bool keeps_session = !is_endpoint() && !is_session_in_the_way_();
     cluster::Observation<DatabaseState> seen{.asked = loop().now()};
     if (const auto now = seen.asked.mono; primary_found_at_ && now >= next_early_login_) {
         next_early_login_ =
@@ -96,7 +96,7 @@ net::Task<void> DatabaseProbe::ask(Round& round) {
     if (connected()) {
         logins_->succeeded(login_);
         has_password_worked_ = true;
-        if (is_endpoint()) close_session();
+        if (!keeps_session) close_session();
     } else if (!seen.answer && seen.answer.error().reason != Reason::local) {
         note_failed_login(seen.answer.error(), seen.answered.mono, goes_on);
     }

@@ -33,6 +33,12 @@ class DatabaseProbe : public Probe {
     /// may lead to another server than when the session began.
     void reconnect_soon() { wants_new_session_ = loop().now().mono >= reconnected_at_ + 30s; }
 
+    /// While `is_in_the_way` is true, the probe closes its session after each answer. A smart
+    /// shutdown of PostgreSQL waits for all sessions; CloudNativePG waits 180 s for that.
+    void close_sessions_while(std::function<bool()> is_in_the_way) {
+        is_session_in_the_way_ = std::move(is_in_the_way);
+    }
+
     /// Counts the sessions of this user as Druid's from now on.
     virtual void set_druid_user(std::string user) = 0;
 
@@ -67,6 +73,7 @@ class DatabaseProbe : public Probe {
     std::string login_;
     std::shared_ptr<LoginMemory> logins_;
     Poller& poller_;
+    std::function<bool()> is_session_in_the_way_ = [] { return false; };
     std::optional<Monotonic> primary_found_at_;
     Monotonic next_early_login_{};
     bool has_password_worked_ = false;

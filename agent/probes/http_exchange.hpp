@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -8,7 +7,6 @@
 
 #include "cluster/observation.hpp"
 #include "net/http/http.hpp"
-#include "net/loop/timer_wheel.hpp"
 
 namespace druidwatch::net {
 class Loop;
@@ -16,26 +14,13 @@ class Loop;
 
 namespace druidwatch::probes {
 
-/// The server that a probe asks over HTTP, and how the agent logs in there.
+/// A server other than Druid that a probe asks over HTTP, and how the agent logs in there.
 struct HttpTarget {
     net::HttpClient& client;
     std::string url;  ///< http://host:port, without a slash at the end
     std::shared_ptr<const net::HttpCredentials> credentials;
-    bool is_polled = false;  ///< see `HttpRequest::is_poll`
 
     net::HttpRequest get(std::string_view path, milliseconds deadline) const;
-    net::HttpRequest post_json(std::string_view path, std::string_view body,
-                               milliseconds deadline) const;
-
-    /// Returns host:port, the name of the target.
-    std::string node() const;
-
-    /// Calls `on_lost` when the connection that is kept between two questions ends, unless this
-    /// server always closes idle connections. An origin has only one watcher, so stop a probe
-    /// before you start its successor.
-    void watch_connection(std::function<void()> on_lost) const;
-    /// Ends the watch and the connection.
-    void unwatch_connection() const;
 };
 
 /// One HTTP request and its answer. What the answer says was true at some time between `asked` and
@@ -53,22 +38,9 @@ net::Task<HttpExchange> exchange(net::Loop& loop, net::HttpClient& client,
 /// Returns the method and the path of a request: "GET /status/health".
 std::string attempted_by(const net::HttpRequest& request);
 
-/// A request that may go on after its caller has given up. So the caller and the request share it.
-struct OpenRequest {
-    OpenRequest(net::Loop& loop, const net::HttpRequest& request);
-
-    /// Sends the request, stores the response and wakes `answered`.
-    static net::Task<void> send(std::shared_ptr<OpenRequest> open, net::HttpClient& client,
-                                net::HttpRequest request);
-
-    /// Moves the response out. While there is none, the result is "timed out".
-    HttpExchange exchange(Instant now);
-
-    std::string attempted;
-    Instant asked;
-    net::Wakeup answered;
-    std::optional<Result<net::HttpResponse>> response;
-};
+inline bool is_unauthorized(const HttpExchange& went) {
+    return went.response && went.response->status == 401;
+}
 
 /// Makes an observation of an exchange. `read` gets the response.
 template <class T, class Read>
@@ -98,23 +70,6 @@ cluster::Observation<T> observe(HttpExchange went,
     return observe_as<T>(std::move(went), [read](const net::HttpResponse& response) {
         return read(response.status, response.body, response.location);
     });
-}
-
-/// Asks one question, outside the rounds of a probe. A failure names the target.
-template <class T>
-net::Task<cluster::Observation<T>> ask_once(net::Loop& loop, HttpTarget target,
-                                            std::string_view path, std::size_t limit,
-                                            milliseconds timeout,
-                                            Result<T> (*read)(int, std::string_view),
-                                            bool new_connection = false) {
-    auto request = target.get(path, timeout);
-    request.max_body = limit;
-    request.new_connection = new_connection;
-    auto seen = observe(co_await exchange(loop, target.client, std::move(request)), read);
-    if (!seen.answer && seen.answer.error().target.empty()) {
-        seen.answer.error().target = target.node();
-    }
-    co_return seen;
 }
 
 }  // namespace druidwatch::probes

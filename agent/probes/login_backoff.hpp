@@ -25,9 +25,12 @@ enum class LoginTrace {
     /// MySQL and MariaDB count wrong passwords, and may lock the account after a few
     /// (FAILED_LOGIN_ATTEMPTS, max_password_errors). No pause sets that count back.
     wrong_password,
+    /// An HTTP server has answered 401. It may have asked a directory, which counts failed logins.
+    /// Druid does so for each request (LDAPCredentialsValidator.java).
+    unauthorized,
 };
 
-/// Decides when to log in to a database again after a failed login.
+/// Decides when to log in to a server again after a failed login.
 ///
 /// MySQL and MariaDB count the handshakes of a client's host that were not finished. Only a
 /// successful login sets the count back. After `max_connect_errors` (100) they block the host, and
@@ -73,6 +76,7 @@ class LoginBackoff {
             failed_->next = Monotonic::max();
             return;
         }
+        if (trace == LoginTrace::unauthorized) return double_pause(failure, now);
         if (trace == LoginTrace::waiting) return pause(failure, now, longest_after_silence);
         if (failure.answer.contains("server_login_retry")) {
             return pause(failure, now, retry_of_pgbouncer);
@@ -129,6 +133,13 @@ class LoginBackoff {
         failed_->at_once = false;
     }
 
+    /// The logins come after 5, 10, 20, 40 s, and so on.
+    void double_pause(const Failure& failure, Monotonic now) {
+        pause(failure, now, {});
+        failed_->next =
+            now + std::clamp<Monotonic::duration>(now - failed_->since, 5s, longest_after_refusal);
+    }
+
     std::optional<Failed> failed_;
 };
 
@@ -174,6 +185,22 @@ class LoginMemory {
     void something_changed() {
         const std::lock_guard lock(guard_);
         for (auto& [login, backoff] : logins_) backoff.something_changed();
+    }
+
+    /// The same, but a refused password stays refused. Its next try could lock the account.
+    void retry_connections() {
+        const std::lock_guard lock(guard_);
+        for (auto& [login, backoff] : logins_) {
+            const auto& failed = backoff.failed_logins();
+            if (failed && failed->last.reason != Reason::authentication &&
+                !backoff.waits_for_change())
+                backoff.something_changed();
+        }
+    }
+
+    bool is_any_failing() const {
+        const std::lock_guard lock(guard_);
+        return !logins_.empty();
     }
 
     /// The logins that fail.

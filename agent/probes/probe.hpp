@@ -41,7 +41,7 @@ struct ProbeContext {
     milliseconds first_rounds_within{1s};
     Monotonic not_before{};  ///< no question is due before this time
     ProbeMeter meter;
-    std::shared_ptr<LoginMemory> logins{};  ///< empty: each probe remembers its own
+    std::shared_ptr<LoginMemory> logins = std::make_shared<LoginMemory>();
     std::shared_ptr<const config::Poll> poll = std::make_shared<config::Poll>();
     Sink sink{};         ///< gets every answer
     std::string node{};  ///< the label of the target, if it is not the address that is asked
@@ -108,6 +108,7 @@ class Probe : public std::enable_shared_from_this<Probe> {
     }
 
     net::Loop& loop() const { return context_.loop; }
+    LoginMemory& logins() const { return *context_.logins; }
     milliseconds timeout() const { return context_.timeout; }
     Monotonic deadline() const { return context_.loop.in(context_.timeout); }
     bool stopped() const { return stopped_; }

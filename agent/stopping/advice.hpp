@@ -1,30 +1,49 @@
 #pragma once
 
-#include <stop_token>
-
 #include "stopping/answer.hpp"
-#include "watch/reload/settings.hpp"
+#include "stopping/nodes.hpp"
 #include "watch/snapshot.hpp"
+
+// Puts the answers about all clusters of a question together. It does no I/O.
 
 namespace druidwatch::stopping {
 
-/// The longest time for reading the details.
-inline constexpr seconds longest_reading{120};
+struct Advice {
+    Answer answer;
+    std::optional<std::vector<Part>> plan{};  ///< `answer` then has the objections against the plan
+};
 
-/// The agent publishes a snapshot each second.
-inline constexpr seconds oldest_snapshot{3};
+/// As the API and `--format=json` have it.
+boost::json::object json_of(const Advice& advice);
 
-/// Returns what is known of the clusters now. It is called before and after the details are read.
-using Look = std::function<watch::SnapshotPtr()>;
+using DetailsByCluster = std::map<std::string, Details>;
 
-/// Answers a question, as the API and `--format=json` have it. It sends requests on a loop of its
-/// own, and waits for them.
-boost::json::object advise(const Question& question, const Look& look,
-                           const watch::Settings& settings, const std::stop_token& stop = {});
+/// One cluster that a question is about.
+struct Subject {
+    const cluster::ClusterView& view;
+    const config::Cluster& config;
+    Details& details;
+    Monotonic now;
 
-/// Does the same for the loss of each host and each zone.
-std::vector<Part> advise_on_losses(const watch::Snapshot& snapshot,
-                                   const watch::Settings& settings);
+    Nodes all() const { return nodes_of(view, config, details, now); }
+    Nodes named_by(const Question& question) const { return chosen(all(), question, details); }
+};
+
+std::vector<Subject> subjects_of(const Question& question, const watch::Snapshot& snapshot,
+                                 DetailsByCluster& details);
+
+/// A sentence for each name in the question that no cluster has.
+std::vector<std::string> unmatched_names(const Question& question,
+                                         const std::vector<Subject>& subjects);
+
+/// `judge` or `judge_without_segments`.
+using Judge = Answer (*)(const cluster::ClusterView&, const Details&, const Nodes&, const Question&,
+                         Monotonic);
+
+Advice advise(const Question& question, const std::vector<Subject>& subjects, Judge judge_nodes);
+
+/// Judges the loss of each host and each zone.
+std::vector<Part> advise_on_losses(const Subject& subject);
 
 /// The answer about one node from the view alone, for the page; nullopt if it is no node that can
 /// stop.

@@ -115,8 +115,9 @@ void SegmentListParser::add(std::string_view id) {
     copies_.push_back({hash_of(id), known->second, 0});
 }
 
-std::optional<std::vector<Copy>> SegmentListParser::finish() && {
+std::optional<std::vector<Copy>> SegmentListParser::finish(std::vector<std::string>& sources) && {
     if (brackets_ != "[]") return {};
+    sources = std::move(sources_);
     copies_.shrink_to_fit();
     return std::move(copies_);
 }

@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "base/copy_on_write.hpp"
 #include "base/result.hpp"
 #include "cluster/data/data_answers.hpp"
 #include "cluster/druid/answers.hpp"
@@ -35,8 +36,8 @@ struct SegmentServer {
     std::string tier{};
     std::int64_t bytes = 0;
     std::int64_t max_bytes = 0;
-    std::optional<bool> is_ready{};             ///< nullopt: it is silent
-    std::optional<std::vector<Copy>> copies{};  ///< nullopt: they have changed while they were read
+    std::optional<bool> is_ready{};           ///< nullopt: it is silent
+    CopyOnWrite<std::vector<Copy>> copies{};  ///< empty: they have changed while they were read
 };
 
 /// Reads the Coordinator's `servers?simple`:
@@ -68,18 +69,18 @@ struct Segments {
 ///     ["events_2024-01-01T18:00:00.000Z_2024-01-01T19:00:00.000Z_2026-12-26T20:17:07.134Z"]
 class SegmentListParser {
   public:
-    /// Adds new data sources to `sources`.
-    explicit SegmentListParser(std::vector<std::string>& sources) : sources_(sources) {}
+    /// `sources`: the data sources of the lists before.
+    explicit SegmentListParser(std::vector<std::string> sources) : sources_(std::move(sources)) {}
 
     /// Returns false if the text is no list of ids.
     bool take(std::string_view bytes);
-    /// nullopt unless the list was whole.
-    std::optional<std::vector<Copy>> finish() &&;
+    /// nullopt unless the list was whole. Adds the new data sources to `sources`.
+    std::optional<std::vector<Copy>> finish(std::vector<std::string>& sources) &&;
 
   private:
     void add(std::string_view id);
 
-    std::vector<std::string>& sources_;
+    std::vector<std::string> sources_;
     std::map<std::string, std::uint32_t, std::less<>> indexes_;
     std::vector<Copy> copies_;
     std::string item_;  ///< with its first quote; empty between two ids
@@ -87,11 +88,12 @@ class SegmentListParser {
     std::string brackets_;
 };
 
-/// What the agent reads only when somebody asks. What was not needed stays empty.
+/// What the agent reads only when somebody asks. What was not needed stays empty. Copies of it
+/// share the long lists.
 struct Details {
     std::vector<Worker> workers{};
     std::vector<SegmentServer> servers{};
-    std::optional<Segments> segments{};
+    CopyOnWrite<Segments> segments{};
     std::map<std::string, std::vector<std::string>>
         behind_balancers{};                          ///< who has answered through each
     std::map<std::string, std::string> addresses{};  ///< of hosts

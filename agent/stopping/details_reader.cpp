@@ -1,65 +1,90 @@
 #include "stopping/details_reader.hpp"
 
 #include <algorithm>
-#include <mutex>
 
-#include "base/json_fields.hpp"
-#include "cluster/data/count_schedule.hpp"
+#include "invariants/liveness.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
-#include "invariants/zookeeper/ensemble.hpp"
-#include "probes/druid/sql.hpp"
-#include "probes/kubernetes/api_access.hpp"
-#include "probes/kubernetes/objects.hpp"
-#include "watch/reload/credentials.hpp"
+#include "net/loop/off_loop.hpp"
+#include "probes/kubernetes/zones.hpp"
+#include "watch/druid_caller.hpp"
 
 namespace druidwatch::stopping {
 
+namespace checks = cluster::checks;
 using cluster::count_timeout;
 using cluster::Role;
 
-DetailsReader::DetailsReader(net::Loop& loop, const cluster::ClusterView& view, Monotonic now,
-                             const config::Cluster& config, const watch::Settings& settings,
-                             Details& details)
-    : loop_(loop),
-      view_(view),
-      now_(now),
-      config_(config),
-      timeout_(settings.config.global.poll_timeout),
-      credentials_(config.druid ? watch::credentials_of(config.druid->client, settings.secrets)
-                                : nullptr),
-      details_(details) {}
+namespace {
 
-net::HttpRequest DetailsReader::get(std::string url, milliseconds deadline) const {
-    return {.url = std::move(url),
-            .deadline = deadline,
-            .max_body = cluster::data_answer_limit,
-            .credentials = credentials_};
+constexpr cluster::CheckRequest drops_request{.path = "/druid/coordinator/v1/loadqueue",
+                                              .max_body = cluster::data_answer_limit};
+
+/// Takes a time from the budget, also if the request is cancelled: the Coordinator does the work
+/// all the same.
+class Spending {
+  public:
+    Spending(ListBudget& budget, const net::Loop& loop) : budget_(budget), loop_(loop) {}
+    ~Spending() { budget_.spend(loop_.now().mono - began_, loop_.now().mono); }
+    Spending(const Spending&) = delete;
+    Spending& operator=(const Spending&) = delete;
+
+  private:
+    ListBudget& budget_;
+    const net::Loop& loop_;
+    Monotonic began_ = loop_.now().mono;
+};
+
+}  // namespace
+
+const cluster::ClusterView* view_called(const watch::Snapshot& snapshot,
+                                        const std::string& cluster) {
+    for (const auto& one : snapshot.clusters) {
+        if (one.view.name == cluster) return &one.view;
+    }
+    return nullptr;
+}
+
+DetailsReader::DetailsReader(probes::Gates& gates, const watch::SnapshotBoard& board,
+                             watch::SettingsPtr settings, const std::string& cluster,
+                             Details& details)
+    : gates_(gates),
+      loop_(gates.loop()),
+      settings_(std::move(settings)),
+      snapshot_(board.latest()),
+      view_(*view_called(*snapshot_, cluster)),
+      now_(snapshot_->taken.mono),
+      config_(*std::ranges::find(settings_->config.clusters, cluster, &config::Cluster::name)),
+      timeout_(settings_->config.global.poll_timeout),
+      details_(details) {
+    if (!config_.druid) return;
+    // The quorum may end while the lists are read.
+    caller_ = druid_caller(config_, *settings_, probes::Sender::on_demand, [&board, cluster] {
+        const auto latest = board.latest();
+        const auto* view = view_called(*latest, cluster);
+        return view && watch::may_send_blocking_requests(*view, latest->taken.mono);
+    });
 }
 
 template <class T>
-net::Task<Result<T>> DetailsReader::ask(net::HttpRequest request,
-                                        Result<T> (*parse)(int, std::string_view)) {
-    const auto target = address_of_url(request.url);
-    auto seen = probes::observe(co_await probes::exchange(loop_, http_, std::move(request)), parse);
-    if (!seen.answer) seen.answer.error().target = target;
+net::Task<Result<T>> DetailsReader::ask(std::string url, cluster::CheckRequest what,
+                                        Result<T> (*parse)(int, std::string_view),
+                                        milliseconds timeout) {
+    const auto gate = gates_.of(url);
+    auto seen = co_await gate->ask(caller_, what, parse, timeout);
     co_return std::move(seen.answer);
 }
 
 template <class T>
-net::Task<bool> DetailsReader::ask_leader(Role role, std::string_view path,
+net::Task<bool> DetailsReader::ask_leader(Role role, cluster::CheckRequest what,
                                           Result<T> (*parse)(int, std::string_view), T& into,
                                           std::string& error) {
     const auto* leader = view_.druid->sole_leader(role, now_);
-    // Without a quorum, the request would block a thread of Druid.
-    if (!leader || (view_.zookeeper && !invariants::assess(*view_.zookeeper, now_).proven)) {
+    if (!leader) {
         error = "that needs one leading " + invariants::role::display_name(role);
         co_return false;
     }
-    auto answer = co_await ask(get(fmt::format("{}/druid/{}/v1/{}", leader->url,
-                                               by_role(role, "coordinator", "indexer"), path),
-                                   count_timeout),
-                               parse);
+    auto answer = co_await ask(leader->url, what, parse, count_timeout);
     if (answer) {
         into = std::move(*answer);
     } else {
@@ -68,17 +93,22 @@ net::Task<bool> DetailsReader::ask_leader(Role role, std::string_view path,
     co_return answer.has_value();
 }
 
-net::Task<void> DetailsReader::find_nodes(const Question& question) {
-    if (view_.druid && view_.druid->looks_for_masters) {
-        co_await ask_leader(Role::coordinator, "servers?simple", parse_segment_servers,
-                            details_.servers, details_.list_error);
-        // An Overlord may run its tasks itself, or as pods.
-        const auto* leader = view_.druid->sole_leader(Role::overlord, now_);
-        const auto* work = leader ? leader->role(Role::overlord)->request.current(now_) : nullptr;
-        if (!work || work->workers || work->fate != cluster::LeaderRequest::Status::answered)
-            co_await ask_leader(Role::overlord, "workers", parse_workers, details_.workers,
-                                details_.list_error);
-    }
+net::Task<void> DetailsReader::read_nodes() {
+    co_await ask_leader(Role::coordinator, checks::coordinator_servers.request,
+                        parse_segment_servers, details_.servers, details_.list_error);
+    // An Overlord may run its tasks itself, or as pods.
+    const auto* leader = view_.druid->sole_leader(Role::overlord, now_);
+    const auto* work = leader ? leader->role(Role::overlord)->request.current(now_) : nullptr;
+    if (!work || work->workers || work->fate != cluster::LeaderRequest::Status::answered)
+        co_await read_workers();
+}
+
+net::Task<void> DetailsReader::read_workers() {
+    co_await ask_leader(Role::overlord, checks::leaders_work<Role::overlord>.request, parse_workers,
+                        details_.workers, details_.list_error);
+}
+
+net::Task<void> DetailsReader::read_places(const Question& question) {
     std::set hosts(question.hosts.begin(), question.hosts.end());
     for (const auto& node : nodes_of(view_, config_, details_, now_)) {
         if (!view_.pod_of(node.name) && !node.host.empty()) hosts.insert(node.host);
@@ -90,35 +120,20 @@ net::Task<void> DetailsReader::find_nodes(const Question& question) {
         if (addresses)
             details_.addresses[host] = net::of_one_family(*addresses).front().to_string();
     }
-    if (view_.kubernetes && (question.plan || !question.zones.empty())) co_await read_zones();
+    if (!view_.kubernetes || (!question.plan && question.zones.empty())) co_return;
+    details_.zones = co_await probes::kubernetes::read_zones(
+        loop_, config_.kubernetes.value_or(config::Kubernetes{}), view_.kubernetes->pods, timeout_);
 }
 
-net::Task<void> DetailsReader::read_zones() {
-    const auto access =
-        probes::kubernetes::read_api_access(config_.kubernetes.value_or(config::Kubernetes{}));
-    for (const auto& pod : view_.kubernetes->pods) {
-        if (!access || pod.worker.empty() || details_.zones.contains(pod.worker)) continue;
-        auto request = get(access->url + "/api/v1/nodes/" + pod.worker, timeout_);
-        request.credentials = std::make_shared<net::HttpCredentials>(access->credentials);
-        const auto response = co_await http_.send(std::move(request));
-        if (!response || response->status == 403) co_return;
-        details_.zones[pod.worker] = probes::kubernetes::text_at(
-            parse_json(response->body), "/metadata/labels/topology.kubernetes.io~1zone");
-    }
-}
-
-net::Task<void> DetailsReader::read_about(const Nodes& nodes) {
-    if (has_kind(nodes, Kind::historical)) co_await read_segments();
-    if (has_kind(nodes, Kind::broker) || has_kind(nodes, Kind::router))
-        co_await read_balancers(nodes);
-    if (!has_kind(nodes, Kind::worker)) co_return;
-    // Tasks may have started while the lists were read.
-    if (details_.segments)
-        co_await ask_leader(Role::overlord, "workers", parse_workers, details_.workers,
-                            details_.list_error);
+net::Task<void> DetailsReader::ask_workers(Monotonic deadline) {
     for (auto& worker : details_.workers) {
-        const auto health = co_await ask(
-            get(worker.url + std::string(cluster::health_path), timeout_), cluster::parse_health);
+        if (loop_.now().mono >= deadline) {
+            details_.list_error = "the workers took too long to answer";
+            break;
+        }
+        const auto health =
+            co_await ask(worker.url, cluster::liveness_request(cluster::health_path),
+                         cluster::parse_health, timeout_);
         worker.answers = health.has_value();
     }
 }
@@ -126,11 +141,10 @@ net::Task<void> DetailsReader::read_about(const Nodes& nodes) {
 net::Task<void> DetailsReader::read_balancers(const Nodes& nodes) {
     constexpr std::size_t tries = 16;  // a balancer may choose at random
     for (const auto& balancer : view_.druid->balancers) {
-        auto request = get(balancer.url + std::string(cluster::properties_path), timeout_);
-        request.new_connection = true;
         auto& backends = details_.behind_balancers[balancer.node];
         while (backends.size() < tries) {
-            const auto by = co_await ask(request, cluster::parse_answered_by);
+            const auto by = co_await ask(balancer.url, checks::answered_by.request,
+                                         checks::answered_by.parse, timeout_);
             if (!by) break;
             backends.push_back(by->broker);
             if (std::ranges::none_of(nodes,
@@ -140,59 +154,72 @@ net::Task<void> DetailsReader::read_balancers(const Nodes& nodes) {
     }
 }
 
+/// Why no list may be read now; else empty.
+std::string DetailsReader::obstacle_to_lists(const ListBudget& budget) const {
+    // Until a new leader has answered the agent's count, another count would wait, too.
+    if (invariants::role::is_work_unknown(view_, Role::coordinator, now_))
+        return "the leading Coordinator has not shown yet that it does its work";
+    const bool is_any_away = std::ranges::any_of(view_.druid->historicals, [&](const auto& one) {
+        const auto* ready = one.ready.current(now_);
+        return one.ready.last_answer() && (!ready || !*ready);
+    });
+    const auto pause = budget.pause(loop_.now().mono, is_any_away);
+    if (pause == 0s) return {};
+    return fmt::format(
+        "they cost the Coordinator much time, so the next reading is at {}",
+        rfc3339(std::chrono::ceil<std::chrono::minutes>((loop_.now() + pause).wall)));
+}
+
 /// Reads the lists, then the Brokers, then the sizes. A list counts only if the size of its server
 /// has not changed meanwhile.
-net::Task<void> DetailsReader::read_segments() {
+net::Task<void> DetailsReader::read_segments(ListBudget& budget) {
     constexpr int tries = 3;
-    // Each question has a thread of its own. Several at once would load the Coordinator.
-    static std::timed_mutex one_at_a_time;
-    const std::unique_lock turn(one_at_a_time, 5s);
     auto& error = details_.segments_error;
-    if (!turn) {
-        error = "the agent reads them for another question";
-        co_return;
-    }
+    if (error = obstacle_to_lists(budget); !error.empty()) co_return;
     Segments segments;
     Drops drops;
     if (!co_await renew_servers()) co_return;
-    if (!co_await ask_leader(Role::coordinator, "rules", cluster::parse_rules, segments.rules,
-                             error))
+    if (!co_await ask_leader(Role::coordinator, checks::rules.request, checks::rules.parse,
+                             segments.rules, error))
         co_return;
-    if (!co_await ask_leader(Role::coordinator, "config", cluster::parse_dynamic_config,
-                             segments.config, error))
+    if (!co_await ask_leader(Role::coordinator, checks::dynamic_config.request,
+                             checks::dynamic_config.parse, segments.config, error))
         co_return;
-    // The leader may be new, and an early `loadstatus` could deadlock it.
-    if (invariants::role::is_work_unknown(view_, Role::coordinator, now_))
-        co_await loop_.wheel().sleep_until(loop_.in(cluster::loadstatus_delay));
-    if (!co_await ask_leader(Role::coordinator, "loadstatus?full", cluster::parse_missing_copies,
-                             segments.missing, error))
+    if (const Spending spending(budget, loop_);
+        !co_await ask_leader(Role::coordinator, checks::missing_copies.request,
+                             checks::missing_copies.parse, segments.missing, error))
         co_return;
     const auto is_unread = [](const SegmentServer& server) { return !server.copies; };
     for (int round = 0; round < tries && std::ranges::any_of(details_.servers, is_unread);
          ++round) {
         for (auto& server : details_.servers | std::views::filter(is_unread)) {
+            const Spending spending(budget, loop_);
             if (!co_await read_list(server, segments)) co_return;
         }
-        if (!co_await ask_leader(Role::coordinator, "loadqueue", parse_drops, drops, error))
+        if (!co_await ask_leader(Role::coordinator, drops_request, parse_drops, drops, error))
             co_return;
         if (!co_await read_brokers(segments)) co_return;
         if (!co_await renew_servers()) co_return;
     }
     for (auto& server : details_.servers) {
-        const auto& check = cluster::checks::historical_readiness;
-        const auto ready = co_await ask(
-            get(url_of(server) + std::string(check.request.path), timeout_), check.parse);
+        const auto& check = checks::historical_readiness;
+        const auto ready = co_await ask(url_of(server), check.request, check.parse, timeout_);
         if (ready || ready.error().reason == Reason::refused)
             server.is_ready = ready.value_or(false);
     }
-    segments.index(details_.servers, drops);
-    details_.segments = std::move(segments);
+    // Sorting a million copies would delay the polls.
+    auto index = [segments = std::move(segments), servers = details_.servers,
+                  drops = std::move(drops)]() mutable {
+        segments.index(servers, drops);
+        return CopyOnWrite(std::move(segments));
+    };
+    details_.segments = *co_await net::run_off_loop(loop_, Monotonic::max(), std::move(index));
 }
 
 net::Task<bool> DetailsReader::renew_servers() {
     auto before = std::exchange(details_.servers, {});
-    if (!co_await ask_leader(Role::coordinator, "servers?simple", parse_segment_servers,
-                             details_.servers, details_.segments_error))
+    if (!co_await ask_leader(Role::coordinator, checks::coordinator_servers.request,
+                             parse_segment_servers, details_.servers, details_.segments_error))
         co_return false;
     for (auto& server : details_.servers) {
         const auto old = std::ranges::find(before, server.name, &SegmentServer::name);
@@ -203,20 +230,24 @@ net::Task<bool> DetailsReader::renew_servers() {
 }
 
 net::Task<bool> DetailsReader::read_list(SegmentServer& server, Segments& segments) {
-    SegmentListParser parser(segments.sources);
-    auto request =
-        get(fmt::format("{}/druid/coordinator/v1/servers/{}/segments",
-                        view_.druid->sole_leader(Role::coordinator, now_)->url, server.name),
-            count_timeout);
-    request.new_connection = true;
-    request.take_body = std::bind_front(&SegmentListParser::take, &parser);
-    const auto response = co_await http_.send(std::move(request));
-    if (response) server.copies = std::move(parser).finish();
-    if (server.copies || (response && response->status == 404)) co_return true;  // it has just left
-    details_.segments_error =
-        response ? fmt::format("HTTP {} without the list of {}", response->status, server.name)
-                 : to_string(response.error());
-    co_return false;
+    const auto parser = std::make_shared<SegmentListParser>(segments.sources);
+    const auto path = fmt::format("/druid/coordinator/v1/servers/{}/segments", server.name);
+    const auto gate = gates_.of(view_.druid->sole_leader(Role::coordinator, now_)->url);
+    probes::SendOptions options{.timeout = count_timeout,
+                                .take_body = std::bind_front(&SegmentListParser::take, parser)};
+    const auto went = co_await gate->send(
+        caller_, {.path = path, .cost = cluster::Cost::grows_with_data}, std::move(options));
+    auto& error = details_.segments_error;
+    if (!went) {
+        error = describe(went.error());
+    } else if (!went->response) {
+        error = to_string(went->response.error());
+    } else if (auto copies = std::move(*parser).finish(segments.sources)) {
+        server.copies = CopyOnWrite(*std::move(copies));
+    } else if (went->response->status != 404) {  // else it has just left
+        error = fmt::format("HTTP {} without the list of {}", went->response->status, server.name);
+    }
+    co_return error.empty();
 }
 
 net::Task<bool> DetailsReader::read_brokers(Segments& segments) {
@@ -225,16 +256,9 @@ net::Task<bool> DetailsReader::read_brokers(Segments& segments) {
         if (ready ? !*ready
                   : invariants::liveness_of(view_, broker, now_) == invariants::Liveness::down)
             continue;
-        const probes::HttpTarget target{http_, broker.url, credentials_};
-        probes::BlockingRequestLimiter limiter(loop_, http_, timeout_, [] { return true; }, [] {});
-        limiter.node_answered();
-        probes::druid::SqlEngine engine;
-        auto went = co_await engine.ask_system_table(limiter, target,
-                                                     cluster::checks::broker_servers.request,
-                                                     ready ? count_timeout : timeout_);
         const auto seen =
-            went ? probes::observe(*std::move(went), cluster::parse_sys_servers).answer
-                 : std::unexpected(Failure{.reason = Reason::timed_out, .answer = "no answer"});
+            co_await ask(broker.url, checks::broker_servers.request, checks::broker_servers.parse,
+                         ready ? count_timeout : timeout_);
         if (!seen) {
             details_.segments_error =
                 fmt::format("Broker {}: {}", broker.node, seen.error().answer);

@@ -1,50 +1,61 @@
 #pragma once
 
-#include "net/http/http.hpp"
-#include "net/loop/loop.hpp"
+#include "probes/gate/gates.hpp"
+#include "stopping/list_budget.hpp"
 #include "stopping/nodes.hpp"
 #include "watch/reload/settings.hpp"
+#include "watch/snapshot.hpp"
 
 namespace druidwatch::stopping {
 
-/// Reads the `Details` of one cluster, with one request at a time.
+/// Reads parts of the `Details` of one cluster, with one request at a time. Each part has a
+/// function that adds to the details.
 class DetailsReader {
   public:
-    /// All arguments must outlive it. `now` is the time of the view.
-    DetailsReader(net::Loop& loop, const cluster::ClusterView& view, Monotonic now,
-                  const config::Cluster& config, const watch::Settings& settings, Details& details);
+    /// The snapshot must have the cluster.
+    DetailsReader(probes::Gates& gates, const watch::SnapshotBoard& board,
+                  watch::SettingsPtr settings, const std::string& cluster, Details& details);
 
-    /// Finds the nodes that the view lacks, and the hosts and zones of all.
-    net::Task<void> find_nodes(const Question& question);
-    /// Reads what is needed to judge these nodes.
-    net::Task<void> read_about(const Nodes& nodes);
+    /// Asks the leaders for the Historicals and the workers, which the view may lack.
+    net::Task<void> read_nodes();
+    /// Finds the hosts and zones of all nodes.
+    net::Task<void> read_places(const Question& question);
+    /// Lists the workers again.
+    net::Task<void> read_workers();
+    net::Task<void> ask_workers(Monotonic deadline);
+    net::Task<void> read_balancers(const Nodes& nodes);
+    net::Task<void> read_segments(ListBudget& budget);
 
   private:
     template <class T>
-    net::Task<Result<T>> ask(net::HttpRequest request, Result<T> (*parse)(int, std::string_view));
+    net::Task<Result<T>> ask(std::string url, cluster::CheckRequest what,
+                             Result<T> (*parse)(int, std::string_view), milliseconds timeout);
     /// Stores the answer. Or sets `error`, and returns false.
     template <class T>
-    net::Task<bool> ask_leader(cluster::Role role, std::string_view path,
+    net::Task<bool> ask_leader(cluster::Role role, cluster::CheckRequest what,
                                Result<T> (*parse)(int, std::string_view), T& into,
                                std::string& error);
-    net::HttpRequest get(std::string url, milliseconds deadline) const;
 
-    net::Task<void> read_zones();
-    net::Task<void> read_balancers(const Nodes& nodes);
-    net::Task<void> read_segments();
+    std::string obstacle_to_lists(const ListBudget& budget) const;
     net::Task<bool> read_list(SegmentServer& server, Segments& segments);
     net::Task<bool> read_brokers(Segments& segments);
     net::Task<bool> renew_servers();
     std::string url_of(const SegmentServer& server) const;
 
+    probes::Gates& gates_;
     net::Loop& loop_;
-    net::HttpClient http_{loop_};
+    watch::SettingsPtr settings_;
+    watch::SnapshotPtr snapshot_;  ///< as of the beginning
     const cluster::ClusterView& view_;
-    Monotonic now_;
+    Monotonic now_;  ///< the time of the view
     const config::Cluster& config_;
     milliseconds timeout_;
-    std::shared_ptr<const net::HttpCredentials> credentials_;
+    probes::Caller caller_;
     Details& details_;
 };
+
+/// nullptr if the snapshot has no such cluster.
+const cluster::ClusterView* view_called(const watch::Snapshot& snapshot,
+                                        const std::string& cluster);
 
 }  // namespace druidwatch::stopping

@@ -80,22 +80,20 @@ void judge_druid(Stop& stop) {
                       "Druid could neither notice the stop nor elect a leader."))
         return;
     for (const auto role : cluster::both_roles) judge_role(stop, role);
-    if (has_kind(stop.nodes, Kind::historical)) judge_historicals(stop);
+    if (stop.judges_segments && has_kind(stop.nodes, Kind::historical)) judge_historicals(stop);
     if (has_kind(stop.nodes, Kind::worker)) judge_workers(stop);
     if (has_kind(stop.nodes, Kind::broker)) judge_brokers(stop);
     if (has_kind(stop.nodes, Kind::router)) judge_routers(stop);
     if (has_kind(stop.nodes, Kind::balancer)) judge_balancers(stop);
 }
 
-}  // namespace
-
-Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
-             const Question& question, Monotonic now) {
-    Stop stop{view, view, details, nodes, question, now};
+Answer answer_to(Stop stop) {
+    const auto& view = stop.before;
+    const auto& nodes = stop.nodes;
     for (const auto& node : nodes) stop.answer.nodes.push_back(node.name);
     if (view.kubernetes && !view.kubernetes->is_current())
         stop.object({Outcome::unknown, "The pods can't be read. " + view.kubernetes->error});
-    remove_nodes(stop.after, gone_after(stop), now);
+    remove_nodes(stop.after, gone_after(stop), stop.now);
     if (has_kind(nodes, Kind::zookeeper)) judge_zookeeper(stop);
     if (has_kind(nodes, Kind::metadata)) judge_metadata(stop);
     if (has_kind(nodes, Kind::endpoint))
@@ -106,6 +104,18 @@ Answer judge(const cluster::ClusterView& view, const Details& details, const Nod
         }))
         judge_druid(stop);
     return std::move(stop.answer);
+}
+
+}  // namespace
+
+Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
+             const Question& question, Monotonic now) {
+    return answer_to({view, view, details, nodes, question, now});
+}
+
+Answer judge_without_segments(const cluster::ClusterView& view, const Details& details,
+                              const Nodes& nodes, const Question& question, Monotonic now) {
+    return answer_to({view, view, details, nodes, question, now, false});
 }
 
 bool Stop::has(const std::string& node) const {

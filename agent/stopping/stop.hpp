@@ -10,6 +10,11 @@ namespace druidwatch::stopping {
 Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
              const Question& question, Monotonic now);
 
+/// The same without the rules about Historicals, which need the lists of segments. So only an
+/// objection in the result counts, not its yes.
+Answer judge_without_segments(const cluster::ClusterView& view, const Details& details,
+                              const Nodes& nodes, const Question& question, Monotonic now);
+
 /// One stop while it is judged. The functions below ask the rules of the alerts about `after`, and
 /// add to `answer`.
 struct Stop {
@@ -20,6 +25,7 @@ struct Stop {
     const Nodes& nodes;
     const Question& question;
     Monotonic now;
+    bool judges_segments = true;
     Answer answer{};
 
     bool has(const std::string& node) const;

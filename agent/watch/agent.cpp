@@ -25,44 +25,43 @@ constexpr milliseconds starts_apart{200};
 /// in the first second, many answers would come too late.
 milliseconds first_rounds_within(const Settings& settings) {
     constexpr milliseconds of_a_cluster{10};
-    if (settings.one_round) return 0ms;
+    if (settings.is_awaited()) return 0ms;
     return std::max<milliseconds>(1s, of_a_cluster * settings.config.clusters.size());
 }
 
 }  // namespace
 
-Agent::Agent(net::Loop& loop, net::HttpClient& http, SettingsPtr settings, AgentInfo info,
+Agent::Agent(probes::Gates& gates, net::HttpClient& http, SettingsPtr settings, AgentInfo info,
              SnapshotBoard& board, Listeners listeners)
-    : loop_(loop),
+    : loop_(gates.loop()),
       http_(http),
-      blocking_http_(loop, {.kept_as = os::DescriptorUse::spare}, &http),
+      gates_(gates),
       settings_(std::move(settings)),
       info_(std::move(info)),
       board_(board),
       listeners_(listeners),
-      started_(loop.now()),
-      peers_(loop, peers_http_, [this](const auto& peer, const auto& report, Instant asked) {
+      started_(loop_.now()),
+      peers_(loop_, peers_http_, [this](const auto& peer, const auto& report, Instant asked) {
           take_peer_report(peer, report, asked);
       }) {
     auto starts = loop_.now();
     for (const auto& cluster : settings_->config.clusters) {
         add(cluster, starts);
         const bool is_group_full = clusters_.size() % started_together == 0;
-        if (is_group_full && !settings_->one_round) starts = starts + starts_apart;
+        if (is_group_full && !settings_->is_awaited()) starts = starts + starts_apart;
     }
 }
 
 Agent::~Agent() = default;
 
 void Agent::add(const config::Cluster& cluster, Instant starts, ClusterMonitor* before) {
-    clusters_.emplace_back(
-        cluster,
-        ClusterMonitor::Dependencies{loop_, http_, blocking_http_, settings_,
-                                     first_rounds_within(*settings_),
-                                     [this](const auto& report) { count(report); },
-                                     [this](ClusterMonitor& due) { evaluate_soon(due); },
-                                     listeners_.record ? &unrecorded_ : nullptr},
-        starts, before);
+    clusters_.emplace_back(cluster,
+                           ClusterMonitor::Dependencies{
+                               loop_, http_, gates_, settings_, first_rounds_within(*settings_),
+                               [this](const auto& report) { count(report); },
+                               [this](ClusterMonitor& due) { evaluate_soon(due); },
+                               listeners_.record ? &unrecorded_ : nullptr},
+                           starts, before);
 }
 
 void Agent::start() {
@@ -70,7 +69,15 @@ void Agent::start() {
     set_peers();
     note_maintenance(loop_.now().wall);
     publish(true);
-    every_second_ = loop_.start(work_every_second());
+    next_second_.emplace(loop_.wheel(), loop_.in(ClusterMonitor::renewal),
+                         [this] { work_every_second(); });
+}
+
+/// Runs `work` in a later turn of the loop, unless this agent is gone then.
+void Agent::post(std::function<void()> work) {
+    loop_.post([lifetime = std::weak_ptr(lifetime_), work = std::move(work)] {
+        if (!lifetime.expired()) work();
+    });
 }
 
 /// Marks the cluster as due. Answers that arrive in the same turn of the loop are evaluated
@@ -78,11 +85,11 @@ void Agent::start() {
 void Agent::evaluate_soon(ClusterMonitor& cluster) {
     const bool is_new = due_.insert(&cluster).second;
     if (!is_new || due_.size() > 1) return;
-    loop_.post([this] {
+    post([this] {
         // Publishing concerns all clusters, so it costs more than an evaluation.
         const auto news = evaluate_what_is_due();
         if (news == ChangeKind::alerts) {
-            loop_.post([this] { publish_soon(); });  // the senders of alerts go first
+            post([this] { publish_soon(); });  // the senders of alerts go first
         } else if (news == ChangeKind::answers) {
             publish_soon();
         } else if (counters_.evaluations - evaluations_published_ >= published_after_evaluations) {
@@ -95,7 +102,7 @@ void Agent::publish_soon() {
     if (next_publication_) return;
     const auto earliest = published_at_ + published_within;
     // Whoever asks for a single round waits for its last answer.
-    if (settings_->one_round || loop_.now().mono >= earliest) {
+    if (settings_->is_awaited() || loop_.now().mono >= earliest) {
         publish(true);
     } else {
         next_publication_.emplace(loop_.wheel(), earliest, [this] { publish(true); });
@@ -306,9 +313,9 @@ std::vector<alerting::AlertInput> Agent::own_alert_inputs() const {
     return own;
 }
 
-net::Task<void> Agent::work_every_second() {
-    for (;;) {
-        co_await loop_.wheel().sleep_until(loop_.in(ClusterMonitor::renewal));
+/// It is posted, so that the answers that came before the timer are evaluated first.
+void Agent::work_every_second() {
+    post([this] {
         const auto now = loop_.now();
         if (!loop_.start_waiting_work()) local_failure_ = {"it can't start a thread", now};
         const auto forgotten =
@@ -322,7 +329,9 @@ net::Task<void> Agent::work_every_second() {
         distribute_alerts();
         publish(news);
         if (listeners_.heartbeat && is_working()) listeners_.heartbeat->report_working();
-    }
+        next_second_.emplace(loop_.wheel(), loop_.in(ClusterMonitor::renewal),
+                             [this] { work_every_second(); });
+    });
 }
 
 }  // namespace druidwatch::watch

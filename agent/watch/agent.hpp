@@ -55,8 +55,9 @@ class Agent {
     /// sends no heartbeat, and its Watchdog ends.
     static constexpr milliseconds lifeless_after = 1min;
 
-    /// Everything that it refers to must outlive it.
-    Agent(net::Loop& loop, net::HttpClient& http, SettingsPtr settings, AgentInfo info,
+    /// `http` is for the servers other than Druid. Both it and `gates` must outlive the loop's
+    /// tasks. The agent itself may be destroyed while the loop runs.
+    Agent(probes::Gates& gates, net::HttpClient& http, SettingsPtr settings, AgentInfo info,
           SnapshotBoard& board, Listeners listeners = {});
     ~Agent();
 
@@ -101,11 +102,12 @@ class Agent {
     std::vector<config::Maintenance> windows() const;
     bool note_maintenance(WallTime now);
     bool note_sent_by_peers();
-    net::Task<void> work_every_second();
+    void work_every_second();
+    void post(std::function<void()> work);
 
     net::Loop& loop_;
     net::HttpClient& http_;
-    net::HttpClient blocking_http_;
+    probes::Gates& gates_;
     net::HttpClient peers_http_{loop_, {.kept_as = os::DescriptorUse::alert}};
     SettingsPtr settings_;
     AgentInfo info_;
@@ -132,7 +134,9 @@ class Agent {
     std::uint64_t evaluations_published_ = 0;
     std::optional<net::Timer> next_publication_;
     Peers peers_;
-    net::TaskHandle every_second_;
+    std::optional<net::Timer> next_second_;
+    std::shared_ptr<void> lifetime_ =
+        std::make_shared<bool>();  ///< tells posted work that it lives
 };
 
 }  // namespace druidwatch::watch

@@ -67,7 +67,7 @@ ProbeSetup ClusterMonitor::setup() {
             .cluster = config_,
             .secrets = shared_.settings->secrets,
             .view = known_->view(),
-            .druid = druid_dependencies(config_, known_, shared_.loop, shared_.blocking_http)};
+            .druid = druid_dependencies(config_, known_, *shared_.settings, shared_.gates)};
 }
 
 void ClusterMonitor::start() {

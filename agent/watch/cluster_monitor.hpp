@@ -30,7 +30,7 @@ class ClusterMonitor {
     struct Dependencies {
         net::Loop& loop;
         net::HttpClient& http;
-        net::HttpClient& blocking_http;
+        probes::Gates& gates;
         SettingsPtr settings;
         /// Over how much time the first questions after a start are spread.
         milliseconds first_rounds_within;

@@ -10,7 +10,6 @@
 #include "cluster/zookeeper/memberships.hpp"
 #include "invariants/lost_hosts.hpp"
 #include "invariants/metadata/metadata.hpp"
-#include "invariants/zookeeper/ensemble.hpp"
 #include "watch/health.hpp"
 
 namespace druidwatch::watch {
@@ -127,12 +126,6 @@ std::optional<Monotonic> ClusterState::next_deadline(Monotonic now) const {
         if (at && (!first || *at < *first)) first = at;
     }
     return first;
-}
-
-bool ClusterState::may_send_blocking_requests(Monotonic now) const {
-    if (!view_.zookeeper) return true;
-    const auto ensemble = invariants::assess(*view_.zookeeper, now);
-    return ensemble.proven && ensemble.quorum.has_quorum(ensemble.alive());
 }
 
 bool ClusterState::complete() const {

@@ -67,12 +67,6 @@ class ClusterState {
 
     bool polls_fast(Tier tier, Monotonic now) const { return fast_polling_.is_fast(tier, now); }
 
-    /// Some requests make Druid wait for ZooKeeper. Returns whether such a question may be asked
-    /// now. It is always true without ZooKeeper. While the ensemble has no quorum, such a question
-    /// blocks an HTTP thread of Druid, even after the agent has closed the connection. Asked once a
-    /// second, these questions made Druid 33.0.0 with 12 threads stop answering after 5 to 30 s.
-    bool may_send_blocking_requests(Monotonic now) const;
-
     /// Whether every check has run at least once, except those that are optional or may block.
     bool complete() const;
 

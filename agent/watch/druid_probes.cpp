@@ -5,8 +5,8 @@
 #include "probes/druid/balancer_probe.hpp"
 #include "probes/druid/master_probe.hpp"
 #include "probes/druid/router_probe.hpp"
+#include "watch/druid_caller.hpp"
 #include "watch/probe_setup.hpp"
-#include "watch/reload/credentials.hpp"
 
 namespace druidwatch::watch {
 
@@ -23,10 +23,9 @@ template <>
 constexpr std::type_identity<probes::druid::RouterProbe> probe_for<cluster::Router>;
 
 template <class Node>
-TierProbe make_http_probe(const ProbeSetup& setup, const probes::HttpTarget& target,
-                          const Node& node) {
+TierProbe make_http_probe(const ProbeSetup& setup, const Node& node) {
     const auto probe = probes::make_probe<typename decltype(probe_for<Node>)::type>(
-        setup.context, target, setup.druid, node);
+        setup.context, setup.druid, node);
     TierProbe made{Node::kind.tier, probe, node.node, as_listed(node).roles, node.url};
     if (!made.roles.empty()) {
         made.react = [&probe = *probe](const cluster::Effects& effects) {
@@ -40,12 +39,25 @@ TierProbe make_http_probe(const ProbeSetup& setup, const probes::HttpTarget& tar
 
 std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
     const config::Cluster& cluster, const std::shared_ptr<const ClusterState>& known,
-    net::Loop& loop, net::HttpClient& blocking_http) {
+    const Settings& settings, probes::Gates& gates) {
     if (!cluster.druid) return nullptr;
+    auto& loop = gates.loop();
+    // The view of `/probe` has only its target, so it can't prove a quorum.
+    const bool is_probe = settings.purpose == Purpose::probe;
+    const auto has_quorum = [known, &loop, is_probe] {
+        return !is_probe && may_send_blocking_requests(known->view(), loop.now().mono);
+    };
+    const auto leader_called = [known, &loop](const std::string& node) {
+        const auto* leader =
+            known->view().druid->sole_leader(cluster::Role::coordinator, loop.now().mono);
+        return leader && leader->node == node ? leader : nullptr;
+    };
     const bool by_router = cluster.druid->discovery == config::Discovery::router;
     return std::make_shared<probes::druid::Dependencies>(probes::druid::Dependencies{
-        .blocking_client = blocking_http,
-        .has_quorum = [known, &loop] { return known->may_send_blocking_requests(loop.now().mono); },
+        .gates = gates,
+        .caller =
+            druid_caller(cluster, settings,
+                         is_probe ? probes::Sender::on_demand : probes::Sender::poll, has_quorum),
         .is_led =
             [known, &loop](cluster::Role role) {
                 return known->view().druid->is_led(role, loop.now().mono);
@@ -53,24 +65,26 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
         .is_any_missing = [known,
                            &loop] { return is_any_missing(*known->view().druid, loop.now().mono); },
         .due_data_check =
-            [known, &loop](const std::string& node) {
-                const auto& druid = *known->view().druid;
-                const auto now = loop.now().mono;
-                const auto* leader = druid.sole_leader(cluster::Role::coordinator, now);
-                return leader && leader->node == node ? due_data_check(druid, *leader, now)
-                                                      : nullptr;
+            [known, &loop, leader_called](const std::string& node) {
+                const auto* leader = leader_called(node);
+                return leader ? due_data_check(*known->view().druid, *leader, loop.now().mono)
+                              : nullptr;
             },
         .had_workers = [known] { return known->view().druid->had_workers; },
         // ZooKeeper has the same list.
         .lists_processes = !cluster.zookeeper || by_router ||
                            cluster.druid->discovery == config::Discovery::coordinator,
-        .lists_through_routers = by_router});
+        .lists_through_routers = by_router,
+        .counts_once = settings.purpose == Purpose::check,
+        .is_last_run_current =
+            [&loop, leader_called](const std::string& node) {
+                const auto* leader = leader_called(node);
+                return leader && is_last_run_current(*leader, loop.now());
+            }});
 }
 
 void add_druid_probes(const ProbeSetup& setup, TierProbes& probes) {
     if (!setup.cluster.druid) return;
-    const auto& druid = *setup.cluster.druid;
-    const auto credentials = credentials_of(druid.client, setup.secrets);
     std::set<std::pair<Tier, std::string>> asked;
     for (const auto& one : probes) asked.emplace(one.tier, one.node);
     for_each_kind(*setup.view.druid, [&](const auto& nodes) {
@@ -82,13 +96,7 @@ void add_druid_probes(const ProbeSetup& setup, TierProbes& probes) {
         auto spread = setup;
         auto& within = spread.context.first_rounds_within;
         if (within > 0ms) within = std::max<milliseconds>(within, 30ms * std::ssize(added));
-        for (const auto* node : added)
-            probes.push_back(make_http_probe(spread,
-                                             {.client = setup.http,
-                                              .url = node->url,
-                                              .credentials = credentials,
-                                              .is_polled = true},
-                                             *node));
+        for (const auto* node : added) probes.push_back(make_http_probe(spread, *node));
     });
 }
 

@@ -48,6 +48,18 @@ bool shares_its_server(const ProbeSetup& setup, const std::string& node) {
     });
 }
 
+/// Whether the node's pod ends, and may wait for nothing but the agent's session. While Druid has
+/// sessions there, the agent keeps its own: a server that shuts down takes no new login, so the
+/// agent would report a primary as lost that Druid still uses.
+bool is_session_in_the_way(const ProbeSetup& setup, const std::string& name) {
+    const auto* pod = setup.view.pod_of(name);
+    if (!pod || pod->state != cluster::PodState::ending) return false;
+    const auto& nodes = setup.view.metadata->nodes;
+    const auto node = std::ranges::find(nodes, name, &cluster::DatabaseNode::node);
+    const auto* seen = node == nodes.end() ? nullptr : node->state.last_answer();
+    return !seen || !seen->answer->writable || seen->answer->druid_sessions.value_or(0) == 0;
+}
+
 TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target, Kind kind,
                    const cluster::ServerAddress& server = {}) {
     const bool mysql = setup.cluster.metadata_store->kind == config::DatabaseKind::mysql;
@@ -60,6 +72,8 @@ TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target
             if (effects.primary_found) probe->look_for_primary();
         };
     } else {
+        probe->close_sessions_while(
+            [&setup, node = server.node] { return is_session_in_the_way(setup, node); });
         made.react = [probe, &setup, node = server.node,
                       user = druid_user_of(setup)](const cluster::Effects& effects) mutable {
             if (effects.replica_connected) probe->retry_password();
@@ -104,7 +118,9 @@ TierProbe probe_of_manager(const ProbeSetup& setup, const config::FailoverManage
                         credentials_of(manager.client, setup.secrets)},
             .node = target_of<net::PostgresTarget>(setup, store.nodes[server.line], server),
             .has_patroni = [is] { return is(config::ManagerKind::patroni); },
-            .repmgr_database = std::move(repmgr_database)});
+            .repmgr_database = std::move(repmgr_database),
+            .is_session_in_the_way =
+                [&setup, node = server.node] { return is_session_in_the_way(setup, node); }});
     return {
         .tier = Tier::metadata, .probe = probe, .react = [probe](const cluster::Effects& effects) {
             if (effects.manager_wanted) probe->ask_now();

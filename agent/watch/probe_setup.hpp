@@ -8,14 +8,14 @@
 #include "probes/druid/http_probe.hpp"
 #include "probes/probe.hpp"
 #include "watch/cluster_state.hpp"
-#include "watch/reload/secrets.hpp"
+#include "watch/reload/settings.hpp"
 
 namespace druidwatch::watch {
 
 /// Everything that is needed to make the probes of one cluster.
 struct ProbeSetup {
     probes::ProbeContext context;
-    net::HttpClient& http;
+    net::HttpClient& http;  ///< not for Druid
 
     const config::Cluster& cluster;
 
@@ -27,7 +27,7 @@ struct ProbeSetup {
 /// A probe may run for a moment after its cluster was removed. So the result shares `known`.
 std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
     const config::Cluster& cluster, const std::shared_ptr<const ClusterState>& known,
-    net::Loop& loop, net::HttpClient& blocking_http);
+    const Settings& settings, probes::Gates& gates);
 
 /// A probe with its tier. While the tier is suspicious, the probe asks in its short interval.
 struct TierProbe {

@@ -61,8 +61,9 @@ std::string answer_of(const ProbeRequest& request, const watch::Snapshot& seen, 
 }
 
 boost::asio::awaitable<Response> probed(ProbeRunner& runner, ProbeRequest request,
-                                        config::Config config, Instant asked) {
-    const auto seen = co_await runner.ask(std::move(config), request.timeout);
+                                        config::Config config, Instant asked,
+                                        std::function<bool()> has_left) {
+    const auto seen = co_await runner.ask(std::move(config), request.timeout, has_left);
     if (!seen) co_return error_response(500, "the probe could not begin");
     if (!something_was_asked(seen->clusters.front().view)) {
         co_return error_response(503, "the agent had no time to ask the target");
@@ -120,8 +121,9 @@ Response probe(const Request& request, const Context& context, std::string_view)
         return error_response(503, "too many probes are running: try again later");
     }
     return {.later = [&runner = *context.probes, wanted = *std::move(asked_for),
-                      config = *std::move(config),
-                      now = context.now] { return probed(runner, wanted, config, now); }};
+                      config = *std::move(config), now = context.now, has_left = request.has_left] {
+        return probed(runner, wanted, config, now, has_left);
+    }};
 }
 
 }  // namespace druidwatch::exporters

@@ -1,35 +1,30 @@
 #pragma once
 
-#include <boost/asio/thread_pool.hpp>
-
 #include "exporters/routes.hpp"
-#include "stopping/advice.hpp"
+#include "stopping/adviser.hpp"
 
 namespace druidwatch::exporters {
 
-/// Answers /api/v1/ok-to-stop. Each question has a thread of its own, because it may read long
-/// lists.
+/// Answers /api/v1/ok-to-stop. It passes each question to the agent's loop.
 class StopAdviser {
   public:
-    static constexpr std::size_t at_once = 4;
+    static constexpr std::size_t at_once = 16;
 
-    StopAdviser(const watch::SnapshotBoard& board, std::function<watch::SettingsPtr()> settings)
-        : board_(board), settings_(std::move(settings)) {}
-    ~StopAdviser() { stop(); }
+    /// `settings` is called on the agent's loop.
+    StopAdviser(probes::Gates& gates, const watch::SnapshotBoard& board,
+                std::function<watch::SettingsPtr()> settings)
+        : loop_(gates.loop()), adviser_(gates, board, std::move(settings)) {}
 
     /// Call it on the web server's thread.
-    boost::asio::awaitable<Response> answer(stopping::Question question);
-    /// Ends the running questions, and waits for them.
-    void stop();
+    boost::asio::awaitable<Response> answer(stopping::Question question,
+                                            std::function<bool()> has_left);
 
   private:
-    boost::asio::awaitable<std::string> advise(stopping::Question question);
+    net::Task<stopping::Advice> advise(stopping::Question question);
 
-    const watch::SnapshotBoard& board_;
-    std::function<watch::SettingsPtr()> settings_;
-    std::stop_source stopping_;
+    net::Loop& loop_;
+    stopping::Adviser adviser_;
     std::size_t under_way_ = 0;
-    std::optional<boost::asio::thread_pool> threads_;  ///< made for the first question
 };
 
 Response ok_to_stop(const Request& request, const Context& context, std::string_view);

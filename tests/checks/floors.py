@@ -31,6 +31,13 @@ BANNED = {"boost/asio.hpp": "a narrow header of Asio does, and costs a tenth"}
 # Folders of one room that must not include each other.
 APART = ("exporters/prometheus/", "exporters/web/")
 
+# Only these places may have an HTTP client: the gate for Druid, and the code for other servers. So no request to Druid misses the gate.
+HTTP_CLIENT = re.compile(r"\b(HttpClient|HttpTarget)\b")
+WITH_HTTP_CLIENT = tuple(f"agent/{place}" for place in (
+    "net/", "probes/gate/", "probes/http_", "probes/kubernetes/", "probes/postgresql/", "probes/zookeeper/", "alerting/delivery/",
+    "watch/agent.", "watch/local_agent.", "watch/cluster_monitor.hpp", "watch/probe_setup.hpp", "watch/zookeeper_probes.", "watch/peers/",
+    "cli/running_agent.", "cli/api_client/", "cli/commands/test_alert."))
+
 GENERATED = "generated/"  # by CMake, of no room
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*(?:"(?P<ours>[^"]+)"|<(?P<theirs>[^>]+)>)')
@@ -82,6 +89,8 @@ def objections(root):
         for path in sorted((root / folder).rglob("*.[ch]pp")):
             file = path.relative_to(root).as_posix()
             for number, line in enumerate(path.read_text().splitlines(), 1):
+                if HTTP_CLIENT.search(line) and not file.startswith(WITH_HTTP_CLIENT):
+                    yield f"{file}:{number}: an HTTP client of its own: ask Druid through probes/gate/gates.hpp"
                 if found := INCLUDE.match(line):
                     ours, theirs = found["ours"], found["theirs"]
                     trouble = objection_to_ours(file, ours) if ours else objection_to_theirs(file, theirs)

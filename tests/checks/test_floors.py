@@ -51,6 +51,11 @@ class Floors(unittest.TestCase):
         self.assert_objects("agent/net/a.cpp", '#include "../watch/snapshot.hpp"', "names no room")
         self.assert_objects("agent/net/a.cpp", '#include "http.hpp"', "names no room")
 
+    def test_only_the_gate_has_a_client_for_druid(self):
+        self.assert_fine("agent/probes/gate/a.hpp", "net::HttpClient client;")
+        self.assert_objects("agent/probes/druid/a.hpp", "net::HttpClient client;", "ask Druid through")
+        self.assert_objects("agent/stopping/a.cpp", "probes::HttpTarget target;", "ask Druid through")
+
     def test_main_knows_the_commands_only(self):
         self.assert_fine("agent/main.cpp", '#include "cli/command.hpp"')
         self.assert_objects("agent/main.cpp", '#include "watch/snapshot.hpp"', "knows nothing of watch")

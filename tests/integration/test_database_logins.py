@@ -75,7 +75,9 @@ class Logins(unittest.TestCase):
         file = self.file_for(node, "user=druidwatch")
         password_file(self.lab.root, "wrong")
         agent = Agent(self.lab, file).start().await_ready()
-        wait.let_pass(8)
+        for _ in range(4):  # everybody may ask for a reload
+            wait.let_pass(2)
+            agent.reload(file)
         self.assertIn("could lock the account", str(agent.clusters()))
         password_file(self.lab.root)
         agent.reload(file)

@@ -4,8 +4,10 @@ import os
 import re
 import subprocess
 import sys
+import threading
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from lab.alertmanager import Alertmanager
@@ -80,12 +82,29 @@ class RealSegments(unittest.TestCase):
     def test_a_loss_pages_right_after_an_election(self):
         self.lose("terminate", lambda: self.cluster.leader().terminate())
 
-    def test_the_agent_does_not_deadlock_a_new_leader(self):
+    def test_no_command_deadlocks_a_new_leader(self):
         leader = self.cluster.leader()
         (standby,) = [master for master in self.cluster.masters if master is not leader]
         self.addCleanup(standby.kill)  # a deadlock would fail the next tests, too
-        # Here the new leader has the lock, and has not yet started to poll.
-        hold_thread(standby, "org.apache.druid.metadata.SqlSegmentsMetadataManager$PeriodicDatabasePoll.<init>", 0.3, leader.kill)
+        file, url, historical = f"--config.file={self.agent.config_file}", f"--url={self.agent.url}", self.cluster.historicals[0].address
+        is_over = threading.Event()
+
+        def repeat(*words):
+            while not is_over.wait(0.5):
+                subprocess.run([self.agent.binary, *words], capture_output=True, check=False)
+
+        def elect():
+            leader.kill()
+            wait.for_server(lambda: standby.leads("coordinator"), "the standby leads", poll=0.05)
+            for words in (("check", file), ("ok-to-stop", file, historical), ("ok-to-stop", url, historical)):
+                commands.submit(repeat, *words)
+
+        with ThreadPoolExecutor() as commands:
+            try:
+                # Here the new leader has the lock, and has not yet started to poll.
+                hold_thread(standby, "org.apache.druid.metadata.SqlSegmentsMetadataManager$PeriodicDatabasePoll.<init>", 10, elect)
+            finally:
+                is_over.set()
         self.assertIn("single", self.data.get("loadstatus"))
 
     def test_maintenance_during_ingestion_pages_nobody(self):

@@ -10,6 +10,7 @@ from lab.place import Lab
 from lab.standin_segments import READINESS, StandInSegments, list_path
 
 COPIES = 10
+NEXT_READING = 15  # seconds; the agent reads the lists at most once in 10 s
 
 
 class OkToStop(unittest.TestCase):
@@ -66,10 +67,10 @@ class OkToStop(unittest.TestCase):
 
     def test_the_api_answers_as_described(self):
         api, path = Description(self.agent.url), "/api/v1/ok-to-stop"
-        self.assertEqual(api.check(f"{path}?node={self.nodes[0]}")["answer"], "yes")
-        self.assertEqual(api.check(f"{path}?host=127.0.0.1")["answer"], "no")
+        self.assertEqual(api.check(f"{path}?node={self.nodes[0]}", NEXT_READING)["answer"], "yes")
+        self.assertEqual(api.check(f"{path}?host=127.0.0.1", NEXT_READING)["answer"], "no")
         self.assertIn("error", api.check(path))
-        steps = api.check(f"{path}?plan=true")["steps"]
+        steps = api.check(f"{path}?plan=true", 2 * NEXT_READING)["steps"]
         self.assertEqual([step["tier"] for step in steps], 4 * ["historical"] + 2 * ["broker"] + 2 * ["master"])
         self.assertEqual(steps[-1]["nodes"], [self.druid.leader.removeprefix("http://")])
 

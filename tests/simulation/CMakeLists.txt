@@ -27,5 +27,6 @@ apply_common_options(simulate)
 
 add_test(NAME simulation COMMAND simulate --mended --seeds 500)
 add_test(NAME simulation_promises COMMAND simulate --promises)
-set_tests_properties(simulation simulation_promises PROPERTIES LABELS simulation TIMEOUT 600)
+add_test(NAME simulation_visitors COMMAND simulate --visitors)
+set_tests_properties(simulation simulation_promises simulation_visitors PROPERTIES LABELS simulation TIMEOUT 600)
 set_tests_properties(simulation PROPERTIES PROCESSORS 2)

@@ -1,8 +1,7 @@
 #include "simulation/agent.hpp"
 
 #include "config/load.hpp"
-#include "stopping/details_reader.hpp"
-#include "stopping/stop.hpp"
+#include "exporters/prometheus/probe/probe_request.hpp"
 
 namespace druidwatch::simulation {
 
@@ -11,7 +10,7 @@ Agent::Agent(World& world, int number, Network::Monitoring monitoring, Memory me
     : network_(world, number == 1, std::move(monitoring)),
       memory_(std::move(memory)),
       loop_([this] { return network_.now(); }, {}, std::bind_front(&Network::look_up, &network_)),
-      agent_(loop_, http_, read_file(), {.agent = fmt::format("agent{}:19105", number)}, board_,
+      agent_(gates_, http_, read_file(), {.agent = fmt::format("agent{}:19105", number)}, board_,
              {.alertmanagers = &alertmanagers_,
               .remember = [this](const auto& cluster,
                                  const auto& alerts) { memory_[cluster] = alerts; },
@@ -37,8 +36,8 @@ watch::SettingsPtr Agent::read_file() {
     if (!config) throw std::logic_error(to_string(config.error().front()));
     alertmanagers_.set_alertmanagers(config->alerting.alertmanagers);
     logins_->something_changed();
-    return std::make_shared<watch::Settings>(
-        watch::Settings{.config = *std::move(config), .logins = logins_});
+    return settings_ = std::make_shared<watch::Settings>(
+               watch::Settings{.config = *std::move(config), .logins = logins_});
 }
 
 void Agent::step() {
@@ -48,23 +47,34 @@ void Agent::step() {
 }
 
 void Agent::ask_whether_may_stop(const Server& server, std::function<void(stopping::Answer)> take) {
-    loop_.spawn(advise(server, std::move(take)));
+    const auto seen = snapshot();
+    const auto nodes = stopping::nodes_of(seen->clusters.front().view, {}, {}, seen->taken.mono);
+    const auto node =
+        std::ranges::find_if(nodes, [&](const auto& one) { return server.is_called(one.name); });
+    loop_.spawn(
+        advise({.nodes = {node == nodes.end() ? server.own_name() : node->name}}, std::move(take)));
 }
 
-/// Takes the steps of `stopping::advise`, which needs a thread and a loop of its own.
-net::Task<void> Agent::advise(const Server& server, std::function<void(stopping::Answer)> take) {
-    const auto before = snapshot();
-    const auto& view = before->clusters.front().view;
-    const watch::Settings settings{.config = *before->config};
-    const auto& cluster = settings.config.clusters.front();
-    stopping::Details details;
-    auto nodes = nodes_of(view, cluster, details, before->taken.mono);
-    std::erase_if(nodes, [&](const stopping::Node& node) { return !server.is_called(node.name); });
-    if (nodes.empty())
-        co_return take({.objections = {{stopping::Outcome::unknown, "No node has this name."}}});
-    stopping::DetailsReader reader(loop_, view, before->taken.mono, cluster, settings, details);
-    co_await reader.read_about(nodes);
-    take(judge(snapshot()->clusters.front().view, details, nodes, {}, snapshot()->taken.mono));
+net::TaskHandle Agent::ask_whether_may_stop(const std::string& query,
+                                            std::function<void(stopping::Answer)> take) {
+    return loop_.start(advise(stopping::parse_question(query).value(), std::move(take)));
+}
+
+net::Task<void> Agent::advise(stopping::Question question,
+                              std::function<void(stopping::Answer)> take) {
+    auto advice = co_await adviser_.advise(std::move(question));
+    take(std::move(advice.answer));
+}
+
+void Agent::probe(const std::string& query, std::function<void(bool)> take) {
+    loop_.spawn(run_probe(query, std::move(take)));
+}
+
+net::Task<void> Agent::run_probe(std::string query, std::function<void(bool)> take) {
+    const auto request = exporters::read_probe_request(query, "").value();
+    auto config = config_for(request, settings_->config, snapshot().get()).value();
+    const auto seen = co_await probes_.run(std::move(config), request.timeout);
+    take(request.module->succeeded(seen->clusters.front().view, seen->taken.mono));
 }
 
 }  // namespace druidwatch::simulation

@@ -9,6 +9,7 @@
 
 #include "simulation/promises.hpp"
 #include "simulation/story.hpp"
+#include "simulation/visitors.hpp"
 
 // Simulates a cluster in which things fail, one story for each seed, and shows the agent's
 // mistakes.
@@ -71,6 +72,7 @@ int main(int argc, char** argv) {
         ("mended", "first play the seeds that once had a mistake")                         //
         ("fail-fast", "stop at the first mistake")                                         //
         ("promises", "check the promised times of alerts")                                 //
+        ("visitors", "count what /probe and ok-to-stop cost Druid")                        //
         ("story", options::value(&story), "tell all that happens in the story of this seed");
     options::variables_map given;
     try {
@@ -86,6 +88,7 @@ int main(int argc, char** argv) {
     }
     if (given.contains("promises"))
         return check_promises(std::cout) && are_allowances_documented(std::cout) ? 0 : 1;
+    if (given.contains("visitors")) return check_visitors(std::cout) ? 0 : 1;
     if (given.contains("story")) {
         const auto report = simulate(story, true);
         for (const auto& line : report.story) std::cout << line << '\n';

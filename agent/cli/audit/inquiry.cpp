@@ -6,9 +6,7 @@
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/balancer.hpp"
 #include "cluster/druid/properties.hpp"
-#include "net/loop/loop.hpp"
-#include "probes/http_exchange.hpp"
-#include "watch/reload/credentials.hpp"
+#include "watch/druid_caller.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {
@@ -22,14 +20,13 @@ constexpr std::size_t most_requests = 64;
 /// Asks the processes and balancers of one cluster, and calls `finished` when all have answered.
 class Inquiry {
   public:
-    Inquiry(net::Loop& loop, net::HttpClient& http, const watch::ClusterSnapshot& snapshot,
-            Instant taken, std::shared_ptr<const net::HttpCredentials> credentials, bool tls,
-            milliseconds timeout)
-        : loop_(loop),
-          http_(http),
-          view_(snapshot.view),
+    Inquiry(probes::Gates& gates, probes::Caller caller, const cluster::ClusterView& view,
+            Instant taken, bool tls, milliseconds timeout)
+        : gates_(gates),
+          loop_(gates.loop()),
+          caller_(std::move(caller)),
+          view_(view),
           taken_(taken),
-          credentials_(std::move(credentials)),
           tls_(tls),
           timeout_(timeout) {}
 
@@ -55,19 +52,17 @@ class Inquiry {
 
   private:
     template <class T>
-    net::Task<cluster::Observation<T>> ask(std::string url, std::string_view path,
-                                           std::size_t limit,
-                                           Result<T> (*read)(int, std::string_view),
-                                           bool new_connection = false) {
-        return probes::ask_once(loop_, {http_, std::move(url), credentials_}, path, limit, timeout_,
-                                read, new_connection);
+    net::Task<cluster::Observation<T>> ask(std::string url, cluster::CheckRequest what,
+                                           Result<T> (*read)(int, std::string_view)) {
+        const auto gate = gates_.of(url);
+        co_return co_await gate->ask(caller_, what, read, timeout_);
     }
 
     /// Asks the leading Coordinator for the processes that it knows. It also knows some that are
     /// not announced elsewhere.
     net::Task<cluster::Announcements> ask_listing() {
         for (const auto* master : view_.druid->claimants(cluster::Role::coordinator, taken_.mono)) {
-            auto seen = co_await ask(master->url, cluster::cluster_path, cluster::cluster_limit,
+            auto seen = co_await ask(master->url, cluster::checks::coordinator_processes.request,
                                      cluster::parse_cluster_listing);
             if (seen.answer) co_return std::move(*seen.answer);
         }
@@ -75,10 +70,10 @@ class Inquiry {
     }
 
     net::Task<void> ask_process(ProcessAnswers& answers) {
-        answers.version = co_await ask(answers.process.url, cluster::status_path,
-                                       cluster::status_limit, cluster::parse_version);
-        answers.properties = co_await ask(answers.process.url, cluster::properties_path,
-                                          cluster::properties_limit, cluster::parse_properties);
+        answers.version =
+            co_await ask(answers.process.url, cluster::version_request, cluster::parse_version);
+        answers.properties = co_await ask(answers.process.url, cluster::properties_request,
+                                          cluster::parse_properties);
         one_is_done();
     }
 
@@ -87,8 +82,8 @@ class Inquiry {
         const auto most = std::min(requests_per_broker * brokers, most_requests);
         std::set<std::string> seen;
         while (balancer.answers.size() < most && seen.size() < brokers) {
-            auto answer = co_await ask(url, cluster::properties_path, cluster::properties_limit,
-                                       cluster::parse_answered_by, true);
+            auto answer =
+                co_await ask(url, cluster::properties_request, cluster::parse_answered_by);
             const bool answered = answer.answer.has_value();
             if (answered) seen.insert(answer.answer->broker);
             balancer.answers.push_back(std::move(answer));
@@ -101,11 +96,11 @@ class Inquiry {
         if (--left_ == 0) finished_();
     }
 
+    probes::Gates& gates_;
     net::Loop& loop_;
-    net::HttpClient& http_;
+    probes::Caller caller_;
     const cluster::ClusterView& view_;
     Instant taken_;
-    std::shared_ptr<const net::HttpCredentials> credentials_;
     bool tls_;  ///< for processes that are not configured
     milliseconds timeout_;
     AuditAnswers answers_;
@@ -115,28 +110,34 @@ class Inquiry {
 
 }  // namespace
 
-std::vector<AuditAnswers> inquire(const Startup& startup, const watch::Snapshot& snapshot) {
-    net::Loop loop;
-    net::HttpClient http(loop);
+net::Task<std::vector<AuditAnswers>> inquire(probes::Gates& gates, const watch::Settings& settings,
+                                             const watch::Snapshot& snapshot) {
     std::vector<std::unique_ptr<Inquiry>> inquiries;
     std::size_t left = 0;
+    net::Waiter one_has_ended;
     for (std::size_t i = 0; i < snapshot.clusters.size(); ++i) {
         auto& inquiry = inquiries.emplace_back();
-        const auto& druid = startup.config.clusters[i].druid;
-        if (!druid || !snapshot.clusters[i].view.druid) continue;
-        inquiry = std::make_unique<Inquiry>(
-            loop, http, snapshot.clusters[i], snapshot.taken,
-            watch::credentials_of(druid->client, startup.secrets.values),
-            druid->client.tls.has_value(), startup.config.global.poll_timeout);
+        const auto& cluster = settings.config.clusters[i];
+        const auto& view = snapshot.clusters[i].view;
+        if (!cluster.druid || !view.druid) continue;
+        const bool has_quorum = watch::may_send_blocking_requests(view, snapshot.taken.mono);
+        inquiry =
+            std::make_unique<Inquiry>(gates,
+                                      druid_caller(cluster, settings, probes::Sender::on_demand,
+                                                   [has_quorum] { return has_quorum; }),
+                                      view, snapshot.taken, cluster.druid->client.tls.has_value(),
+                                      settings.config.global.poll_timeout);
         ++left;
-        loop.spawn(inquiry->run([&] {
-            if (--left == 0) loop.stop();
+        gates.loop().spawn(inquiry->run([&] {
+            --left;
+            one_has_ended.wake();
         }));
     }
-    if (left > 0) loop.run();
+    while (left > 0) co_await one_has_ended.wait();
     std::vector<AuditAnswers> answers;
+    answers.reserve(inquiries.size());
     for (auto& inquiry : inquiries) answers.push_back(inquiry ? inquiry->take() : AuditAnswers{});
-    return answers;
+    co_return answers;
 }
 
 }  // namespace druidwatch::cli::auditing

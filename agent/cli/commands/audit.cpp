@@ -7,31 +7,32 @@
 #include "cli/audit/json.hpp"
 #include "cli/audit/requirements.hpp"
 #include "cli/audit/text.hpp"
+#include "cli/cluster_access.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/default_config.hpp"
-#include "cli/look_once.hpp"
+#include "cli/startup.hpp"
 #include "cli/terminal.hpp"
-#include "stopping/advice.hpp"
 
 namespace druidwatch::cli {
 
 int audit(const Options& options) {
     report_default_config(options);
-    const auto startup = prepare(options);
+    ClusterAccess access(options);
+    const auto startup = prepare(options, &access);
     if (!startup) {
         for (const auto& line : startup.error()) fmt::print(stderr, "{}\n", line);
         return 3;
     }
     for (const auto& gap : startup->gaps) print_message(gap);
-    const auto snapshot = look_once(*startup, options);
-    const auto answers = auditing::inquire(*startup, *snapshot);
+    const auto snapshot = access.look(*startup, watch::Purpose::command, nothing_is_unclear);
+    const auto answers =
+        access.await(auditing::inquire(access.gates(), access.settings(), *snapshot));
     std::vector<auditing::ClusterAudit> audits;
     for (std::size_t i = 0; i < answers.size(); ++i) {
         audits.push_back(
             auditing::audit_cluster(snapshot->clusters[i], answers[i], snapshot->taken.mono));
     }
-    for (auto& loss :
-         stopping::advise_on_losses(*snapshot, {startup->config, startup->secrets.values}))
+    for (auto& loss : access.await(access.adviser().advise_on_losses()))
         std::ranges::find(audits, loss.cluster, &auditing::ClusterAudit::cluster)
             ->losses.push_back(loss);
     fmt::print("{}", as_utf8(options.format == OutputFormat::json

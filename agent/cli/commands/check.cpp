@@ -3,10 +3,11 @@
 #include <fmt/format.h>
 
 #include "base/utf8.hpp"
+#include "cli/cluster_access.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/default_config.hpp"
-#include "cli/look_once.hpp"
 #include "cli/nagios.hpp"
+#include "cli/startup.hpp"
 
 namespace druidwatch::cli {
 
@@ -24,9 +25,10 @@ int check(const Options& given) {
     auto options = given;
     // The search and the questions each get one half.
     if (options.timeout && !options.address.empty()) *options.timeout /= 2;
-    const auto startup = prepare(options);
+    ClusterAccess access(options);
+    const auto startup = prepare(options, &access);
     if (!startup) return tell(nagios_unknown(startup.error()));
-    auto result = nagios_result(*look_once(*startup, options));
+    auto result = nagios_result(*access.look(*startup, watch::Purpose::check, nothing_is_unclear));
     for (const auto& gap : startup->gaps) result.text += "not found: " + gap + "\n";
     result.text += describe_config(options) + "\n";
     return tell(result);

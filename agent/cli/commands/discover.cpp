@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/utf8.hpp"
+#include "cli/cluster_access.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/discover/search.hpp"
 #include "cli/discover/yaml.hpp"
@@ -22,7 +23,8 @@ int discover(const Options& options) {
         print_message(login.error());
         return 2;
     }
-    const auto found = discovering::search(*address, options.address, *login);
+    ClusterAccess access(options);
+    const auto found = discovering::search(access.gates(), *address, options.address, *login);
     for (const auto& gap : found.gaps) print_message(fmt::format("{}; {}", gap.what, gap.remedy));
     if (found.is_empty()) return 1;
     const auto text = as_utf8(discovering::yaml_of(found, options.cluster_name.value_or("druid")));

@@ -1,18 +1,17 @@
-#include <thread>
-
 #include <boost/json/serialize.hpp>
 
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
 #include "base/utf8.hpp"
 #include "cli/api_client/agent_api.hpp"
+#include "cli/cluster_access.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/default_config.hpp"
-#include "cli/look_once.hpp"
+#include "cli/startup.hpp"
 #include "cli/terminal.hpp"
 #include "cluster/all_checks.hpp"
 #include "net/loop/loop.hpp"
-#include "stopping/advice.hpp"
+#include "stopping/adviser.hpp"
 
 namespace druidwatch::cli {
 
@@ -44,22 +43,22 @@ Document unknown_because(std::string why, bool is_final) {
                                               .is_final = is_final}}});
 }
 
-Document ask_clusters(const Options& options) {
-    auto startup = prepare(options);
+/// Starts an agent for the clusters of the question. Returns the answer if that is not possible.
+std::optional<Document> watch_clusters(const Options& options, ClusterAccess& access) {
+    auto startup = prepare(options, &access);
     if (!startup) return unknown_because(startup.error().front(), true);
     if (options.cluster_name)
         std::erase_if(startup->config.clusters,
                       [&](const auto& one) { return one.name != options.cluster_name; });
-    watch::SnapshotPtr last;
-    const auto look = [&] {
-        if (last && system_now().mono - last->taken.mono < stopping::oldest_snapshot / 2.0)
-            return last;
-        return last = look_once(*startup, options, [](const watch::Snapshot& seen) {
-                   return std::ranges::all_of(seen.clusters, is_asked_for_stop);
-               });
-    };
-    return stopping::advise(*stopping::parse_question(options.stop_query), look,
-                            {startup->config, startup->secrets.values});
+    access.look(*startup, watch::Purpose::command, [](const watch::Snapshot& seen) {
+        return std::ranges::all_of(seen.clusters, is_asked_for_stop);
+    });
+    return {};
+}
+
+Document ask_clusters(const Options& options, ClusterAccess& access) {
+    return json_of(
+        access.await(access.adviser().advise(*stopping::parse_question(options.stop_query))));
 }
 
 net::Task<void> get_advice(net::Loop& loop, AgentApi& agent, const Options& options,
@@ -95,16 +94,16 @@ void print_advice(std::FILE* to, const Document& document) {
 int ok_to_stop(const Options& options) {
     if (!options.has_url) report_default_config(options);
     const auto deadline = system_now().mono + options.wait;
-    Document document;
-    for (boost::json::value shown;;) {
-        const auto asked = system_now().mono;
-        document = options.has_url ? ask_running_agent(options) : ask_clusters(options);
+    ClusterAccess access(options);
+    const auto mistake = options.has_url ? std::nullopt : watch_clusters(options, access);
+    auto document = mistake.value_or(Document());
+    for (boost::json::value shown; !mistake;) {
+        document = options.has_url ? ask_running_agent(options) : ask_clusters(options, access);
         const auto now = system_now().mono;
         if (document.at("final").as_bool() || now >= deadline) break;
         if (std::exchange(shown, document.at("text")) != document.at("text"))
             print_advice(stderr, document);
-        // Long lists must not keep the Coordinator busy all the time.
-        std::this_thread::sleep_until(std::min(deadline, std::max(now + 1s, now + (now - asked))));
+        access.sleep_until(std::min(deadline, now + 1s));
     }
     if (options.format == OutputFormat::json) {
         fmt::print("{}\n", as_utf8(serialize(document)));

@@ -11,7 +11,6 @@
 #include "cluster/druid/druid_view.hpp"
 #include "cluster/druid/properties.hpp"
 #include "cluster/probe_status.hpp"
-#include "probes/http_exchange.hpp"
 #include "probes/zookeeper/member.hpp"
 #include "probes/zookeeper/member_answers.hpp"
 #include "watch/reload/credentials.hpp"
@@ -29,23 +28,27 @@ constexpr std::string_view by_zookeeper = "curator";
 /// Only a process with this role answers this question.
 struct RoleQuestion {
     std::string_view role;
-    std::string_view path;
+    cluster::CheckRequest request;
     Result<bool> (*parse)(int, std::string_view);
 };
 
+constexpr auto is_leading_coordinator =
+    cluster::checks::is_leader<cluster::Role::coordinator>.request;
 constexpr RoleQuestion role_questions[] = {
-    {"COORDINATOR", "/druid/coordinator/v1/isLeader", cluster::parse_is_leader},
-    {"OVERLORD", "/druid/indexer/v1/isLeader", cluster::parse_is_leader},
-    {"BROKER", cluster::readiness_path, cluster::parse_readiness}};
+    {"COORDINATOR", is_leading_coordinator, cluster::parse_is_leader},
+    {"OVERLORD", cluster::checks::is_leader<cluster::Role::overlord>.request,
+     cluster::parse_is_leader},
+    {"BROKER", cluster::checks::broker_readiness.request, cluster::parse_readiness}};
 
 /// Follows what each server tells about others, and writes it into `found`.
 class Search {
   public:
-    Search(net::Loop& loop, net::HttpClient& http, Found& found, const watch::Secrets& secrets)
-        : loop_(loop),
-          http_(http),
+    Search(probes::Gates& gates, Found& found, const watch::Secrets& secrets)
+        : gates_(gates),
+          loop_(gates.loop()),
           found_(found),
-          credentials_(watch::credentials_of(found.client, secrets)) {}
+          caller_{.credentials = watch::credentials_of(found.client, secrets),
+                  .has_quorum = [this] { return !lacks_quorum_; }} {}
 
     net::Task<void> run(Address address) {
         if (const auto* process = std::get_if<Process>(&address)) {
@@ -60,47 +63,45 @@ class Search {
             if (found_.is_empty()) co_await try_as_process(ensemble.members.front());
         }
         co_await ask_masters();
-        loop_.stop();
-    }
-
-    net::Task<void> give_up(milliseconds limit) {
-        co_await loop_.wheel().sleep_until(loop_.in(limit));
-        gap(fmt::format("the search took longer than {}", human(limit)),
-            "check which of these addresses answer, and start with one of them");
-        loop_.stop();
     }
 
   private:
     /// People leave out http:// before the address of a process.
     net::Task<void> try_as_process(Endpoint endpoint) {
         const auto url = (found_.client.tls ? "https://" : "http://") + to_string(endpoint);
-        if (!co_await ask(url, cluster::health_path, conf_limit, cluster::parse_health)) co_return;
+        if (!co_await is_healthy(url)) co_return;
         found_.gaps.clear();
         co_await from_process(url);
     }
 
+    net::Task<bool> is_healthy(std::string url) {
+        const auto health = co_await ask(url, cluster::liveness_request(cluster::health_path),
+                                         cluster::parse_health);
+        co_return health.has_value();
+    }
+
     /// A Router passes the questions for other roles on, so it must be recognised first.
     net::Task<void> ask_roles(std::string url) {
-        const auto brokers = co_await ask(url, "/druid/router/v1/brokers", conf_limit,
+        const auto brokers = co_await ask(url, cluster::checks::router_brokers.request,
                                           cluster::parse_router_brokers);
         // A gateway may hide that list. Druid's own files call the service druid/router.
-        const auto settings = co_await ask(url, cluster::properties_path, cluster::properties_limit,
-                                           cluster::parse_broker_settings);
+        const auto settings =
+            co_await ask(url, cluster::properties_request, cluster::parse_broker_settings);
         if (brokers || (settings && settings->service.ends_with("router"))) {
             found_.first_roles = {"ROUTER"};
             co_return;
         }
         const auto status = brokers.error().http_status;
         if (status == 0 || status == 401 || status == 403) co_return;  // it may be a Router
-        for (const auto& [role, path, parse] : role_questions) {
-            if (co_await ask(url, path, conf_limit, parse)) found_.first_roles.emplace_back(role);
+        for (const auto& [role, request, parse] : role_questions) {
+            if (co_await ask(url, request, parse)) found_.first_roles.emplace_back(role);
         }
     }
 
     net::Task<void> from_process(std::string url) {
         found_.first_url = url;
-        auto reported = co_await ask<cluster::DruidProperties>(
-            url, cluster::properties_path, cluster::properties_limit, cluster::parse_properties);
+        auto reported = co_await ask<cluster::DruidProperties>(url, cluster::properties_request,
+                                                               cluster::parse_properties);
         if (reported) {
             found_.properties_from = ProcessProperties{address_of_url(url), *reported};
         } else if (reported.error().http_status == 0) {
@@ -137,6 +138,7 @@ class Search {
         net::ZooKeeperSession session(loop_, ensemble.members, session_timeout);
         const bool talks = co_await read_config(session);
         if (!found_.membership) std::ranges::move(why, std::back_inserter(found_.gaps));
+        lacks_quorum_ = !talks && has_member_without_quorum_;
         if (!talks) co_return;
         if (base_path.empty()) {
             base_path = co_await choose_base_path(session, std::move(ensemble.chroot));
@@ -173,6 +175,7 @@ class Search {
                 co_return std::vector<Gap>{};
             }
             auto failure = seen.answer.error();
+            has_member_without_quorum_ |= failure.reason == Reason::unavailable;
             found_.reaches_zookeeper |=
                 !is_disconnect(failure.reason) &&
                 cluster::probe_status_of(failure.reason) != cluster::ProbeStatus::no_response;
@@ -229,8 +232,7 @@ class Search {
         std::vector<Failure> why;
         for (const auto& process : masters) {
             auto reported = co_await ask<cluster::DruidProperties>(
-                process.url, cluster::properties_path, cluster::properties_limit,
-                cluster::parse_properties);
+                process.url, cluster::properties_request, cluster::parse_properties);
             if (reported) {
                 found_.properties_from =
                     ProcessProperties{address_of_url(process.url), *std::move(reported)};
@@ -244,16 +246,26 @@ class Search {
     }
 
     net::Task<void> ask_listing(std::string url) {
-        auto listed = co_await ask<cluster::Announcements>(
-            url, cluster::cluster_path, cluster::cluster_limit, cluster::parse_cluster_listing);
+        const auto& listing = cluster::checks::coordinator_processes.request;
+        // The gate sends a request that may block only to a node that has answered a quick one.
+        co_await is_healthy(url);
+        auto listed =
+            co_await ask<cluster::Announcements>(url, listing, cluster::parse_cluster_listing);
         // A standby redirects to its leader. Over plain HTTP, the leader gets no login that was
         // meant for TLS.
         if (!listed && listed.error().http_status == 307) {
-            const auto leader = co_await ask(url, "/druid/coordinator/v1/leader", conf_limit,
-                                             cluster::parse_named_leader);
-            if (leader && (url.starts_with("http:") || leader->url.starts_with("https:")))
-                listed = co_await ask(leader->url, cluster::cluster_path, cluster::cluster_limit,
-                                      cluster::parse_cluster_listing);
+            const auto leader =
+                co_await ask(url, cluster::checks::named_leader<cluster::Role::coordinator>.request,
+                             cluster::parse_named_leader);
+            if (leader && (url.starts_with("http:") || leader->url.starts_with("https:"))) {
+                const auto leads =
+                    co_await ask(leader->url, is_leading_coordinator, cluster::parse_is_leader);
+                if (leads) {
+                    listed = co_await ask(leader->url, listing, cluster::parse_cluster_listing);
+                } else {
+                    listed = std::unexpected(leads.error());
+                }
+            }
         }
         if (listed) {
             found_.processes = std::move(listed->processes);
@@ -264,11 +276,10 @@ class Search {
     }
 
     template <class T>
-    net::Task<Result<T>> ask(std::string url, std::string_view path, std::size_t limit,
+    net::Task<Result<T>> ask(std::string url, cluster::CheckRequest what,
                              Result<T> (*read)(int, std::string_view)) {
-        probes::HttpTarget target{http_, std::move(url), credentials_};
-        auto seen =
-            co_await probes::ask_once(loop_, std::move(target), path, limit, question, read);
+        const auto gate = gates_.of(url);
+        auto seen = co_await gate->ask(caller_, what, read, question);
         co_return std::move(seen.answer);
     }
 
@@ -290,28 +301,29 @@ class Search {
         found_.gaps.push_back({std::move(what), std::move(remedy)});
     }
 
+    probes::Gates& gates_;
     net::Loop& loop_;
-    net::HttpClient& http_;
     Found& found_;
-    std::shared_ptr<const net::HttpCredentials> credentials_;
+    probes::Caller caller_;
+    bool has_member_without_quorum_ = false;  ///< it says that it does not serve
+    bool lacks_quorum_ = false;               ///< and no other member grants a session
 };
 
 }  // namespace
 
-Found search(const Address& address, std::string begun_with, const HttpConfigFile& login,
-             std::optional<milliseconds> limit) {
+Found search(probes::Gates& gates, const Address& address, std::string begun_with,
+             const HttpConfigFile& login, std::optional<milliseconds> limit) {
     Found found{.begun_with = std::move(begun_with), .client = login.client};
     found.client.follow_redirects = false;
     // With `tls`, the agent asks the other processes at their TLS ports, too.
     const auto* process = std::get_if<Process>(&address);
     if (process && process->url.starts_with("https:") && !found.client.tls)
         found.client.tls.emplace();
-    net::Loop loop;
-    net::HttpClient http(loop);
-    Search searching(loop, http, found, login.secrets);
-    loop.spawn(searching.run(address));
-    loop.spawn(searching.give_up(limit.value_or(30s)));
-    loop.run();
+    Search searching(gates, found, login.secrets);
+    const auto max_wait = limit.value_or(30s);
+    if (!gates.loop().run_task(searching.run(address), gates.loop().in(max_wait)))
+        found.gaps.push_back({fmt::format("the search took longer than {}", human(max_wait)),
+                              "check which of these addresses answer, and start with one of them"});
     return found;
 }
 

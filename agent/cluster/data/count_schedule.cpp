@@ -1,15 +1,15 @@
 #include "cluster/data/count_schedule.hpp"
 
+#include "config/values.hpp"
+
 namespace druidwatch::cluster {
 
 namespace {
 
 using Duration = Monotonic::duration;
 
-// So many times as long as the counts took: 0.05 % and 0.7 % of a core of the Coordinator. The
-// other requests need the rest of 0.1 % and 1 %.
-constexpr int wait_while_well = 2000;
-constexpr int wait_in_fault = 150;
+/// Instead of `pause_per_cost`, while nothing is missing: 0.05 % of a core.
+constexpr int pause_while_well = 2000;
 
 /// The shorter of the last answers, because one may have waited for a garbage collection.
 template <class T>
@@ -34,7 +34,7 @@ bool is_count_due(const DataState& data, const Master& leader, Monotonic now) {
     const bool alert_waits =
         !data.uncounted.empty() || (!leader.coordinator_term().contains(*last) && data.has_loss());
     if (alert_waits) return waited >= 2 * cost;
-    if (data.changed_at > last->asked.mono && waited >= wait_in_fault * cost) return true;
+    if (data.changed_at > last->asked.mono && waited >= pause_per_cost * cost) return true;
     return waited >= count_interval(data, leader);
 }
 
@@ -88,7 +88,7 @@ Duration count_interval(const DataState& data, const Master& leader) {
         });
     // The first count is slow, because the JVM has not compiled its code yet.
     const bool is_first = leader.loaded.observations().size() < 2;
-    return std::clamp<Duration>((has_fault || is_first ? wait_in_fault : wait_while_well) * cost,
+    return std::clamp<Duration>((has_fault || is_first ? pause_per_cost : pause_while_well) * cost,
                                 has_fault ? 5s : 60s, config::Poll{}.segments.interval);
 }
 
@@ -111,6 +111,37 @@ const CheckInfo* due_data_check(const DruidView& view, const Master& leader, Mon
     if (asked_at(leader.missing_copies) < asked_at(leader.unavailable))
         return &checks::missing_copies;
     return nullptr;
+}
+
+bool is_last_run_current(const Master& leader, Instant now) {
+    const auto* duties = leader.duties.current(now.mono);
+    const auto* servers = leader.servers.current(now.mono);
+    const auto* queues = leader.load_queues.current(now.mono);
+    const auto* config = leader.dynamic_config.current(now.mono);
+    if (!duties || !servers || !queues || !config || config->is_paused) return false;
+    if (servers->historicals.empty() || !servers->empty.empty() || !leader.queue_mismatches.empty())
+        return false;
+    const auto group = std::ranges::find(duties->groups, duties_of_historicals, &DutyGroup::name);
+    if (group == duties->groups.end()) return false;
+    // If the clocks of Druid and the agent differ, the run does not count.
+    const auto ended = config::parse_wall_time(group->last_run_end);
+    return ended &&
+           std::chrono::abs(now.wall - *ended) <= std::min<milliseconds>(2 * group->period, 2min);
+}
+
+std::optional<std::pair<LoadedShares, UnavailableSegments>> counts_implied_by(
+    const MissingCopies& missing) {
+    std::pair<LoadedShares, UnavailableSegments> counts;
+    for (const auto& in_tier : missing.copies | std::views::values) {
+        for (const auto& [source, copies] : in_tier) {
+            if (copies > 0) return {};
+            counts.first.percent[source] = 100;
+            counts.second.segments[source] = 0;
+        }
+    }
+    // The answer is also empty if no run has counted the copies.
+    if (counts.first.percent.empty() || !missing.unreadable.empty()) return {};
+    return counts;
 }
 
 }  // namespace druidwatch::cluster

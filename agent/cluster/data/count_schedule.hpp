@@ -7,6 +7,10 @@ namespace druidwatch::cluster {
 /// How long the Coordinator may take to count its segments.
 inline constexpr milliseconds count_timeout = 20s;
 
+/// After the Coordinator has gone over its segments for 1 s, the next such request waits for 150 s.
+/// That is 0.7 % of a core. The other requests need the rest of 1 %.
+inline constexpr int pause_per_cost = 150;
+
 /// Returns the check about the data that the leading Coordinator should get now; else nullptr.
 ///
 /// No request counts segments at a constant cost. So the agent follows the cheap list of servers,
@@ -15,5 +19,15 @@ const CheckInfo* due_data_check(const DruidView& view, const Master& leader, Mon
 
 /// The time between two counts while nothing changes.
 Monotonic::duration count_interval(const DataState& data, const Master& leader);
+
+/// Whether the numbers of the last run of the duties are still true: the run has ended lately, and
+/// no Historical has come, left or lost its disk since. Each run begins by making one load queue
+/// for each Historical, so the queues show which ones it has counted.
+bool is_last_run_current(const Master& leader, Instant now);
+
+/// If no copy is missing, every segment that the rules want is loaded. Returns the answers to
+/// `loadstatus` and `loadstatus?simple` that say this; nullopt if `missing` does not prove it.
+std::optional<std::pair<LoadedShares, UnavailableSegments>> counts_implied_by(
+    const MissingCopies& missing);
 
 }  // namespace druidwatch::cluster

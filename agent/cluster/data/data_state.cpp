@@ -336,8 +336,7 @@ void DataState::take(const Duties& duties, Instant asked) {
         if (!changed_at || asked.mono - *changed_at >= 7min) runs_ended_ = 2;
         return;
     }
-    const auto group =
-        std::ranges::find(duties.groups, "HistoricalManagementDuties", &DutyGroup::name);
+    const auto group = std::ranges::find(duties.groups, duties_of_historicals, &DutyGroup::name);
     const auto ended = group == duties.groups.end() ? "" : group->last_run_end;
     // The same master has started again, or was elected again.
     if (ended.empty() && runs_ended_ > 0) note_change(asked.mono);

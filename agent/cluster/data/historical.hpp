@@ -26,7 +26,7 @@ inline constexpr Check<Historical, bool> historical_readiness{
      .id = "readiness",
      .title = "readiness",
      .interval = &config::Poll::historical,
-     .request = {"/druid/historical/v1/readiness"},
+     .request = liveness_request("/druid/historical/v1/readiness"),
      .is_liveness = true},
     stored_in<&Historical::ready>,
     parse_readiness};

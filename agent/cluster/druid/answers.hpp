@@ -5,6 +5,7 @@
 
 #include "base/result.hpp"
 #include "base/shared_list.hpp"
+#include "cluster/check.hpp"
 #include "cluster/zookeeper/zookeeper_answers.hpp"
 
 // The answers that several kinds of Druid's processes give, and their parsers. A status that is no
@@ -117,6 +118,8 @@ BOOST_DESCRIBE_ENUM(QueryResult, answered, sql_off, not_found)
 std::string describe(QueryResult result);
 
 inline constexpr std::string_view select_one_query = "SELECT 1";
+inline constexpr CheckRequest select_one_request{.sql = select_one_query,
+                                                 .cost = Cost::from_memory};
 
 /// Reads the answer to SELECT 1. It must be one row with one column that is 1, whatever the name of
 /// the column is:
@@ -129,9 +132,9 @@ Result<QueryResult> parse_select_one(int status, std::string_view body);
 
 // The version
 
-inline constexpr std::string_view status_path = "/status";
-/// The most bytes of an answer. It has a line for each loaded module.
-inline constexpr std::size_t status_limit = 1 << 20;
+/// The answer has a line for each loaded module.
+inline constexpr CheckRequest version_request{
+    .path = "/status", .max_body = 1 << 20, .cost = Cost::from_memory};
 
 /// Reads which version of Druid a process runs:
 ///

@@ -55,30 +55,30 @@ struct Balancer : Process {
 
 namespace checks {
 
-inline constexpr Check<Balancer, bool> balancer_readiness{{.tier = Tier::balancer,
-                                                           .id = "readiness",
-                                                           .title = "readiness",
-                                                           .interval = &config::Poll::balancer,
-                                                           .request = {readiness_path},
-                                                           .is_liveness = true,
-                                                           .schedule = Schedule::by_probe},
-                                                          stored_in<&Balancer::ready>,
-                                                          parse_readiness};
-inline constexpr Check<Balancer, AnsweredBy> answered_by{
+inline constexpr Check<Balancer, bool> balancer_readiness{
     {.tier = Tier::balancer,
-     .id = "answered_by",
-     .title = "answering Broker",
-     .interval = &config::Poll::answered_by,
-     .request = {.path = properties_path, .max_body = properties_limit},
-     .is_optional = true},
-    stored_in<&Balancer::answered_by>,
-    parse_answered_by};
+     .id = "readiness",
+     .title = "readiness",
+     .interval = &config::Poll::balancer,
+     .request = liveness_request(readiness_path),
+     .is_liveness = true,
+     .schedule = Schedule::by_probe},
+    stored_in<&Balancer::ready>,
+    parse_readiness};
+inline constexpr Check<Balancer, AnsweredBy> answered_by{{.tier = Tier::balancer,
+                                                          .id = "answered_by",
+                                                          .title = "answering Broker",
+                                                          .interval = &config::Poll::answered_by,
+                                                          .request = properties_request,
+                                                          .is_optional = true},
+                                                         stored_in<&Balancer::answered_by>,
+                                                         parse_answered_by};
 inline constexpr Check<Balancer, QueryResult> balancer_query{
     {.tier = Tier::balancer,
      .id = "select_one",
      .title = "SELECT 1",
      .interval = &config::Poll::broker_query,
-     .request = {.sql = select_one_query},
+     .request = select_one_request,
      .schedule = Schedule::by_probe,
      .is_optional = true},
     stored_in<&Balancer::query>,

@@ -31,7 +31,7 @@ inline constexpr Check<Broker, bool> broker_readiness{{.tier = Tier::broker,
                                                        .id = "readiness",
                                                        .title = "readiness",
                                                        .interval = &config::Poll::broker,
-                                                       .request = {readiness_path},
+                                                       .request = liveness_request(readiness_path),
                                                        .is_liveness = true},
                                                       stored_in<&Broker::ready>,
                                                       parse_readiness};
@@ -39,7 +39,7 @@ inline constexpr Check<Broker, QueryResult> broker_query{{.tier = Tier::broker,
                                                           .id = "select_one",
                                                           .title = "SELECT 1",
                                                           .interval = &config::Poll::broker_query,
-                                                          .request = {.sql = select_one_query}},
+                                                          .request = select_one_request},
                                                          stored_in<&Broker::query>,
                                                          parse_select_one};
 inline constexpr Check<Broker, ServersSeen> broker_servers{
@@ -48,7 +48,6 @@ inline constexpr Check<Broker, ServersSeen> broker_servers{
      .title = "sys.servers",
      .interval = &config::Poll::broker_view,
      .request = {.sql = sys_servers_query, .max_body = servers_limit},
-     .may_block = true,
      .answers_kept = 2,
      .is_alike_on_all_nodes = true},
     stored_in<&Broker::servers>,
@@ -58,7 +57,7 @@ inline constexpr Check<Broker, BrokerSettings> broker_properties{
      .id = "properties",
      .title = "properties",
      .interval = &config::Poll::properties,
-     .request = {.path = properties_path, .max_body = properties_limit}},
+     .request = properties_request},
     stored_in<&Broker::settings>,
     parse_broker_settings};
 

@@ -111,7 +111,8 @@ inline constexpr Check<Master, bool> is_leader{
      .id = by_role(R, "coordinator_is_leader", "overlord_is_leader"),
      .title = "isLeader",
      .interval = &config::Poll::master,
-     .request = {by_role(R, "/druid/coordinator/v1/isLeader", "/druid/indexer/v1/isLeader")},
+     .request = liveness_request(
+         by_role(R, "/druid/coordinator/v1/isLeader", "/druid/indexer/v1/isLeader")),
      .is_liveness = true,
      .schedule = Schedule::by_probe},
     stored_in_role<R, &RoleAnswers::leads>,
@@ -123,19 +124,21 @@ inline constexpr Check<Master, NamedLeader> named_leader{
      .title = "leader",
      .interval = &config::Poll::master_slow,
      .request = {by_role(R, "/druid/coordinator/v1/leader", "/druid/indexer/v1/leader")},
-     .may_block = true,
      .schedule = Schedule::by_probe,
      .answers_kept = 3},
     stored_in_role<R, &RoleAnswers::leader>,
     parse_named_leader};
-/// Its request depends on earlier answers: see `leader_request_path`.
+/// Only the leader answers it, and only if it does its work. A new Coordinator first gets a count
+/// instead, because it needs the segments of the metadata store for that answer.
 template <Role R>
 inline constexpr Check<Master, LeaderRequest> leaders_work{
     {.tier = tier_of(R),
      .id = by_role(R, "coordinator_request", "overlord_request"),
      .title = "leader's work",
      .interval = &config::Poll::master_slow,
-     .may_block = true,
+     .request = {.path = by_role(R, "/druid/coordinator/v1/loadqueue?simple",
+                                 "/druid/indexer/v1/workers"),
+                 .max_body = leader_request_limit},
      .schedule = Schedule::by_probe},
     stored_in_role<R, &RoleAnswers::request>};
 inline constexpr Check<Master, DruidProperties> master_properties{
@@ -143,7 +146,7 @@ inline constexpr Check<Master, DruidProperties> master_properties{
      .id = "properties",
      .title = "properties",
      .interval = &config::Poll::properties,
-     .request = {.path = properties_path, .max_body = properties_limit},
+     .request = properties_request,
      .schedule = Schedule::by_probe},
     stored_in<&Master::properties>,
     parse_properties};
@@ -152,7 +155,6 @@ inline constexpr Check<Master, Duties> duties{{.tier = Tier::coordinator,
                                                .title = "duties",
                                                .interval = &config::Poll::duties,
                                                .request = {"/druid/coordinator/v1/duties"},
-                                               .may_block = true,
                                                .schedule = Schedule::by_probe},
                                               stored_in<&Master::duties>,
                                               parse_duties};
@@ -163,7 +165,6 @@ inline constexpr Check<Master, LoadQueues> load_queues{
      .interval = &config::Poll::duties,
      .request = {.path = "/druid/coordinator/v1/loadqueue?simple",
                  .max_body = leader_request_limit},
-     .may_block = true,
      .schedule = Schedule::by_probe,
      .answers_kept = 2},
     stored_in<&Master::load_queues>,
@@ -174,7 +175,6 @@ inline constexpr Check<Master, ServersSeen> coordinator_servers{
      .title = "servers",
      .interval = &config::Poll::broker_view,
      .request = {.path = "/druid/coordinator/v1/servers?simple", .max_body = servers_limit},
-     .may_block = true,
      .schedule = Schedule::while_leading,
      .answers_kept = 2},
     stored_in<&Master::servers>,
@@ -185,7 +185,6 @@ inline constexpr Check<Master, Announcements> coordinator_processes{
      .title = "cluster",
      .interval = &config::Poll::processes,
      .request = {.path = cluster_path, .max_body = cluster_limit},
-     .may_block = true,
      .schedule = Schedule::by_probe},
     stored_in<&Master::cluster>,
     parse_cluster_listing};
@@ -196,7 +195,6 @@ inline constexpr Check<Master, DynamicConfig> dynamic_config{
      .title = "dynamic configuration",
      .interval = &config::Poll::duties,
      .request = {"/druid/coordinator/v1/config"},
-     .may_block = true,
      .schedule = Schedule::by_probe},
     stored_in<&Master::dynamic_config>,
     parse_dynamic_config};
@@ -207,7 +205,6 @@ inline constexpr Check<Master, Rules> rules{
      .title = "rules",
      .interval = &config::Poll::rules,
      .request = {.path = "/druid/coordinator/v1/rules", .max_body = data_answer_limit},
-     .may_block = true,
      .schedule = Schedule::while_leading},
     stored_in<&Master::rules>,
     parse_rules};
@@ -219,8 +216,10 @@ constexpr CheckInfo count_of_segments(std::string_view id, std::string_view titl
             .id = id,
             .title = title,
             .interval = &config::Poll::segments,
-            .request = {.path = path, .max_body = data_answer_limit},
-            .may_block = true,
+            .request = {.path = path,
+                        .max_body = data_answer_limit,
+                        .cost = Cost::grows_with_data,
+                        .precondition = Precondition::polls_segments},
             .schedule = Schedule::by_probe,
             .answers_kept = 2};
 }
@@ -245,7 +244,6 @@ inline constexpr Check<Master, bool> autoscaling{
      .title = "has an autoscaler",
      .interval = &config::Poll::rules,
      .request = {"/druid/indexer/v1/totalWorkerCapacity"},
-     .may_block = true,
      .schedule = Schedule::by_probe},
     stored_in<&Master::autoscales>,
     parse_autoscaling};

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <algorithm>
+
 #include "base/shared_list.hpp"
 #include "cluster/druid/process.hpp"
 
@@ -42,15 +44,23 @@ struct DutyGroup {
     std::string last_run_end;  ///< by the Coordinator's clock, as text; empty: it has not run yet
     milliseconds usual_distance{};  ///< between the starts of two runs, on average
     bool paused = false;            ///< pauseCoordination is set: runs begin and do nothing
+    bool has_begun = false;         ///< a run has begun in this term
 
     bool operator==(const DutyGroup&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(DutyGroup, (), (name, period, last_run_end, usual_distance, paused))
+BOOST_DESCRIBE_STRUCT(DutyGroup, (),
+                      (name, period, last_run_end, usual_distance, paused, has_begun))
+
+/// The group that loads segments and counts their copies.
+inline constexpr std::string_view duties_of_historicals = "HistoricalManagementDuties";
 
 struct Duties {
     std::vector<DutyGroup> groups;
     bool are_listed = true;  ///< false before Druid 32
 
+    /// Each run begins with the segments of the last poll of the metadata store
+    /// (DruidCoordinator.java). So a run shows that the first poll has ended.
+    bool has_any_begun() const { return std::ranges::any_of(groups, &DutyGroup::has_begun); }
     bool operator==(const Duties&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Duties, (), (groups, are_listed))
@@ -96,26 +106,9 @@ Result<NamedLeader> parse_named_leader(int status, std::string_view body);
 
 // What only the leader answers
 
-/// Requests that only the leader answers, and only if it does its work. `proved` means that it has
-/// answered one since it leads. Before that, a Coordinator is asked for `loadstatus`, because it
-/// needs the segments of the metadata store for the answer. It copies all segments for each such
-/// answer, so afterwards only `due_data_check` asks for it.
-constexpr std::string_view leader_request_path(Role role, bool proved) {
-    if (role == Role::overlord) return "/druid/indexer/v1/workers";
-    return proved ? "/druid/coordinator/v1/loadqueue?simple" : "/druid/coordinator/v1/loadstatus";
-}
-
-/// For how long a Coordinator must have led before it is asked for any `loadstatus`. It says that
-/// it leads some milliseconds before it starts to poll its segments. A request in between can wait
-/// for the first poll while it holds the lock that this poll needs. Then the Coordinator hangs
-/// until it is restarted (SqlSegmentsMetadataManager.java, seen with Druid 33). A Coordinator that
-/// lists duties or load queues needs no delay: it creates them after that start
-/// (DruidCoordinator.java). Rules are no such proof, because a standby reads them, too.
-inline constexpr seconds loadstatus_delay{1};
-
-/// The time that a new leader has for this answer. `loadstatus` took 35 ms of CPU time with 500,000
-/// segments that no Historical had loaded (Druid 33). It takes longer with more segments and with
-/// more loaded segments, and a new leader is busy.
+/// The time that a new leader has for its first count. `loadstatus` took 35 ms of CPU time with
+/// 500,000 segments that no Historical had loaded (Druid 33). It takes longer with more segments
+/// and with more loaded segments, and a new leader is busy.
 inline constexpr seconds first_work_within{10};
 
 /// The most bytes of such an answer: a line for each datasource, or for each worker and its tasks.

@@ -7,6 +7,7 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "cluster/check.hpp"
 
 namespace druidwatch::cluster {
 
@@ -55,9 +56,10 @@ struct BrokerSettings {
 BOOST_DESCRIBE_STRUCT(BrokerSettings, (), (service, watches_all))
 std::string describe(const BrokerSettings& settings);
 
-inline constexpr std::string_view properties_path = "/status/properties";
 /// The most bytes of an answer. With a class path among the JVM properties it has about 15 KB.
 inline constexpr std::size_t properties_limit = 1 << 20;
+inline constexpr CheckRequest properties_request{
+    .path = "/status/properties", .max_body = properties_limit, .cost = Cost::from_memory};
 
 /// Reads the settings of a process. A setting that the answer does not have gets Druid's default.
 ///

@@ -46,6 +46,7 @@ struct DatabaseNode {
     /// While it is silent: what proves that it is down. Its whole host is lost, its pod is not
     /// ready, or the name server has dropped it.
     std::optional<Evidence> witness_of_loss{};
+    bool is_pod_ending = false;
     std::optional<Monotonic> received_at{};  ///< when it last reported that it receives changes
     std::string source{};  ///< the node that streams to it, as that node or this one last reported
     /// MySQL: since when commits wait and none is acknowledged.
@@ -100,7 +101,7 @@ inline constexpr Check<DatabaseNode, PatroniStatus> patroni_status{
      .id = "patroni",
      .title = "Patroni",
      .interval = &config::Poll::failover_manager,
-     .request = {"/patroni"},
+     .request = {.path = "/patroni", .cost = Cost::from_memory},
      .is_listed = false},
     [](DatabaseNode& node) { return &node.manager.patroni; },
     parse_patroni_status};
@@ -109,7 +110,7 @@ inline constexpr Check<DatabaseNode, PatroniConfig> patroni_config{
      .id = "patroni_config",
      .title = "configuration of Patroni",
      .interval = &config::Poll::patroni_config,
-     .request = {"/config"},
+     .request = {.path = "/config", .cost = Cost::from_memory},
      .is_listed = false},
     [](DatabaseNode& node) { return &node.manager.patroni_config; },
     parse_patroni_config};

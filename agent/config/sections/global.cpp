@@ -73,7 +73,7 @@ Key<Global> failover_budget() {
     };
     return {{"failover_budget", "auto, or " + budget.expected, "auto",
              "How long a failover may take, which is how long a role may have no leader. `auto` "
-             "means Druid's ZooKeeper session timeout plus 5 s."},
+             "means the session timeout that ZooKeeper grants to Druid plus 5 s, at most 2 min."},
             std::move(read),
             std::move(write)};
 }

@@ -49,8 +49,7 @@ std::optional<Monotonic> request_hangs_at(const Master& master, Role role, Monot
     std::optional<Monotonic> last;
     for_each_check(cluster::checks_of<Master>, [&](const auto& check) {
         // A count may be slow, and its last result stays for hours.
-        const bool is_count = check.interval == &config::Poll::segments;
-        if (!check.may_block || check.tier != tier_of(role) || is_count) return;
+        if (check.request.cost != cluster::Cost::may_block || check.tier != tier_of(role)) return;
         const auto* seen =
             check.of(master)->evidence(now, master.role(role)->request.since_request());
         if (seen && !seen->answer && seen->answer.error().reason == Reason::timed_out)
@@ -76,6 +75,12 @@ bool may_still_read_segments(const ClusterView& view, Role role, const Master& m
     const bool is_new = answers.leads_since && now < answers.leads_since->mono + time_to_read;
     const bool may_read = !view.metadata || view.metadata->primary(now);
     return role == Role::coordinator && is_new && may_read && request_hangs_at(master, role, now);
+}
+
+/// Commands such as `check` send no count in this time.
+bool waits_for_first_run(const Master& master, Monotonic now) {
+    const auto* duties = master.duties.current(now, master.coordinator_term());
+    return duties && duties->are_listed && !duties->has_any_begun();
 }
 
 /// Druid always has a default rule. But a Coordinator of Druid 33 that loses the database during
@@ -106,8 +111,11 @@ Verdict work_of_leader(const ClusterView& view, Role role, const Master& master,
     const auto* seen =
         hangs_at && epoch.contains(*newest) ? newest : answers.request.evidence(now, epoch);
     if (!seen) {
-        return unknown(
-            fmt::format("It was not checked yet whether {} does the leader's work.", master.node));
+        return unknown(fmt::format("It was not checked yet whether {} does the leader's work.{}",
+                                   master.node,
+                                   role == Role::coordinator && waits_for_first_run(master, now)
+                                       ? " It is a new leader, and has not begun to run its duties."
+                                       : ""));
     }
     if (cluster::probe_status(answers.request, now) == ProbeStatus::not_allowed) {
         return unknown(describe(seen->answer.error()));

@@ -458,6 +458,7 @@ std::string expected_lineage(const MetadataView& view, Monotonic now) {
 std::optional<std::vector<std::string>> obstacles_to_promotion(const MetadataView& view,
                                                                const DatabaseNode& node,
                                                                Monotonic now) {
+    if (node.is_pod_ending) return std::vector<std::string>{"is in a pod that ends"};
     std::vector<std::string> obstacles;
     const auto* state = node.state.current(now);
     if (!state) {

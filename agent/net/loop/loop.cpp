@@ -60,6 +60,15 @@ void Loop::run() {
     end_every_task();
 }
 
+bool Loop::run_task(Task<void> task, Monotonic deadline) {
+    context_.restart();
+    const auto work = asio::make_work_guard(context_);
+    const auto running = launch(std::move(task));
+    const Timer limit(wheel_, deadline, [&running] { running->cancel(); });
+    while (!running->has_ended && !context_.stopped()) context_.run_one();
+    return !running->cancelled;
+}
+
 void Loop::stop() { context_.stop(); }
 
 void Loop::spawn(Task<void> task) { launch(std::move(task)); }

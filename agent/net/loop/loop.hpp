@@ -56,6 +56,10 @@ class Loop {
     /// everything that the tasks use may be destroyed afterwards, in any order.
     void run();
 
+    /// Runs until this task has ended, and cancels it at the deadline. Other tasks go on at the
+    /// next call. Returns false if the task was cancelled.
+    bool run_task(Task<void> task, Monotonic deadline = Monotonic::max());
+
     /// Can be called from any thread, and from a task.
     void stop();
 

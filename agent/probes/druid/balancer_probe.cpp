@@ -21,10 +21,9 @@ cluster::Observation<bool> as_readiness(const cluster::Observation<cluster::Quer
 
 }  // namespace
 
-BalancerProbe::BalancerProbe(ProbeContext context, HttpTarget http,
-                             std::shared_ptr<Dependencies> dependencies,
+BalancerProbe::BalancerProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                              const cluster::Balancer& node)
-    : HttpProbe(std::move(context), std::move(http), std::move(dependencies), node) {
+    : HttpProbe(std::move(context), std::move(dependencies), node) {
     poll(checks::balancer_readiness, [this](Round& round) { return ask_readiness(round); });
     poll(checks::balancer_query, [this](Round& round) { return ask_query(round); });
 }
@@ -50,7 +49,7 @@ net::Task<void> BalancerProbe::ask_readiness(Round& round) {
 
 net::Task<void> BalancerProbe::ask_routers(Round& round) {
     const auto& readiness = checks::balancer_readiness;
-    const bool is_sent = queries().may_send();
+    const bool is_sent = !gate().are_queries_held_back();
     const auto query =
         observe(*co_await send(checks::balancer_query), checks::balancer_query.parse);
     report(checks::balancer_query, round, query);
@@ -58,7 +57,7 @@ net::Task<void> BalancerProbe::ask_routers(Round& round) {
     if (is_sent && !round.missed && !is_without_sql)
         co_return report(readiness, round, as_readiness(query));
     // The health also tells a Druid without SQL from a web server that answers 404 to everything.
-    auto health = *co_await send(readiness, {cluster::health_path}, timeout());
+    auto health = *co_await send(cluster::liveness_request(cluster::health_path), timeout());
     report(readiness, round, observe(std::move(health), cluster::parse_health));
 }
 

@@ -9,7 +9,7 @@ namespace druidwatch::probes::druid {
 /// query takes its place, or their health if no query can be sent.
 class BalancerProbe final : public HttpProbe {
   public:
-    BalancerProbe(ProbeContext context, HttpTarget http, std::shared_ptr<Dependencies> dependencies,
+    BalancerProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                   const cluster::Balancer& node);
 
   private:

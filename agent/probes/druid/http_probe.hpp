@@ -1,18 +1,15 @@
 #pragma once
 
 #include "cluster/druid/process.hpp"
-#include "probes/blocking_request_limiter.hpp"
-#include "probes/druid/sql.hpp"
-#include "probes/druid/url_scheme.hpp"
+#include "probes/gate/gates.hpp"
 #include "probes/probe.hpp"
 
 namespace druidwatch::probes::druid {
 
 /// What the HTTP probes of one cluster share. The functions say what the agent knows now.
 struct Dependencies {
-    /// Blocking requests have a client of their own, so that they do not delay the others.
-    net::HttpClient& blocking_client;
-    std::function<bool()> has_quorum;  ///< of ZooKeeper
+    Gates& gates;
+    Caller caller;
     std::function<bool(cluster::Role)> is_led{};
     std::function<bool()> is_any_missing{};  ///< a process of Druid has stopped answering lately
     /// The check about the data that this master should get now; else nullptr.
@@ -21,7 +18,13 @@ struct Dependencies {
     std::function<bool()> had_workers = [] { return false; };
     bool lists_processes = false;        ///< the leading Coordinator is asked for them
     bool lists_through_routers = false;  ///< so are the Routers, while the agent reaches no leader
-    SqlEngine engine{};
+    /// For `check`: the leading Coordinator counts its segments once, and that proves its work,
+    /// too.
+    bool counts_once = false;
+    /// See `cluster::is_last_run_current`.
+    std::function<bool(const std::string& node)> is_last_run_current = [](const auto&) {
+        return false;
+    };
 };
 
 /// Runs the table of checks of one node over HTTP. A kind of node needs a class of its own only for
@@ -29,12 +32,11 @@ struct Dependencies {
 class HttpProbe : public Probe {
   public:
     template <class Node>
-    HttpProbe(ProbeContext context, HttpTarget http, std::shared_ptr<Dependencies> dependencies,
-              const Node& node)
-        : HttpProbe(std::move(context), std::move(http), std::move(dependencies), Node::kind,
-                    node.node) {
+    HttpProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies, const Node& node)
+        : HttpProbe(std::move(context), std::move(dependencies), Node::kind, node) {
         for_each_check(cluster::checks_of<Node>, [this](const auto& check) {
-            if (check.may_block && !limiter_) add_limiter(check);
+            if (check.may_block() && blocking_interval_ == 0ms)
+                blocking_interval_ = interval_of(check).interval;
             if (check.schedule == cluster::Schedule::always)
                 poll(check, [this, &check](Round& round) { return run(check, round); });
         });
@@ -54,33 +56,33 @@ class HttpProbe : public Probe {
             report(check, round, observe(*std::move(went), check.parse));
     }
 
-    /// Returns nullopt only for a check that may block, if the node must not be asked now.
-    net::Task<std::optional<HttpExchange>> send(const cluster::CheckInfo& check) {
-        return send(check, check.request, timeout());
+    /// The gate refuses only a check that may block. The probe then runs these checks again as soon
+    /// as the gate allows it, because their next round may be an hour away.
+    net::Task<Passage> send(const cluster::CheckInfo& check) {
+        return send(check.request, timeout());
     }
-    /// The same with another request.
-    net::Task<std::optional<HttpExchange>> send(const cluster::CheckInfo& check,
-                                                cluster::CheckRequest what, milliseconds within);
+    net::Task<Passage> send(cluster::CheckRequest what, milliseconds within);
 
     void run_blocking_checks_now();
     /// Closes the kept connections, so that the next request opens a new one.
     void reconnect();
-    QueryGate& queries();
+    Gate& gate() const { return *gate_; }
     const Dependencies& dependencies() const { return *dependencies_; }
 
   private:
-    HttpProbe(ProbeContext context, HttpTarget http, std::shared_ptr<Dependencies> dependencies,
-              const cluster::NodeKind& kind, std::string node);
-    void add_limiter(const cluster::CheckInfo& check);
+    HttpProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
+              const cluster::NodeKind& kind, const cluster::Process& node);
     void on_start() override;
     void on_stop() override;
+    bool keeps_connections() const { return dependencies_->caller.sender == Sender::poll; }
+    void look_at_gate();
+    void look_at_gate_later();
 
-    HttpTarget http_;
     std::shared_ptr<Dependencies> dependencies_;
+    std::shared_ptr<Gate> gate_;
     bool is_proxy_;
-    UrlScheme scheme_;
-    std::optional<BlockingRequestLimiter> limiter_;
-    std::unique_ptr<QueryGate> queries_;  ///< made for the first query
+    milliseconds blocking_interval_{};       ///< of its first check that may block
+    std::unique_ptr<net::Timer> next_look_;  ///< set while a refused check waits for the gate
     std::vector<Poller*> liveness_pollers_;
     std::vector<Poller*> blocking_pollers_;
 };

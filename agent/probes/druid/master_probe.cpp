@@ -3,15 +3,14 @@
 #include <algorithm>
 
 #include "cluster/data/count_schedule.hpp"
-#include "cluster/druid/permission.hpp"
 
 namespace druidwatch::probes::druid {
 
 using cluster::Role;
 
-MasterProbe::MasterProbe(ProbeContext context, HttpTarget http,
-                         std::shared_ptr<Dependencies> dependencies, const cluster::Master& node)
-    : HttpProbe(std::move(context), std::move(http), std::move(dependencies), node),
+MasterProbe::MasterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
+                         const cluster::Master& node)
+    : HttpProbe(std::move(context), std::move(dependencies), node),
       properties_(
           poll(checks::master_properties, [this](Round& round) { return ask_properties(round); })) {
     add_role<Role::coordinator>(node);
@@ -54,7 +53,8 @@ void MasterProbe::record_is_leader(RoleState& state, const Result<bool>& answer)
         ++state.term;
     }
     if (!says || says == before) return;
-    if (state.role == Role::coordinator) loadstatus_from_ = loop().in(cluster::loadstatus_delay);
+    if (state.role == Role::coordinator) unproved_since_.reset();
+    if (before) gate().note_new_term();
     // A Service of Kubernetes may lead to another process now. Its properties tell which one leads.
     if (*says) properties_.ask_now();
     // After the first answer, the blocking requests have their first round anyway.
@@ -89,27 +89,51 @@ net::Task<void> MasterProbe::run_blocking_round(Round& round) {
 }
 
 net::Task<void> MasterProbe::ask_work(RoleState& state, Round& round) {
-    if (state.role == Role::coordinator && postpone_for_new_leader(*blocking_round_)) co_return;
-    const bool leads = state.is_leader == true;
-    const auto term = state.term;
-    const bool is_settled = !leads || state.has_worked;
+    const auto term = state.own_term();
+    const bool is_settled = !term || state.has_worked;
+    const bool needs_count = !is_settled && state.role == Role::coordinator;
+    if (needs_count && dependencies().counts_once) co_return;
     auto went = co_await send(
-        state.work,
-        {.path = leader_request_path(state.role, is_settled),
-         .max_body = cluster::leader_request_limit},
+        needs_count ? checks::loaded_shares.request : state.work.request,
         is_settled ? timeout() : std::max<milliseconds>(timeout(), cluster::first_work_within));
-    if (!went) co_return;
-    auto seen = observe(*std::move(went), cluster::parse_leader_request);
-    // After a timeout, the next request must be the same one. Only then does the limiter report
-    // that it still hangs.
+    if (!went) {
+        if (term == state.own_term()) wait_for_proof(went.error(), *blocking_round_, round);
+        co_return;
+    }
+    const bool has_no_workers = report_work(state, term, *std::move(went), round);
+    if (has_no_workers && dependencies().had_workers()) co_await run(checks::autoscaling, round);
+}
+
+bool MasterProbe::report_work(RoleState& state, std::optional<unsigned> term, HttpExchange went,
+                              Round& round) {
+    auto seen = observe(std::move(went), cluster::parse_leader_request);
+    // After a timeout, the next request must be the same one. Only then does the gate report that
+    // it still hangs.
     const bool hangs = !seen.answer && seen.answer.error().reason == Reason::timed_out;
     const bool works = seen.answer && seen.answer->fate == cluster::LeaderRequest::Status::answered;
     // The answer says nothing about a term that began meanwhile.
-    if (!hangs) state.has_worked = leads && term == state.term && works;
+    if (!hangs) state.has_worked = term == state.term && works;
     const bool has_no_workers = works && seen.answer->workers == 0U;
     report(state.work, round, std::move(seen));
     if (!std::exchange(state.answers_work, works) && works && data_) data_->ask_now();
-    if (has_no_workers && dependencies().had_workers()) co_await run(checks::autoscaling, round);
+    return has_no_workers;
+}
+
+void MasterProbe::wait_for_proof(Refusal refusal, Poller& poller, Round& round) {
+    if (is_about_node(refusal)) return;
+    const auto now = loop().now();
+    unproved_since_ = unproved_since_.value_or(now.mono);
+    const auto waited = std::chrono::ceil<milliseconds>(now.mono - *unproved_since_);
+    poller.ask_again_within(std::max(waited, 125ms));
+    // A new leader lists its duties within milliseconds.
+    if (refusal != Refusal::not_polling || waited < 1s) return;
+    report(roles_.front().work, round,
+           {.asked = now + -1ms,
+            .answered = now,
+            .answer = std::unexpected(Failure{Reason::unavailable,
+                                              "GET " + std::string(checks::duties.request.path),
+                                              {},
+                                              "it lists no duties"})});
 }
 
 void MasterProbe::add_checks_of_leader() {
@@ -144,7 +168,7 @@ template <class T>
 net::Task<std::optional<cluster::Observation<T>>> MasterProbe::ask_if_leading(
     const Check<T>& check, milliseconds at_least) {
     if (!is_leading_coordinator()) co_return std::nullopt;
-    auto went = co_await send(check, check.request, std::max(timeout(), at_least));
+    auto went = co_await send(check.request, std::max(timeout(), at_least));
     // A master that has just stopped leading redirects.
     if (!went || (went->response && went->response->status == 307)) co_return std::nullopt;
     co_return observe(*std::move(went), check.parse);
@@ -152,48 +176,83 @@ net::Task<std::optional<cluster::Observation<T>>> MasterProbe::ask_if_leading(
 
 /// Also asks whether the duties are paused, because the list of duties does not say so.
 net::Task<void> MasterProbe::ask_duties(Round& round) {
-    const auto term = roles_.front().term;
     const auto config = co_await ask_if_leading(checks::dynamic_config);
     if (config) report(checks::dynamic_config, round, *config);
     if (config && !config->answer &&
         cluster::probe_status_of(config->answer.error().reason) != cluster::ProbeStatus::rejected)
-        co_return report(checks::duties, round,
-                         {.asked = config->asked,
-                          .answered = config->answered,
-                          .answer = std::unexpected(config->answer.error())});
+        co_return report_duties(round, {.asked = config->asked,
+                                        .answered = config->answered,
+                                        .answer = std::unexpected(config->answer.error())});
     // Also without the configuration: the last request for the duties may still hang.
     auto seen = co_await ask_if_leading(checks::duties);
     if (!seen || (seen->answer && !config)) co_return;
     if (seen->answer && config->answer) {
         for (auto& group : seen->answer->groups) group.paused = config->answer->is_paused;
     }
-    if (seen->answer && !seen->answer->groups.empty()) end_loadstatus_delay(term);
     const bool is_before_32 = seen->answer && !seen->answer->are_listed;
-    report(checks::duties, round, *std::move(seen));
-    data_->ask_now();
+    report_duties(round, *std::move(seen));
     if (!is_before_32) co_return;
-    auto queues = co_await ask_if_leading(checks::load_queues);
-    if (!queues) co_return;
-    if (queues->answer && !queues->answer->servers.empty()) end_loadstatus_delay(term);
-    report(checks::load_queues, round, *std::move(queues));
+    if (auto queues = co_await ask_if_leading(checks::load_queues))
+        report(checks::load_queues, round, *std::move(queues));
+}
+
+void MasterProbe::report_duties(Round& round, cluster::Observation<cluster::Duties> seen) {
+    report(checks::duties, round, std::move(seen));
+    has_asked_duties_ = true;
+    data_->ask_now();
 }
 
 net::Task<void> MasterProbe::ask_about_data(Round& round) {
     data_->ask_again_within(1s);  // with an interval so short, a slow count would miss rounds
     // Until a new leader has done its work once, a count would wait for the metadata store.
-    if (!roles_.front().answers_work || !dependencies().due_data_check(target())) co_return;
+    const bool may_count = dependencies().counts_once ? has_asked_duties_ && !has_counted_once_
+                                                      : roles_.front().answers_work;
+    if (!may_count || !dependencies().due_data_check(target())) co_return;
     co_await run_if_due(checks::coordinator_servers, round);
     co_await run_if_due(checks::rules, round);
+    if (dependencies().counts_once) co_return co_await count_once(round);
     co_await run_if_due(checks::loaded_shares, round, cluster::count_timeout);
     co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
     co_await run_if_due(checks::missing_copies, round, cluster::count_timeout);
 }
 
+/// Monitoring systems run `check` every minute, so a healthy Coordinator gets only one count: that
+/// of the missing copies. The other two follow if that count does not prove that all is loaded.
+net::Task<void> MasterProbe::count_once(Round& round) {
+    auto& state = roles_.front();
+    const auto term = state.own_term();
+    if (dependencies().due_data_check(target()) != &checks::loaded_shares) co_return;
+    co_await run(checks::load_queues, round);
+    const bool begins_with_copies = dependencies().is_last_run_current(target());
+    auto went = co_await send(
+        begins_with_copies ? checks::missing_copies.request : checks::loaded_shares.request,
+        cluster::count_timeout);
+    if (!went) co_return wait_for_proof(went.error(), *data_, round);
+    has_counted_once_ = true;
+    report_work(state, term, *went, round);
+    if (!begins_with_copies) {
+        report(checks::loaded_shares, round,
+               observe(*std::move(went), checks::loaded_shares.parse));
+        co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
+        co_return co_await run_if_due(checks::missing_copies, round, cluster::count_timeout);
+    }
+    const auto copies = observe(*std::move(went), checks::missing_copies.parse);
+    if (auto implied = copies.answer ? counts_implied_by(*copies.answer) : std::nullopt) {
+        report(checks::loaded_shares, round,
+               {.asked = copies.asked, .answered = copies.answered, .answer = implied->first});
+        report(checks::unavailable_segments, round,
+               {.asked = copies.asked, .answered = copies.answered, .answer = implied->second});
+    } else {
+        co_await run_if_due(checks::loaded_shares, round, cluster::count_timeout);
+        co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
+    }
+    report(checks::missing_copies, round, copies);
+}
+
 template <class T>
 net::Task<void> MasterProbe::run_if_due(const Check<T>& check, Round& round,
                                         milliseconds at_least) {
-    if (dependencies().due_data_check(target()) != &check || postpone_for_new_leader(*data_))
-        co_return;
+    if (dependencies().due_data_check(target()) != &check) co_return;
     if (auto seen = co_await ask_if_leading(check, at_least))
         report(check, round, *std::move(seen));
 }
@@ -202,20 +261,6 @@ bool MasterProbe::is_leading_coordinator() const {
     return std::ranges::any_of(roles_, [](const RoleState& one) {
         return one.role == Role::coordinator && one.is_leader == true;
     });
-}
-
-bool MasterProbe::postpone_for_new_leader(Poller& poller) {
-    const auto left = loadstatus_from_ - loop().now().mono;
-    if (!is_leading_coordinator() || left <= 0s) return false;
-    poller.ask_again_within(std::chrono::ceil<milliseconds>(left));
-    return true;
-}
-
-void MasterProbe::end_loadstatus_delay(unsigned term) {
-    if (term != roles_.front().term || loadstatus_from_ <= loop().now().mono) return;
-    loadstatus_from_ = {};
-    blocking_round_->ask_now();
-    data_->ask_now();
 }
 
 }  // namespace druidwatch::probes::druid

@@ -32,7 +32,7 @@ class EarlyRepeat {
 /// about the cluster.
 class MasterProbe final : public HttpProbe {
   public:
-    MasterProbe(ProbeContext context, HttpTarget http, std::shared_ptr<Dependencies> dependencies,
+    MasterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                 const cluster::Master& node);
 
   private:
@@ -50,6 +50,11 @@ class MasterProbe final : public HttpProbe {
         bool has_worked = false;          ///< it has done a leader's work since it leads
         bool answers_work = false;        ///< the same, but perhaps before its first `isLeader`
         unsigned term = 0;                ///< changes whenever the master does not lead
+
+        /// nullopt if the master does not lead.
+        std::optional<unsigned> own_term() const {
+            return is_leader == true ? std::optional(term) : std::nullopt;
+        }
     };
 
     template <cluster::Role R>
@@ -62,6 +67,11 @@ class MasterProbe final : public HttpProbe {
     /// Runs one check after the other, because only one blocking request may run at a time.
     net::Task<void> run_blocking_round(Round& round);
     net::Task<void> ask_work(RoleState& state, Round& round);
+    /// `term`: `own_term` when the request was sent. Returns true for an empty list of workers.
+    bool report_work(RoleState& state, std::optional<unsigned> term, HttpExchange went,
+                     Round& round);
+    /// The gate has no proof that a count is harmless. Lets `poller` try again.
+    void wait_for_proof(Refusal refusal, Poller& poller, Round& round);
 
     void add_checks_of_leader();
     template <class T>
@@ -70,21 +80,22 @@ class MasterProbe final : public HttpProbe {
     net::Task<std::optional<cluster::Observation<T>>> ask_if_leading(const Check<T>& check,
                                                                      milliseconds at_least = {});
     net::Task<void> ask_duties(Round& round);
+    void report_duties(Round& round, cluster::Observation<cluster::Duties> seen);
     /// Runs the checks about the data that are due, one after the other.
     net::Task<void> ask_about_data(Round& round);
     template <class T>
     net::Task<void> run_if_due(const Check<T>& check, Round& round, milliseconds at_least = {});
+    /// For `Dependencies::counts_once`.
+    net::Task<void> count_once(Round& round);
     bool is_leading_coordinator() const;
-    /// True if it is too early for `loadstatus`. Then `poller` runs again when the delay is over.
-    bool postpone_for_new_leader(Poller& poller);
-    /// Call it with a proof that the Coordinator polls its segments in this term.
-    void end_loadstatus_delay(unsigned term);
 
     std::vector<RoleState> roles_;
     Poller& properties_;
     Poller* blocking_round_ = nullptr;
-    Poller* data_ = nullptr;     ///< once it has led as Coordinator
-    Monotonic loadstatus_from_;  ///< the end of `loadstatus_delay`
+    Poller* data_ = nullptr;                   ///< once it has led as Coordinator
+    std::optional<Monotonic> unproved_since_;  ///< when the gate first refused a count in this term
+    bool has_asked_duties_ = false;
+    bool has_counted_once_ = false;
     EarlyRepeat properties_recheck_;
     std::size_t blocking_rounds_ = 0;  ///< how many have begun
 };

@@ -4,9 +4,9 @@ namespace druidwatch::probes::druid {
 
 using cluster::Role;
 
-RouterProbe::RouterProbe(ProbeContext context, HttpTarget http,
-                         std::shared_ptr<Dependencies> dependencies, const cluster::Router& node)
-    : HttpProbe(std::move(context), std::move(http), std::move(dependencies), node) {
+RouterProbe::RouterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
+                         const cluster::Router& node)
+    : HttpProbe(std::move(context), std::move(dependencies), node) {
     poll(checks::router_health, [this](Round& round) { return ask_health(round); });
     poll(*routed_.front(), [this](Round& round) { return ask_routed_leaders(round); });
 }
@@ -44,8 +44,7 @@ net::Task<void> RouterProbe::ask_processes(Round& round) {
     if (reaches_coordinator_) co_return co_await run(check, round);
     if (has_management_proxy_) co_return;
     auto went = co_await send(
-        check, {.sql = cluster::sys_processes_query, .max_body = check.request.max_body},
-        timeout());
+        {.sql = cluster::sys_processes_query, .max_body = check.request.max_body}, timeout());
     if (went) report(check, round, observe(*std::move(went), cluster::parse_sys_processes));
 }
 

@@ -9,7 +9,7 @@ namespace druidwatch::probes::druid {
 /// time.
 class RouterProbe final : public HttpProbe {
   public:
-    RouterProbe(ProbeContext context, HttpTarget http, std::shared_ptr<Dependencies> dependencies,
+    RouterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                 const cluster::Router& node);
 
   private:

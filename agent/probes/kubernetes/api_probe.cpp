@@ -1,6 +1,7 @@
 #include "probes/kubernetes/api_probe.hpp"
 
 #include "net/loop/off_loop.hpp"
+#include "probes/http_login_pause.hpp"
 #include "probes/kubernetes/api_access.hpp"
 
 namespace druidwatch::probes::kubernetes {
@@ -9,6 +10,7 @@ ApiProbe::ApiProbe(ProbeContext context, net::HttpClient& http, const config::Cl
                    std::function<void()> on_change)
     : Probe(std::move(context), Tier::agent, cluster::KubernetesView::node),
       http_(http),
+      cluster_(cluster.name),
       settings_(cluster.kubernetes.value_or(config::Kubernetes{})),
       on_change_(std::move(on_change)) {
     using System = WantedPods::System;
@@ -105,7 +107,12 @@ net::Task<Result<net::HttpResponse>> ApiProbe::ask(ListWatch& objects) {
         request.new_connection = true;
         request.take_body = std::bind_front(&ListWatch::take_events, &objects);
     }
-    co_return co_await http_.send(std::move(request));
+    const auto login = fmt::format("{} at {}", cluster_, access->url);
+    // Kubernetes renews the token in its file.
+    const auto before = std::exchange(credentials_, request.credentials);
+    if (before && *before != *credentials_) logins().succeeded(login);
+    auto went = co_await exchange_unless_paused(loop(), http_, std::move(request), logins(), login);
+    co_return std::move(went.response);
 }
 
 }  // namespace druidwatch::probes::kubernetes

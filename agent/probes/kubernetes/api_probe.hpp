@@ -29,6 +29,8 @@ class ApiProbe final : public Probe {
     }
 
     net::HttpClient& http_;
+    std::string cluster_;
+    std::shared_ptr<const net::HttpCredentials> credentials_;  ///< of the last request
     config::Kubernetes settings_;
     std::function<void()> on_change_;
     std::string namespace_;

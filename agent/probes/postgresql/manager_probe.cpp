@@ -3,6 +3,7 @@
 #include <ranges>
 
 #include "base/answer_text.hpp"
+#include "probes/http_login_pause.hpp"
 #include "probes/postgresql/node_statement.hpp"
 
 namespace druidwatch::probes::postgresql {
@@ -60,8 +61,14 @@ net::Task<void> ManagerProbe::ask(Round& round) {
 template <class T>
 net::Task<cluster::Observation<T>> ManagerProbe::get(
     const cluster::Check<cluster::DatabaseNode, T>& check) {
-    return ask_once(loop(), settings_.patroni, check.request.path, check.request.max_body,
-                    timeout(), check.parse);
+    const auto& patroni = settings_.patroni;
+    auto went = co_await exchange_unless_paused(loop(), patroni.client,
+                                                patroni.get(check.request.path, timeout()),
+                                                logins(), "Patroni at " + patroni.url);
+    auto seen = observe(std::move(went), check.parse);
+    if (!seen.answer && seen.answer.error().target.empty())
+        seen.answer.error().target = address_of_url(patroni.url);
+    co_return seen;
 }
 
 net::Task<void> ManagerProbe::ask_patroni(Round& round) {
@@ -77,7 +84,9 @@ net::Task<void> ManagerProbe::ask_patroni(Round& round) {
 
 net::Task<void> ManagerProbe::ask_repmgr(Round& round) {
     const auto database = settings_.repmgr_database();
-    if (database.empty()) co_return;
+    const bool is_in_the_way = settings_.is_session_in_the_way();
+    if (is_in_the_way) session_.close();
+    if (database.empty() || is_in_the_way) co_return;
     if (std::exchange(settings_.node.parameters["dbname"], database) != database) session_.close();
     const auto now = loop().now();
     if (const auto* failure = backoff_.holds_back(now.mono))

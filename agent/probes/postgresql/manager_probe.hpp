@@ -18,6 +18,8 @@ class ManagerProbe final : public Probe {
         std::function<bool()> has_patroni;
         /// Empty unless repmgr is the manager and the node accepts the agent's login now.
         std::function<std::string()> repmgr_database;
+        /// See `DatabaseProbe::close_sessions_while`.
+        std::function<bool()> is_session_in_the_way;
     };
 
     ManagerProbe(ProbeContext context, Settings settings);

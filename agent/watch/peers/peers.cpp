@@ -8,6 +8,7 @@
 #include "base/endpoint.hpp"
 #include "base/url.hpp"
 #include "net/loop/off_loop.hpp"
+#include "probes/http_login_pause.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -54,7 +55,10 @@ class Peers::Asker {
             request.deadline = deadline;
             request.max_body = largest_answer;
             request.credentials = self->credentials_;
-            auto response = co_await self->http_.send(std::move(request));
+            auto went = co_await probes::exchange_unless_paused(self->loop_, self->http_,
+                                                                std::move(request), *self->logins_,
+                                                                "peer at " + self->status_.url);
+            auto& response = went.response;
             if (!response) {
                 self->unanswered(response.error());
             } else if (response->status != 200) {
@@ -77,8 +81,10 @@ class Peers::Asker {
         if (so) turn_.wake();
     }
 
-    void set_credentials(std::shared_ptr<const net::HttpCredentials> credentials) {
+    void set_login(std::shared_ptr<const net::HttpCredentials> credentials,
+                   std::shared_ptr<probes::LoginMemory> logins) {
         credentials_ = std::move(credentials);
+        logins_ = std::move(logins);
     }
 
     const PeerStatus& status() const { return status_; }
@@ -129,6 +135,7 @@ class Peers::Asker {
     const Heard heard_;
     bool hurried_;
     std::shared_ptr<const net::HttpCredentials> credentials_;
+    std::shared_ptr<probes::LoginMemory> logins_;
     net::Wakeup turn_;  ///< wakes the coroutine when the peer may be due sooner
     Instant asked_{};
     std::string taken_;
@@ -142,18 +149,19 @@ Peers::Peers(net::Loop& loop, net::HttpClient& http, Heard heard)
 Peers::~Peers() = default;
 
 void Peers::set_peers(const std::vector<std::string>& urls,
-                      const std::shared_ptr<const net::HttpCredentials>& credentials) {
+                      const std::shared_ptr<const net::HttpCredentials>& credentials,
+                      const std::shared_ptr<probes::LoginMemory>& logins) {
     auto before = std::exchange(asked_, {});
     for (const auto& url : urls) {
         const auto same = std::ranges::find_if(
             before, [&](const Asked& one) { return one.asker && one.asker->status().url == url; });
         if (same != before.end()) {
-            same->asker->set_credentials(credentials);
+            same->asker->set_login(credentials, logins);
             asked_.push_back(std::move(*same));
             continue;
         }
         const auto asker = std::make_shared<Asker>(loop_, http_, url, heard_, hurried_);
-        asker->set_credentials(credentials);
+        asker->set_login(credentials, logins);
         asked_.push_back({asker, loop_.start(Asker::ask(asker))});
     }
 }

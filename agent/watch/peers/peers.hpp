@@ -7,6 +7,7 @@
 
 #include "net/http/http.hpp"
 #include "net/loop/loop.hpp"
+#include "probes/login_backoff.hpp"
 #include "watch/peers/peer_report.hpp"
 #include "watch/snapshot.hpp"
 
@@ -37,7 +38,9 @@ class Peers {
 
     /// Sets the peers to ask, by their base URLs without a slash at the end.
     void set_peers(const std::vector<std::string>& urls,
-                   const std::shared_ptr<const net::HttpCredentials>& credentials = nullptr);
+                   const std::shared_ptr<const net::HttpCredentials>& credentials = nullptr,
+                   const std::shared_ptr<probes::LoginMemory>& logins =
+                       std::make_shared<probes::LoginMemory>());
 
     /// Asks the peers more often while something looks wrong.
     void set_hurried(bool so);

@@ -40,7 +40,8 @@ void Agent::set_config_status(ConfigStatus status) {
 void Agent::set_peers() {
     const auto& alerting = settings_->config.alerting;
     const auto others = urls_of_others(alerting.peers, info_.agent);
-    peers_.set_peers(others, credentials_of(alerting.peers_client, settings_->secrets));
+    peers_.set_peers(others, credentials_of(alerting.peers_client, settings_->secrets),
+                     settings_->logins);
     std::erase_if(windows_of_peers_, [&](const auto& of_peer) {
         return std::ranges::find(others, of_peer.first, name_of_peer) == others.end();
     });

@@ -8,14 +8,25 @@
 
 namespace druidwatch::watch {
 
+/// What an agent runs for.
+enum class Purpose {
+    watch,
+    command,  ///< `audit` and `ok-to-stop`
+    check,    ///< a command, too, but it counts the segments only once
+    probe,    ///< `/probe`: one target, and only what it answers from memory
+};
+
 /// The configuration and the secrets by which the agent works. It never changes. A reload makes a
 /// new one, and whoever still works by the old one keeps it alive.
 struct Settings {
     config::Config config;
     Secrets secrets;
-    bool one_round = false;  ///< a caller waits for the answers, so everything is asked at once
-    /// The agent, `/probe` and later runs share it. Empty: each probe remembers its own.
-    std::shared_ptr<probes::LoginMemory> logins{};
+    Purpose purpose = Purpose::watch;
+    /// The agent, `/probe` and later runs share it.
+    std::shared_ptr<probes::LoginMemory> logins = std::make_shared<probes::LoginMemory>();
+
+    /// A caller waits for the answers, so everything is asked at once.
+    bool is_awaited() const { return purpose != Purpose::watch; }
 };
 
 using SettingsPtr = std::shared_ptr<const Settings>;

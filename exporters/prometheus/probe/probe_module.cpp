@@ -37,6 +37,9 @@ Aimed aim_database(config::Cluster& cluster, const std::string& target, config::
                    std::uint16_t default_port) {
     const auto endpoint = parse_endpoint(target, default_port);
     if (!endpoint) return no_host_port(target);
+    if (cluster.metadata_store && cluster.metadata_store->kind != kind)
+        return std::unexpected(
+            fmt::format("{} is another kind of database: correct the module", target));
     auto store = cluster.metadata_store.value_or(config::MetadataStore{});
     config::DatabaseTarget node{.parameters = {{"dbname", "druid"}, {"user", "druidwatch"}}};
     if (!store.nodes.empty()) node = store.nodes.front();
@@ -110,30 +113,54 @@ bool balancer_ready(const ClusterView& view, Monotonic now) {
     return yes(view.druid->balancers.front().ready, now);
 }
 
-constexpr std::array modules{
-    ProbeModule{"zookeeper", aim_zookeeper, grants_session},
-    ProbeModule{"postgresql", aim_postgresql, reports_state},
-    ProbeModule{"mysql", aim_mysql, reports_state},
-    ProbeModule{"master", aim_druid<&config::Druid::coordinators>, says_whether_it_leads},
-    ProbeModule{"broker", aim_druid<&config::Druid::brokers>, broker_ready},
-    ProbeModule{"router", aim_druid<&config::Druid::routers>, router_healthy},
-    ProbeModule{"balancer", aim_druid<&config::Druid::load_balancers>, balancer_ready},
-};
+using Found = std::optional<std::string>;
 
-std::optional<std::string> known_process(const cluster::DruidView& view,
-                                         const std::string& target) {
-    std::optional<std::string> url;
+template <class Nodes>
+Found find_by_label(const Nodes& nodes, const std::string& target) {
+    const bool is_there =
+        std::ranges::any_of(nodes, [&](const auto& one) { return one.node == target; });
+    return is_there ? Found(target) : std::nullopt;
+}
+
+Found find_member(const ClusterView& view, const std::string& target) {
+    return view.zookeeper ? find_by_label(view.zookeeper->members, target) : std::nullopt;
+}
+
+Found find_database(const ClusterView& view, const std::string& target) {
+    const auto& store = view.metadata;
+    if (!store) return {};
+    if (auto node = find_by_label(store->nodes, target)) return node;
+    return store->endpoint ? find_by_label(store->endpoint->hosts, target) : std::nullopt;
+}
+
+/// All processes of Druid have the same login, so the module of one kind may ask another kind. For
+/// example, `broker` shows whether a Broker behind a load balancer is ready.
+Found find_process(const ClusterView& view, const std::string& target) {
+    Found url;
+    if (!view.druid) return url;
     const auto look = [&](const auto& processes) {
         for (const auto& process : processes) {
             if (process.is_called(target) || process.url == target) url = process.url;
         }
     };
-    look(view.masters);
-    look(view.brokers);
-    look(view.routers);
-    look(view.balancers);
+    look(view.druid->masters);
+    look(view.druid->brokers);
+    look(view.druid->routers);
+    look(view.druid->balancers);
     return url;
 }
+
+constexpr std::array modules{
+    ProbeModule{"zookeeper", aim_zookeeper, grants_session, find_member},
+    ProbeModule{"postgresql", aim_postgresql, reports_state, find_database},
+    ProbeModule{"mysql", aim_mysql, reports_state, find_database},
+    ProbeModule{"master", aim_druid<&config::Druid::coordinators>, says_whether_it_leads,
+                find_process},
+    ProbeModule{"broker", aim_druid<&config::Druid::brokers>, broker_ready, find_process},
+    ProbeModule{"router", aim_druid<&config::Druid::routers>, router_healthy, find_process},
+    ProbeModule{"balancer", aim_druid<&config::Druid::load_balancers>, balancer_ready,
+                find_process},
+};
 
 }  // namespace
 
@@ -142,17 +169,6 @@ std::span<const ProbeModule> probe_modules() { return modules; }
 const ProbeModule* find_probe_module(std::string_view name) {
     const auto found = std::ranges::find(modules, name, &ProbeModule::name);
     return found == modules.end() ? nullptr : &*found;
-}
-
-std::optional<std::string> known_target(const ClusterView& view, const std::string& target) {
-    const auto named = [&](const auto& node) { return node.node == target; };
-    if (view.zookeeper && std::ranges::any_of(view.zookeeper->members, named)) return target;
-    if (view.metadata) {
-        const auto& endpoint = view.metadata->endpoint;
-        if (std::ranges::any_of(view.metadata->nodes, named)) return target;
-        if (endpoint && std::ranges::any_of(endpoint->hosts, named)) return target;
-    }
-    return view.druid ? known_process(*view.druid, target) : std::nullopt;
 }
 
 }  // namespace druidwatch::exporters

@@ -79,14 +79,15 @@ std::expected<config::Config, std::string> config_for(const ProbeRequest& reques
         std::optional<std::string> known;
         if (snapshot) {
             for (const auto& seen : snapshot->clusters) {
-                if (seen.view.name == request.cluster) known = known_target(seen.view, target);
+                if (seen.view.name == request.cluster)
+                    known = request.module->find(seen.view, target);
             }
         }
         if (!known) {
-            return std::unexpected(
-                fmt::format("{} is not a node of {}, so it does not get the credentials of that "
-                            "cluster: leave cluster out",
-                            target, request.cluster));
+            return std::unexpected(fmt::format(
+                "{} is not a node of {} that fits the module {}, so it does not get the "
+                "credentials of that cluster: correct the module, or leave cluster out",
+                target, request.cluster, request.module->name));
         }
         target = *known;
     }

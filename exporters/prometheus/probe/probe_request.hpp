@@ -32,7 +32,7 @@ milliseconds probe_timeout(std::string_view scrape_timeout);
 /// error says why that is not possible.
 ///
 /// Credentials are sent only to nodes that `snapshot` (may be nullptr) knows as nodes of that
-/// cluster. Otherwise, anybody could have them sent to an address of his own.
+/// cluster, and of the module's system. Otherwise, anybody could have them sent to another address.
 std::expected<config::Config, std::string> config_for(const ProbeRequest& request,
                                                       const config::Config& configured,
                                                       const watch::Snapshot* snapshot);

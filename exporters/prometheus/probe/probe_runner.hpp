@@ -1,28 +1,22 @@
 #pragma once
 
-#include <atomic>
-#include <memory>
 #include <mutex>
-#include <optional>
-#include <stop_token>
 
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/thread_pool.hpp>
 
-#include "watch/one_round.hpp"
-#include "watch/reload/settings.hpp"
+#include "watch/local_agent.hpp"
 
 namespace druidwatch::exporters {
 
-/// Runs the probes that are requested by /probe. Each has a thread and a loop of its own, so
-/// neither the watch nor the web server waits for it.
+/// Runs the probes that are requested by /probe. They run on the agent's loop, so that their
+/// requests to Druid pass the same gates as the agent's own.
 class ProbeRunner {
   public:
     static constexpr std::size_t at_once = 16;
 
-    /// `configured` and `secrets` are the agent's own, for requests that may use its credentials.
-    ProbeRunner(config::Config configured, watch::Secrets secrets, watch::AgentInfo info);
-    ~ProbeRunner() { stop(); }
+    /// `settings` are the agent's own, for requests that may use its credentials.
+    ProbeRunner(probes::Gates& gates, watch::SettingsPtr settings, watch::AgentInfo info)
+        : gates_(gates), settings_(std::move(settings)), info_(std::move(info)) {}
     ProbeRunner(const ProbeRunner&) = delete;
     ProbeRunner& operator=(const ProbeRunner&) = delete;
 
@@ -35,21 +29,20 @@ class ProbeRunner {
     bool has_room() const { return under_way_ < at_once; }
 
     /// Asks everything that a configuration with one target names, within `timeout`. nullptr if it
-    /// could not even begin. Must be called on the web server's thread, and only if `has_room`.
-    boost::asio::awaitable<watch::SnapshotPtr> ask(config::Config config, milliseconds timeout);
+    /// could not even begin, or if the client has left. Must be called on the web server's thread,
+    /// and only if `has_room`.
+    boost::asio::awaitable<watch::SnapshotPtr> ask(config::Config config, milliseconds timeout,
+                                                   std::function<bool()> has_left);
 
-    /// Ends the running probes and waits for them. Start no probe after this.
-    void stop();
+    /// The same on the agent's loop.
+    net::Task<watch::SnapshotPtr> run(config::Config config, milliseconds timeout);
 
   private:
-    boost::asio::awaitable<watch::SnapshotPtr> round(config::Config config, milliseconds timeout);
-
+    probes::Gates& gates_;
     mutable std::mutex guard_;  ///< of the settings
     watch::SettingsPtr settings_;
     watch::AgentInfo info_;
-    std::stop_source stopping_;
-    std::size_t under_way_ = 0;                        ///< used only on the web server's thread
-    std::optional<boost::asio::thread_pool> threads_;  ///< made for the first probe
+    std::size_t under_way_ = 0;  ///< used only on the web server's thread
 };
 
 }  // namespace druidwatch::exporters

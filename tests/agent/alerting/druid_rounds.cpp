@@ -43,7 +43,7 @@ void Rounds::add(const std::string& target, config::PollInterval intervals, bool
     if (reported == timeline_.answers.end()) return;
     questions_.insert(
         {target, Question{.reported = &reported->second, .intervals = intervals, .slow = slow}});
-    question_limits_.try_emplace(node_of(target), config::Poll{}.master_slow.interval);
+    question_limits_.try_emplace(node_of(target));
 }
 
 bool Rounds::is_due(const Question& question, milliseconds now, bool fast) const {
@@ -90,8 +90,10 @@ void Rounds::ask(const std::string& node, Question& question, milliseconds now) 
     question.asked = now;
     question.is_due_now = false;
     if (question.slow) {
-        question_limits_.at(node).asked();
-        settled_[node] = answer->settled;
+        const auto sent = std::make_shared<probes::SentRequest>(
+            probes::SentRequest{.asked = as_monotonic(now), .due = as_monotonic(now + timeout)});
+        question_limits_.at(node).note_sent(sent);
+        sent_[node] = {sent, answer->settled};
     }
     question.answer = std::move(answer);
 }
@@ -122,17 +124,21 @@ std::vector<Heard> Rounds::step(milliseconds now,
     connections_that_ended(now);
     std::vector<Heard> heard;
     const auto hear = [&](const std::string& target, Question& question) {
-        auto& limit = question_limits_.at(node_of(target));
+        const auto node = node_of(target);
         const bool silent = question.answer->said == "TIMEOUT";
-        if (!question.slow && !silent) limit.note_answer();
-        if (question.slow) silent ? limit.overdue(as_monotonic(now)) : limit.in_time();
+        if (!question.slow && !silent) have_answered_.insert(node);
+        if (question.slow) {
+            auto& limit = question_limits_.at(node);
+            const auto& sent = *sent_.at(node).first;
+            silent ? limit.note_overdue(sent, config::Poll{}.master_slow.interval)
+                   : limit.note_in_time(sent);
+        }
         heard.push_back({target, *question.asked, question.answer->at, question.answer->said});
         question.answer.reset();
     };
-    for (auto settled = settled_.begin(); settled != settled_.end();) {
-        const bool over = settled->second <= now;
-        if (over) question_limits_.at(settled->first).settled();
-        settled = over ? settled_.erase(settled) : std::next(settled);
+    for (const auto& [node, sent] : sent_) {
+        sent.first->is_over = sent.second <= now;
+        question_limits_.at(node).update(as_monotonic(now));
     }
     std::vector<std::pair<const std::string, Question>*> by_age;
     for (auto& entry : questions_) by_age.push_back(&entry);
@@ -142,8 +148,9 @@ std::vector<Heard> Rounds::step(milliseconds now,
     for (auto* entry : by_age) {
         auto& [target, question] = *entry;
         const auto node = node_of(target);
-        const bool allowed =
-            !question.slow || question_limits_.at(node).allows(as_monotonic(now), quorum);
+        const bool allowed = !question.slow || (quorum && have_answered_.contains(node) &&
+                                                question_limits_.at(node).allows(
+                                                    probes::Sender::poll, as_monotonic(now)));
         if (allowed && is_due(question, now, fast(node))) ask(node, question, now);
         if (question.answer && question.answer->at <= now) hear(target, question);
     }

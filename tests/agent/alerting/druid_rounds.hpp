@@ -3,12 +3,13 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "config/config.hpp"
 #include "druid_timeline.hpp"
-#include "probes/blocking_request_policy.hpp"
+#include "probes/gate/blocking_request_policy.hpp"
 
 namespace druidwatch::test {
 
@@ -69,8 +70,9 @@ class Rounds {
     milliseconds phase_;
     std::map<std::string, Question> questions_;
     std::map<std::string, probes::BlockingRequestPolicy> question_limits_;
-    /// For each node, when its slow question that is on its way will be settled.
-    std::map<std::string, milliseconds> settled_;
+    std::set<std::string> have_answered_;
+    /// For each node, its last slow question, and when that is settled.
+    std::map<std::string, std::pair<std::shared_ptr<probes::SentRequest>, milliseconds>> sent_;
     milliseconds last_step_;
 };
 

@@ -124,4 +124,11 @@ TEST_CASE("a Service is no single point of failure") {
     CHECK(lowest(invariants::headroom(scene.view(), scene.now())) == 1);
 }
 
+TEST_CASE("a standby in a pod that ends is no spare, although it still answers") {
+    auto scene = healthy();
+    CHECK(invariants::standbys(*scene.view().metadata, scene.now()) == 1);
+    add_pod(scene, "pg2", Tier::metadata, PodState::ending);
+    CHECK(invariants::standbys(*scene.view().metadata, scene.now()) == 0);
+}
+
 }  // namespace test_pods

@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "stopping/list_budget.hpp"
 #include "stopping/plan.hpp"
 #include "stopping/stop.hpp"
 #include "support/catch.hpp"
@@ -146,18 +147,20 @@ struct Seen {
 
     /// Coordinator and Overlord still list the nodes that have died.
     void list_data() {
-        auto& segments = details.segments.emplace(Segments{{"events"}});
+        auto& segments = details.segments.edit();
+        segments.sources = {"events"};
         segments.rules.chains["_default"] = {
             {.is_forever = true, .copies = {{"hot", model.copies}}}};
         Names servers;
         std::vector<std::int64_t> bytes;
         for (const auto& name : model.tiers["h"]) {
             const auto health = model.health[name];
-            auto& server = details.servers.emplace_back(SegmentServer{
-                label_of(name), "hot", 10, 20, health != Health::dead, std::vector<Copy>()});
+            auto& server = details.servers.emplace_back(
+                SegmentServer{label_of(name), "hot", 10, 20, health != Health::dead,
+                              CopyOnWrite(std::vector<Copy>())});
             if (health == Health::frozen) server.is_ready.reset();
             for (std::size_t id = 0; id < model.segments.size(); ++id) {
-                if (model.segments[id].contains(name)) server.copies->push_back({id, 0, 0});
+                if (model.segments[id].contains(name)) server.copies.edit().push_back({id, 0, 0});
             }
             servers.push_back(server.name);
             bytes.push_back(health == Health::joining ? 5 : 10);
@@ -258,7 +261,7 @@ TEST_CASE("the answer says whether waiting can help") {
 
 TEST_CASE("what looks like a spare does not always count") {
     Seen seen(small_model());
-    auto& segments = *seen.details.segments;
+    auto& segments = seen.details.segments.edit();
     SECTION("a copy that is to be dropped") {
         segments.lasting.clear();
         segments.index(seen.details.servers, {{"h2:1", {0}}});
@@ -275,6 +278,10 @@ TEST_CASE("what looks like a spare does not always count") {
     }
     SECTION("a Coordinator without rules") {
         segments.rules = {};
+        CHECK(seen.ask("host=h1&accept=single-copy").outcome() == Outcome::unknown);
+    }
+    SECTION("a rule that is not understood") {
+        segments.rules.unreadable = {"events"};
         CHECK(seen.ask("host=h1&accept=single-copy").outcome() == Outcome::unknown);
     }
     SECTION("a clone") {
@@ -318,7 +325,7 @@ TEST_CASE("a list of segments counts only if it is whole") {
     for (std::size_t length = 0; length <= list.size(); ++length) {
         SegmentListParser parser(sources);
         for (const auto& byte : list.substr(0, length)) parser.take({&byte, 1});
-        REQUIRE(std::move(parser).finish().has_value() == (length == list.size()));
+        REQUIRE(std::move(parser).finish(sources).has_value() == (length == list.size()));
     }
     CHECK(sources == Names{"A_Z_\"b", "c"});
 }
@@ -328,6 +335,20 @@ TEST_CASE("a question with a mistake is refused") {
          {"", "node=", "node=a,,b", "node=a&hots=b", "node=a&accept=all", "plan=true&host=a"})
         CHECK(!parse_question(query));
     CHECK(parse_question("node=a&node=b%2Cc")->nodes == Names{"a", "b", "c"});
+}
+
+TEST_CASE("long lists take 0.7 % of the Coordinator's time, after an advance of an hour") {
+    const bool is_historical_away = GENERATE(false, true);
+    ListBudget budget;
+    std::vector<long> minutes;
+    for (seconds at = 1h; at < 2h; at += 10s) {
+        if (budget.pause(Monotonic(at), is_historical_away) > 0s) continue;
+        budget.spend(4s, Monotonic(at + 4s));
+        minutes.push_back((at - 1h) / 1min);
+    }
+    CHECK(minutes == (is_historical_away
+                          ? std::vector<long>{0, 7, 17, 27, 37, 47, 57}
+                          : std::vector<long>{0, 0, 0, 0, 0, 0, 1, 10, 20, 30, 40, 50}));
 }
 
 }  // namespace test_stop

@@ -8,10 +8,11 @@ using namespace druidwatch::watch;
 
 TEST_CASE("only a file without errors ends the alert about a bad one, a renewed secret does not") {
     net::Loop loop;
+    probes::Gates gates{loop};
     net::HttpClient http{loop};
     SnapshotBoard board;
     const auto settings = std::make_shared<const Settings>();
-    Agent agent(loop, http, settings, {"agent:9095", "1"}, board);
+    Agent agent(gates, http, settings, {"agent:9095", "1"}, board);
     const auto state = [&] {
         const auto alerts = board.latest()->other_alerts;
         const auto stale = std::ranges::find(alerts, "ConfigurationStale",
@@ -32,6 +33,7 @@ TEST_CASE("only a file without errors ends the alert about a bad one, a renewed 
 
 TEST_CASE("a Service that leads the agent to a standby soon leads it to the leader") {
     net::Loop loop;
+    probes::Gates gates{loop};
     net::HttpClient http{loop};
     probes::HttpStandIn service{loop};
     const auto answer = [&](int status, const std::string& body) {
@@ -47,7 +49,7 @@ TEST_CASE("a Service that leads the agent to a standby soon leads it to the lead
                                                        .coordinators = {service.url()}}}}},
                  {}});
     SnapshotBoard board;
-    Agent agent(loop, http, settings, {"agent:9095", "1"}, board);
+    Agent agent(gates, http, settings, {"agent:9095", "1"}, board);
     const auto all_roles = [&](const auto& rule) {
         const auto snapshot = board.latest();
         if (!snapshot) return false;
@@ -80,6 +82,7 @@ TEST_CASE("a Service that leads the agent to a standby soon leads it to the lead
 
 TEST_CASE("a new alert is sent and shown, and one in a maintenance window is only shown") {
     net::Loop loop;
+    probes::Gates gates{loop};
     net::HttpClient http{loop};
     probes::HttpStandIn leader{loop};
     probes::HttpStandIn dead{loop};
@@ -100,7 +103,7 @@ TEST_CASE("a new alert is sent and shown, and one in a maintenance window is onl
     alerting::AlertmanagerClient client(loop, http, {});
     client.set_alertmanagers({alertmanager.url()});
     SnapshotBoard board;
-    Agent agent(loop, http, settings, {"agent:9095", "1"}, board, {.alertmanagers = &client});
+    Agent agent(gates, http, settings, {"agent:9095", "1"}, board, {.alertmanagers = &client});
     const auto is_sent = [&](std::string_view text) {
         return std::ranges::any_of(alertmanager.requests,
                                    [&](const auto& request) { return request.contains(text); });

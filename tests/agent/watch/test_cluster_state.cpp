@@ -1,6 +1,7 @@
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 #include "watch/cluster_state.hpp"
+#include "watch/druid_caller.hpp"
 
 namespace test_cluster_state {
 
@@ -41,7 +42,7 @@ TEST_CASE("a healthy cluster has no pending and no firing alert") {
     watched.scene.at(1s).all_is_well();
     watched.evaluate();
     CHECK(watched.watch.alerts().empty());
-    CHECK(watched.watch.may_send_blocking_requests(watched.scene.now()));
+    CHECK(watch::may_send_blocking_requests(watched.watch.view(), watched.scene.now()));
 }
 
 TEST_CASE("if both masters are killed, each alert fires after its hold and names its cause") {
@@ -74,7 +75,7 @@ TEST_CASE("questions that may block Druid are asked only if ZooKeeper has a prov
             .fails_ruok(zk, Reason::refused)
             .fails_state(zk, Reason::refused);
     watched.evaluate();
-    CHECK(!watched.watch.may_send_blocking_requests(watched.scene.now()));
+    CHECK(!watch::may_send_blocking_requests(watched.watch.view(), watched.scene.now()));
 }
 
 TEST_CASE("without a `zookeeper` section, slow questions are asked at once") {
@@ -82,7 +83,7 @@ TEST_CASE("without a `zookeeper` section, slow questions are asked at once") {
     watched.scene.at(0s).all_is_well();
     watched.scene.view().zookeeper.reset();
     watched.evaluate();
-    CHECK(watched.watch.may_send_blocking_requests(watched.scene.now()));
+    CHECK(watch::may_send_blocking_requests(watched.watch.view(), watched.scene.now()));
 }
 
 TEST_CASE("a failover is counted once, with its duration") {

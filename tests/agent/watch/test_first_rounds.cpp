@@ -74,6 +74,7 @@ struct TwoClusters {
     }
 
     net::Loop loop;
+    probes::Gates gates{loop};
     net::HttpClient http{loop};
     probes::HttpStandIn master{loop};
     probes::HttpStandIn broker{loop};
@@ -88,7 +89,7 @@ struct TwoClusters {
 
 TEST_CASE("every question is asked soon after the start, even if its interval is an hour") {
     TwoClusters stage;
-    Agent agent(stage.loop, stage.http, stage.settings, {"agent:9095", "1"}, stage.board);
+    Agent agent(stage.gates, stage.http, stage.settings, {"agent:9095", "1"}, stage.board);
     net::run(stage.loop, [&]() -> net::Task<void> {
         agent.start();
         const net::Timer enough(stage.loop.wheel(), stage.loop.in(10s),

@@ -28,6 +28,17 @@ Request request_for(const std::string& target, const std::string& more = "",
     return {.method = "GET", .target = "/probe?target=" + target + more, .scrape_timeout = timeout};
 }
 
+struct WithGates {
+    explicit WithGates(net::Loop& loop) : gates(loop) {}
+    probes::Gates gates;
+};
+
+struct Runner : WithGates, ProbeRunner {
+    explicit Runner(net::Loop& loop)
+        : WithGates(loop),
+          ProbeRunner(gates, std::make_shared<watch::Settings>(), {"watch1:19105", "0.1.0"}) {}
+};
+
 Context context_of(ProbeRunner& runner) { return {.now = system_now(), .probes = &runner}; }
 
 /// The answer of /probe.
@@ -42,7 +53,7 @@ Response probed(net::ScriptedServer::Script script, const std::string& more,
                 const std::string& timeout = "2") {
     net::Loop loop;
     net::ScriptedServer server(loop, std::move(script));
-    ProbeRunner runner({}, {}, {"watch1:19105", "0.1.0"});
+    Runner runner(loop);
     Response response;
     net::run(loop, [&]() -> net::Task<void> {
         response = co_await asked(request_for(to_string(server.endpoint()), more, timeout), runner);
@@ -81,7 +92,7 @@ TEST_CASE("a probe of a healthy target succeeds with a scrape timeout of a secon
 TEST_CASE("a probe of a silent target fails before the scrape timeout") {
     net::Loop loop;
     const auto nobody = to_string(Endpoint{"127.0.0.1", net::deserted_port(loop)});
-    ProbeRunner runner({}, {}, {"watch1:19105", "0.1.0"});
+    Runner runner(loop);
     net::run(loop, [&]() -> net::Task<void> {
         const auto refused = co_await asked(request_for(nobody, "&module=router"), runner);
         CHECK_THAT(refused.body, Contains("\nprobe_success 0\n"));
@@ -102,7 +113,7 @@ TEST_CASE("`debug` shows the questions and answers") {
 TEST_CASE("too many probes at once are refused") {
     net::Loop loop;
     net::ScriptedServer server(loop, say_nothing);
-    ProbeRunner runner({}, {}, {"watch1:19105", "0.1.0"});
+    Runner runner(loop);
     const auto request = request_for(to_string(server.endpoint()), "&module=router", "0.7");
     net::run(loop, [&]() -> net::Task<void> {
         std::size_t over = 0;
@@ -122,20 +133,16 @@ TEST_CASE("too many probes at once are refused") {
     });
 }
 
-TEST_CASE("the end of the agent ends running probes") {
+TEST_CASE("a probe ends when its client has left") {
     net::Loop loop;
     net::ScriptedServer server(loop, say_nothing);
-    ProbeRunner runner({}, {}, {"watch1:19105", "0.1.0"});
-    const auto began = system_now().mono;
+    Runner runner(loop);
+    auto request = request_for(to_string(server.endpoint()), "&module=router", "30");
+    request.has_left = [] { return true; };
     net::run(loop, [&]() -> net::Task<void> {
-        loop.spawn([](std::string url, ProbeRunner& at) -> net::Task<void> {
-            co_await asked(request_for(url, "&module=router", "30"), at);
-        }(to_string(server.endpoint()), runner));
-        net::Wakeup asked_of(loop.wheel());
-        while (server.connections() == 0) co_await asked_of.wait_until(loop.in(1ms));
-        runner.stop();
+        CHECK((co_await asked(request, runner)).status == 500);  // without the answer of a probe
+        CHECK(runner.has_room());
     });
-    CHECK(system_now().mono - began < 15s);
 }
 
 TEST_CASE("an agent without probes answers 503") {

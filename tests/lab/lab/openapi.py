@@ -64,10 +64,10 @@ class Description:
         checker = jsonschema.Draft202012Validator(whole, format_checker=jsonschema.FormatChecker())
         return [f"{'/'.join(map(str, error.absolute_path))}: {error.message}" for error in checker.iter_errors(document)]
 
-    def check(self, target):
+    def check(self, target, timeout=2.0):
         """Asks for `target`, a path that may have a query. Raises AssertionError if the answer does not fit its description; else
         returns the answer."""
-        answer = ask.get(self.url + target)
+        answer = ask.get(self.url + target, timeout)
         problems = self.problems(self.answered_by(urlparse(target).path, answer.status), answer.json)
         if problems:
             raise AssertionError(f"{target} answers {answer.status} and not as described: " + "; ".join(problems[:5]))

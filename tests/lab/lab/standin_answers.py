@@ -71,7 +71,7 @@ class Process:
         denial = self._denial(plain_path, body, authorization)
         if denial:
             return denial
-        if (told := self.said.get(self._as_told(plain_path, body))) is not None:
+        if (told := self.said.get(path, self.said.get(self._as_told(plain_path, body)))) is not None:
             return plain(**told) if told else None
         return getattr(self, f"_{self.kind}")(plain_path, body) or self._anybody(plain_path) or NOT_FOUND
 

@@ -64,7 +64,7 @@ class StandInDruid(Server):
     # at run time
 
     def say(self, url, path, status=200, body="", location=None):
-        """Sets the answer for a path, until `relent`. The path has no query. For SQL about sys.servers, `path` is "sys.servers"."""
+        """Sets the answer for a path, until `relent`. Without a query, it counts for all. For SQL about sys.servers, `path` is "sys.servers"."""
         self._tell(url, said={path: {"status": status, "body": body, "location": location}})
 
     def open_routers(self):

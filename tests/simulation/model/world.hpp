@@ -1,5 +1,7 @@
 #pragma once
 
+#include <functional>
+
 #include "simulation/model/druid.hpp"
 
 namespace druidwatch::simulation {
@@ -63,6 +65,9 @@ class World {
         bool has_no_name_server = false;
         int restarts = 0;
     } agent;
+    /// Is called when a process of Druid gets a request of an agent. If it returns true, the
+    /// request keeps a thread of that process for ever.
+    std::function<bool(const Server&, std::string_view path, std::string_view body)> keeps_request;
     int edition_of_file = 0;  ///< all agents reload when it changes
 
   private:

@@ -90,6 +90,7 @@ class HttpClient::Impl {
         simulation::Request at_server;
         simulation::Time began;
         std::uint64_t version = 0;  ///< of a watch: what it has sent
+        std::optional<bool> is_kept{};
     };
 
     simulation::HttpAnswer answer(const simulation::Server& server, Exchange& exchange) const {
@@ -97,8 +98,13 @@ class HttpClient::Impl {
         const auto path = exchange.at_server.path;
         if (server.kind == simulation::Kind::database)
             return answer_of_patroni(world, server, path);
-        if (server.kind != simulation::Kind::api_server)
-            return answer_of_druid(world, server, exchange.at_server);
+        if (server.kind != simulation::Kind::api_server) {
+            if (!exchange.is_kept.has_value())
+                exchange.is_kept = world.keeps_request &&
+                                   world.keeps_request(server, path, exchange.at_server.body);
+            return *exchange.is_kept ? std::nullopt
+                                     : answer_of_druid(world, server, exchange.at_server);
+        }
         if (!path.contains("watch=true"))
             return simulation::http(
                 200,

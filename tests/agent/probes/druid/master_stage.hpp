@@ -40,12 +40,14 @@ struct MasterStage {
                                        std::optional<config::PollInterval> listing = {}) {
         using enum cluster::Role;
         using config::Poll;
-        const Dependencies dependencies{.blocking_client = blocking_client,
-                                        .has_quorum = [this] { return quorum; },
+        const Dependencies dependencies{.gates = gates,
+                                        .caller = {.sender = Sender::poll,
+                                                   .has_quorum = [this] { return quorum; },
+                                                   .is_command = false},
                                         .is_led = [this](cluster::Role) { return is_led; },
                                         .is_any_missing = [this] { return is_any_missing; },
                                         .lists_processes = listing.has_value()};
-        cluster::Master node{{.node = address_of_url(master->url())}};
+        cluster::Master node{{.node = address_of_url(master->url()), .url = master->url()}};
         for (const auto role : roles) node.roles[static_cast<std::size_t>(role)].emplace();
         auto probe = make_probe<MasterProbe>(
             heard_by({.loop = loop, .timeout = timeout},
@@ -61,7 +63,6 @@ struct MasterStage {
                      {{&Poll::master, leads},
                       {&Poll::master_slow, slow},
                       {&Poll::processes, listing.value_or(on_demand)}}),
-            HttpTarget{.client = client, .url = master->url(), .credentials = {}},
             std::make_shared<Dependencies>(dependencies), node);
         probe->start();
         return probe;
@@ -70,8 +71,7 @@ struct MasterStage {
     milliseconds timeout = 2s;
     config::PollInterval slow = on_demand;
     net::Loop loop;
-    net::HttpClient client{loop};
-    net::HttpClient blocking_client{loop};
+    Gates gates{loop};
     std::unique_ptr<HttpStandIn> master = std::make_unique<HttpStandIn>(loop);
     bool quorum = true;
     bool is_led = true;  ///< in each role, by this or another master

@@ -25,15 +25,17 @@ std::string one_group(const std::string& fields) {
 }  // namespace
 
 TEST_CASE("a leading Coordinator lists its groups of duties, and when each ended last") {
-    CHECK(duties_of("healthy33.leader.coordinator-duties") ==
-          Duties{{{"HistoricalManagementDuties", 5s, "2026-11-24T05:54:31.733Z", 5001ms},
-                  {"IndexingServiceDuties", 30min, "2026-11-24T05:53:07.077Z", 262ms},
-                  {"MetadataStoreManagementDuties", 1h, "2026-11-24T05:53:06.898Z", 55ms}}});
+    CHECK(
+        duties_of("healthy33.leader.coordinator-duties") ==
+        Duties{{{"HistoricalManagementDuties", 5s, "2026-11-24T05:54:31.733Z", 5001ms, false, true},
+                {"IndexingServiceDuties", 30min, "2026-11-24T05:53:07.077Z", 262ms, false, true},
+                {"MetadataStoreManagementDuties", 1h, "2026-11-24T05:53:06.898Z", 55ms, false,
+                 true}}});
     const auto of_37 = duties_of("healthy37.leader.coordinator-duties");
     REQUIRE(of_37);
     CHECK(of_37->groups.size() == 3);
-    CHECK(of_37->groups.front() ==
-          DutyGroup{"HistoricalManagementDuties", 5s, "2026-11-24T06:14:01.422Z", 5002ms});
+    CHECK(of_37->groups.front() == DutyGroup{"HistoricalManagementDuties", 5s,
+                                             "2026-11-24T06:14:01.422Z", 5002ms, false, true});
 }
 
 TEST_CASE("a group that has not run yet has no end of a run") {

@@ -182,14 +182,20 @@ TEST_CASE("`loadstatus` is asked only until a new leader has answered it once") 
     });
 }
 
-TEST_CASE("a leader without duties is not asked for `loadstatus` in its first second") {
+TEST_CASE("a leader without duties gets no `loadstatus`, and does not do its work") {
     MasterStage stage;
     stage.master->answer(coordinator + "duties", 200, R"({"dutyGroups":[]})");
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = stage.start({Role::coordinator});
         const auto claim = co_await stage.coordinator_leads.next();
         const auto work = co_await stage.coordinator_request.next();
-        CHECK(work.asked.mono - claim.answered.mono >= 1s);
+        CHECK(work.answered.mono - claim.answered.mono >= 1s);
+        CHECK(work.answer.error().reason == Reason::unavailable);
+        CHECK(stage.master->asked(coordinator + "loadstatus") == 0);
+        stage.master->answer(coordinator + "duties", 200,
+                             R"({"dutyGroups":[{"name":"x","period":"PT5S"}]})");
+        while (!(co_await stage.coordinator_request.next()).answer) {
+        }
         CHECK(stage.master->asked(coordinator + "loadstatus") == 1);
     });
 }
@@ -215,7 +221,7 @@ TEST_CASE("the duties are not reported if it is unknown whether they are paused"
         REQUIRE(!duties.answer);
         CHECK(duties.answer.error().reason == Reason::timed_out);
     });
-    CHECK(stage.master->asked(coordinator + "duties") == 0);
+    CHECK(stage.duties.empty());
 }
 
 TEST_CASE("a leader that does not list its duties is asked for its load queues") {

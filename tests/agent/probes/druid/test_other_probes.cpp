@@ -17,13 +17,13 @@ namespace {
 constexpr config::PollInterval often{.interval = 10ms, .fast = 10ms};
 
 struct Stage {
-    HttpTarget target() { return {.client = client, .url = process.url(), .credentials = {}}; }
     template <class P, class Node>
     std::shared_ptr<P> start(std::vector<Sink> sinks, const Intervals& intervals = {}) {
         auto probe = make_probe<P>(
-            heard_by({.loop = loop, .timeout = answer_in}, std::move(sinks), intervals), target(),
-            std::make_shared<Dependencies>(blocking_client, [this] { return quorum; }),
-            Node{{.node = target().node()}});
+            heard_by({.loop = loop, .timeout = answer_in}, std::move(sinks), intervals),
+            std::make_shared<Dependencies>(
+                gates, Caller{.sender = Sender::poll, .has_quorum = [this] { return quorum; }}),
+            Node{{.node = process.node(), .url = process.url()}});
         probe->start();
         return probe;
     }
@@ -37,8 +37,7 @@ struct Stage {
     bool quorum = true;
 
     net::Loop loop;
-    net::HttpClient client{loop};
-    net::HttpClient blocking_client{loop};
+    Gates gates{loop};
     HttpStandIn process{loop};
 };
 
@@ -72,7 +71,7 @@ TEST_CASE("a Broker is asked for its readiness, a query and its properties") {
     const auto posted = std::ranges::find_if(
         stage.process.requests, [](const auto& r) { return r.starts_with("POST /druid/v2/sql "); });
     REQUIRE(posted != stage.process.requests.end());
-    CHECK(posted->ends_with(R"({"query":"SELECT 1"})"));
+    CHECK(posted->contains(R"({"query":"SELECT 1",)"));
     CHECK(posted->contains("Content-Type: application/json"));
 }
 
@@ -147,68 +146,15 @@ TEST_CASE("a Router is asked for its Brokers before its first health counts, and
     });
 }
 
-TEST_CASE("two queries at most wait in a Druid that hangs, and each round tells of them") {
-    Stage stage;
-    stage.process.answer("/druid/v2/sql", 200, R"([{"EXPR$0":1}])");
-    stage.process.hold("/druid/v2/sql");
-    const auto pause = GENERATE(0ms, milliseconds(1h));
-    net::run(stage.loop, [&]() -> net::Task<void> {
-        QueryGate gate(stage.loop, stage.client, pause);
-        const auto ask = [&](milliseconds timeout) {
-            return gate.ask(SqlEngine().request(stage.target(), select_one_query, timeout));
-        };
-        for (int round = 0; round < 10; ++round)
-            CHECK((co_await ask(20ms)).response.error().reason == Reason::timed_out);
-        stage.process.release();
-        while (!gate.may_send()) co_await stage.loop.wheel().sleep_until(stage.loop.in(5ms));
-        CHECK((co_await ask(2s)).response->status == 200);
-        CHECK(stage.process.asked("/druid/v2/sql") == (pause == 0ms ? 3 : 2));
-    });
-}
-
-TEST_CASE("open queries are given up when the process answers again") {
-    Stage stage;
-    stage.process.hold("/druid/v2/sql");
-    net::run(stage.loop, [&]() -> net::Task<void> {
-        QueryGate gate(stage.loop, stage.client, 1h);
-        co_await gate.ask(SqlEngine().request(stage.target(), select_one_query, 20ms));
-        gate.note_liveness(true);
-        CHECK(!gate.may_send());
-        gate.note_liveness(false);
-        gate.note_liveness(true);
-        CHECK(gate.may_send());
-    });
-}
-
-TEST_CASE("queries name the native engine only after Dart has refused a system table") {
-    Stage stage;
-    net::run(stage.loop, [&]() -> net::Task<void> {
-        SqlEngine engine;
-        BlockingRequestLimiter gate(
-            stage.loop, stage.blocking_client, 1s, [] { return true; }, [] {});
-        gate.node_answered();
-        const auto target = stage.target();
-        stage.process.answer("/druid/v2/sql", 400, "another mistake");
-        co_await engine.ask_system_table(gate, target, checks::broker_servers.request, 2s);
-        CHECK(engine.request(target, select_one_query, 2s).body == R"({"query":"SELECT 1"})");
-        stage.process.answer("/druid/v2/sql", 400,
-                             "Cannot query table(s) [sys.servers] with SQL engine [msq-dart]");
-        co_await engine.ask_system_table(gate, target, checks::broker_servers.request, 2s);
-        CHECK(stage.process.requests.back().contains("native"));
-        CHECK(engine.request(target, select_one_query, 2s).body ==
-              R"({"query":"SELECT 1","context":{"engine":"native"}})");
-    });
-}
-
 TEST_CASE("a timeout says that the host has accepted a connection only if that is a new one") {
     Stage stage;
     stage.process.hold("/hangs");
+    net::HttpClient client(stage.loop);
+    const HttpTarget target{client, stage.process.url(), {}};
     net::run(stage.loop, [&]() -> net::Task<void> {
-        co_await stage.client.send(stage.target().get("/", 2s));
-        CHECK(
-            !(co_await stage.client.send(stage.target().get("/hangs", 20ms))).error().was_accepted);
-        CHECK(
-            (co_await stage.client.send(stage.target().get("/hangs", 500ms))).error().was_accepted);
+        co_await client.send(target.get("/", 2s));
+        CHECK(!(co_await client.send(target.get("/hangs", 20ms))).error().was_accepted);
+        CHECK((co_await client.send(target.get("/hangs", 500ms))).error().was_accepted);
     });
 }
 

@@ -283,4 +283,26 @@ TEST_CASE("a login that is refused with 55000 says nothing about the statement")
     });
 }
 
+TEST_CASE("the probe keeps no session that is in the way of a shutdown") {
+    Stage stage;
+    net::Waiter closed;
+    net::ScriptedServer server(stage.loop, [&](auto& socket, int) -> net::Task<void> {
+        co_await net::hear(socket, std::string(2, '\0'));
+        co_await net::say(socket, message('R', std::string(4, '\0')) + message('Z', "I"));
+        while (co_await net::hear(socket, end_of_statement))
+            co_await net::say(socket, answer_of({{"version", "150004"}}));
+        closed.wake();
+    });
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        bool does_pod_end = false;
+        const auto probe = stage.start(server.endpoint());
+        probe->close_sessions_while([&] { return does_pod_end; });
+        co_await stage.state.next();
+        does_pod_end = true;
+        probe->ask_now();
+        co_await closed.wait();
+        CHECK(server.connections() == 1);
+    });
+}
+
 }  // namespace test_postgresql_node_probe

@@ -111,4 +111,12 @@ TEST_CASE("a URL as target turns on TLS") {
     CHECK_FALSE(read_probe_request("target=x:1&module=broker", "")->debug);
 }
 
+TEST_CASE("a password goes only to a node of the module's system") {
+    for (const std::string wrong : {"zk1:2181&module=broker", "pg1:5432&module=master",
+                                    "b1:8082&module=zookeeper", "zk1:2181&module=postgresql"})
+        CHECK_THAT(refused("cluster=production&target=" + wrong), Contains("that fits the module"));
+    CHECK_THAT(refused("cluster=production&target=pg1:5432&module=mysql"),
+               Contains("another kind of database"));
+}
+
 }  // namespace test_probe_request

@@ -1,4 +1,4 @@
-#include "probes/druid/url_scheme.hpp"
+#include "probes/gate/url_scheme.hpp"
 
 #include <array>
 
@@ -7,7 +7,7 @@
 #include "net/stream.hpp"
 #include "net/tls/tls_hello.hpp"
 
-namespace druidwatch::probes::druid {
+namespace druidwatch::probes {
 namespace {
 
 // The failure is reported only after this look. It must not make an alert or /probe late.
@@ -55,4 +55,4 @@ net::Task<void> UrlScheme::explain(const std::string& url, HttpExchange& went) {
                          : "it speaks TLS: write https:// instead of http:// in its URL";
 }
 
-}  // namespace druidwatch::probes::druid
+}  // namespace druidwatch::probes

@@ -6,7 +6,7 @@
 #include "net/loop/task.hpp"
 #include "probes/http_exchange.hpp"
 
-namespace druidwatch::probes::druid {
+namespace druidwatch::probes {
 
 /// Finds out whether a URL of the configuration has the wrong scheme: http:// for a port that
 /// speaks TLS, or https:// for a port that does not. Such a mistake looks like a fault of the
@@ -32,4 +32,4 @@ class UrlScheme {
     std::optional<bool> speaks_tls_;  ///< as of the last look
 };
 
-}  // namespace druidwatch::probes::druid
+}  // namespace druidwatch::probes

@@ -2,13 +2,12 @@
 
 #include "agent/net/on_loop.hpp"
 #include "agent/probes/http_stand_in.hpp"
-#include "probes/druid/url_scheme.hpp"
+#include "probes/gate/url_scheme.hpp"
 
 namespace test_url_scheme {
 
 using namespace druidwatch;
 using namespace druidwatch::probes;
-using druid::UrlScheme;
 
 namespace {
 

@@ -1,0 +1,61 @@
+#include "probes/gate/blocking_request_limiter.hpp"
+
+#include <ranges>
+#include <utility>
+
+namespace druidwatch::probes {
+
+BlockingRequestLimiter::BlockingRequestLimiter(net::Loop& loop)
+    : loop_(loop), turns_{{{loop.wheel(), 1}, {loop.wheel(), 1}}} {}
+
+net::Task<std::optional<BlockingRequestLimiter::Turn>> BlockingRequestLimiter::wait_for_turn(
+    Sender sender, Monotonic deadline) {
+    auto turn = co_await turns_[std::to_underlying(sender)].enter(deadline);
+    // A caller that has left gives its turn back, but its request goes on.
+    const auto runs = std::ranges::find_if(open(), [&](const auto& one) {
+        return one->sender == sender && loop_.now().mono < one->due;
+    });
+    if (turn && runs != policy_.open().end()) {
+        const auto request = std::static_pointer_cast<OpenRequest>(*runs);
+        co_await request->wait_until(std::min(deadline, request->due));
+    }
+    co_return turn;
+}
+
+const std::vector<BlockingRequestPolicy::Request>& BlockingRequestLimiter::open() {
+    policy_.update(loop_.now().mono);
+    return policy_.open();
+}
+
+bool BlockingRequestLimiter::allows(Sender sender) {
+    policy_.update(loop_.now().mono);
+    return policy_.allows(sender, loop_.now().mono);
+}
+
+std::optional<HttpExchange> BlockingRequestLimiter::hanging(std::string_view what) const {
+    const auto now = loop_.now();
+    std::optional<HttpExchange> newest;
+    for (const auto& one : policy_.open()) {
+        if (!one->is_over && one->what == what && now.mono >= one->due)
+            newest = static_cast<const OpenRequest&>(*one).timed_out(now);
+    }
+    return newest;
+}
+
+net::Task<HttpExchange> BlockingRequestLimiter::send(Sender sender, net::HttpClient& client,
+                                                     net::HttpRequest request, bool is_count,
+                                                     milliseconds interval) {
+    const auto sent = OpenRequest::send(loop_, client, std::move(request),
+                                        BlockingRequestPolicy::longest_patience);
+    sent->sender = sender;
+    sent->is_count = is_count;
+    policy_.note_sent(sent);
+    if (!co_await sent->wait_until(sent->due)) {
+        policy_.note_overdue(*sent, interval);
+        co_return sent->timed_out(loop_.now());
+    }
+    policy_.note_in_time(*sent);
+    co_return std::move(sent->exchange());
+}
+
+}  // namespace druidwatch::probes

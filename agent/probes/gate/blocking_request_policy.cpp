@@ -1,0 +1,45 @@
+#include "probes/gate/blocking_request_policy.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace druidwatch::probes {
+
+void BlockingRequestPolicy::update(Monotonic now) {
+    std::erase_if(open_, [&](const Request& one) {
+        return one->is_over || (one->may_be_lost && now - one->asked >= next_poll_after);
+    });
+    if (open_.empty() || now - open_.front()->asked < patience_) return;
+    last_given_up_ = open_.front()->what;
+    open_.erase(open_.begin());
+    patience_ = std::min(2 * patience_, longest_patience);
+}
+
+bool BlockingRequestPolicy::allows(Sender sender, Monotonic now) const {
+    const auto pauses = [&](Sender one) { return now < pauses_[std::to_underlying(one)].until; };
+    if (open_.size() >= most_open || pauses(sender) || pauses(Sender::poll)) return false;
+    if (open_.empty()) return true;
+    const auto& other = *open_.front();
+    if (sender == Sender::on_demand) return other.sender == Sender::poll && now < other.due;
+    return other.sender == Sender::on_demand || now - other.asked >= next_poll_after;
+}
+
+void BlockingRequestPolicy::note_in_time(const SentRequest& request) {
+    pauses_[std::to_underlying(request.sender)] = {};
+    if (request.what == last_given_up_) patience_ = first_patience;
+    std::erase_if(open_, [&](const Request& one) {
+        return one->is_over || (one->what == request.what && one->due <= request.asked);
+    });
+}
+
+void BlockingRequestPolicy::note_overdue(const SentRequest& request, milliseconds interval) {
+    auto& pause = pauses_[std::to_underlying(request.sender)];
+    pause.length = std::min(2 * std::max(pause.length, interval), longest_pause);
+    pause.until = request.due + pause.length;
+}
+
+void BlockingRequestPolicy::note_interruption() {
+    for (const auto& one : open_) one->may_be_lost = true;
+}
+
+}  // namespace druidwatch::probes

@@ -1,0 +1,69 @@
+#pragma once
+
+#include <array>
+#include <memory>
+#include <vector>
+
+#include "base/time.hpp"
+#include "probes/gate/caller.hpp"
+
+namespace druidwatch::probes {
+
+/// What is known of a request that was sent.
+struct SentRequest {
+    std::string what{};  ///< "GET /druid/coordinator/v1/leader"
+    Monotonic asked{};
+    Monotonic due{};  ///< after this time, the request hangs
+    Sender sender = Sender::poll;
+    bool is_count = false;     ///< its cost grows with the data
+    bool is_over = false;      ///< it was answered, or its connection has ended
+    bool may_be_lost = false;  ///< see `BlockingRequestPolicy::note_interruption`
+};
+
+/// Decides whether a node may get a request that may block. It does no I/O.
+///
+/// At most two such requests are open at a node. Usually, the polls have one place, and the callers
+/// on demand have the other one. So a long list for `ok-to-stop` delays no alert. While a request
+/// hangs, only the polls go on: a poll that hangs is followed by one more after three minutes.
+class BlockingRequestPolicy {
+  public:
+    using Request = std::shared_ptr<SentRequest>;
+
+    static constexpr std::size_t most_open = 2;
+    static constexpr milliseconds next_poll_after = 3min;
+    /// After this time, a request that hangs is given up, and its place is free. Druid's thread may
+    /// stay busy for ever, and Jetty has 40. So the time doubles with each one that is given up.
+    static constexpr milliseconds first_patience = 15min;
+    static constexpr milliseconds longest_patience = 24h;
+    /// After a missed deadline, the pauses get longer until an answer comes in time.
+    static constexpr milliseconds longest_pause = 1min;
+
+    /// Drops the requests that are over or given up. Call it before `allows`.
+    void update(Monotonic now);
+    bool allows(Sender sender, Monotonic now) const;
+
+    /// Oldest first.
+    const std::vector<Request>& open() const { return open_; }
+
+    void note_sent(Request request) { open_.push_back(std::move(request)); }
+    /// Older requests for the same thing are dropped, because the node has recovered.
+    void note_in_time(const SentRequest& request);
+    /// `interval`: how often the sender usually asks.
+    void note_overdue(const SentRequest& request, milliseconds interval);
+    /// The node was silent, or its term as a leader has changed. The network may have lost the open
+    /// requests, or Druid may never answer them. So they count for three minutes only.
+    void note_interruption();
+
+  private:
+    struct Pause {
+        milliseconds length{};
+        Monotonic until{};
+    };
+
+    std::vector<Request> open_;
+    std::array<Pause, 2> pauses_{};  ///< by Sender
+    milliseconds patience_ = first_patience;
+    std::string last_given_up_;
+};
+
+}  // namespace druidwatch::probes

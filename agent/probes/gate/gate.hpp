@@ -1,0 +1,104 @@
+#pragma once
+
+#include "cluster/check.hpp"
+#include "probes/gate/blocking_request_limiter.hpp"
+#include "probes/gate/caller.hpp"
+#include "probes/gate/query_limiter.hpp"
+#include "probes/gate/url_scheme.hpp"
+
+namespace druidwatch::probes {
+
+class Gates;
+
+/// How one request is sent.
+struct SendOptions {
+    milliseconds timeout = 2s;
+    milliseconds interval = 10s;  ///< of the caller's requests that may block
+    bool new_connection = false;
+    /// See `HttpRequest::take_body`. It must own what it uses, because the request may go on.
+    std::function<bool(std::string_view)> take_body{};
+};
+
+/// Decides whether a request may go to one node of Druid now, and sends it. There is no other way
+/// to Druid, so that no command or later feature can harm the cluster. docs/safety.md has the
+/// rules.
+///
+/// Get it from `Gates`. Keep it and the `Caller` alive while a request runs.
+class Gate {
+  public:
+    Gate(Gates& gates, std::string url);
+
+    /// A request that Druid answers from memory is never refused. While a refused login pauses, the
+    /// result is the last 401.
+    net::Task<Passage> send(Caller& caller, cluster::CheckRequest what, SendOptions options);
+
+    /// Sends the request and parses the answer. A refusal is a failure, too, and a failure names
+    /// the node.
+    template <class T>
+    net::Task<cluster::Observation<T>> ask(Caller& caller, cluster::CheckRequest what,
+                                           Result<T> (*parse)(int, std::string_view),
+                                           milliseconds timeout) {
+        SendOptions options{.timeout = timeout};
+        auto went = co_await send(caller, what, std::move(options));
+        auto seen = observe(went ? *std::move(went) : as_failure(went.error(), what), parse);
+        if (!seen.answer && seen.answer.error().target.empty()) seen.answer.error().target = node();
+        co_return seen;
+    }
+
+    /// Why no request that may block can be sent now; nullopt if one can.
+    std::optional<Refusal> refusal_of_blocking(const Caller& caller);
+    /// Whether a query would only report an earlier one that hangs.
+    bool are_queries_held_back() { return queries_ && queries_->is_held_back(); }
+    /// Call it when the node begins or ends to lead. Druid 33 and older never answer a count of a
+    /// term that has ended (SqlSegmentsMetadataManager.java).
+    void note_new_term();
+
+    /// Calls `on_lost` when the connection that the polls keep ends, unless this server always
+    /// closes idle connections. An origin has only one watcher, so stop a probe before you start
+    /// its successor.
+    void watch_connection(std::function<void()> on_lost);
+    /// Ends the watch, and closes the idle connections of the polls.
+    void close_connections();
+
+  private:
+    friend class Gates;
+
+    net::HttpRequest request_for(const Caller& caller, const cluster::CheckRequest& what,
+                                 SendOptions options);
+    net::HttpClient& client_for(Sender sender, cluster::Cost cost);
+    std::string node() const;
+    HttpExchange as_failure(Refusal refusal, const cluster::CheckRequest& what) const;
+    void note_liveness(Sender sender, bool answers);
+
+    std::array<std::string, 2> login_names(const Caller& caller,
+                                           const cluster::CheckRequest& what) const;
+    std::optional<HttpExchange> pause_of_login(const Caller& caller,
+                                               const cluster::CheckRequest& what,
+                                               const net::HttpRequest& request) const;
+    void note_answer_to_login(const Caller& caller, const cluster::CheckRequest& what,
+                              const HttpExchange& went) const;
+
+    net::Task<Passage> send_blocking(Caller& caller, cluster::CheckRequest what,
+                                     SendOptions options);
+    net::Task<Passage> send_in_turn(const Caller& caller, cluster::CheckRequest what,
+                                    SendOptions options);
+    Passage hanging_or(Refusal refusal, const cluster::CheckRequest& what) const;
+    /// Returns nullopt if the Coordinator may get a count now. Else the result for the count.
+    net::Task<std::optional<Passage>> objection_to_count(const Caller& caller, SendOptions options);
+
+    bool is_any_open();
+    bool has_slow_count();
+
+    Gates& gates_;
+    std::string url_;
+    UrlScheme scheme_;
+    // Each is made for its first request.
+    std::unique_ptr<BlockingRequestLimiter> blocking_;
+    std::unique_ptr<QueryLimiter> queries_;
+    bool has_answered_ = false;         ///< a liveness check, ever
+    bool is_watched_ = false;           ///< the polls keep a connection, so it is no load balancer
+    bool answers_polls_ = true;         ///< the last liveness check of the polls
+    bool names_native_engine_ = false;  ///< a caller has asked for that
+};
+
+}  // namespace druidwatch::probes

@@ -1,0 +1,143 @@
+#include "stopping/adviser.hpp"
+
+#include "net/loop/off_loop.hpp"
+#include "stopping/details_reader.hpp"
+#include "stopping/stop.hpp"
+
+namespace druidwatch::stopping {
+
+namespace {
+
+/// The agent publishes a snapshot each second.
+constexpr seconds oldest_snapshot{3};
+constexpr auto removed_by_reload = "the cluster is not watched any more";
+
+Advice without_fresh_view() {
+    return {{.objections = {{Outcome::unknown, "The agent has no fresh answers."}}}};
+}
+
+}  // namespace
+
+Adviser::Readings::Readings(Adviser& adviser, const std::string& cluster)
+    : nodes(adviser.gates_.loop(), std::bind_front(&Adviser::read_nodes, &adviser, cluster)),
+      segments(adviser.gates_.loop(),
+               std::bind_front(&Adviser::read_segments, &adviser, cluster, std::ref(budget))) {}
+
+net::Task<Advice> Adviser::advise(Question question) {
+    if (!is_view_fresh()) co_return without_fresh_view();
+    const auto deadline = gates_.loop().in(longest_reading);
+    const auto snapshot = board_.latest();
+    DetailsByCluster details;
+    const auto subjects = subjects_of(question, *snapshot, details);
+    const bool needs_all_nodes = question.plan || !question.hosts.empty() ||
+                                 !question.zones.empty() ||
+                                 !unmatched_names(question, subjects).empty();
+    for (const auto& subject : subjects)
+        co_await add_cheap_details(question, subject, needs_all_nodes, deadline);
+
+    const auto has_historicals = [&](const Subject& one) {
+        return has_kind(one.named_by(question), Kind::historical);
+    };
+    if (!question.plan && std::ranges::any_of(subjects, has_historicals)) {
+        auto cheap = co_await judge_now(question, details, judge_without_segments);
+        if (!cheap.answer.objections.empty()) co_return cheap;
+    }
+    for (const auto& subject : subjects) co_await add_segments(question, subject, deadline);
+    co_return co_await judge_now(question, details, judge);
+}
+
+net::Task<std::vector<Part>> Adviser::advise_on_losses() {
+    const Question everything{.plan = true};
+    const auto snapshot = board_.latest();
+    DetailsByCluster details;
+    std::vector<Part> losses;
+    for (const auto& subject : subjects_of(everything, *snapshot, details)) {
+        const auto deadline = gates_.loop().in(longest_reading);
+        co_await add_cheap_details(everything, subject, true, deadline);
+        co_await add_segments(everything, subject, deadline);
+        std::ranges::move(stopping::advise_on_losses(subject), std::back_inserter(losses));
+        subject.details = {};
+    }
+    co_return losses;
+}
+
+net::Task<void> Adviser::add_cheap_details(const Question& question, const Subject& subject,
+                                           bool needs_all_nodes, Monotonic deadline) {
+    const auto& [view, config, details, now] = subject;
+    if (needs_all_nodes && view.druid && view.druid->looks_for_masters) {
+        auto listed = co_await readings_of(view.name).nodes.next(deadline);
+        details = std::move(listed).value_or(Details{.list_error = "the answers took too long"});
+    }
+    if (!is_watched(view)) co_return;
+    DetailsReader reader(gates_, board_, settings_(), view.name, details);
+    if (needs_all_nodes) co_await reader.read_places(question);
+    const auto nodes = subject.named_by(question);
+    if (has_kind(nodes, Kind::broker) || has_kind(nodes, Kind::router))
+        co_await reader.read_balancers(nodes);
+    if (has_kind(nodes, Kind::worker)) co_await reader.ask_workers(deadline);
+}
+
+net::Task<void> Adviser::add_segments(const Question& question, const Subject& subject,
+                                      Monotonic deadline) {
+    const auto& [view, config, details, now] = subject;
+    const auto nodes = subject.named_by(question);
+    if (!has_kind(nodes, Kind::historical)) co_return;
+    const auto read = co_await readings_of(view.name).segments.next(deadline);
+    details.segments_error = read ? read->segments_error : "they were not read in time";
+    if (!details.segments_error.empty()) co_return;
+    details.servers = read->servers;
+    details.segments = read->segments;
+    if (!has_kind(nodes, Kind::worker) || !is_watched(view)) co_return;
+    // Tasks may have started while the lists were read.
+    DetailsReader reader(gates_, board_, settings_(), view.name, details);
+    co_await reader.read_workers();
+    co_await reader.ask_workers(deadline);
+}
+
+net::Task<Details> Adviser::read_nodes(std::string cluster) {
+    Details details;
+    if (!has_druid(cluster)) co_return Details{.list_error = removed_by_reload};
+    DetailsReader reader(gates_, board_, settings_(), cluster, details);
+    co_await reader.read_nodes();
+    co_return details;
+}
+
+net::Task<Details> Adviser::read_segments(std::string cluster, ListBudget& budget) {
+    Details details;
+    if (!has_druid(cluster)) co_return Details{.segments_error = removed_by_reload};
+    DetailsReader reader(gates_, board_, settings_(), cluster, details);
+    co_await reader.read_segments(budget);
+    co_return details;
+}
+
+/// Judges by the newest view, on another thread: a plan goes over all segments for each step.
+net::Task<Advice> Adviser::judge_now(Question question, DetailsByCluster details,
+                                     Judge judge_nodes) {
+    if (!is_view_fresh()) co_return without_fresh_view();
+    auto work = [question, details, judge_nodes, snapshot = board_.latest()]() mutable {
+        return stopping::advise(question, subjects_of(question, *snapshot, details), judge_nodes);
+    };
+    co_return *co_await net::run_off_loop(gates_.loop(), Monotonic::max(), std::move(work));
+}
+
+Adviser::Readings& Adviser::readings_of(const std::string& cluster) {
+    return readings_.try_emplace(cluster, *this, cluster).first->second;
+}
+
+/// A reload may remove a cluster, or its Druid, while a question waits.
+bool Adviser::is_watched(const cluster::ClusterView& then) const {
+    const auto* now = view_called(*board_.latest(), then.name);
+    return now && (now->druid || !then.druid);
+}
+
+bool Adviser::has_druid(const std::string& cluster) const {
+    const auto* view = view_called(*board_.latest(), cluster);
+    return view && view->druid;
+}
+
+bool Adviser::is_view_fresh() const {
+    const auto snapshot = board_.latest();
+    return snapshot && gates_.loop().now().mono - snapshot->taken.mono <= oldest_snapshot;
+}
+
+}  // namespace druidwatch::stopping

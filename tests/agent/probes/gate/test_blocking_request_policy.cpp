@@ -1,0 +1,118 @@
+#include "probes/gate/blocking_request_policy.hpp"
+#include "probes/gate/open_counts.hpp"
+#include "support/catch.hpp"
+
+namespace test_blocking_request_policy {
+
+using namespace druidwatch;
+using namespace druidwatch::probes;
+using enum Sender;
+
+namespace {
+
+struct Node {
+    bool allows(Sender sender) {
+        policy.update(now);
+        return policy.allows(sender, now);
+    }
+    std::shared_ptr<SentRequest> send(Sender sender, const std::string& what = "loadstatus") {
+        const auto sent = std::make_shared<SentRequest>(SentRequest{what, now, now + 2s, sender});
+        policy.note_sent(sent);
+        return sent;
+    }
+    void answer_in_time(Sender sender, const std::string& what) {
+        const auto sent = send(sender, what);
+        sent->is_over = true;
+        policy.note_in_time(*sent);
+    }
+
+    BlockingRequestPolicy policy;
+    Monotonic now{1h};
+};
+
+}  // namespace
+
+TEST_CASE("the polls and the callers on demand each have one place") {
+    Node node;
+    const auto first = GENERATE(poll, on_demand);
+    const auto other = first == poll ? on_demand : poll;
+    const auto sent = node.send(first);
+    CHECK(!node.allows(first));
+    CHECK(node.allows(other));
+    node.send(other);
+    CHECK(!node.allows(other));
+    sent->is_over = true;
+    CHECK(node.allows(first));
+}
+
+TEST_CASE("a request that hangs stops the callers on demand, and theirs stops no poll") {
+    Node node;
+    const auto sender = GENERATE(poll, on_demand);
+    node.send(sender);
+    node.now += 2s;
+    CHECK(!node.allows(on_demand));
+    CHECK(node.allows(poll) == (sender == on_demand));
+}
+
+TEST_CASE("a node that never answers gets two requests, and then ever fewer") {
+    Node node;
+    std::vector<long> minutes;
+    for (const auto began = node.now; node.now < began + 24h; node.now += 1s) {
+        if (!node.allows(poll)) continue;
+        node.send(poll);
+        minutes.push_back((node.now - began) / 1min);
+    }
+    CHECK(minutes == std::vector<long>{0, 3, 15, 33, 75, 153, 315, 633, 1275});
+}
+
+TEST_CASE("only an answer to the same request shows that the node has recovered") {
+    Node node;
+    node.send(poll, "loadstatus");
+    node.now += 3min;
+    node.answer_in_time(poll, "leader");
+    CHECK(!node.allows(on_demand));
+    node.answer_in_time(poll, "loadstatus");
+    CHECK(node.allows(on_demand));
+}
+
+TEST_CASE("after an interruption, the open requests count for three minutes only") {
+    Node node;
+    node.send(poll);
+    node.send(on_demand);
+    node.policy.note_interruption();
+    node.now += 3min - 1s;
+    CHECK(!node.allows(poll));
+    node.now += 1s;
+    CHECK(node.allows(poll));
+}
+
+TEST_CASE("after each missed deadline the pause doubles, until an answer comes in time") {
+    Node node;
+    const auto pause_after_late_answer = [&] {
+        const auto sent = node.send(poll);
+        node.now = sent->due;
+        node.policy.note_overdue(*sent, 10s);
+        sent->is_over = true;
+        while (!node.allows(poll)) node.now += 1s;
+        return node.now - sent->due;
+    };
+    for (const auto pause : {20s, 40s, 60s, 60s}) CHECK(pause_after_late_answer() == pause);
+    node.answer_in_time(poll, "leader");
+    CHECK(pause_after_late_answer() == 20s);
+}
+
+TEST_CASE("a command that runs each minute leaves ever fewer counts open") {
+    OpenCounts counts;
+    std::vector<int> minutes;
+    for (int minute = 0; minute < 200; ++minute) {
+        const Monotonic now(minute * 1min);
+        if (counts.holds_back("m1", now)) continue;
+        counts.note_left_open("m1", now);
+        minutes.push_back(minute);
+    }
+    CHECK(minutes == std::vector{0, 1, 2, 4, 8, 16, 32, 64, 124, 184});
+    counts.note_answer("m1");
+    CHECK(!counts.holds_back("m1", Monotonic(200min)));
+}
+
+}  // namespace test_blocking_request_policy
