@@ -23,7 +23,7 @@ class Audited(unittest.TestCase):
         self.addCleanup(cluster.down)
         self.cluster = cluster
         try:
-            cluster.start().await_ready()
+            cluster.without_start_delay().start().await_ready()
         except Unavailable as reason:
             raise unittest.SkipTest(f"real Druid can't be had: {reason}")
         self.config = self.file("lab.yml", cluster.druidwatch_config())

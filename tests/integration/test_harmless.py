@@ -71,7 +71,8 @@ class Harmless(unittest.TestCase):
         self.say("duties", {"dutyGroups": [{"name": "HistoricalManagementDuties", "period": "PT60S"}]})
         done = self.check("--timeout=3s")
         self.assertEqual((done.returncode, self.counts()), (UNKNOWN, {}))
-        self.assertIn("has not begun to run its duties", done.stdout)
+        self.assertIn("does the leader's work. It is a new leader, and has not begun to run its duties.", done.stdout)
+        self.assertIn("segments are available. The Coordinator is a new leader", done.stdout)
 
     def test_the_next_check_does_not_add_to_a_count_that_hangs(self):
         self.segments()

@@ -32,7 +32,7 @@ class Released(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.tarballs = {arch: package("--tarball", "--arch", arch) for arch in ("amd64", "arm64")}
-        cls.cluster = cls.enterClassContext(DruidCluster(historical=True))
+        cls.cluster = cls.enterClassContext(DruidCluster(historical=True).without_start_delay())
         cls.lab = lab = cls.cluster.lab
         cls.authority = Authority(lab)
         cls.postgresql = PostgreSQL(lab, "with-tls").initialize()

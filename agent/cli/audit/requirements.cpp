@@ -30,6 +30,9 @@ std::function<Outcome(const AuditInput&)> of(Role role, Outcome (*rule)(const Au
 }
 
 // What makes a requirement known. The keys are those of druidwatch's configuration.
+constexpr std::string_view to_see_counts =
+    "Wait until the duties of the leading Coordinator have run. The user in druid.basic_auth needs "
+    "READ permission on the resources STATE and CONFIG.";
 constexpr std::string_view to_see_masters =
     "In druidwatch's configuration, list every master in druid.coordinators. The user in "
     "druid.basic_auth needs READ permission on the resources STATE and CONFIG.";
@@ -129,12 +132,10 @@ const std::vector<Requirement>& requirements() {
          has_historicals},
         {"segments.available", retention, "Every segment that a rule loads is available.",
          "See the runbooks historical/SegmentsUnavailable and role/SegmentsUnavailable.",
-         to_see_masters, segments_are_available, may_have_data},
+         to_see_counts, segments_are_available, may_have_data},
         {"segments.copies", retention, "Segments have the copies that rules and tiers allow.",
-         "See the runbook historical/SegmentsUnderReplicated.",
-         "Wait until the Coordinator's duties have run. The user in druid.basic_auth needs READ "
-         "permission on the resources STATE and CONFIG.",
-         segments_have_copies, may_have_data},
+         "See the runbook historical/SegmentsUnderReplicated.", to_see_counts, segments_have_copies,
+         may_have_data},
     };
     return table;
 }

@@ -80,6 +80,11 @@ Epoch Master::coordinator_term() const {
     return answers.term() & answers.leads.timeline().since_restart();
 }
 
+bool Master::waits_for_first_run(Monotonic now) const {
+    const auto* listed = duties.current(now, coordinator_term());
+    return listed && listed->are_listed && !listed->has_any_begun();
+}
+
 bool Master::record_load_queues(Observation<LoadQueues> observation) {
     if (!observation.answer || !role(Role::coordinator))
         return load_queues.record(std::move(observation));

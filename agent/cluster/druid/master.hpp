@@ -95,6 +95,8 @@ struct Master : Process {
 
     /// Since this process leads as Coordinator. Call it only for a master with that role.
     Epoch coordinator_term() const;
+    /// Whether no run of the duties has begun in this term. Commands send no count until then.
+    bool waits_for_first_run(Monotonic now) const;
 };
 
 /// For `Check::history`: the answers are in this member of the master's role.

@@ -191,7 +191,7 @@ std::optional<DutyGroup> read_group(const json::value& value) {
         .period = period.value_or(0ms),
         .last_run_end = text_of(*group, "lastRunEnd"),
         .usual_distance = average(*group, "avgRunGapMillis") + average(*group, "avgRuntimeMillis")};
-    read.has_begun = !read.last_run_end.empty() || !text_of(*group, "lastRunStart").empty();
+    read.has_begun = !text_of(*group, "lastRunStart").empty();
     if (read.name.empty() || read.period <= 0ms) return {};
     return read;
 }

@@ -44,7 +44,7 @@ struct DutyGroup {
     std::string last_run_end;  ///< by the Coordinator's clock, as text; empty: it has not run yet
     milliseconds usual_distance{};  ///< between the starts of two runs, on average
     bool paused = false;            ///< pauseCoordination is set: runs begin and do nothing
-    bool has_begun = false;         ///< a run has begun in this term
+    bool has_begun = false;         ///< it tells when a run of this term began
 
     bool operator==(const DutyGroup&) const = default;
 };
@@ -60,7 +60,11 @@ struct Duties {
 
     /// Each run begins with the segments of the last poll of the metadata store
     /// (DruidCoordinator.java). So a run shows that the first poll has ended.
-    bool has_any_begun() const { return std::ranges::any_of(groups, &DutyGroup::has_begun); }
+    bool has_any_begun() const {
+        return std::ranges::any_of(groups, [](const DutyGroup& group) {
+            return group.has_begun || !group.last_run_end.empty();
+        });
+    }
     bool operator==(const Duties&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Duties, (), (groups, are_listed))

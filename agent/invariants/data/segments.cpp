@@ -154,6 +154,8 @@ std::optional<std::string> why_count_is_stale(const cluster::DruidView& druid, M
     const auto* leader = druid.sole_leader(Role::coordinator, now);
     if (!leader) return because(" That needs one leading Coordinator.");
     const auto& role = *leader->role(Role::coordinator);
+    if (!leader->loaded.newest() && leader->waits_for_first_run(now))
+        return because(" The Coordinator is a new leader, and has not begun to run its duties.");
     if (!leader->servers.current(now, role.term()))
         return because(last_error(leader->node, leader->servers, now));
     if (!leader->loaded.current(now)) return because(last_error(leader->node, leader->loaded, now));

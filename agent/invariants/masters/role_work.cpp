@@ -77,12 +77,6 @@ bool may_still_read_segments(const ClusterView& view, Role role, const Master& m
     return role == Role::coordinator && is_new && may_read && request_hangs_at(master, role, now);
 }
 
-/// Commands such as `check` send no count in this time.
-bool waits_for_first_run(const Master& master, Monotonic now) {
-    const auto* duties = master.duties.current(now, master.coordinator_term());
-    return duties && duties->are_listed && !duties->has_any_begun();
-}
-
 /// Druid always has a default rule. But a Coordinator of Druid 33 that loses the database during
 /// its election never reads the rules. It answers all requests, and loads no segment.
 Verdict has_rules(const ClusterView& view, const Master& leader, Monotonic now) {
@@ -113,7 +107,7 @@ Verdict work_of_leader(const ClusterView& view, Role role, const Master& master,
     if (!seen) {
         return unknown(fmt::format("It was not checked yet whether {} does the leader's work.{}",
                                    master.node,
-                                   role == Role::coordinator && waits_for_first_run(master, now)
+                                   role == Role::coordinator && master.waits_for_first_run(now)
                                        ? " It is a new leader, and has not begun to run its duties."
                                        : ""));
     }

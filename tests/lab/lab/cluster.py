@@ -99,6 +99,12 @@ class DruidCluster:
         return {server.name: server.port for server in
                 [*self.zookeepers, *self.replication.nodes, self.endpoint, *self.druids, self.balancer]}
 
+    def without_start_delay(self):
+        """Lets a new Coordinator run its duties at once, not after five minutes. Commands count segments only after such a run."""
+        for master in self.masters:
+            master.properties["druid.coordinator.startDelay"] = "PT1S"
+        return self
+
     def start(self):
         """Starts every server that does not run yet. The database must answer before the masters start: a master that is elected
         without it says that it leads, but never works."""
