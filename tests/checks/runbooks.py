@@ -32,8 +32,8 @@ ENDS = {
     "zookeeper/MemberRemoved": {"membership"},
 }
 
-# The keys of `poll` whose questions pass this gate: one that gets no answer holds up the next ones for its `max_wait`.
-GATE = "agent/probes/blocking_request_limiter.hpp"
+# The keys of `poll` whose questions pass this gate: one that gets no answer holds up the next ones for `next_poll_after`.
+GATE = "agent/probes/gate/blocking_request_policy.hpp"
 SLOW = {"master_slow", "duties", "broker_view", "router_slow"}
 
 SECONDS = {"ms": 0.001, "s": 1, "min": 60, "h": 3600}
@@ -182,7 +182,7 @@ def what_times_it_tells(page, text, lasts, poll, constants, patience):
 def objections(root, rows):
     known_metrics, poll, constants = metrics(root), intervals(root), durations(root)
     constants = {key: {length} for key, length in poll.items()} | constants
-    patience = durations(root, GATE).get("max_wait", set())
+    patience = durations(root, GATE).get("next_poll_after", set())
     home = root / RUNBOOKS
     index = home / INDEX
     text = index.read_text()

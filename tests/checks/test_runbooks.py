@@ -143,7 +143,7 @@ The end.
 
     def test_a_question_that_holds_up_others_is_told_with_the_time(self):
         self.write("agent/config/config.hpp", "    PollInterval master_slow{10s, 2s};\n")
-        self.write(runbooks.GATE, "static constexpr seconds max_wait{180};\n")
+        self.write(runbooks.GATE, "static constexpr seconds next_poll_after{180};\n")
         self.replace(self.lost, "## How it ends\n", "## How it ends\n\nAsked every 10 s (`poll.master_slow`).\n")
         self.assert_objects("holds up the next ones for 3 min")
         self.replace(self.lost, "master_slow`).", "master_slow`), after a timeout within 3 min.")

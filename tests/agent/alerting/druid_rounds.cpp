@@ -90,10 +90,10 @@ void Rounds::ask(const std::string& node, Question& question, milliseconds now) 
     question.asked = now;
     question.is_due_now = false;
     if (question.slow) {
-        const auto sent = std::make_shared<probes::SentRequest>(
+        question.sent = std::make_shared<probes::SentRequest>(
             probes::SentRequest{.asked = as_monotonic(now), .due = as_monotonic(now + timeout)});
-        question_limits_.at(node).note_sent(sent);
-        sent_[node] = {sent, answer->settled};
+        question_limits_.at(node).note_sent(question.sent);
+        sent_[node] = {question.sent, answer->settled};
     }
     question.answer = std::move(answer);
 }
@@ -129,9 +129,8 @@ std::vector<Heard> Rounds::step(milliseconds now,
         if (!question.slow && !silent) have_answered_.insert(node);
         if (question.slow) {
             auto& limit = question_limits_.at(node);
-            const auto& sent = *sent_.at(node).first;
-            silent ? limit.note_overdue(sent, config::Poll{}.master_slow.interval)
-                   : limit.note_in_time(sent);
+            silent ? limit.note_overdue(*question.sent, config::Poll{}.master_slow.interval)
+                   : limit.note_in_time(*question.sent);
         }
         heard.push_back({target, *question.asked, question.answer->at, question.answer->said});
         question.answer.reset();

@@ -54,6 +54,7 @@ class Rounds {
         std::optional<Answer> answer{};       ///< has not arrived yet
         bool is_due_now = true;
         bool was_silent = false;
+        probes::BlockingRequestPolicy::Request sent{};  ///< of a slow question
     };
 
     void add(const std::string& target, config::PollInterval intervals, bool slow = false);
