@@ -63,7 +63,8 @@ class RealCluster(unittest.TestCase):
 
     def test_a_running_task_keeps_its_worker(self):
         data, api = self.cluster.data, "/druid/indexer/v1/"
-        data.post(api + "task", {"type": "noop", "runTime": 20_000}, "overlord")
+        # The task must outlast four questions, and the agent reads the list of workers only once in 10 s.
+        data.post(api + "task", {"type": "noop", "runTime": 45_000}, "overlord")
         url = self.cluster.leader("overlord").url + api + "workers"
         (busy,) = wait.for_server(lambda: [one["worker"]["host"] for one in ask.get(url).json if one["runningTasks"]],
                                   "the task runs", poll=0.5)
