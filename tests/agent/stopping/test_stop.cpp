@@ -325,7 +325,8 @@ TEST_CASE("a list of segments counts only if it is whole") {
     for (std::size_t length = 0; length <= list.size(); ++length) {
         SegmentListParser parser(sources);
         for (const auto& byte : list.substr(0, length)) parser.take({&byte, 1});
-        REQUIRE(std::move(parser).finish(sources).has_value() == (length == list.size()));
+        const auto copies = std::move(parser).finish(sources);
+        REQUIRE(copies.has_value() == (length == list.size()));
     }
     CHECK(sources == Names{"A_Z_\"b", "c"});
 }
