@@ -11,13 +11,6 @@
 namespace druidwatch::cli {
 namespace {
 
-/// The readiness through a balancer may pass while the first query still hangs.
-bool were_balancers_queried(const cluster::ClusterView& view) {
-    return !view.druid || std::ranges::all_of(view.druid->balancers, [](const auto& balancer) {
-        return balancer.query.newest() != nullptr;
-    });
-}
-
 /// The files whose change makes another login worth a try.
 std::vector<std::filesystem::path> sources_of(const Startup& startup, const Options& options) {
     std::vector<std::filesystem::path> sources{options.config_file};
@@ -26,21 +19,6 @@ std::vector<std::filesystem::path> sources_of(const Startup& startup, const Opti
 }
 
 }  // namespace
-
-bool nothing_is_unclear(const watch::Snapshot& snapshot) {
-    for (const auto& cluster : snapshot.clusters) {
-        if (!cluster.complete || !were_balancers_queried(cluster.view)) return false;
-        if (std::ranges::count(cluster.health.parts, watch::PartState::unknown,
-                               &watch::Part::state) > 0)
-            return false;
-        for (const auto& [row, verdicts] : cluster.evaluated) {
-            for (const auto& verdict : verdicts) {
-                if (verdict.state == invariants::State::unknown) return false;
-            }
-        }
-    }
-    return true;
-}
 
 watch::SnapshotPtr ClusterAccess::look(const Startup& startup, watch::Purpose purpose,
                                        watch::LocalAgent::IsEnough is_enough) {

@@ -6,6 +6,7 @@
 #include "cli/cluster_access.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/default_config.hpp"
+#include "cli/first_view.hpp"
 #include "cli/nagios.hpp"
 #include "cli/startup.hpp"
 
