@@ -8,7 +8,7 @@ from pathlib import Path
 MAY_SLEEP = ("tests/lab/lab/",)
 
 # Folders of tests that are of no one source folder.
-OF_THEIR_OWN = {"lab", "integration", "browser", "simulation", "fuzz", "bench", "checks", "fixtures", "support"}
+OF_THEIR_OWN = {"lab", "integration", "browser", "simulation", "scenarios", "fuzz", "bench", "checks", "fixtures", "support"}
 
 # Written so that no pattern finds itself.
 LEFT_OPEN = re.compile(r"\b(?:TO[D]O|FIX[M]E|XX[X])\b(?!\s*\(#\d+\))")

@@ -15,7 +15,12 @@ set(net http/http_request http/proxy idle_close_detector reason_of resolver rows
 list(TRANSFORM net REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/net/\\0.cpp")
 set_source_files_properties(${net} PROPERTIES UNITY_GROUP net)
 
-add_executable(simulate ${sources} ${net})
+# The rest of the library druidwatch_cli needs the real network.
+set(check first_view nagios terminal)
+list(TRANSFORM check REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/cli/\\0.cpp")
+set_source_files_properties(${check} PROPERTIES UNITY_GROUP scenario)
+
+add_executable(simulate ${sources} ${net} ${check})
 set_target_properties(simulate PROPERTIES UNITY_BUILD_MODE GROUP RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 target_include_directories(simulate PRIVATE ..)
 target_compile_definitions(simulate PRIVATE DRUIDWATCH_SOURCES="${PROJECT_SOURCE_DIR}")
@@ -25,8 +30,9 @@ if(TARGET PkgConfig::jemalloc)
 endif()
 apply_common_options(simulate)
 
-add_test(NAME simulation COMMAND simulate --mended --seeds 500)
+add_test(NAME simulation COMMAND simulate)
+add_test(NAME simulation_scenarios COMMAND simulate ${PROJECT_SOURCE_DIR}/tests/scenarios)
 add_test(NAME simulation_promises COMMAND simulate --promises)
 add_test(NAME simulation_visitors COMMAND simulate --visitors)
-set_tests_properties(simulation simulation_promises simulation_visitors PROPERTIES LABELS simulation TIMEOUT 600)
-set_tests_properties(simulation PROPERTIES PROCESSORS 2)
+set_tests_properties(simulation simulation_scenarios simulation_promises simulation_visitors PROPERTIES LABELS simulation TIMEOUT 600)
+set_tests_properties(simulation simulation_scenarios PROPERTIES PROCESSORS 2)

@@ -1,9 +1,26 @@
 #include "simulation/agent.hpp"
 
+#include "cli/first_view.hpp"
 #include "config/load.hpp"
 #include "exporters/prometheus/probe/probe_request.hpp"
 
 namespace druidwatch::simulation {
+
+namespace {
+
+config::Config config_of(const World& world) {
+    auto config = read_config(file_of(world.setup, world.servers, world.edition_of_file));
+    if (!config) throw std::runtime_error("the agent refuses its file: " + config.error());
+    return *std::move(config);
+}
+
+}  // namespace
+
+std::expected<config::Config, std::string> read_config(const std::string& file) {
+    auto config = config::parse_config(file, DRUIDWATCH_SOURCES "/tests/simulation/druidwatch.yml");
+    if (!config) return std::unexpected(to_string(config.error().front()));
+    return *std::move(config);
+}
 
 Agent::Agent(World& world, int number, Network::Monitoring monitoring, Memory memory,
              Recorder record)
@@ -22,22 +39,13 @@ Agent::Agent(World& world, int number, Network::Monitoring monitoring, Memory me
     agent_.start();
 }
 
-Agent::~Agent() {
-    Network::current = &network_;
-    loop_.stop();
-    loop_.run();  // ends all tasks
-}
-
 watch::SettingsPtr Agent::read_file() {
-    const auto& world = network_.world;
-    edition_of_file_ = world.edition_of_file;
-    auto config = config::parse_config(file_of(world.setup, world.servers, edition_of_file_),
-                                       DRUIDWATCH_SOURCES "/tests/simulation/druidwatch.yml");
-    if (!config) throw std::logic_error(to_string(config.error().front()));
-    alertmanagers_.set_alertmanagers(config->alerting.alertmanagers);
+    edition_of_file_ = network_.world.edition_of_file;
+    auto config = config_of(network_.world);
+    alertmanagers_.set_alertmanagers(config.alerting.alertmanagers);
     logins_->something_changed();
     return settings_ = std::make_shared<watch::Settings>(
-               watch::Settings{.config = *std::move(config), .logins = logins_});
+               watch::Settings{.config = std::move(config), .logins = logins_});
 }
 
 void Agent::step() {
@@ -46,18 +54,19 @@ void Agent::step() {
     network_.run(loop_);
 }
 
-void Agent::ask_whether_may_stop(const Server& server, std::function<void(stopping::Answer)> take) {
+std::string Agent::label_of(const Server& server) const {
     const auto seen = snapshot();
     const auto nodes = stopping::nodes_of(seen->clusters.front().view, {}, {}, seen->taken.mono);
     const auto node =
         std::ranges::find_if(nodes, [&](const auto& one) { return server.is_called(one.name); });
-    loop_.spawn(
-        advise({.nodes = {node == nodes.end() ? server.own_name() : node->name}}, std::move(take)));
+    return node == nodes.end() ? server.own_name() : node->name;
 }
 
 net::TaskHandle Agent::ask_whether_may_stop(const std::string& query,
                                             std::function<void(stopping::Answer)> take) {
-    return loop_.start(advise(stopping::parse_question(query).value(), std::move(take)));
+    auto question = stopping::parse_question(query);
+    if (!question) throw std::runtime_error(question.error());
+    return loop_.start(advise(*std::move(question), std::move(take)));
 }
 
 net::Task<void> Agent::advise(stopping::Question question,
@@ -75,6 +84,23 @@ net::Task<void> Agent::run_probe(std::string query, std::function<void(bool)> ta
     auto config = config_for(request, settings_->config, snapshot().get()).value();
     const auto seen = co_await probes_.run(std::move(config), request.timeout);
     take(request.module->succeeded(seen->clusters.front().view, seen->taken.mono));
+}
+
+CheckCommand::CheckCommand(World& world, std::function<void(cli::NagiosResult)> take)
+    : network_(world, true, {}),
+      loop_([this] { return network_.now(); }, {}, std::bind_front(&Network::look_up, &network_)),
+      agent_(gates_,
+             {.config = config_of(world),
+              .purpose = watch::Purpose::check,
+              .logins = std::make_shared<probes::LoginMemory>()},
+             {}) {
+    loop_.spawn(run(std::move(take)));
+}
+
+net::Task<void> CheckCommand::run(std::function<void(cli::NagiosResult)> take) {
+    constexpr milliseconds default_timeout = 6s;
+    const auto seen = co_await agent_.first_view(cli::nothing_is_unclear, default_timeout);
+    take(cli::nagios_result(*seen));
 }
 
 }  // namespace druidwatch::simulation

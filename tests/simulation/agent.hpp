@@ -1,11 +1,16 @@
 #pragma once
 
+#include "cli/nagios.hpp"
 #include "exporters/prometheus/probe/probe_runner.hpp"
 #include "simulation/transports/network.hpp"
 #include "stopping/adviser.hpp"
 #include "watch/agent.hpp"
+#include "watch/local_agent.hpp"
 
 namespace druidwatch::simulation {
+
+/// The error is the first one that the agent finds in the file.
+std::expected<config::Config, std::string> read_config(const std::string& file);
 
 /// One process of druidwatch. It is put together as in `cli::RunningAgent`, without the disk and
 /// the web server.
@@ -18,7 +23,7 @@ class Agent {
     /// `number` is 1 or 2.
     Agent(World& world, int number, Network::Monitoring monitoring, Memory memory = {},
           Recorder record = {});
-    ~Agent();
+    ~Agent() { network_.stop(loop_); }
 
     /// Runs until the next step of the model. Reloads if the file has changed.
     void step();
@@ -26,9 +31,11 @@ class Agent {
     watch::SnapshotPtr snapshot() const { return board_.latest(); }
     const Memory& memory() const { return memory_; }
 
-    /// Asks `ok-to-stop`. A later step calls `take`.
-    void ask_whether_may_stop(const Server& server, std::function<void(stopping::Answer)> take);
-    /// The same for any query of the API. The caller leaves when it drops the handle.
+    /// The name by which the agent knows the server.
+    std::string label_of(const Server& server) const;
+
+    /// Asks `ok-to-stop` with a query of the API. A later step calls `take`. The caller leaves when
+    /// it drops the handle.
     net::TaskHandle ask_whether_may_stop(const std::string& query,
                                          std::function<void(stopping::Answer)> take);
     /// Asks `/probe` with this query. A later step calls `take` with `probe_success`.
@@ -52,6 +59,24 @@ class Agent {
     watch::Agent agent_;
     stopping::Adviser adviser_{gates_, board_, [this] { return settings_; }};
     exporters::ProbeRunner probes_{gates_, settings_, {}};
+};
+
+/// One run of `druidwatch check`, on the machine of the first agent.
+class CheckCommand {
+  public:
+    /// A later step calls `take`.
+    CheckCommand(World& world, std::function<void(cli::NagiosResult)> take);
+    ~CheckCommand() { network_.stop(loop_); }
+
+    void step() { network_.run(loop_); }
+
+  private:
+    net::Task<void> run(std::function<void(cli::NagiosResult)> take);
+
+    Network network_;
+    net::Loop loop_;
+    probes::Gates gates_{loop_};
+    watch::LocalAgent agent_;
 };
 
 }  // namespace druidwatch::simulation

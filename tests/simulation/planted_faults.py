@@ -1,7 +1,7 @@
-"""Shows that the simulation finds faults. Plants some in the agent, and simulates stories with one at a time.
+"""Shows that the scenarios find faults. Plants some in the agent, and plays tests/scenarios with one at a time.
 
 `python3 tests/simulation/planted_faults.py [NAME...]` takes some minutes, because it builds the program. It works on a copy of the sources
-in build/planted-faults. Uncommitted changes are not in it.
+in build/planted-faults. tests/checks/test_simulation.py checks each day that the faults still fit the sources.
 """
 import os
 import subprocess
@@ -11,7 +11,6 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 COPY = ROOT / "build" / "planted-faults"
-SEEDS = "2000"
 
 
 @dataclass
@@ -31,7 +30,8 @@ class Fault:
 
 FAULTS = {
     "hung Brokers page nobody": Fault("agent/invariants/queries/broker.cpp", "!all_fail && !outage", "true"),
-    "hung masters are not known to hang": Fault("agent/invariants/masters/master.cpp", "!witness || master.reached_by(now)", "true"),
+    "hung masters are not known to hang": Fault(
+        "agent/invariants/masters/master.cpp", "(!witness && !is_lost) || master.reached_by(now)", "true"),
     "a name without an address proves nothing": Fault("agent/invariants/reported_processes.cpp", "!name.is_certain", "true"),
     "a paused Patroni would promote": Fault("agent/cluster/metadata/manager_answers.cpp", 'fields["pause"] == true', "false"),
     "nobody notices that Patroni has lost its store": Fault(
@@ -59,43 +59,55 @@ FAULTS = {
 }
 
 
-def plant_all(sources: Path) -> None:
+def planted_sources() -> dict[str, str]:
+    """The text of each file with its faults. Raises LookupError if a fault does not fit the sources."""
+    texts: dict[str, str] = {}
     for name, fault in [(name, part) for name, whole in FAULTS.items() for part in (whole, whole.also) if part]:
-        source = sources / fault.file
-        text = source.read_text()
+        text = texts.get(fault.file) or "#include <cstdlib>\n" + (ROOT / fault.file).read_text()
         if text.count(fault.right) != 1:
-            sys.exit(f"{fault.file} has changed. Correct FAULTS: {fault.right}")
-        source.write_text("#include <cstdlib>\n" + text.replace(fault.right, fault.switched_by(name)))
+            raise LookupError(f"{fault.file} has changed. Correct this fault in FAULTS: {name}")
+        texts[fault.file] = text.replace(fault.right, fault.switched_by(name))
+    return texts
 
 
-def first_mistake(simulate: Path, fault: str = "") -> str:
-    """Returns the first mistake that the simulation shows; empty if it shows none."""
-    stories = subprocess.run([simulate, "--fail-fast", "--seeds", SEEDS], env={**os.environ, "PLANTED_FAULT": fault}, text=True,
-                             check=False, stdout=subprocess.PIPE)
-    return stories.stdout.splitlines()[0] if stories.returncode == 1 else ""
+def copy_sources() -> None:
+    """Writes only the files that differ from the last copy, so that the build can go on from there."""
+    planted = planted_sources()
+    listed = subprocess.run(["git", "ls-files", "--cached", "--others", "--exclude-standard"], cwd=ROOT, check=True, text=True,
+                            stdout=subprocess.PIPE).stdout.splitlines()
+    files = {name for name in listed if (ROOT / name).is_file()}
+    for source in [*COPY.glob("agent/**/*.cpp"), *COPY.glob("exporters/**/*.cpp"), *COPY.glob("tests/**/*.cpp")]:
+        if str(source.relative_to(COPY)) not in files:
+            source.unlink()
+    for name in files:
+        content = planted[name].encode() if name in planted else (ROOT / name).read_bytes()
+        copy = COPY / name
+        if not copy.exists() or copy.read_bytes() != content:
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            copy.write_bytes(content)
 
 
-def missed_faults(simulate: Path, names: list[str]) -> int:
-    if mistake := first_mistake(simulate):
-        sys.exit(f"The simulation complains without a planted fault: {mistake}")
-    missed = 0
-    for name in names:
-        mistake = first_mistake(simulate, name)
-        print(f"{'found ' if mistake else 'MISSED'}  {name}{f': {mistake}' if mistake else ''}", flush=True)
-        missed += not mistake
-    return missed
+def first_failure(fault: str = "") -> str:
+    """Returns the first scenario that fails, as FILE:LINE; empty if none fails."""
+    played = subprocess.run([COPY / "build/release/tests/simulate", "--fail-fast", "tests/scenarios"], cwd=ROOT, text=True,
+                            env={**os.environ, "PLANTED_FAULT": fault}, check=False, stdout=subprocess.PIPE)
+    if played.returncode not in (0, 1):
+        sys.exit(f"The simulation ends with {played.returncode}, with the fault: {fault}")
+    return played.stdout.partition(": ")[0] if played.returncode == 1 else ""
 
 
 def main(names: list[str]) -> int:
-    subprocess.run(["git", "worktree", "remove", "--force", str(COPY)], cwd=ROOT, capture_output=True)
-    subprocess.run(["git", "worktree", "add", "--detach", str(COPY), "HEAD"], cwd=ROOT, check=True, capture_output=True)
-    try:
-        plant_all(COPY)
-        for command in (["--preset", "release"], ["--build", "--preset", "release", "--target", "simulate"]):
-            subprocess.run(["cmake", *command], cwd=COPY, check=True, stdout=subprocess.DEVNULL)
-        return 1 if missed_faults(COPY / "build/release/tests/simulate", names or list(FAULTS)) else 0
-    finally:
-        subprocess.run(["git", "worktree", "remove", "--force", str(COPY)], cwd=ROOT, check=True)
+    copy_sources()
+    for command in (["--preset", "release"], ["--build", "--preset", "release", "--target", "simulate"]):
+        subprocess.run(["cmake", *command], cwd=COPY, check=True, stdout=subprocess.DEVNULL)
+    if scenario := first_failure():
+        sys.exit(f"A scenario fails without a planted fault: {scenario}")
+    missed = 0
+    for name in names or FAULTS:
+        scenario = first_failure(name)
+        print(f"found   {name}: {scenario}" if scenario else f"MISSED  {name}", flush=True)
+        missed += not scenario
+    return 1 if missed else 0
 
 
 if __name__ == "__main__":

@@ -9,7 +9,9 @@ namespace druidwatch::simulation {
 /// After a `no`, the operator leaves that server out.
 class RollingRestart {
   public:
-    RollingRestart(World& world, Report& report);
+    /// The first of `servers` is restarted first.
+    RollingRestart(World& world, const Servers& servers, Report& report)
+        : world_(world), report_(report), left_(servers.rbegin(), servers.rend()) {}
 
     void step(Agent& agent);
     bool is_over() const { return left_.empty(); }
@@ -20,8 +22,9 @@ class RollingRestart {
     World& world_;
     Report& report_;
     Servers left_;
-    Time asks_at_;
-    Time waits_since_;
+    Time asks_at_ = world_.now;
+    Time waits_since_ = world_.now;
+    net::TaskHandle asking_;
 };
 
 }  // namespace druidwatch::simulation

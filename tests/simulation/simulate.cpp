@@ -1,18 +1,18 @@
-#include <atomic>
-#include <fstream>
 #include <iostream>
-#include <mutex>
 #include <thread>
 
 #include <boost/program_options.hpp>
 #include <fmt/format.h>
 
 #include "simulation/promises.hpp"
+#include "simulation/runs.hpp"
+#include "simulation/scenario/faults.hpp"
+#include "simulation/scenario/seeds.hpp"
 #include "simulation/story.hpp"
 #include "simulation/visitors.hpp"
 
-// Simulates a cluster in which things fail, one story for each seed, and shows the agent's
-// mistakes.
+// Simulates a cluster in which things fail, and shows the agent's mistakes. A scenario comes from a
+// file, or a seed draws it.
 
 namespace {
 
@@ -20,90 +20,86 @@ namespace options = boost::program_options;
 using namespace druidwatch;
 using namespace druidwatch::simulation;
 
-using Seeds = std::vector<std::uint64_t>;
-
-/// Reads lines such as:
-///
-///     9698 a reload forgot that Druid's address had led to the primary
-Seeds mended_seeds() {
-    std::ifstream file(DRUIDWATCH_SOURCES "/tests/simulation/mended_seeds.txt");
-    if (!file) throw std::runtime_error("mended_seeds.txt can't be read");
-    Seeds seeds;
-    for (std::string line; std::getline(file, line);) seeds.push_back(std::stoull(line));
-    return seeds;
+options::options_description flags() {
+    const auto number = [](std::uint64_t usual) {
+        return options::value<std::uint64_t>()->default_value(usual);
+    };
+    options::options_description known(
+        "Usage: simulate [FLAG...] [FILE or FOLDER...]\n"
+        "Plays the scenarios in the files. Without a file, plays those that seeds draw");
+    known.add_options()("help", "show this")                                                //
+        ("rewrite", "write what came into the files, as their expected part")               //
+        ("verbose", "tell all that happens in each scenario")                               //
+        ("faults", "list the faults that a scenario can have")                              //
+        ("seeds", number(seeds_of_a_round), "how many seeds to play")                       //
+        ("first", number(1), "the first seed")                                              //
+        ("print", options::value<std::uint64_t>(), "print the scenario of this seed")       //
+        ("story", options::value<std::uint64_t>(), "tell all that happens with this seed")  //
+        ("jobs", number(std::max(1U, std::thread::hardware_concurrency())),
+         "how many to play at once")                        //
+        ("fail-fast", "stop at the first failure")          //
+        ("promises", "check the promised times of alerts")  //
+        ("visitors", "count what /probe and ok-to-stop cost Druid");
+    return known;
 }
 
-/// Prints each mistake. Returns how many seeds had one.
-std::uint64_t play(const Seeds& seeds, unsigned jobs, std::uint64_t most_failed, Tally& tally) {
-    std::atomic<std::size_t> next{0};
-    std::atomic<std::uint64_t> failed{0};
-    std::mutex output;
-    const auto work = [&] {
-        for (auto i = next++; i < seeds.size() && failed < most_failed; i = next++) {
-            const auto seed = seeds[i];
-            const auto report = simulate(seed);
-            const std::lock_guard lock(output);
-            tally.add(report.tally);
-            if (report.mistakes.empty()) continue;
-            ++failed;
-            std::cout << fmt::format("seed {}: {}\n", seed, report.mistakes.front()) << std::flush;
-        }
-    };
-    std::vector<std::jthread> threads;
-    for (unsigned i = 0; i < jobs; ++i) threads.emplace_back(work);
-    threads.clear();
-    return failed;
+void print_faults() {
+    std::cout << fmt::format("{:25}{:14}{}\n", "fault", "takes", "meaning");
+    for (const auto& fault : faults())
+        std::cout << fmt::format("{:25}{:14}{}\n", fault.verb, fault.of, fault.meaning);
+}
+
+/// Returns whether all is right.
+bool run(const options::variables_map& given) {
+    const auto number = [&](const char* flag) { return given[flag].as<std::uint64_t>(); };
+    const RunOptions run_options{.jobs = std::max(1U, static_cast<unsigned>(number("jobs"))),
+                                 .stops_at_failure = given.contains("fail-fast"),
+                                 .rewrites = given.contains("rewrite"),
+                                 .tells_stories = given.contains("verbose")};
+    if (given.contains("promises"))
+        return check_promises(std::cout) && are_allowances_documented(std::cout);
+    if (given.contains("visitors")) return check_visitors(std::cout);
+    if (given.contains("print") || given.contains("story")) {
+        const bool tells_story = given.contains("story");
+        const auto scenario = draw_scenario(number(tells_story ? "story" : "print"));
+        const auto report = simulate(scenario, tells_story);
+        std::cout << text_of(scenario) << "----\n";
+        if (!tells_story) std::cout << Case{}.result_of({report});
+        if (tells_story) std::cout << fmt::format("{}\n", fmt::join(report.story, "\n"));
+        return report.mistakes.empty();
+    }
+    if (!given.contains("file")) {
+        if (run_options.rewrites) throw std::runtime_error("--rewrite needs a file or a folder");
+        return play_seeds(number("first"), number("seeds"),
+                          read_cases(DRUIDWATCH_SOURCES "/tests/scenarios"), run_options,
+                          std::cout);
+    }
+    std::vector<Case> cases;
+    for (const auto& path : given["file"].as<std::vector<std::string>>())
+        std::ranges::move(read_cases(path), std::back_inserter(cases));
+    return play_cases(std::move(cases), run_options, std::cout);
 }
 
 }  // namespace
 
-int main(int argc, char** argv) {
-    std::uint64_t first = 1;
-    std::uint64_t seeds = 0;
-    std::uint64_t story = 0;
-    unsigned jobs = 0;
-    const auto cores = std::max(1U, std::thread::hardware_concurrency());
-    options::options_description known("Simulates a cluster in which things fail");
-    known.add_options()("help", "show this")  //
-        ("seeds", options::value(&seeds)->default_value(seeds_of_a_round),
-         "how many stories to play")                                                       //
-        ("first", options::value(&first)->default_value(1), "the first seed")              //
-        ("jobs", options::value(&jobs)->default_value(cores), "how many to play at once")  //
-        ("mended", "first play the seeds that once had a mistake")                         //
-        ("fail-fast", "stop at the first mistake")                                         //
-        ("promises", "check the promised times of alerts")                                 //
-        ("visitors", "count what /probe and ok-to-stop cost Druid")                        //
-        ("story", options::value(&story), "tell all that happens in the story of this seed");
+int main(int argc, char** argv) try {
+    auto known = flags();
+    known.add_options()("file", options::value<std::vector<std::string>>());
     options::variables_map given;
-    try {
-        options::store(options::parse_command_line(argc, argv, known), given);
-        options::notify(given);
-    } catch (const options::error& error) {
-        std::cerr << error.what() << '\n' << known;
-        return 2;
-    }
+    options::store(options::command_line_parser(argc, argv)
+                       .options(known)
+                       .positional(options::positional_options_description().add("file", -1))
+                       .run(),
+                   given);
     if (given.contains("help")) {
-        std::cout << known;
-        return 0;
+        std::cout << flags();
+    } else if (given.contains("faults")) {
+        print_faults();
+    } else if (!run(given)) {
+        return 1;
     }
-    if (given.contains("promises"))
-        return check_promises(std::cout) && are_allowances_documented(std::cout) ? 0 : 1;
-    if (given.contains("visitors")) return check_visitors(std::cout) ? 0 : 1;
-    if (given.contains("story")) {
-        const auto report = simulate(story, true);
-        for (const auto& line : report.story) std::cout << line << '\n';
-        return report.mistakes.empty() ? 0 : 1;
-    }
-    auto all = given.contains("mended") ? mended_seeds() : Seeds();
-    for (auto seed = first; seed < first + seeds; ++seed) all.push_back(seed);
-    Tally tally;
-    const auto failed =
-        play(all, std::max(1U, jobs), given.contains("fail-fast") ? 1 : all.size(), tally);
-    if (failed > 0 && given.contains("fail-fast")) return 1;
-    tally.print(std::cout);
-    const bool has_all = seeds < seeds_of_a_round || tally.has_demanded_all(std::cout);
-    std::cout << fmt::format(
-        "\n{} of {} seeds had a mistake. {} simulated hours took {} s of CPU time.\n", failed,
-        all.size(), tally.played / 1h, std::clock() / CLOCKS_PER_SEC);
-    return failed == 0 && has_all ? 0 : 1;
+    return 0;
+} catch (const std::exception& error) {
+    std::cerr << "simulate: " << error.what() << '\n';
+    return 2;
 }

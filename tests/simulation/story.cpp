@@ -1,13 +1,13 @@
 #include "simulation/story.hpp"
 
+#include <fmt/ranges.h>
+
 #include "exporters/web/api/documents.hpp"
-#include "simulation/agent.hpp"
-#include "simulation/faults.hpp"
 #include "simulation/judge/judge.hpp"
 #include "simulation/judge/notifications.hpp"
 #include "simulation/judge/recorded.hpp"
-#include "simulation/judge/users.hpp"
-#include "simulation/rolling_restart.hpp"
+#include "simulation/operator.hpp"
+#include "simulation/scenario/faults.hpp"
 
 namespace druidwatch::simulation {
 namespace {
@@ -19,43 +19,51 @@ constexpr milliseconds watched_after = 12s;
 /// An agent that is not calm after this time never will be.
 constexpr milliseconds calm_within = 12min;
 
-const KindOfFault* fault_played_alone(std::uint64_t seed) {
-    const auto number = seed % seeds_of_a_round;
-    return number < kinds_of_faults().size() ? &kinds_of_faults()[number] : nullptr;
+/// If a fault has no end or no judge, the story goes on for this time after the last step.
+constexpr milliseconds usual_rest = 2min;
+
+bool is_of_agent(const Step& step) {
+    return step.verb == "reload" || step.verb == "restart-agent" || step.verb == "stop-agent";
 }
 
-Setup setup_for(const KindOfFault* kind, Random& random) {
-    auto setup = draw_setup(random);
-    while (kind && !kind->fits(setup)) setup = draw_setup(random);
-    return setup;
+/// Whether one cause can explain that all these servers fail together.
+bool have_one_cause(const Servers& servers, const World& world) {
+    const auto all_share = [&](auto property) {
+        return all_of(servers, [&](const Server* its) {
+            return property(*its) == property(*servers.front());
+        });
+    };
+    return servers == world.servers || all_share([](const Server& its) { return its.machine; }) ||
+           all_share([](const Server& its) {
+               return its.kind == Kind::overlord ? Kind::master : its.kind;
+           });
 }
 
+Shown urgency_of(const Alertmanager::Alert& alert) {
+    if (alert.is_critical()) return alert.probable_cause.empty() ? Shown::pages : Shown::critical;
+    return alert.severity == invariants::Severity::warning ? Shown::warning : Shown::info;
+}
+
+/// Plays one scenario: moves the model, runs the agents, and asks the judge.
 class Story {
   public:
-    Story(std::uint64_t seed, bool explains)
-        : explains_(explains),
-          random_(seed),
-          world_(setup_for(fault_played_alone(seed), random_), random_) {
-        tell(describe(world_.setup));
-        if (const auto* kind = fault_played_alone(seed)) {
-            plan({draw_alone(world_, *kind)});
-        } else if (seed % (2 * seeds_of_a_round) == seeds_of_a_round - 1) {
-            plan(draw_half_hour(world_));
-            shortest_ = 55min;  // so that the alerts about failovers end
-        } else if (random_.one_in(25)) {
-            rolling_restart_.emplace(world_, report_);
-            if (random_.one_in(2)) plan({draw_loss_of_spare(world_)});
-        } else {
-            plan(draw_faults(world_));
-            plan_for_agent();
-            if (random_.one_in(50)) recorded_.emplace();
-        }
+    Story(const Scenario& scenario, bool explains)
+        : play_(scenario.play),
+          explains_(explains),
+          random_(play_.timing),
+          world_(scenario.setup, random_) {
+        if (explains_) report_.story.push_back(file_of(world_.setup, world_.servers, 0));
+        if (!play_.capture.empty()) world_.capture.emplace(play_.capture);
+        if (play_.until > 0s) ends_at_ = scenario_begins + play_.until;
+        if (play_.is_replayed) recorded_.emplace();
+        if (play_.agent_starts > 0s) plan({{0s}, "stop-agent", {}, play_.agent_starts});
+        for (const auto& step : scenario.steps) plan(step);
+        if (!play_.is_judged && !ends_at_) ends_at_ = last_step_at_ + usual_rest;
         if (world_.setup.has_second_agent)
             second_.emplace(world_, 2, std::bind_front(&Story::answer, this));
     }
 
     Report run() {
-        const auto begins = world_.now;
         for (bool is_over = false; !is_over;) {
             while (!events_.empty() && events_.begin()->first <= world_.now)
                 events_.extract(events_.begin()).mapped()();
@@ -64,74 +72,80 @@ class Story {
             if (std::exchange(version_, world_.version()) != world_.version())
                 changed_at_ = world_.now;
             // The next stop may follow a start at once. The judge must see the moment between them.
-            if (rolling_restart_) judge_.step();
+            if (operator_.restarts() && play_.is_judged) judge_.step();
             run_agents();
             if (world_.now % judged_every != 0ms) continue;
             judge();
-            is_over = judge_end();
+            is_over = is_over_now();
         }
+        if (explains_) tell_verdicts();
         if (recorded_) recorded_->check_replay(world_.now, report_);
-        report_.tally.played = world_.now - begins;
+        report_.tally.played = world_.now - scenario_begins;
         return std::move(report_);
     }
 
   private:
     void tell(std::string_view text) { report_.tell(world_.now, text); }
 
-    void plan(const std::vector<Fault>& faults) {
-        const auto add = [&](Time at, const std::string& text, const Fault::Action& action,
-                             int more_faults) {
-            events_.emplace(at, [=, this] {
-                if (!text.empty()) tell(text);
-                action();
-                lasting_faults_ += more_faults;
-                changed_at_ = world_.now;
-            });
-        };
-        for (const auto& fault : faults) {
-            add(fault.begins, fmt::format("{}, until {}", fault.text, clock_time(fault.ends)),
-                fault.begin, 1);
-            for (const auto& [after, action] : fault.meanwhile)
-                add(fault.begins + after, {}, action, 0);
-            add(fault.ends, "over: " + fault.text, fault.end, -1);
+    void plan(const Step& step) {
+        const bool is_command = Operator::is_command(step);
+        const auto* fault = is_command ? nullptr : &fault_of(step, world_);
+        for (const auto time : step.times) {
+            const auto at = scenario_begins + time;
+            last_step_at_ = std::max(last_step_at_, at + step.lasts.value_or(0s));
+            if (is_command) {
+                events_.emplace(at, [=, this] {
+                    operator_.run(step, running_agent(), [this] { users_.check_was_ok(); });
+                });
+            } else {
+                events_.emplace(at, [=, this] { begin(*fault, step); });
+                faults_ += step.verb == "reload" || step.verb == "start" ? 0 : 1;
+            }
         }
-        if (faults.size() == 1 && faults.front().is_single) single_fault_ = faults.front();
     }
 
-    /// The agent may reload, restart, or start for the first time while faults last.
-    void plan_for_agent() {
-        const auto at = random_.between(world_.now, events_.rbegin()->first);
-        if (random_.one_in(4)) {
-            events_.emplace(at, [this] {
-                tell("the agent reloads");
-                ++world_.edition_of_file;
-            });
-        } else if (random_.one_in(3)) {
-            world_.agent.runs = random_.one_in(2);
-            events_.emplace(at, [this] {
-                world_.agent.runs = true;
-                ++world_.agent.restarts;
-            });
+    void begin(const Fault& fault, const Step& step) {
+        const auto servers = servers_named(step.words, world_);
+        const auto text = fmt::format("{} {}", step.verb, fmt::join(step.words, " "));
+        tell(text);
+        const auto end = fault.begin(world_, servers);
+        // A restart of the agent counts as a second fault, because the agent forgets what it saw.
+        if (faults_ == 1 && !is_of_agent(step) && have_one_cause(servers, world_))
+            notifications_.emplace(
+                world_.setup, alertmanager_, report_,
+                step.verb == "lose-host" && servers.front()->kind != servers.back()->kind);
+        const int weight = is_of_agent(step) ? 0 : 1;
+        lasting_faults_ += weight;
+        if (weight > 0) changed_at_ = world_.now;
+        if (end && !step.lasts) {
+            if (!ends_at_) ends_at_ = last_step_at_ + usual_rest;
+            return;
         }
+        events_.emplace(world_.now + step.lasts.value_or(step_length), [=, this] {
+            if (end) {
+                tell("over: " + text);
+                end();
+            }
+            lasting_faults_ -= weight;
+            if (weight > 0) changed_at_ = world_.now;
+        });
     }
 
     bool does_first_run() const { return world_.agent.runs && !world_.agent.is_starved; }
+    Agent* running_agent() { return does_first_run() && first_ ? &*first_ : nullptr; }
 
     void run_agents() {
         if (second_) second_->step();
-        if (!does_first_run()) return;
-        if (std::exchange(restarts_, world_.agent.restarts) != world_.agent.restarts || !first_)
+        if (does_first_run() &&
+            (std::exchange(restarts_, world_.agent.restarts) != world_.agent.restarts || !first_))
             start_first();
-        if (rolling_restart_) rolling_restart_->step(*first_);
-        first_->step();
+        operator_.step(running_agent());
+        if (does_first_run()) first_->step();
     }
 
     void start_first() {
-        if (restarts_ > 0) {
-            tell(first_ ? "the agent restarts" : "the agent starts");
-            single_fault_.reset();
-        }
         auto memory = first_ ? first_->memory() : Agent::Memory();
+        operator_.leave_agent();
         first_.reset();
         if (restarts_ > 0) recorded_.reset();
         first_.emplace(
@@ -156,37 +170,53 @@ class Story {
 
     void judge() {
         const auto now = world_.now;
-        judge_.step();
+        if (play_.is_judged) judge_.step();
         for (const auto& [name, alert] : alertmanager_.take_changes()) {
-            tell(alert.fires() ? fmt::format("    fires: {}: {}", name, alert.description)
-                               : "    resolved: " + name);
-            if (!alert.fires()) continue;
-            if (explains_) tell_evidence(alert.evidence_lines);
+            note_change(name, alert);
+            if (!alert.fires() || !play_.is_judged) continue;
             judge_.check_new(name, alert);
-            if (single_fault_) notifications_.check_page(name, alert, now);
+            if (notifications_) notifications_->check_page(name, alert, now);
         }
-        if (single_fault_ && single_fault_->is_lost_host) notifications_.check_warnings(now);
+        if (!play_.is_judged) return;
+        if (notifications_) notifications_->check_warnings(now);
         users_.step((does_first_run() && says_healthy(first_)) || says_healthy(second_),
                     changed_at_);
-        if (rolling_restart_ && !users_.lasting_lack().empty())
+        if (operator_.restarts() && !users_.lasting_lack().empty())
             report_.complain(now, fmt::format("a stop does harm: {}", users_.lasting_lack()));
     }
 
-    /// Returns whether the story is over.
+    void note_change(const std::string& name, const Alertmanager::Alert& alert) {
+        tell(alert.fires() ? fmt::format("    fires: {}: {}", name, alert.description)
+                           : "    resolved: " + name);
+        if (alert.fires() && explains_) tell_evidence(alert.evidence_lines);
+        if (!alert.fires() && shown_.contains(name))
+            report_.outcomes[shown_.extract(name).mapped()].until = alert.changed_at;
+        if (!alert.fires() || urgency_of(alert) > play_.show) return;
+        shown_[name] = report_.outcomes.size();
+        const auto& cause = alert.probable_cause;
+        report_.outcomes.push_back({std::string(name_of(alert.severity)),
+                                    cause.empty() ? name : fmt::format("{} (by {})", name, cause),
+                                    alert.changed_at});
+    }
+
+    bool is_over_now() {
+        const bool is_calm = play_.is_judged && judge_end();
+        if (!report_.mistakes.empty()) return true;
+        return operator_.is_done() && (ends_at_ ? world_.now >= *ends_at_ : is_calm);
+    }
+
+    /// Returns whether all works again, and the agent is calm.
     bool judge_end() {
         const bool works = lasting_faults_ == 0 && all_of(world_.servers, &Server::works) &&
                            users_.lasting_lack().empty();
-        const auto works_for = works_.of(
-            works && does_first_run() && (!rolling_restart_ || rolling_restart_->is_over()),
-            world_.now);
-        const bool may_end =
-            events_.empty() && world_.now >= shortest_ && works_for >= watched_after;
+        const auto works_for =
+            works_.of(works && does_first_run() && operator_.is_done(), world_.now);
+        const bool may_end = events_.empty() && works_for >= watched_after;
         if (works_for > alerts_end_within) judge_.check_left();
         const bool is_calm = may_end && is_agent_calm();
         if (may_end && !is_calm && works_for > calm_within)
             report_.complain(world_.now, "the agent does not become calm");
-        if (explains_ && !report_.mistakes.empty()) tell_verdicts();
-        return is_calm || !report_.mistakes.empty();
+        return is_calm;
     }
 
     /// It must also say "healthy" again, or an agent that never does would keep the first promise.
@@ -195,7 +225,7 @@ class Story {
             return alert.state == alerting::AlertState::pending && alert.violated_now &&
                    alert.key.tier != Tier::agent && alert.key.name != "SinglePoint";
         };
-        return (says_healthy(first_) || alertmanager_.pages()) &&
+        return (says_healthy(first_) || alertmanager_.pages() || !world_.setup.can_be_healthy()) &&
                none_of(first_->snapshot()->clusters.front().alerts, is_pending) &&
                !judge_.is_any_left();
     }
@@ -219,6 +249,7 @@ class Story {
         }
     }
 
+    const Scenario::Play play_;
     bool explains_;
     Random random_;
     World world_;
@@ -227,25 +258,25 @@ class Story {
     Alertmanager alertmanager_{world_};
     Users users_{world_, past_, alertmanager_, report_};
     Judge judge_{world_, past_, alertmanager_, report_};
-    Notifications notifications_{world_.setup, alertmanager_, report_};
+    std::optional<Notifications> notifications_;  ///< if the story has only one fault
     std::optional<Recorded> recorded_;
-    std::optional<RollingRestart> rolling_restart_;
-    std::multimap<Time, Fault::Action> events_;
-    /// The only fault of the story. A restart of the agent is a second fault, because the agent
-    /// forgets what it saw.
-    std::optional<Fault> single_fault_;
+    std::multimap<Time, std::function<void()>> events_;
+    std::map<std::string, std::size_t> shown_;  ///< the outcome of each alert that fires
+    int faults_ = 0;
     int lasting_faults_ = 0;
     std::uint64_t version_ = 0;
     Time changed_at_{0};  ///< a fault, an election or an announcement
-    Time shortest_{0};
+    Time last_step_at_ = scenario_begins;
+    std::optional<Time> ends_at_;  ///< nullopt: when the agent is calm
     Duration works_;
     int restarts_ = 0;
     std::optional<Agent> first_;
     std::optional<Agent> second_;
+    Operator operator_{world_, alertmanager_, report_};
 };
 
 }  // namespace
 
-Report simulate(std::uint64_t seed, bool explains) { return Story(seed, explains).run(); }
+Report simulate(const Scenario& scenario, bool explains) { return Story(scenario, explains).run(); }
 
 }  // namespace druidwatch::simulation

@@ -1,15 +1,13 @@
 #pragma once
 
 #include "simulation/judge/report.hpp"
+#include "simulation/scenario/scenario.hpp"
 
 namespace druidwatch::simulation {
 
-/// Each round of seeds plays each kind of fault alone once, for long enough to demand its
-/// alerts.
-constexpr std::uint64_t seeds_of_a_round = 500;
-
-/// Simulates a cluster and its agents while things fail. The same seed gives the same story.
-/// `explains`: the story also has the evidence of alerts, and the agent's verdicts at a mistake.
-Report simulate(std::uint64_t seed, bool explains = false);
+/// Simulates the cluster of the scenario and its agents. The same scenario gives the same story.
+/// `explains`: the story also has the agent's file, the evidence of alerts, and the agent's
+/// verdicts at the end. Throws `std::runtime_error` if the scenario can't be played.
+Report simulate(const Scenario& scenario, bool explains = false);
 
 }  // namespace druidwatch::simulation

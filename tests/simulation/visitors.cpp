@@ -63,7 +63,7 @@ void scrape(Agent& agent, const World& world, Visit& visit) {
 
 Visit play_visit(const VisitPlan& plan) {
     Random random(plan.seed);
-    World world(Setup{}, random);
+    World world({.shares_machines = true}, random);
     Visit visit;
     Agent agent(world, 1, [](std::string_view, const net::HttpRequest&) { return http(200); });
     std::list<StopCaller> callers;
@@ -148,6 +148,16 @@ void check_hanging_druid(Limits& limits) {
     }
 }
 
+/// A Router keeps a thread for each query that it has passed on.
+void check_hanging_queries(Limits& limits) {
+    const auto is_query = [](const Server&, std::string_view, std::string_view body) {
+        return body.contains("SELECT 1");
+    };
+    auto visit = play_visit({.hangs = is_query});
+    limits.at_least("queries that hang in a Router", visit.hanging["r1"], 1);
+    limits.at_most("queries that hang in a Router", visit.hanging["r1"], 2);
+}
+
 void check_healthy_druid(Limits& limits) {
     constexpr int sets = length_of_visit / 10s;
     constexpr int historicals = 3;
@@ -171,6 +181,7 @@ void check_healthy_druid(Limits& limits) {
 bool check_visitors(std::ostream& out) {
     Limits limits(out);
     check_hanging_druid(limits);
+    check_hanging_queries(limits);
     check_healthy_druid(limits);
     return limits.are_kept();
 }

@@ -19,7 +19,7 @@ net::Rows one_row(Cells cells) {
 }
 
 std::string position_of(const Databases::Log& log) {
-    return fmt::format("0/{:X}", 512 * (log[0] + log[1]));
+    return fmt::format("0/{:X}", 512 * (log[0] + log[1] + log[2]));
 }
 
 std::string system_identifier(const Server& server) {
@@ -37,8 +37,21 @@ std::string uuid_of(std::size_t index) {
 std::string gtids_of(const Node& node) {
     auto log = node.applied;
     if (node.server.has(Defect::own_transaction)) ++log[node.server.index];
-    const auto text = fmt::format("{}:1-{},{}:1-{}", uuid_of(0), log[0], uuid_of(1), log[1]);
-    return node.server.has(Defect::other_data) ? fmt::format("{},{}:1-9", text, uuid_of(2)) : text;
+    const auto text = fmt::format("{}:1-{},{}:1-{},{}:1-{}", uuid_of(0), log[0], uuid_of(1), log[1],
+                                  uuid_of(2), log[2]);
+    return node.server.has(Defect::other_data) ? fmt::format("{},{}:1-9", text, uuid_of(3)) : text;
+}
+
+/// The standbys that stream from the node, as rows of pg_stat_replication.
+std::vector<std::string> clients_of(const World& world, const Node& node) {
+    std::vector<std::string> clients;
+    for (const auto& other : world.databases.nodes()) {
+        if (!other.streams || &node != &world.databases.primary()) continue;
+        clients.push_back(fmt::format(
+            R"({{"name":"{0}","slot":"{0}","state":"streaming","sync_state":"async","replay":"{1}"}})",
+            other.server.name, position_of(other.applied)));
+    }
+    return clients;
 }
 
 bool has_druid(const World& world, const Node& node) {
@@ -49,18 +62,11 @@ bool has_druid(const World& world, const Node& node) {
 
 net::Rows answer_of_postgresql(const World& world, const Server& server) {
     const auto& node = world.databases.nodes()[server.index];
-    const auto& other = world.databases.other_than(node);
     const auto flag = [](bool so) { return so ? "t" : "f"; };
     const auto receiver = !node.streams
                               ? ""
                               : fmt::format(R"({{"status":"streaming","timeline":{},"slot":"{}"}})",
                                             node.timeline, server.name);
-    const auto clients =
-        !other.streams
-            ? "[]"
-            : fmt::format(
-                  R"([{{"name":"{0}","slot":"{0}","state":"streaming","sync_state":"async","replay":"{1}"}}])",
-                  other.server.name, position_of(other.applied));
     return one_row(
         {{"version", "150020"},
          {"in_recovery", flag(!node.is_writable)},
@@ -72,7 +78,7 @@ net::Rows answer_of_postgresql(const World& world, const Server& server) {
          {node.is_writable ? "current" : "replayed", position_of(node.applied)},
          {"received", position_of(node.received)},
          {"receiver", receiver},
-         {"clients", clients},
+         {"clients", fmt::format("[{}]", fmt::join(clients_of(world, node), ","))},
          {"slots", server.has(Defect::lost_slot) ? R"([{"name":"old","status":"lost"}])" : "[]"},
          {"synchronous", flag(server.has(Defect::waiting_commits))},
          {"waiting_commits", server.has(Defect::waiting_commits) ? R"({"sessions":3})" : ""},
@@ -83,7 +89,6 @@ net::Rows answer_of_postgresql(const World& world, const Server& server) {
 
 net::Rows answer_of_mysql(const World& world, const Server& server, std::string_view statement) {
     const auto& node = world.databases.nodes()[server.index];
-    const auto& other = world.databases.other_than(node);
     if (statement.starts_with("SELECT VERSION()"))
         return one_row({{"version", "8.4.2"},
                         {"server_uuid", uuid_of(server.index)},
@@ -95,12 +100,12 @@ net::Rows answer_of_mysql(const World& world, const Server& server, std::string_
     if (statement == "SHOW REPLICA STATUS" && !node.is_writable)
         return one_row({{"Replica_IO_Running", node.streams ? "Yes" : "Connecting"},
                         {"Replica_SQL_Running", "Yes"},
-                        {"Source_Host", other.server.host},
+                        {"Source_Host", world.databases.primary().server.host},
                         {"Source_Port", "5432"}});
     if (statement.contains(" AS sessions"))
         return one_row({{"sessions", has_druid(world, node) ? "5" : "0"},
                         {"origins", has_druid(world, node) ? "10.0.2.1" : ""},
-                        {"binlog_readers", other.streams ? "1" : "0"},
+                        {"binlog_readers", std::to_string(clients_of(world, node).size())},
                         {"process", "1"}});
     return {};
 }

@@ -2,6 +2,7 @@
 
 #include "base/answer_text.hpp"
 #include "base/text.hpp"
+#include "base/url.hpp"
 #include "simulation/answers/answers.hpp"
 
 namespace druidwatch::simulation {
@@ -25,7 +26,7 @@ std::vector<std::string> each_of(const World& world, Kind kind, Indexes which,
 }
 
 std::string druid_node(const Server& server) {
-    const auto service = service_of(server.kind);
+    const auto service = about(server.kind).key;
     return fmt::format(R"({{"service":"druid/{}","host":"{}","plaintextPort":{}}})",
                        service.substr(0, service.size() - 1), server.own_host, server.port);
 }
@@ -36,10 +37,11 @@ std::string properties_of(const Setup& setup, const Server& server) {
         R"("druid.zk.service.sessionTimeoutMs":"{3}","druid.zk.paths.base":"{4}",)"
         R"("druid.coordinator.period":"PT{5}S","druid.coordinator.startDelay":"PT{5}S",)"
         R"("druid.metadata.storage.type":"{6}","druid.metadata.storage.connector.user":"druid",)"
-        R"("druid.metadata.storage.connector.connectURI":"jdbc:{6}://db:5432/druid"}})",
+        R"("druid.metadata.storage.connector.connectURI":"jdbc:{6}://db:5432/{7}"}})",
         server.own_host, server.port, setup.has_zookeeper() ? "curator" : "k8s",
         setup.session_timeout.count(), server.has(Defect::other_base_path) ? "/other" : "/druid",
-        Druid::period.count(), setup.store == Store::mysql ? "mysql" : "postgresql");
+        Druid::period.count(), setup.store == Store::mysql ? "mysql" : "postgresql",
+        server.has(Defect::other_database) ? "other" : "druid");
 }
 
 std::string list_of_processes(const World& world) {
@@ -59,7 +61,7 @@ std::string list_of_processes(const World& world) {
 std::string segments_of_server(const World& world, std::string_view path) {
     std::vector<std::string> ids;
     for (const auto* server : world.all(Kind::historical)) {
-        for (std::size_t segment = 0; segment < Druid::segments; ++segment) {
+        for (std::size_t segment = 0; segment < world.druid.segments(); ++segment) {
             if (path.contains(server->own_name()) && world.druid.holders_of(segment)[server->index])
                 ids.push_back(fmt::format(
                     R"("events_2026-01-01T00:00:00.000Z_2026-01-02T00:00:00.000Z_v_{}")", segment));
@@ -88,15 +90,15 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
             world.setup.copies);
     if (path == "loadstatus")
         return fmt::format(R"({{"events":{}}})",
-                           100 * (Druid::segments - druid.segments_without(listed)) /
-                               (Druid::segments + druid.unloaded_segments));
+                           100 * (druid.segments() - druid.segments_without(listed)) /
+                               (druid.segments() + druid.unloaded_segments));
     if (path == "loadstatus?simple" && has_run)
         return fmt::format(R"({{"events":{}}})",
                            druid.segments_without(run.historicals) + druid.unloaded_segments);
     if (path == "loadstatus?full" && has_run)
-        return fmt::format(
-            R"({{"hot":{{"events":{}}}}})",
-            ((~run.historicals).count() + druid.unloaded_segments) * world.setup.copies);
+        return fmt::format(R"({{"hot":{{"events":{}}}}})",
+                           (druid.segments() - run.historicals.count() + druid.unloaded_segments) *
+                               world.setup.copies);
 
     return path.ends_with("/segments") ? segments_of_server(world, path) : "{}";
 }
@@ -117,6 +119,8 @@ const Election& election_for(const World& world, std::string_view path) {
 HttpAnswer redirect(const Election& election, const Master& master, std::string_view path) {
     if (!master.process.can_read()) return {};
     const auto* holder = master.server().has(Defect::other_base_path) ? &master : election.holder();
+    if (master.server().has(Defect::knows_no_leader) && !master.claims) holder = nullptr;
+    if (master.server().has(Defect::names_itself) && path.ends_with("/leader")) holder = &master;
     if (path.ends_with("/leader")) return http(200, holder ? holder->server().url() : "");
     if (!holder) return http(503);
     if (master.server().has(Defect::wrong_redirect)) holder = &master;
@@ -133,16 +137,33 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     if (what == "leader" || !master->claims) return redirect(election, *master, path);
     // This needs only the announcements, and no database (ClusterResource.java).
     if (what == "cluster") return http(200, list_of_processes(world));
+    if (server.has(Defect::hanging_work)) return {};
     if (!master->does_its_work()) return http(500);
     return http(200, election.role() == Role::overlord ? work_of_overlord(world, what)
                                                        : work_of_coordinator(world, *master, what));
 }
 
+/// The processes that an agent finds through a Router without a management proxy.
+std::string rows_of_processes(const World& world) {
+    std::vector<std::string> rows;
+    for (const auto* server : world.servers) {
+        for (const auto role : roles_of(world, *server)) {
+            if (server->kind == Kind::router) continue;
+            rows.push_back(fmt::format(
+                R"({{"host":"{}","plaintext_port":{},"tls_port":-1,"server_type":"{}"}})",
+                server->own_host, server->port, lower_case(role)));
+        }
+    }
+    return json_list(rows);
+}
+
 HttpAnswer answer_of_broker(const World& world, const Process& broker, std::string_view query) {
+    if (broker.server.has(Defect::hanging_queries)) return {};
     if (!broker.serves()) return http(500);
     if (query.contains("SELECT 1")) return http(200, R"([{"EXPR$0":1}])");
     // For sys.servers, a Broker first asks who leads.
     if (!broker.can_read() || world.druid.election(Role::coordinator).leaders() == 0) return {};
+    if (query.contains("plaintext_port")) return http(200, rows_of_processes(world));
     auto rows = each_of(world, Kind::historical, broker.historicals,
                         R"({{"server":"{}","server_type":"historical","curr_size":9}})");
     std::ranges::move(
@@ -159,8 +180,10 @@ HttpAnswer pass_on(World& world, const Server& backend, Request& request) {
     return backend.works() ? answer_of_druid(world, backend, passed) : std::nullopt;
 }
 
-HttpAnswer pass_to_next_broker(World& world, Indexes choice, std::size_t& turn, Request& request) {
+HttpAnswer pass_to_next_broker(World& world, const Server& proxy, Indexes choice,
+                               Request& request) {
     if (choice.none()) return http(503);
+    auto& turn = world.server(proxy.name).last_broker;
     do turn = (turn + 1) % choice.size();
     while (!choice[turn]);
     return pass_on(world, world.druid.all(Kind::broker)[turn].server, request);
@@ -171,26 +194,55 @@ HttpAnswer answer_of_router(World& world, const Process& router, Request& reques
         return http(
             200, fmt::format(R"({{"druid/broker":{}}})",
                              json_list(each_of(world, Kind::broker, router.brokers, R"("{}")"))));
-    if (request.path == "/druid/v2/sql")
-        return router.server.has(Defect::failing_queries)
+    if (request.path == "/druid/v2/sql") {
+        if (router.server.has(Defect::hanging_queries)) return {};
+        return router.fails_queries()
                    ? http(500)
-                   : pass_to_next_broker(world, router.brokers, world.turn_of_router, request);
+                   : pass_to_next_broker(world, router.server, router.brokers, request);
+    }
+    if (!world.setup.has_management_proxy) return http(404);
     if (!router.can_read()) return {};
     const auto* holder = election_for(world, request.path).holder();
-    return holder ? pass_on(world, holder->server(), request)
-                  : http(503, R"({"error":"Unable to determine destination"})");
+    return holder && !router.server.has(Defect::knows_no_leader)
+               ? pass_on(world, holder->server(), request)
+               : http(503, R"({"error":"Unable to determine destination"})");
+}
+
+/// nullopt if the model answers. The capture has one request for the work of each role. Its
+/// silence, failure or redirect counts for all such requests, but its clusters had no data.
+std::optional<HttpAnswer> captured_answer(const World& world, const Server& server,
+                                          std::string_view path) {
+    if (!world.capture) return {};
+    const auto what = path.substr(path.rfind('/') + 1);
+    const bool is_of_role =
+        path.starts_with("/druid/coordinator/") || path.starts_with("/druid/indexer/");
+    const bool is_work = is_of_role && what != "isLeader" && what != "leader";
+    const auto role = election_for(world, path).role();
+    const auto work = role == Role::coordinator ? "loadstatus" : "workers";
+    const auto* said = world.capture->said(
+        is_of_role ? fmt::format("{} {} {}", server.name, name_of(role), is_work ? work : what)
+                   : fmt::format("{} {}", server.name, what),
+        world.now);
+    if (!said || (is_work && said->status == 200)) return {};
+    if (said->status == 0) return std::make_optional<HttpAnswer>();
+    if (said->status == 307)
+        return net::HttpResponse{.status = 307,
+                                 .location = std::string(without_path(said->text)).append(path)};
+    return http(said->status, said->text);
 }
 
 }  // namespace
 
 HttpAnswer answer_of_druid(World& world, const Server& server, Request& request) {
     if (request.backend) return pass_on(world, *request.backend, request);
+    if (server.has(Defect::failing_requests)) return http(500);
+    if (const auto captured = captured_answer(world, server, request.path)) return *captured;
     if (server.kind == Kind::balancer) {
         // HAProxy takes the next Broker if one refuses the connection.
         const auto choice = world.druid.those_that(Kind::broker, [](const Process& broker) {
             return broker.is_in_rotation && !broker.server.is_stopped();
         });
-        return pass_to_next_broker(world, choice, world.turn_of_balancer, request);
+        return pass_to_next_broker(world, server, choice, request);
     }
     const auto& process = world.druid.process_of(server);
     if (request.path == "/status/health") return http(200, "true");
@@ -215,7 +267,7 @@ std::vector<std::string_view> roles_of(const World& world, const Server& server)
         default:
             break;
     }
-    if (world.setup.has_separate_overlords) return {"COORDINATOR"};
+    if (world.setup.has_separate_overlords()) return {"COORDINATOR"};
     return {"COORDINATOR", "OVERLORD"};
 }
 

@@ -14,7 +14,7 @@ std::string time_of(Time at) { return rfc3339(story_begins + at).substr(0, 19) +
 
 object metadata_of(const World& world, const Pod& pod) {
     const auto& server = pod.server;
-    const auto service = service_of(server.kind);
+    const auto service = about(server.kind).key;
     object labels{{"app", server.is_of_druid()          ? "druid"
                           : server.kind == Kind::member ? "zookeeper"
                                                         : "postgresql"},

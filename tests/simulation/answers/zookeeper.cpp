@@ -25,7 +25,7 @@ std::string answer_to_word(const World& world, const Member& member, std::string
     if (!member.serves() && !member.is_foreign())
         return "This ZooKeeper instance is not currently serving requests\n";
     if (word == "conf") {
-        if (server.has(Defect::standalone)) return "serverId=0\n";
+        if (world.ensemble.is_standalone(member)) return "serverId=0\n";
         if (server.has(Defect::own_ensemble))
             return fmt::format("serverId=9\nserver.9={}:2888:3888:participant\nversion=0",
                                server.host);
@@ -33,16 +33,16 @@ std::string answer_to_word(const World& world, const Member& member, std::string
                            list_of_servers(world));
     }
     const bool leads = member.mode == Ensemble::Mode::leading || server.has(Defect::own_ensemble);
-    const auto* mode = server.has(Defect::standalone) ? "standalone"
-                       : leads                        ? "leader"
-                                                      : "follower";
+    const auto* mode = world.ensemble.is_standalone(member) ? "standalone"
+                       : leads                              ? "leader"
+                                                            : "follower";
     const int waiting = server.has(Defect::backlog) ? 500 : 0;
     if (word == "srvr")
         return fmt::format("Zookeeper version: 3.8.0\nOutstanding: {}\nZxid: {:#x}\nMode: {}\n",
                            waiting, member.zxid, mode);
     auto text = fmt::format("zk_version\t3.8.0\nzk_server_state\t{}\nzk_outstanding_requests\t{}\n",
                             mode, waiting);
-    if (leads)
+    if (leads && !world.ensemble.is_standalone(member))
         text += fmt::format("zk_synced_followers\t{}\n",
                             member.is_foreign() ? 0 : world.ensemble.followers());
     return text;
@@ -88,7 +88,8 @@ bool answer_of_member(const World& world, const Server& server, std::string_view
 }
 
 Znodes znodes_below(const World& world, std::string_view path) {
-    if (path == "/zookeeper") return {{"config", {list_of_servers(world)}}};
+    if (path == "/zookeeper")
+        return {{"config", {world.setup.count(Kind::member) > 1 ? list_of_servers(world) : ""}}};
     Znodes nodes;
     const auto name = path.substr(path.rfind('/') + 1);
     if (name.starts_with('_')) {

@@ -40,6 +40,7 @@ void Alertmanager::update_state(const std::string& name, Alert& alert) {
     const bool fires_now = alert.resolved_at > story_begins + world_.now + step_length;
     if (fires_now == alert.fires()) return;
     alert.state = fires_now ? alerting::AlertState::firing : alerting::AlertState::resolved;
+    alert.changed_at = world_.now;
     changes_.emplace_back(name, alert);
 }
 

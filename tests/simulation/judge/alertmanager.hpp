@@ -13,6 +13,7 @@ class Alertmanager {
   public:
     struct Alert : alerting::Alert {
         std::string evidence_lines{};
+        Time changed_at{0};  ///< when it last fired or resolved
         /// Each `startsAt`, by agent. One agent may fire twice while the other one goes on firing.
         std::map<std::string, std::set<std::string>> starts{};
 

@@ -16,6 +16,7 @@ BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_s
                         outlasts_cause, replay_timing)
 
 struct AllowanceRow {
+    double percent;  ///< of the seeds whose story uses it. Lower it when the agent needs it less
     std::string_view reason;
     std::string_view page;      ///< of the docs
     std::string_view sentence;  ///< there, which tells users of it
@@ -24,58 +25,58 @@ struct AllowanceRow {
 /// In the order of `Allowance`.
 inline constexpr auto allowances = std::to_array<AllowanceRow>({
     // An alert is late or missing.
-    {"an agent that does not run asks nobody", "health.md",
+    {4.6, "an agent that does not run asks nobody", "health.md",
      "Each time begins again when the agent restarts or gets no CPU time."},
-    {"the agent can't ask a node that the proof needs", "health.md",
+    {0.2, "the agent can't ask a node that the proof needs", "health.md",
      "It also begins again while the agent's network hides a node that the proof needs."},
-    {"the proof is a change, or discovery does not list the node", "health.md",
+    {2.0, "the proof is a change, or discovery does not list the node", "health.md",
      "An agent that starts during a fault may not know which nodes are missing."},
-    {"the member may as well be down behind a proxy", "health.md",
+    {0.1, "the member may as well be down behind a proxy", "health.md",
      "If a ZooKeeper member grants no new session, only an older one shows why."},
-    {"silence alone does not prove that a node is down", "health.md",
+    {1.9, "silence alone does not prove that a node is down", "health.md",
      "Without a witness, the verdict is *unknown*"},
-    {"its announcement ends as soon as in a scale-down", "druid.md",
+    {0.1, "its announcement ends as soon as in a scale-down", "druid.md",
      "If a process crashes after it has lost contact with ZooKeeper, that may look like a normal "
      "end."},
-    {"a node that the proof needs has a fault of its own", "health.md",
+    {4.2, "a node that the proof needs has a fault of its own", "health.md",
      "A second fault may hide the proof of the first one until it has ended."},
-    {"more requests would use up Druid's threads", "safety.md",
+    {1.4, "more requests would use up Druid's threads", "safety.md",
      "waits longer and longer after a missed deadline, up to one minute"},
-    {"a rolling update is no fault", "kubernetes.md",
+    {0.1, "a rolling update is no fault", "kubernetes.md",
      "While a pod starts or ends, warnings about it and about the spares of its tier are "
      "*unknown*."},
-    {"each alert has its own hold", "health.md",
+    {0.1, "each alert has its own hold", "health.md",
      "If the cause of an outage changes, the page may take twice as long."},
-    {"\"healthy\" is as old as the last answers", "health.md",
+    {26.6, "\"healthy\" is as old as the last answers", "health.md",
      "Until the next answers come, the cluster still counts as healthy."},
     // An alert fires without its fault.
-    {"the fault has ended, and the agent has not seen that yet", "health.md",
+    {2.1, "the fault has ended, and the agent has not seen that yet", "health.md",
      "An alert may fire just after its fault has ended, because the last answer still shows it."},
-    {"the agent does not know when between two answers the fault began", "health.md",
+    {8.4, "the agent does not know when between two answers the fault began", "health.md",
      "An alert may date its fault up to 5 s too early."},
-    {"the agent gets the same answers as in an outage", "health.md",
+    {0.9, "the agent gets the same answers as in an outage", "health.md",
      "If the agent's network hides a whole tier or its leader, and there is no witness, the agent "
      "pages."},
-    {"no other node tells whether it is down", "health.md",
+    {0.1, "no other node tells whether it is down", "health.md",
      "A silent MySQL replica counts as down after three minutes, and a silent member with only "
      "`srvr` after one."},
-    {"the agent's queries may be among those that fail", "health.md",
+    {0.1, "the agent's queries may be among those that fail", "health.md",
      "A load balancer or a Router that fails only some queries may page, too."},
-    {"it tells of the last quarter of an hour", "health.md",
+    {6.8, "it tells of the last quarter of an hour", "health.md",
      "Alerts about failovers and about the choice of Brokers tell of the past."},
-    {"a fault that returns must not page again and again", "health.md",
+    {0.4, "a fault that returns must not page again and again", "health.md",
      "An alert about two leaders, or one that has fired again and again, stays for five more "
      "minutes."},
-    {"discovery may still find the node", "health.md",
+    {0.1, "discovery may still find the node", "health.md",
      "After a restart, an alert stays for one minute, or for ten if its node is not found."},
     // One fault sends a second message.
-    {"the file leaves out what shows the common cause", "health.md",
+    {0.1, "the file leaves out what shows the common cause", "health.md",
      "If the file leaves out ZooKeeper or the pods, one fault may send several messages."},
-    {"Alertmanager holds back a warning only while its cause fires", "health.md",
+    {0.1, "Alertmanager holds back a warning only while its cause fires", "health.md",
      "A warning that lasts longer than its cause, or that is about the agent, may be a message of "
      "its own."},
     // A replay differs.
-    {"the recording does not have the exact time of each answer", "recording.md",
+    {0.1, "the recording does not have the exact time of each answer", "recording.md",
      "So a replay may raise or end an alert a moment earlier or later than the agent did."},
 });
 

@@ -7,14 +7,15 @@ void expect_of_database(Expectations& alerts, const Databases::Node& node) {
     const auto& world = alerts.world;
     const auto& databases = world.databases;
     const auto& server = node.server;
-    const auto& other = databases.other_than(node);
+    const auto others = without(world.all(Kind::database), server);
     const auto named = [&](const char* alert) {
         return fmt::format("metadata {} {}", alert, server.name);
     };
     const Proof itself{.about = {&node.server}, .is_warning_about_pods = true};
     const Proof by_other{.about = {&node.server},
-                         .witnesses = {&other.server},
+                         .witnesses = others,
                          .needs_past = true,
+                         .has_witness = !others.empty(),
                          .is_warning_about_pods = true};
 
     alerts.must(named("NodeDown"), 20s, itself, [&] { return server.is_stopped(); });
@@ -45,7 +46,7 @@ void expect_of_database(Expectations& alerts, const Databases::Node& node) {
          {"ErrantTransactions", "ReplicationBroken", "ReplicationLag", "ReplicationLagSevere"}) {
         alerts.allow(named(alert), Allowance::no_past, [&, &past = alerts.past] {
             return world.setup.store == Store::mysql && !past.has_seen_whole() && node.leads() &&
-                   other.leads();
+                   count_if(databases.nodes(), &Databases::Node::leads) > 1;
         });
     }
     alerts.must(named("DruidOnStandby"), 40s, by_other, [&] {
@@ -73,16 +74,17 @@ void expect_of_databases(Expectations& alerts) {
     alerts.must("metadata NoPrimary", 90s, {servers}, [=] { return primaries() == 0; });
     alerts.must("metadata SplitBrain", 10s,
                 {.about = servers, .needs_past = world.setup.store == Store::mysql},
-                [=] { return primaries() == 2; });
+                [=] { return primaries() > 1; });
     alerts.must("metadata ManagerStoreLost", 40s, {servers},
                 [=, &databases] { return databases.is_store_lost && primaries() == 0; });
 
     // The agent learns Druid's address from a master.
     alerts.must(
-        "metadata EndpointNotPrimary", 20s + switchover, {.about = servers, .needs_past = true},
+        "metadata EndpointNotPrimary", 20s + switchover,
+        {.about = servers, .needs_past = true, .has_witness = world.setup.watches(Kind::master)},
         [&] { return !databases.endpoint().leads() && !databases.endpoint().server.is_silent(); });
     alerts.may("metadata EndpointNotPrimary",
-               [=, &databases] { return !databases.endpoint().leads() || primaries() == 2; });
+               [=, &databases] { return !databases.endpoint().leads() || primaries() > 1; });
     for (const auto* alert : {"metadata NoPrimary", "metadata EndpointNotPrimary"}) {
         alerts.allow(alert, Allowance::own_network, [&] {
             return none_of(nodes, [&](const auto& node) {

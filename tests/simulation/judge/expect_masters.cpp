@@ -3,6 +3,14 @@
 namespace druidwatch::simulation {
 namespace {
 
+bool has_other_base_path(const Server* master) { return master->has(Defect::other_base_path); }
+
+/// Whether a Router that the agent asks can find out who leads.
+bool has_informed_router(const World& world) {
+    return world.setup.watches(Kind::router) && world.setup.has_management_proxy &&
+           any_of(world.druid.all(Kind::router), &Process::can_read);
+}
+
 void expect_of_master(Expectations& alerts, const Election& election,
                       const Election::Master& master) {
     const auto& world = alerts.world;
@@ -17,7 +25,7 @@ void expect_of_master(Expectations& alerts, const Election& election,
     const Proof by_latch{.about = {&master.server()},
                          .needs_past = true,
                          .needs_quorum = true,
-                         .has_witness = world.setup.watches_zookeeper};
+                         .has_witness = world.setup.watches_zookeeper()};
     const Proof by_request{.about = servers, .needs_past = true, .needs_blocking_request = true};
 
     alerts.must(named("LeaderUnhealthy"), timeout + 30s, by_latch,
@@ -72,7 +80,7 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     const Proof by_latch{.about = servers,
                          .needs_past = true,
                          .needs_quorum = true,
-                         .has_witness = world.setup.watches_zookeeper,
+                         .has_witness = world.setup.watches_zookeeper(),
                          .is_warning_about_pods = true};
 
     alerts.must(tier + " NoLeader", timeout + 15s, by_masters,
@@ -85,9 +93,9 @@ void expect_of_role(Expectations& alerts, const Election& election) {
                      // leader.
                      const auto silent_for = silence.of(!all_reply(), world.now);
                      const bool router_waits =
-                         silent_for > 0s && silent_for <= 3min && !world.setup.watches_zookeeper;
+                         silent_for > 0s && silent_for <= 3min && !world.setup.watches_zookeeper();
                      return leader && world.is_out_of_sight(leader->server()) &&
-                            (leader != election.holder() || !world.druid.router().can_read() ||
+                            (leader != election.holder() || !has_informed_router(world) ||
                              router_waits || any_of(masters, [](const auto& one) {
                                  return one.server().works() && !one.process.can_read();
                              }));
@@ -95,8 +103,8 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     // Until the agent has found the masters, it knows only what the Router finds.
     alerts.allow(tier + " NoLeader", Allowance::no_past, [&, all_reply] {
         return world.setup.discovery == Discovery::router && !past.has_seen_whole() &&
-               ((!all_reply() && !world.setup.watches_zookeeper) || !election.holder() ||
-                !election.holder()->leads() || !world.druid.router().can_read());
+               ((!all_reply() && !world.setup.watches_zookeeper()) || !election.holder() ||
+                !election.holder()->leads() || !has_informed_router(world));
     });
     // A new agent can't discover a leader that announces itself under another base path.
     alerts.allow(tier + " NoLeader", Allowance::no_past, [&] {
@@ -111,14 +119,14 @@ void expect_of_role(Expectations& alerts, const Election& election) {
                 [&] { return election.leader() && election.leader() != election.holder(); });
     // Of two leaders, one does not hold the latch. The agent may hear only that one.
     alerts.may(tier + " LatchMismatch", [&] { return election.leaders() > 1; });
-    alerts.must(tier + " LeadersDisagree", timeout + 45s,
-                {.about = servers, .needs_past = true, .needs_blocking_request = true},
-                [&, servers] {
-                    return election.leaders() > 1 && servers.back()->has(Defect::other_base_path);
-                });
+    alerts.must(
+        tier + " LeadersDisagree", timeout + 45s,
+        {.about = servers, .needs_past = true, .needs_blocking_request = true},
+        [&, servers] { return election.leaders() > 1 && any_of(servers, has_other_base_path); });
 
     const auto has_no_standby = [&] {
-        return !all_of(masters, [&](const auto& master) { return election.is_candidate(master); });
+        return count_if(masters,
+                        [&](const auto& master) { return election.is_candidate(master); }) < 2;
     };
     alerts.must(tier + " NoStandby", 35s, by_latch, [=, &election] {
         return election.leader() && election.leader() == election.holder() && has_no_standby() &&
@@ -170,14 +178,17 @@ void expect_failovers(Expectations& alerts, const std::string& tier,
 void expect_of_masters(Expectations& alerts) {
     const auto& world = alerts.world;
     const auto& past = alerts.past;
-    const auto servers = world.all(Kind::master) + world.all(Kind::overlord);
-    const Proof by_masters{.about = servers,
+    const auto servers = world.watched(Kind::master) + world.watched(Kind::overlord);
+    for (const auto& election : world.druid.elections()) expect_of_role(alerts, election);
+    if (servers.empty()) return;
+    const Proof by_masters{.about = world.all(Kind::master) + world.all(Kind::overlord),
                            .needs_past = world.setup.discovery != Discovery::fixed};
 
     alerts.must("master NoneServing", 14s, by_masters,
                 [=] { return all_of(servers, &Server::is_stopped); });
-    alerts.must("master NoneServing", 30s, by_masters, [=] {
-        return none_of(servers, &Server::works) && none_of(servers, &Server::is_host_gone);
+    alerts.must("master NoneServing", 30s, by_masters, [=, &world] {
+        return none_of(servers, &Server::works) && none_of(servers, &Server::is_host_gone) &&
+               !is_all_silent(world);
     });
     alerts.may("master NoneServing", [=] { return none_of(servers, &Server::works); });
     alerts.allow("master NoneServing", Allowance::own_network, [&, servers] {
@@ -199,7 +210,7 @@ void expect_of_masters(Expectations& alerts) {
                  .witnesses = {servers.front()},
                  .needs_past = true,
                  .needs_blocking_request = true},
-                [=] { return servers.back()->has(Defect::other_base_path); });
+                [=] { return any_of(servers, has_other_base_path); });
 
     // Until a Coordinator answers, the agent takes those in the file for the Overlords, too.
     for (const auto* alert : {"master NoneServing", "overlord NoLeader", "overlord NoStandby"}) {
@@ -225,12 +236,12 @@ void expect_of_masters(Expectations& alerts) {
     }
     const auto& overlords = world.druid.election(Role::overlord);
     alerts.must("overlord NoWorkers", 150s,
-                {.witnesses = servers + world.all(Kind::database),
+                {.about = world.all(overlords.masters().front().server().kind),
+                 .witnesses = servers + world.all(Kind::database),
                  .needs_past = true,
                  .needs_blocking_request = true},
                 [&] { return !world.druid.has_workers && overlords.leader(); });
     alerts.may("overlord NoWorkers", [&] { return !world.druid.has_workers; });
-    for (const auto& election : world.druid.elections()) expect_of_role(alerts, election);
 }
 
 }  // namespace druidwatch::simulation

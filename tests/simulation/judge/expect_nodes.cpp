@@ -11,13 +11,21 @@ std::string alert_about(const Server& server, std::string_view alert) {
                        server.name);
 }
 
+/// Beside the pods, the Routers in the file are addresses such as a Service, and no nodes.
+bool is_node(const Setup& setup, Kind kind) {
+    return setup.watches(kind) &&
+           !(kind == Kind::router && setup.lists(kind) && setup.watches_pods());
+}
+
 void expect_of_process(Expectations& alerts, Server& server) {
     const auto& setup = alerts.world.setup;
     const auto alert = alert_about(server, "NodeDown");
+    alerts.may(alert, [&] { return !server.works(); });
+    if (!is_node(setup, server.kind)) return;
     alerts.must(alert, 20s,
                 {.about = {&server},
                  .needs_past = setup.discovery != Discovery::fixed,
-                 .needs_sign_of_crash = !is_in_file(server.kind, setup.discovery)},
+                 .needs_sign_of_crash = !setup.lists(server.kind)},
                 [&] {
                     return server.is_stopped() && server.has_crashed &&
                            server.defect != Defect::not_in_file;
@@ -25,12 +33,11 @@ void expect_of_process(Expectations& alerts, Server& server) {
     Proof by_list{.about = {&server},
                   .needs_past = true,
                   .needs_quorum = true,
-                  .has_witness = setup.watches_zookeeper};
+                  .has_witness = setup.watches_zookeeper()};
     if (setup.watches_pods())
         by_list = {.about = {&server}, .witnesses = alerts.world.all(Kind::api_server)};
     alerts.must(alert, setup.watches_pods() ? 70s : setup.session_timeout + 30s, by_list,
                 [&] { return server.is_silent() && !server.is_alive(); });
-    alerts.may(alert, [&] { return !server.works(); });
 }
 
 void expect_of_host(Expectations& alerts, const Server& server) {
@@ -38,8 +45,7 @@ void expect_of_host(Expectations& alerts, const Server& server) {
     const auto& setup = world.setup;
     auto neighbours = world.servers;
     std::erase_if(neighbours, [&](const Server* its) {
-        return its->machine != server.machine ||
-               (its->kind == Kind::member && !setup.watches_zookeeper);
+        return its->machine != server.machine || !is_node(setup, its->kind);
     });
     if (neighbours.size() < 2 || std::ranges::count(neighbours, &server) == 0) return;
     auto other_members = world.all(Kind::member);
@@ -61,46 +67,45 @@ void expect_of_host(Expectations& alerts, const Server& server) {
                 {.about = neighbours,
                  .witnesses = other_members + world.all(Kind::api_server),
                  .needs_past = true,
-                 .has_witness = setup.watches_zookeeper || setup.watches_pods()},
+                 .needs_quorum = !setup.watches_pods(),
+                 .has_witness = setup.watches_zookeeper() || setup.watches_pods()},
                 [=] { return all_of(neighbours, &Server::is_host_gone); });
 }
 
 void expect_of_data(Expectations& alerts) {
     const auto& world = alerts.world;
     const auto& druid = world.druid;
-    const Proof by_count{.about = world.all(Kind::historical),
+    const Proof by_count{.about = world.watched(Kind::historical) + world.all(Kind::master),
                          .witnesses = world.all(Kind::master) + world.all(Kind::database),
                          .needs_past = true,
                          .needs_blocking_request = true};
     const auto listed = [&] { return druid.those_that(Kind::historical, &Process::is_announced); };
 
-    alerts.must("historical SegmentsUnavailable", world.setup.watches_zookeeper ? 30s : 35s,
+    alerts.must("historical SegmentsUnavailable", world.setup.watches_zookeeper() ? 30s : 35s,
                 by_count, [&, listed] {
                     return druid.segments_without(listed()) > 0 &&
                            druid.election(Role::coordinator).leader();
                 });
     alerts.may("historical SegmentsUnavailable", [&] { return !is_data_whole(world); });
-    alerts.must("historical SegmentsUnderReplicated", 18min, by_count,
-                [&, listed] { return world.setup.copies > 1 && !listed().all(); });
+    alerts.must("historical SegmentsUnderReplicated", 18min, by_count, [&, listed] {
+        return world.setup.copies > 1 && listed().count() < druid.segments();
+    });
     alerts.must("coordinator SegmentsUnavailable", 21min, by_count,
                 [&] { return druid.unloaded_segments > 0; });
+}
+
+bool says_nothing(const World& world, const Server& server) {
+    return server.kind == Kind::api_server || !world.setup.watches(server.kind) ||
+           server.is_silent() || world.is_out_of_sight(server);
 }
 
 void expect_of_agent(Expectations& alerts) {
     const auto& world = alerts.world;
     const auto& agent = world.agent;
-    const auto is_watched = [&](const Server* its) {
-        return its->kind != Kind::api_server &&
-               (its->kind != Kind::member || world.setup.watches_zookeeper);
-    };
-    const auto says_nothing = [&, is_watched](const Server* its) {
-        return !is_watched(its) || its->is_silent() || world.is_out_of_sight(*its);
-    };
-    alerts.must("cluster Unreachable", 30s, {},
-                [&, says_nothing] { return all_of(world.servers, says_nothing); });
-    alerts.allow("cluster Unreachable", Allowance::no_past, [&, says_nothing, &past = alerts.past] {
+    alerts.must("cluster Unreachable", 30s, {}, [&] { return is_all_silent(world); });
+    alerts.allow("cluster Unreachable", Allowance::no_past, [&, &past = alerts.past] {
         return all_of(world.servers, [&](const Server* its) {
-            return says_nothing(its) || past.may_not_know(*its);
+            return says_nothing(world, *its) || past.may_not_know(*its);
         });
     });
     alerts.allow("cluster Unreachable", Allowance::no_past,
@@ -114,7 +119,7 @@ void expect_of_agent(Expectations& alerts) {
                    return !its->is_sound() || its->is_cut_off_from_agent;
                });
     });
-    for (auto* broker : world.all(Kind::broker)) {
+    for (auto* broker : world.watched(Kind::broker)) {
         if (world.setup.has_second_agent) break;
         alerts.must(
             "agent TargetUnknown " + broker->name, 5min + 20s,
@@ -124,6 +129,10 @@ void expect_of_agent(Expectations& alerts) {
 }
 
 }  // namespace
+
+bool is_all_silent(const World& world) {
+    return all_of(world.servers, [&](const Server* its) { return says_nothing(world, *its); });
+}
 
 void expect_of_nodes(Expectations& alerts) {
     for (auto* server : alerts.world.servers) {

@@ -4,8 +4,18 @@
 namespace druidwatch::simulation {
 namespace {
 
-bool has_router_broken_broker(const Druid& druid) {
-    return (druid.router().brokers & ~druid.those_that(Kind::broker, &Process::serves)).any();
+bool has_broken_broker(const Druid& druid, const Process& router) {
+    return (router.brokers & ~druid.those_that(Kind::broker, &Process::serves)).any();
+}
+
+bool has_any_router_broken_broker(const Druid& druid) {
+    return any_of(druid.all(Kind::router),
+                  [&](const Process& router) { return has_broken_broker(druid, router); });
+}
+
+bool does_any_router_answer(const World& world) {
+    return any_of(world.druid.all(Kind::router),
+                  [&](const Process& router) { return answers_queries(world, router.server); });
 }
 
 void expect_of_brokers(Expectations& alerts) {
@@ -19,12 +29,17 @@ void expect_of_brokers(Expectations& alerts) {
     alerts.must(
         "broker NoneServing", 10s,
         {.about = servers, .needs_past = needs_past && world.setup.discovery != Discovery::dns},
-        [=] { return stopped() == 2; });
+        [=] { return stopped() == std::ssize(servers); });
+    // On lost hosts, only a query through a load balancer or a Router is a quick witness.
+    const bool has_proxy = world.setup.entry_point() != Kind::broker;
     alerts.must("broker NoneServing", 30s,
                 {.about = servers,
-                 .witnesses = world.all(Kind::balancer) + world.all(Kind::router),
+                 .witnesses = world.watched(Kind::balancer) + world.watched(Kind::router),
                  .needs_past = needs_past},
-                [=] { return serving() == 0; });
+                [=, &world] {
+                    return serving() == 0 && !is_all_silent(world) &&
+                           (has_proxy || none_of(servers, &Server::is_host_gone));
+                });
     alerts.allow("broker NoneServing", Allowance::own_network, [&] {
         return all_of(druid.all(Kind::broker), [&](const Process& broker) {
             return !broker.serves() || world.is_out_of_sight(broker.server);
@@ -32,20 +47,20 @@ void expect_of_brokers(Expectations& alerts) {
     });
     alerts.allow("broker NoneServing", Allowance::no_past, [&, &past = alerts.past] {
         return all_of(druid.all(Kind::broker), [&](const Process& broker) {
-            return !broker.serves() || ((!broker.is_announced || !router_answers(world)) &&
+            return !broker.serves() || ((!broker.is_announced || !does_any_router_answer(world)) &&
                                         past.may_not_know(broker.server));
         });
     });
     // Without a leader, nobody names the Brokers. Then a new agent has only the Router's answers.
     alerts.allow("broker NoneServing", Allowance::some_queries_fail, [&, &past = alerts.past] {
         return world.setup.discovery == Discovery::router && !past.has_seen_whole() &&
-               !druid.election(Role::coordinator).leader() && has_router_broken_broker(druid);
+               !druid.election(Role::coordinator).leader() && has_any_router_broken_broker(druid);
     });
 
     // Without ZooKeeper, the agent waits 30 s for a new Broker in the place of the old one.
-    alerts.must("broker NoRedundancy", world.setup.watches_zookeeper ? 30s : 1min,
+    alerts.must("broker NoRedundancy", world.setup.watches_zookeeper() ? 30s : 1min,
                 {.about = servers, .needs_past = needs_past, .is_warning_about_pods = true}, [=] {
-                    return stopped() == 1 && serving() == 1 &&
+                    return stopped() == std::ssize(servers) - 1 && serving() == 1 &&
                            std::ranges::count(servers, Defect::not_in_file, &Server::defect) == 0;
                 });
     alerts.may("broker NoRedundancy", [=, &druid] {
@@ -63,7 +78,7 @@ void expect_of_brokers(Expectations& alerts) {
         alerts.must("broker QueryFails " + server.name, 30s, itself,
                     [&] { return broker.is_ready() && !broker.serves(); });
         alerts.must("broker ViewDiverges " + server.name, 150s,
-                    {.about = {&broker.server},
+                    {.about = Servers{&broker.server} + world.all(Kind::master),
                      .witnesses = world.all(Kind::master) + world.all(Kind::historical),
                      .needs_past = true,
                      .needs_blocking_request = true},
@@ -74,31 +89,31 @@ void expect_of_brokers(Expectations& alerts) {
     }
 }
 
-void expect_of_balancer(Expectations& alerts) {
+void expect_of_balancer(Expectations& alerts, Server& balancer) {
     const auto& world = alerts.world;
-    auto& balancer = world.server("lb1");
     const auto brokers = world.all(Kind::broker);
+    const auto down = "balancer Down " + balancer.name;
+    const auto routes_to_dead = "balancer RoutesToDead " + balancer.name;
+    const auto fails = [&] { return !answers_queries(world, balancer); };
 
-    alerts.must("balancer Down lb1", 20s,
-                {.about = {&balancer}, .witnesses = brokers, .needs_past = true},
-                [&] { return !balancer.works(); });
-    alerts.may("balancer Down lb1", [&] { return !balancer_answers(world); });
-    alerts.allow("balancer Down lb1", Allowance::own_network,
-                 [&] { return world.is_out_of_sight(balancer); });
+    alerts.must(down, 20s, {.about = {&balancer}, .witnesses = brokers, .needs_past = true}, [&] {
+        return world.setup.watches(Kind::broker) ? !balancer.works() : balancer.is_stopped();
+    });
+    alerts.may(down, fails);
+    alerts.allow(down, Allowance::own_network, [&] { return world.is_out_of_sight(balancer); });
     // If it stands still now and then, requests through it fail now and then, too.
-    alerts.allow(
-        "balancer RoutesToDead lb1", Allowance::event, [&] { return !balancer_answers(world); },
-        1min);
+    alerts.allow(routes_to_dead, Allowance::event, fails, 1min);
     for (const auto& broker : world.druid.all(Kind::broker)) {
         const auto& server = broker.server;
-        const Proof by_other{.about = {&broker.server},
-                             .witnesses = {&balancer, brokers[1 - server.index]}};
-        alerts.must("balancer RoutesToDead lb1", 45s, by_other,
+        const Proof by_others{.about = {&broker.server},
+                              .witnesses = Servers{&balancer} + without(brokers, server),
+                              .has_witness = brokers.size() > 1};
+        alerts.must(routes_to_dead, 45s, by_others,
                     [&] { return broker.is_in_rotation && !broker.is_ready(); });
-        alerts.allow("balancer Down lb1", Allowance::some_queries_fail, [&] {
+        alerts.allow(down, Allowance::some_queries_fail, [&] {
             return broker.is_in_rotation && !broker.serves() && server.defect != Defect::none;
         });
-        alerts.must("balancer Skewed " + server.name, 11min, by_other,
+        alerts.must("balancer Skewed " + server.name, 11min, by_others,
                     [&] { return server.has(Defect::not_in_balancer); });
         alerts.allow(
             "balancer Skewed " + server.name, Allowance::event,
@@ -106,43 +121,57 @@ void expect_of_balancer(Expectations& alerts) {
     }
 }
 
-void expect_of_router(Expectations& alerts) {
+void expect_of_router(Expectations& alerts, const Process& router) {
     const auto& world = alerts.world;
     const auto& druid = world.druid;
-    const auto& router = druid.router();
     const auto& server = router.server;
-    const Proof by_brokers{
-        .about = {&router.server}, .witnesses = world.all(Kind::broker), .needs_past = true};
-    const auto fails_some = [&] { return has_router_broken_broker(druid); };
 
-    alerts.must("router NoBrokerRoute r1", 40s, by_brokers,
-                [&] { return server.has(Defect::failing_queries); });
-    alerts.may("router NoBrokerRoute r1",
-               [&, fails_some] { return !router_answers(world) || fails_some(); });
-    alerts.must("router NoLeaderRoute r1", world.setup.session_timeout + 1min,
+    alerts.must(
+        "router NoBrokerRoute " + server.name, 40s,
+        {.about = {&router.server}, .witnesses = world.all(Kind::broker), .needs_past = true},
+        [&] { return router.fails_queries(); });
+    alerts.may("router NoBrokerRoute " + server.name,
+               [&] { return !answers_queries(world, server) || has_broken_broker(druid, router); });
+    if (!world.setup.has_management_proxy) return;
+    alerts.must("router NoLeaderRoute " + server.name, world.setup.session_timeout + 1min,
                 {.witnesses = {&router.server}, .needs_past = true, .needs_blocking_request = true},
                 [&] {
                     return any_of(druid.elections(), [](const Election& one) {
                         return !one.holder() || !one.holder()->leads();
                     });
                 });
-    if (world.setup.has_balancer) return;
+}
+
+void expect_of_routers(Expectations& alerts) {
+    const auto& world = alerts.world;
+    const auto& druid = world.druid;
+    const auto servers = world.all(Kind::router);
+    for (const auto& router : druid.all(Kind::router)) expect_of_router(alerts, router);
+    if (world.setup.entry_point() != Kind::router) return;
     // Without a Broker, "broker NoneServing" is the one page for the queries.
-    alerts.must("router NoneServing", 10s, by_brokers, [&] {
-        return server.is_stopped() && any_of(druid.all(Kind::broker), &Process::serves);
+    alerts.must("router NoneServing", 10s,
+                {.about = servers, .witnesses = world.all(Kind::broker), .needs_past = true},
+                [&, servers] {
+                    return all_of(servers, &Server::is_stopped) &&
+                           any_of(druid.all(Kind::broker), &Process::serves);
+                });
+    alerts.may("router NoneServing", [&] { return !does_any_router_answer(world); });
+    alerts.allow("router NoneServing", Allowance::own_network, [&, servers] {
+        return all_of(servers, [&](const Server* its) {
+            return world.is_out_of_sight(*its) || !answers_queries(world, *its);
+        });
     });
-    alerts.may("router NoneServing", [&] { return !router_answers(world); });
-    alerts.allow("router NoneServing", Allowance::own_network,
-                 [&] { return world.is_out_of_sight(server); });
-    alerts.allow("router NoneServing", Allowance::some_queries_fail, fails_some);
+    alerts.allow("router NoneServing", Allowance::some_queries_fail,
+                 [&] { return has_any_router_broken_broker(druid); });
 }
 
 }  // namespace
 
 void expect_of_queries(Expectations& alerts) {
     expect_of_brokers(alerts);
-    expect_of_router(alerts);
-    if (alerts.world.setup.has_balancer) expect_of_balancer(alerts);
+    if (alerts.world.setup.watches(Kind::router)) expect_of_routers(alerts);
+    for (auto* balancer : alerts.world.watched(Kind::balancer))
+        expect_of_balancer(alerts, *balancer);
 }
 
 }  // namespace druidwatch::simulation

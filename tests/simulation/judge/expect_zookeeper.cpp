@@ -11,8 +11,7 @@ void expect_of_member(Expectations& alerts, const Ensemble::Member& member) {
     const auto named = [&](const char* alert) {
         return fmt::format("zookeeper {} {}", alert, server.name);
     };
-    auto others = world.all(Kind::member);
-    std::erase(others, &server);
+    const auto others = without(world.all(Kind::member), server);
     const Proof by_quorum{
         .about = world.all(Kind::member), .needs_quorum = true, .is_warning_about_pods = true};
     const Proof by_others{.about = {&member.server}, .witnesses = others, .needs_quorum = true};
@@ -52,7 +51,7 @@ void expect_of_member(Expectations& alerts, const Ensemble::Member& member) {
 
 void expect_of_zookeeper(Expectations& alerts) {
     const auto& world = alerts.world;
-    if (!world.setup.watches_zookeeper) return;
+    if (!world.setup.watches_zookeeper()) return;
     const auto& ensemble = world.ensemble;
     const auto servers = world.all(Kind::member);
 
@@ -74,6 +73,8 @@ void expect_of_zookeeper(Expectations& alerts) {
     alerts.may("zookeeper QuorumAtRisk", [&] {
         return !ensemble.writes() || any_of(ensemble.members(), &Ensemble::Member::is_behind);
     });
+    alerts.must("zookeeper EnsembleSizeUnsafe", 5min + 20s,
+                {.about = servers, .needs_quorum = true}, [servers] { return servers.size() < 3; });
     alerts.may("zookeeper MemberDown ensemble",
                [servers] { return !all_of(servers, &Server::works); });
     for (const auto& member : ensemble.members()) expect_of_member(alerts, member);

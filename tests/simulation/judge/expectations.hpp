@@ -25,7 +25,10 @@ struct Expectations {
         all.push_back({std::move(alert), std::move(is_wrong)});
     }
 
+    /// Demands nothing about a server that the file leaves out.
     void must(std::string alert, milliseconds within, Proof proof, Condition is_wrong) {
+        if (!all_of(proof.about, [&](const Server* its) { return world.setup.watches(its->kind); }))
+            return may(std::move(alert), std::move(is_wrong));
         all.push_back({std::move(alert), std::move(is_wrong), within, std::move(proof)});
     }
 
@@ -37,6 +40,9 @@ struct Expectations {
     const Past& past;
     std::vector<Expectation> all{};
 };
+
+/// Whether no watched node answers or refuses. Then Unreachable is the only page.
+bool is_all_silent(const World& world);
 
 void expect_of_zookeeper(Expectations& alerts);
 void expect_of_databases(Expectations& alerts);

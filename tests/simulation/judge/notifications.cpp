@@ -21,10 +21,15 @@ std::string group_of(const alerting::Alert& alert) {
         name_of(tier == Tier::coordinator || tier == Tier::overlord ? Tier::master : tier));
 }
 
-/// A lost host may have had the only Router, the only copy of a segment, and the primary. None of
-/// these outages is the cause of another one.
-Tier outage_of(Tier tier) {
+/// A lost host may have had the only Router, the only copy of a segment, the primary, the only
+/// master, and a member without which there is no quorum. None of these outages is the cause of
+/// another one.
+Tier outage_of(Tier tier, const Setup& setup) {
     if (tier == Tier::router || tier == Tier::balancer || tier == Tier::broker) return Tier::broker;
+    const bool is_of_masters =
+        tier == Tier::master || tier == Tier::coordinator || tier == Tier::overlord;
+    if (is_of_masters && setup.count(Kind::master) == 1) return Tier::master;
+    if (tier == Tier::zookeeper && setup.count(Kind::member) < 3) return tier;
     return tier == Tier::historical ? tier : Tier::cluster;
 }
 
@@ -43,14 +48,14 @@ void Notifications::check_page(const std::string& name, const Alertmanager::Aler
     // Alertmanager also holds it back if only the other agent has proved the cause.
     if (setup_.has_second_agent && is_inhibited(alert, now)) return;
     const auto& [first, paged_at] =
-        pages_.try_emplace(outage_of(alert.key.tier), name, now).first->second;
+        pages_.try_emplace(outage_of(alert.key.tier, setup_), name, now).first->second;
     const bool is_same_page =
         group_of(alerts_.at(first)) == group_of(alert) && now - paged_at <= first_page_after;
     if (first != name && !is_same_page) note_second(name, first, now);
 }
 
 void Notifications::note_second(const std::string& second, const std::string& first, Time now) {
-    const bool sees_causes = setup_.watches_zookeeper == setup_.has_zookeeper() &&
+    const bool sees_causes = setup_.watches_zookeeper() == setup_.has_zookeeper() &&
                              setup_.watches_pods() == setup_.is_on_kubernetes;
     if (!sees_causes) return report_.excuse(now, second, Allowance::unwatched_cause);
     report_.complain(now, fmt::format("a second message: {}, after {}", second, first));
@@ -73,9 +78,12 @@ bool Notifications::is_inhibited(const Alertmanager::Alert& alert, Time now) con
 }
 
 void Notifications::check_warnings(Time now) {
+    if (!is_lost_host_) return;
     std::map<std::string, std::set<std::string>> firing;
     for (const auto& [name, alert] : alerts_) {
-        if (alert.fires() && alert.severity == Severity::warning)
+        // A cluster without spares has warnings before the fault.
+        const bool is_of_fault = alert.violated_since > story_begins + scenario_begins + 5s;
+        if (alert.fires() && alert.severity == Severity::warning && is_of_fault)
             firing[group_of(alert)].insert(name);
     }
     std::erase_if(groups_, [&](const auto& one) { return !firing.contains(one.first); });

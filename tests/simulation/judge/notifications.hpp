@@ -12,8 +12,13 @@ namespace druidwatch::simulation {
 /// notification.
 class Notifications {
   public:
-    Notifications(const Setup& setup, const Alertmanager& alertmanager, Report& report)
-        : setup_(setup), alerts_(alertmanager.alerts()), report_(report) {}
+    /// Make it when the fault begins.
+    Notifications(const Setup& setup, const Alertmanager& alertmanager, Report& report,
+                  bool is_lost_host)
+        : setup_(setup),
+          alerts_(alertmanager.alerts()),
+          report_(report),
+          is_lost_host_(is_lost_host) {}
 
     /// Takes each new alert of a story with one fault. It must page only once.
     void check_page(const std::string& name, const Alertmanager::Alert& alert, Time now);
@@ -33,6 +38,7 @@ class Notifications {
     const Setup& setup_;
     const Alertmanager::Alerts& alerts_;
     Report& report_;
+    bool is_lost_host_;  ///< with servers of several tiers
     std::map<std::string, Group> groups_;
     std::string notified_;  ///< an alert of the last notification about warnings
     std::map<Tier, std::pair<std::string, Time>> pages_;  ///< the first of each outage

@@ -44,7 +44,7 @@ void Past::step(bool is_whole) {
         has_read_pods_ =
             answers_for > std::clamp<milliseconds>((now - *restarted_at_) / 2, 1s, 35s);
     }
-    if (may_block_requests() || (world_.setup.watches_zookeeper && !has_quorum_in_sight()))
+    if (may_block_requests() || (world_.setup.watches_zookeeper() && !has_quorum_in_sight()))
         blocked_at_ = now;
     follow_sessions();
     if (const auto length = starvation_.of(agent.is_starved, now); length > 0ms) {
@@ -65,10 +65,11 @@ void Past::step(bool is_whole) {
              !is_recent(leaders.elections.empty() ? Time() : leaders.elections.back(), 1s)))
             leaders.elections.push_back(now);
     }
-    const auto& [one, other] = world_.databases.nodes();
-    follow(primaries_, one.leads() == other.leads() ? nullptr : &(one.leads() ? one : other).server,
-           Kind::database);
-    if (one.leads() && other.leads()) primaries_.changed_at = now;
+    const auto& nodes = world_.databases.nodes();
+    const auto primaries = count_if(nodes, &Databases::Node::leads);
+    const auto primary = std::ranges::find_if(nodes, &Databases::Node::leads);
+    follow(primaries_, primaries == 1 ? &primary->server : nullptr, Kind::database);
+    if (primaries > 1) primaries_.changed_at = now;
 }
 
 void Past::follow(Succession& succession, const Server* leader, Kind kind) {
@@ -130,7 +131,7 @@ bool Past::has_quorum_in_sight() const {
     if (!world_.setup.has_zookeeper()) return true;
     const auto in_sight = count_if(ensemble.members(), [&](const auto& member) {
         return ensemble.grants_sessions(member) &&
-               !(world_.setup.watches_zookeeper && world_.is_out_of_sight(member.server));
+               !(world_.setup.watches_zookeeper() && world_.is_out_of_sight(member.server));
     });
     return 2 * in_sight > std::ssize(ensemble.members());
 }
@@ -139,6 +140,7 @@ bool Past::may_block_requests() const {
     return any_of(world_.servers, [&](const Server* its) {
         const bool gets_them = its->kind >= Kind::master && its->kind <= Kind::router;
         return gets_them && (world_.is_out_of_sight(*its) || its->is_silent() ||
+                             its->has(Defect::hanging_work) ||
                              (its->works() && !world_.druid.process_of(*its).can_read()));
     });
 }
@@ -149,12 +151,13 @@ bool Past::lacks_past_for(const Proof& proof) const {
                                 }));
 }
 
-/// Whether this master announces itself elsewhere, or the Router is away that leads to it.
+/// Whether this master announces itself elsewhere, or the Routers are away that lead to it.
 bool Past::is_beyond_discovery(const Server& server) const {
     if (server.has(Defect::other_base_path)) return world_.setup.discovery != Discovery::fixed;
-    const auto& router = world_.druid.router().server;
     return world_.setup.discovery == Discovery::router && is_master(&server) &&
-           (!router.works() || world_.is_out_of_sight(router));
+           all_of(world_.druid.all(Kind::router), [&](const Process& router) {
+               return !router.server.works() || world_.is_out_of_sight(router.server);
+           });
 }
 
 std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {

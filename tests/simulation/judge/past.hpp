@@ -70,8 +70,7 @@ class Past {
     bool lacks_past_for(const Proof& proof) const;
     /// Whether the first agent may not have discovered this server yet.
     bool may_not_know(const Server& server) const {
-        return !has_seen_whole_ && server.is_of_druid() &&
-               !is_in_file(server.kind, world_.setup.discovery);
+        return !has_seen_whole_ && server.is_of_druid() && !world_.setup.lists(server.kind);
     }
     /// Whether the agent may still hold back its blocking requests.
     bool was_blocked() const { return is_recent(blocked_at_, 1min); }

@@ -1,5 +1,7 @@
 #include "simulation/judge/report.hpp"
 
+#include <cmath>
+
 #include <fmt/format.h>
 
 #include "invariants/catalog.hpp"
@@ -9,7 +11,6 @@ namespace {
 
 /// The alerts that no story demands, and why. None of them may be critical.
 const std::map<std::string, std::string_view> never_demanded{
-    {"zookeeper EnsembleSizeUnsafe", "it only counts the voters"},
     {"zookeeper MemberRemoved", "the model does not reconfigure ZooKeeper"},
     {"master HostIsLocalhost", "it only reads a property"},
     {"balancer SinglePoint", "it only counts addresses, and waits for an hour"},
@@ -24,6 +25,7 @@ void Tally::add(const Tally& other) {
         row = {row.demanded + its.demanded, row.fired + its.fired, row.excused + its.excused};
     }
     for (std::size_t i = 0; i < uses.size(); ++i) uses[i] += other.uses[i];
+    stories += other.stories;
     played += other.played;
 }
 
@@ -37,10 +39,24 @@ void Tally::print(std::ostream& out) const {
         if (never_demanded.contains(name)) out << "  " << never_demanded.at(name);
         out << '\n';
     }
-    out << fmt::format("\n{:18}{:>9}\n", "allowance", "used");
+    out << fmt::format("\n{:18}{:>9}{:>9}\n", "allowance", "used in", "share");
     for (std::size_t i = 0; i < uses.size(); ++i)
-        out << fmt::format("{:18}{:9}  {}\n", name_of(static_cast<Allowance>(i)), uses[i],
-                           allowances[i].reason);
+        out << fmt::format("{:18}{:7.1f} %{:7.1f} %  {}\n", name_of(static_cast<Allowance>(i)),
+                           100.0 * static_cast<double>(uses[i]) / static_cast<double>(stories),
+                           allowances[i].percent, allowances[i].reason);
+}
+
+bool Tally::keeps_shares(std::ostream& out) const {
+    bool keeps_all = true;
+    for (std::size_t i = 0; i < uses.size(); ++i) {
+        // A quarter more is accepted, and three standard deviations of chance.
+        const double expected = allowances[i].percent / 100 * static_cast<double>(stories);
+        if (static_cast<double>(uses[i]) <= 1.25 * expected + 3 * std::sqrt(expected) + 1) continue;
+        out << "used much more often than its share: " << name_of(static_cast<Allowance>(i))
+            << '\n';
+        keeps_all = false;
+    }
+    return keeps_all;
 }
 
 bool Tally::has_demanded_all(std::ostream& out) const {
@@ -64,6 +80,7 @@ void Report::complain(Time now, const std::string& mistake) {
     if (std::ranges::count(mistakes, mistake) > 0) return;
     tell(now, "MISTAKE: " + mistake);
     mistakes.push_back(mistake);
+    outcomes.push_back({"MISTAKE", mistake, now});
 }
 
 Tally::Row& Report::row_of(const std::string& alert) {
@@ -73,10 +90,11 @@ Tally::Row& Report::row_of(const std::string& alert) {
 void Report::excuse(Time now, const std::string& alert, Allowance allowance) {
     tell(now, fmt::format("    allowance {}: {}", name_of(allowance), alert));
     ++row_of(alert).excused;
-    ++tally.uses[static_cast<std::size_t>(allowance)];
+    tally.uses[static_cast<std::size_t>(allowance)] = 1;
 }
 
 std::string clock_time(Time at) {
+    at -= scenario_begins;
     return fmt::format("{:02}:{:02}.{:03}", at / 1min, at % 1min / 1s, at % 1s / 1ms);
 }
 

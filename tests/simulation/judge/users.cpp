@@ -4,16 +4,14 @@
 
 namespace druidwatch::simulation {
 
-bool balancer_answers(const World& world) {
-    return world.server("lb1").works() &&
-           any_of(world.druid.all(Kind::broker),
-                  [](const Process& broker) { return broker.is_in_rotation && broker.serves(); });
-}
-
-bool router_answers(const World& world) {
-    const auto& router = world.druid.router();
-    return router.server.has(Defect::none) &&
-           (router.brokers & world.druid.those_that(Kind::broker, &Process::serves)).any();
+bool answers_queries(const World& world, const Server& server) {
+    const auto& druid = world.druid;
+    const auto serving = druid.those_that(Kind::broker, &Process::serves);
+    if (server.kind == Kind::broker) return serving[server.index];
+    if (server.kind == Kind::router)
+        return server.has(Defect::none) && (druid.process_of(server).brokers & serving).any();
+    return server.works() &&
+           (druid.those_that(Kind::broker, &Process::is_in_rotation) & serving).any();
 }
 
 bool is_data_whole(const World& world) {
@@ -26,40 +24,17 @@ bool is_data_whole(const World& world) {
 Users::Users(const World& world, const Past& past, const Alertmanager& alertmanager, Report& report)
     : world_(world), past_(past), alertmanager_(alertmanager), report_(report) {
     const auto timeout = world.setup.session_timeout;
-    const bool has_balancer = world.setup.has_balancer;
-    const auto discovery = world.setup.discovery;
-    const bool must_find_router =
-        !has_balancer && (discovery == Discovery::zookeeper || discovery == Discovery::coordinator);
-    const Proof by_entry{.about = world.all(has_balancer ? Kind::balancer : Kind::router),
-                         .needs_past = must_find_router};
-    needs_ = {
-        {"users queries",
-         [&world, has_balancer] {
-             return has_balancer
-                        ? balancer_answers(world)
-                        : router_answers(world) || world.druid.router().server.is_host_gone;
-         },
-         15s, 30s, by_entry},
-        // Its announcement or its pod must end first.
-        {"users router",
-         [&world, has_balancer] {
-             return has_balancer || !world.druid.router().server.is_host_gone;
-         },
-         15s, std::max<milliseconds>(timeout, 40s) + 30s, by_entry},
-        {"users data",
-         [&world] { return is_data_whole(world); },
-         15s,
-         timeout + 40s,
-         {.about = world.all(Kind::master) + world.all(Kind::historical),
-          .needs_past = true,
-          .needs_quorum = true}},
-        {"users writes",
-         [&world] { return world.databases.take_writes(); },
-         10s,
-         90s,
-         {.about = world.all(Kind::database)}},
-    };
+    if (const auto entry_point = world.setup.entry_point()) need_queries(*entry_point);
+    if (world.setup.watches(Kind::master)) need_data();
+    if (world.setup.watches(Kind::database)) {
+        needs_.push_back({"users writes",
+                          [&world] { return world.databases.take_writes(); },
+                          10s,
+                          90s,
+                          {.about = world.all(Kind::database)}});
+    }
     for (const auto& election : world.druid.elections()) {
+        if (!world.setup.watches(election.masters().front().server().kind)) continue;
         needs_.push_back(
             {fmt::format("users {}", name_of(election.role())),
              [&election] { return election.leader() && election.leader()->does_its_work(); },
@@ -69,6 +44,50 @@ Users::Users(const World& world, const Past& past, const Alertmanager& alertmana
              10s});
     }
     outages_.resize(needs_.size());
+}
+
+/// Each load balancer has its own users. Of the Routers or the Brokers, users take any that works.
+void Users::need_queries(Kind entry_point) {
+    const auto& setup = world_.setup;
+    const auto servers = world_.all(entry_point);
+    const auto answers = [this](const Server* its) { return answers_queries(world_, *its); };
+    const Proof proof{.about = servers,
+                      .needs_past = !setup.lists(entry_point) && !setup.watches_pods()};
+    if (entry_point == Kind::balancer)
+        return needs_.push_back(
+            {"users queries", [=] { return all_of(servers, answers); }, 15s, 30s, proof});
+    needs_.push_back(
+        {"users queries",
+         [=] { return any_of(servers, answers) || any_of(servers, &Server::is_host_gone); }, 15s,
+         30s, proof});
+    // On a lost host, the announcement or the pod must end first.
+    needs_.push_back(
+        {"users host",
+         [=] { return any_of(servers, answers) || none_of(servers, &Server::is_host_gone); }, 15s,
+         std::max<milliseconds>(setup.session_timeout, 40s) + 30s, proof});
+}
+
+/// If the file leaves out the Historicals, only the Coordinator tells of them.
+void Users::need_data() {
+    const auto is_met = [&world = world_] {
+        const auto listed = world.druid.those_that(Kind::historical, &Process::is_announced);
+        return world.setup.watches(Kind::historical) ? is_data_whole(world)
+                                                     : world.druid.segments_without(listed) == 0;
+    };
+    needs_.push_back({"users data",
+                      is_met,
+                      15s,
+                      world_.setup.session_timeout + 40s,
+                      {.about = world_.all(Kind::master) + world_.watched(Kind::historical),
+                       .needs_past = true,
+                       .needs_quorum = true}});
+}
+
+void Users::check_was_ok() {
+    for (std::size_t i = 0; i < needs_.size(); ++i) {
+        if (outages_[i] && world_.now - outages_[i]->since > needs_[i].known_within)
+            report_.complain(world_.now, "check says OK: " + needs_[i].name);
+    }
 }
 
 void Users::step(bool is_called_healthy, Time cause_changed_at) {

@@ -9,13 +9,16 @@
 namespace druidwatch::simulation {
 
 /// Knows what the users of the cluster see, and checks the two promises to them. While they suffer,
-/// no agent says "healthy", and a critical alert fires in time. It does not matter which one.
+/// no agent says "healthy", and a critical alert fires in time. It does not matter which one. They
+/// hold for each part of the cluster that the file names.
 class Users {
   public:
     Users(const World& world, const Past& past, const Alertmanager& alertmanager, Report& report);
 
     /// `is_called_healthy`: by an agent that runs.
     void step(bool is_called_healthy, Time cause_changed_at);
+    /// Call it if `check` exits with 0.
+    void check_was_ok();
     /// What they have lacked for longer than a normal change of leader takes; empty if nothing.
     std::string_view lasting_lack() const;
 
@@ -43,6 +46,8 @@ class Users {
         bool was_excused = false;
     };
 
+    void need_queries(Kind entry_point);
+    void need_data();
     void check_health(const Need& need, Outage& outage, Time cause_changed_at);
     void check_page(const Need& need, Outage& outage, Time cause_changed_at);
 
@@ -54,9 +59,8 @@ class Users {
     std::vector<std::optional<Outage>> outages_;  ///< of each need
 };
 
-/// Whether a query gets an answer through the load balancer, or through the Router.
-bool balancer_answers(const World& world);
-bool router_answers(const World& world);
+/// Whether a query that is sent to this load balancer, Router or Broker gets an answer.
+bool answers_queries(const World& world, const Server& server);
 /// Whether each segment is on a Historical that answers, and that Brokers can find.
 bool is_data_whole(const World& world);
 

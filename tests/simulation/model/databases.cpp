@@ -2,9 +2,10 @@
 
 namespace druidwatch::simulation {
 
-Databases::Databases(const Servers& servers, Store store)
-    : store_(store),
-      nodes_{{{.server = *servers[0], .is_writable = true}, {.server = *servers[1]}}} {}
+Databases::Databases(const Servers& servers, Store store) : store_(store) {
+    for (auto* server : servers) nodes_.push_back({*server});
+    primary().is_writable = true;
+}
 
 void Databases::step(Time now) {
     if (store_ == Store::patroni && now % 10s == 0s) run_patroni(now);
@@ -13,12 +14,12 @@ void Databases::step(Time now) {
     }
     for (auto& node : nodes_) {
         replicate(node, now);
-        if (node.is_writable || node.applied == other_than(node).applied) node.caught_up_at = now;
+        if (node.is_writable || node.applied == primary().applied) node.caught_up_at = now;
     }
 }
 
 void Databases::replicate(Node& standby, Time now) {
-    const auto& source = other_than(standby);
+    const auto& source = primary();
     const bool is_heard = standby.server.works() && source.server.works() && !is_cut;
     const bool has_timed_out = standby.silence.of(!is_heard, now) >= 60s;
     if (has_timed_out || standby.is_writable || !source.is_writable ||
@@ -40,32 +41,36 @@ void Databases::run_patroni(Time now) {
     }
     store_seen_at_ = now;
     if (primary().server.works() && !primary().is_writable) promote(primary());
-    if (now - key_renewed_at_ >= 30s && !primary().leads() && standby().server.is_sound())
-        fail_over();
+    for (auto& node : nodes_) {
+        if (now - key_renewed_at_ >= 30s && !primary().leads() && node.server.is_sound())
+            fail_over(node);
+    }
     if (primary().leads()) key_renewed_at_ = now;
     has_leader_key_ = now - key_renewed_at_ < 30s;
 }
 
 void Databases::promote(Node& node) {
     node.is_writable = true;
-    node.timeline = other_than(node).timeline + 1;
+    node.timeline = primary().timeline + 1;
 }
 
 void Databases::demote(Node& node) {
     node.is_writable = false;
-    node.timeline = other_than(node).timeline;
-    node.received = node.applied = other_than(node).applied;
+    node.timeline = primary().timeline;
+    node.received = node.applied = primary().applied;
 }
 
-void Databases::fail_over() {
-    primary_ = 1 - primary_;
-    promote(primary());
-    demote(standby());
+void Databases::fail_over(Node& to) {
+    auto& old = primary();
+    promote(to);
+    primary_ = to.server.index;
+    demote(old);
 }
 
 const Databases::Node& Databases::used_by_druid() const {
-    const auto& other = other_than(endpoint());
-    return other.server.has(Defect::keeps_druid) ? other : endpoint();
+    const auto keeping = std::ranges::find_if(
+        nodes_, [](const Node& node) { return node.server.has(Defect::keeps_druid); });
+    return keeping == nodes_.end() ? endpoint() : *keeping;
 }
 
 bool Databases::take_writes() const {

@@ -16,7 +16,7 @@ Druid::Druid(const Setup& setup, const Servers& servers, Ensemble& ensemble,
     }
     elections_.emplace_back(Role::coordinator, all(Kind::master), ensemble, databases, random);
     elections_.emplace_back(Role::overlord,
-                            all(setup.has_separate_overlords ? Kind::overlord : Kind::master),
+                            all(setup.has_separate_overlords() ? Kind::overlord : Kind::master),
                             ensemble, databases, random);
 }
 
@@ -76,12 +76,12 @@ void Druid::announce(Process& process) {
 }
 
 Indexes Druid::holders_of(std::size_t segment) const {
-    return Indexes().set(segment).set((segment + setup_.copies - 1) % segments);
+    return Indexes().set(segment).set((segment + setup_.copies - 1) % segments());
 }
 
 std::size_t Druid::segments_without(Indexes historicals) const {
     std::size_t missing = 0;
-    for (std::size_t segment = 0; segment < segments; ++segment)
+    for (std::size_t segment = 0; segment < segments(); ++segment)
         missing += (holders_of(segment) & historicals).none() ? 1U : 0U;
     return missing;
 }

@@ -10,7 +10,6 @@ namespace druidwatch::simulation {
 /// the Coordinator never makes a lost copy again.
 class Druid {
   public:
-    static constexpr std::size_t segments = Indexes().size();
     /// druid.coordinator.period, and also its startDelay.
     static constexpr seconds period{30};
 
@@ -29,15 +28,16 @@ class Druid {
         return processes_[static_cast<std::size_t>(kind)];
     }
     const Process& process_of(const Server& server) const { return all(server.kind)[server.index]; }
-    const Process& router() const { return all(Kind::router).front(); }
     const std::vector<Election>& elections() const { return elections_; }
     const Election& election(Role role) const { return elections_[static_cast<std::size_t>(role)]; }
+    Election& election(Role role) { return elections_[static_cast<std::size_t>(role)]; }
     Indexes those_that(Kind kind, auto&& condition) const {
         Indexes found;
         for (const auto& one : all(kind)) found[one.server.index] = std::invoke(condition, one);
         return found;
     }
 
+    std::size_t segments() const { return setup_.count(Kind::historical); }
     Indexes holders_of(std::size_t segment) const;
     /// How many segments have no copy on these Historicals.
     std::size_t segments_without(Indexes historicals) const;
@@ -56,7 +56,7 @@ class Druid {
     const Ensemble& ensemble_;
     std::array<std::vector<Process>, static_cast<std::size_t>(Kind::balancer)> processes_;
     std::vector<Election> elections_;  ///< by Role
-    std::array<Run, 2> runs_{};
+    std::array<Run, Indexes().size()> runs_{};
     std::uint64_t announcement_changes_ = 0;
 };
 

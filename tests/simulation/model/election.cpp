@@ -10,6 +10,7 @@ Election::Election(Role role, const std::vector<Process>& processes, const Ensem
 
 void Election::step(Time now) {
     now_ = now;
+    if (is_imposed_) return;
     changes_ += std::erase_if(latch_, [&](const Entry& entry) {
         return !ensemble_.has_session(entry.session) ||
                (entry.master->server().has(Defect::deleted_entry) && ensemble_.writes());
@@ -28,6 +29,16 @@ void Election::step(Time now) {
     }
 }
 
+void Election::impose(const std::vector<Entry>& latch, Indexes claims) {
+    is_imposed_ = true;
+    if (std::exchange(latch_, latch) != latch) ++changes_;
+    for (auto& master : masters_) {
+        master.has_read_database = claims[master.server().index];
+        if (master.has_read_database) begin_to_lead(master);
+        master.claims = master.has_read_database;
+    }
+}
+
 void Election::follow_latch(Master& master) {
     const auto& client = *master.process.client;
     const auto& server = master.server();
@@ -40,7 +51,8 @@ void Election::follow_latch(Master& master) {
     }
     if (!client.can_read() || !ensemble_.writes() || server.has(Defect::deleted_entry)) return;
     if (server.has(Defect::other_base_path)) return begin_to_lead(master);  // in a latch of its own
-    if (master.gives_up_entry) return leave_latch(master, random_.between(1600ms, 5s));
+    if (master.gives_up_entry || server.has(Defect::no_candidate))
+        return leave_latch(master, random_.between(1600ms, 5s));
     if (master.joined_by == 0) {
         if (now_ < master.enters_at) return;
         master.joined_by = client.session();

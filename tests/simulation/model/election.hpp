@@ -27,7 +27,8 @@ class Election {
         Server& server() const { return process.server; }
         bool leads() const { return claims && server().works(); }
         bool does_its_work() const {
-            return leads() && has_read_database && !server().has(Defect::failing_work);
+            return leads() && has_read_database && !server().has(Defect::failing_work) &&
+                   !server().has(Defect::hanging_work);
         }
     };
 
@@ -35,12 +36,16 @@ class Election {
         const Master* master;
         Ensemble::SessionId session;
         std::uint64_t sequence;
+
+        bool operator==(const Entry&) const = default;
     };
 
     Election(Role role, const std::vector<Process>& processes, const Ensemble& ensemble,
              const Databases& databases, Random& random);
 
     void step(Time now);
+    /// From now on, only this call changes the latch, and which masters claim to lead.
+    void impose(const std::vector<Entry>& latch, Indexes claims);
 
     Role role() const { return role_; }
     const std::vector<Master>& masters() const { return masters_; }
@@ -72,6 +77,7 @@ class Election {
     const Master* lock_ = nullptr;
     Time lock_renewed_at_{0};
     Time now_{0};
+    bool is_imposed_ = false;
     std::uint64_t changes_ = 0;
 };
 

@@ -41,6 +41,10 @@ class Ensemble {
     bool writes() const { return writes_; }
     /// If a member serves and does not grant a new session, the request hangs.
     bool grants_sessions(const Member& member) const;
+    /// An only member runs in this mode by default. It knows no list of servers.
+    bool is_standalone(const Member& member) const {
+        return members_.size() == 1 || member.server.has(Defect::standalone);
+    }
     /// As the leader counts them.
     std::ptrdiff_t followers() const;
 

@@ -31,9 +31,13 @@ struct Process {
         return server.is_alive() && (client ? client->can_read() : !server.is_isolated);
     }
     bool is_ready() const {
-        return server.works() && has_started && !server.has(Defect::never_ready);
+        return server.works() && has_started && !server.has(Defect::never_ready) &&
+               !server.has(Defect::failing_requests);
     }
-    bool serves() const { return is_ready() && !server.has(Defect::failing_queries); }
+    bool serves() const { return is_ready() && !fails_queries(); }
+    bool fails_queries() const {
+        return server.has(Defect::failing_queries) || server.has(Defect::hanging_queries);
+    }
 };
 
 }  // namespace druidwatch::simulation

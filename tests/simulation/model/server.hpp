@@ -10,13 +10,18 @@
 
 namespace druidwatch::simulation {
 
-/// Simulated time, since the start of the story.
+/// Simulated time, since the start of the model.
 using Time = milliseconds;
 
 /// The model moves in steps of this length.
 constexpr milliseconds step_length{50};
 
-constexpr WallTime story_begins{std::chrono::sys_days{std::chrono::year{2026} / 12 / 18}};
+/// The model needs this time to start. Then the agent starts, and the times of a scenario begin.
+constexpr Time scenario_begins = 35s;
+
+/// The wall clock at the start of the model. A scenario begins at midnight.
+constexpr WallTime story_begins{std::chrono::sys_days{std::chrono::year{2026} / 12 / 18} -
+                                scenario_begins};
 
 /// Measures for how long a condition has been true without a break.
 class Duration {
@@ -44,9 +49,14 @@ enum class Kind {
     api_server
 };
 
+constexpr bool is_of_druid(Kind kind) { return kind >= Kind::master && kind <= Kind::historical; }
+
 /// What is wrong with a process that runs. `faults.cpp` describes each in words.
 enum class Defect {
     none,
+    // Of any server.
+    refuses_agent,
+    ignores_agent,
     // Of a ZooKeeper member.
     stalled_disk,
     backlog,
@@ -64,14 +74,21 @@ enum class Defect {
     paused_patroni,
     // Of a master.
     old_curator,
+    no_candidate,
     deleted_entry,
     other_base_path,
+    other_database,
     failing_work,
+    hanging_work,
     hanging_duties,
     no_rules,
     wrong_redirect,
+    names_itself,
+    knows_no_leader,  // also of a Router
     // Of a Broker or a Router.
+    failing_requests,
     failing_queries,
+    hanging_queries,
     never_ready,
     missing_historical,
     not_in_balancer,
@@ -104,6 +121,7 @@ struct Server {
     /// A member reaches no other member. A process of Druid reaches no member, or no API server.
     bool is_isolated = false;
     bool is_cut_one_way = false;  ///< it is isolated, but its own packets still arrive
+    std::size_t last_broker = 0;  ///< to which a load balancer or a Router has passed a request
 
     bool works() const { return state == State::runs && !is_host_gone; }
     bool is_alive() const { return state <= State::hangs && !is_host_gone; }
@@ -111,7 +129,7 @@ struct Server {
     bool is_silent() const { return !works() && !is_stopped(); }
     bool has(Defect which) const { return works() && defect == which; }
     bool is_sound() const { return has(Defect::none) && !is_isolated; }
-    bool is_of_druid() const { return kind >= Kind::master && kind <= Kind::historical; }
+    bool is_of_druid() const { return simulation::is_of_druid(kind); }
 
     std::string own_name() const { return own_host + ':' + std::to_string(port); }
     std::string url() const { return "http://" + own_name(); }
@@ -128,6 +146,11 @@ using Servers = std::vector<Server*>;
 inline Servers operator+(Servers some, const Servers& others) {
     some.insert(some.end(), others.begin(), others.end());
     return some;
+}
+
+inline Servers without(Servers servers, const Server& one) {
+    std::erase(servers, &one);
+    return servers;
 }
 
 using std::ranges::all_of;

@@ -1,8 +1,8 @@
 #pragma once
 
+#include <array>
 #include <deque>
 
-#include "simulation/model/random.hpp"
 #include "simulation/model/server.hpp"
 
 namespace druidwatch::simulation {
@@ -10,37 +10,95 @@ namespace druidwatch::simulation {
 enum class Store { postgresql, patroni, mysql };
 enum class Discovery { zookeeper, fixed, coordinator, router, dns, kubernetes };
 
+/// As the file and a scenario write them.
+constexpr std::array<std::string_view, 3> store_words{"postgresql", "patroni", "mysql"};
+constexpr std::array<std::string_view, 6> discovery_words{"zookeeper", "static", "coordinator",
+                                                          "router",    "dns",    "kubernetes"};
+
+struct KindOfServer {
+    Kind kind;
+    std::string_view prefix;  ///< of the names: "m" for m1, m2 and m3
+    std::uint16_t port;
+    std::string_view plural;  ///< in a scenario
+    /// In the agent's file. On Kubernetes, DNS has each ready pod of Druid under this name.
+    std::string_view key;
+};
+
+/// In the order of `Kind`.
+constexpr auto kinds_of_servers = std::to_array<KindOfServer>({
+    {Kind::member, "zk", 2181, "members", "zookeeper"},
+    {Kind::database, "db", 5432, "databases", "metadata_store"},
+    {Kind::master, "m", 8081, "coordinators", "coordinators"},
+    {Kind::overlord, "o", 8090, "overlords", "overlords"},
+    {Kind::broker, "b", 8082, "brokers", "brokers"},
+    {Kind::router, "r", 8888, "routers", "routers"},
+    {Kind::historical, "h", 8083, "historicals", "historicals"},
+    {Kind::balancer, "lb", 80, "load_balancers", "load_balancers"},
+    {Kind::api_server, "api", 6443, "api_servers", "kubernetes"},
+});
+
+constexpr const KindOfServer& about(Kind kind) {
+    return kinds_of_servers[static_cast<std::size_t>(kind)];
+}
+
+/// One value for each kind of server but the API server, which only `Discovery` decides.
+template <class T>
+struct ByKind : std::array<T, kinds_of_servers.size() - 1> {
+    T& operator[](Kind kind) { return this->at(static_cast<std::size_t>(kind)); }
+    T operator[](Kind kind) const { return this->at(static_cast<std::size_t>(kind)); }
+};
+
 /// How a cluster is built, and what the agent's file says about it.
 struct Setup {
-    std::size_t members = 3;  ///< of ZooKeeper; 0: the masters elect by a lock in Kubernetes
+    /// Without members of ZooKeeper, the masters elect by a lock in Kubernetes. Without Overlords,
+    /// each Coordinator has both roles.
+    ByKind<std::size_t> counts{{3, 2, 2, 0, 2, 1, 3, 1}};
     bool allows_only_srvr = false;
     /// Druid's session timeout. With a lock, the longest time until another master has it.
     milliseconds session_timeout = 30s;
     Store store = Store::postgresql;
-    bool has_separate_overlords = false;
-    std::size_t copies = 2;       ///< of each segment
-    bool has_balancer = true;     ///< else users take the Router
-    bool shares_machines = true;  ///< zk1, db1, m1 and so on are on one machine
+    std::size_t copies = 2;        ///< of each segment
+    bool shares_machines = false;  ///< zk1, db1, m1 and so on are on the machine node1
     bool is_on_kubernetes = false;
+    bool has_management_proxy = true;  ///< in the Routers
 
     Discovery discovery = Discovery::fixed;
-    bool watches_zookeeper = true;
+    /// Whether the file has the key of this kind, if the cluster has such servers.
+    ByKind<bool> has_key{{true, true, true, true, true, true, true, true}};
     bool has_second_agent = false;
 
-    bool has_zookeeper() const { return members > 0; }
+    std::size_t count(Kind kind) const {
+        return kind == Kind::api_server ? (watches_pods() ? 1 : 0) : counts[kind];
+    }
+    bool has_zookeeper() const { return count(Kind::member) > 0; }
+    bool has_separate_overlords() const { return count(Kind::overlord) > 0; }
+
+    bool lists(Kind kind) const {
+        const bool discovery_needs_it =
+            kind == Kind::api_server || (kind == Kind::member && discovery == Discovery::zookeeper);
+        return count(kind) > 0 && (discovery_needs_it || has_key[kind]);
+    }
+    bool discovers() const { return discovery != Discovery::fixed && discovery != Discovery::dns; }
+    /// Whether the file tells the agent to ask these servers, by a list or by discovery.
+    bool watches(Kind kind) const {
+        return lists(kind) || (is_of_druid(kind) && count(kind) > 0 && discovers());
+    }
+    bool watches_zookeeper() const { return watches(Kind::member); }
     bool watches_pods() const { return discovery == Discovery::kubernetes; }
+    /// Where users send their queries, as far as the file shows it.
+    std::optional<Kind> entry_point() const;
+    /// Whether the file names all that "healthy" needs: both roles and the queries.
+    bool can_be_healthy() const;
 };
 
-Setup draw_setup(Random& random);
-std::string describe(const Setup& setup);
+/// The values that usually go with the discovery and the counts of `given`. For example, a file
+/// with `discovery: router` lists only Routers. All other values are the defaults.
+Setup usual_beside(const Setup& given);
+
 std::deque<Server> servers_of(const Setup& setup);
+Servers pointers_to(std::deque<Server>& servers);
 
 /// The agent's configuration file. Each `edition` differs, so that a reload replaces all probes.
 std::string file_of(const Setup& setup, const Servers& servers, int edition);
-/// Whether its `druid` section names this kind.
-bool is_in_file(Kind kind, Discovery discovery);
-
-/// The name in DNS that has the address of each ready pod of this kind: "brokers".
-std::string_view service_of(Kind kind);
 
 }  // namespace druidwatch::simulation

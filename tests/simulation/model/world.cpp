@@ -1,15 +1,6 @@
 #include "simulation/model/world.hpp"
 
 namespace druidwatch::simulation {
-namespace {
-
-Servers pointers_to(std::deque<Server>& servers) {
-    Servers pointers;
-    for (auto& server : servers) pointers.push_back(&server);
-    return pointers;
-}
-
-}  // namespace
 
 World::World(const Setup& its_setup, Random& its_random)
     : setup(its_setup),
@@ -22,7 +13,8 @@ World::World(const Setup& its_setup, Random& its_random)
     for (const auto* one : servers) {
         if (setup.is_on_kubernetes && one->kind <= Kind::historical) pods.push_back({*one});
     }
-    while (now < Druid::period + 5s) step();
+    static_assert(scenario_begins > Druid::period, "the Coordinator must have run its duties");
+    while (now < scenario_begins) step();
 }
 
 void World::step() {
@@ -32,6 +24,7 @@ void World::step() {
         one->starts_at.reset();
         one->state = Server::State::runs;
     }
+    if (capture) capture->impose(servers, druid, now);
     ensemble.step(now);
     databases.step(now);
     druid.step(now);

@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "simulation/model/capture.hpp"
 #include "simulation/model/druid.hpp"
 
 namespace druidwatch::simulation {
@@ -27,6 +28,8 @@ class World {
     void step();
 
     Servers all(Kind kind) const;
+    /// Those of the kind, if the file tells the agent to ask them.
+    Servers watched(Kind kind) const { return setup.watches(kind) ? all(kind) : Servers(); }
     Server& server(std::string_view name) const;
     /// nullptr if the server is in no pod.
     const Pod* pod_of(const Server& server) const;
@@ -54,9 +57,9 @@ class World {
     Databases databases;
     Druid druid;
     std::vector<Pod> pods;
+    /// If it is set, it takes the place of the elections, and of the state of some processes.
+    std::optional<Capture> capture;
     Time now{0};
-    std::size_t turn_of_balancer = 0;
-    std::size_t turn_of_router = 0;
 
     /// What happens to the first agent.
     struct {

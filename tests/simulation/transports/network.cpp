@@ -36,6 +36,12 @@ void Network::run(net::Loop& loop) {
     run_timers_before(world.now + step_length);
 }
 
+void Network::stop(net::Loop& loop) {
+    current = this;
+    loop.stop();
+    loop.run();
+}
+
 void Network::set_timer(Monotonic at, std::function<void()> on_due) {
     timer_at_ = std::chrono::ceil<Time>(at - booted_);
     on_timer_ = std::move(on_due);
@@ -51,7 +57,7 @@ std::expected<net::Addresses, net::Resolver::NoAddress> Network::look_up(
     if (named != world.servers.end()) return net::Addresses{make_address((*named)->address)};
     net::Addresses ready;
     for (const auto& pod : world.pods) {
-        if (pod.is_ready && service_of(pod.server.kind) == name)
+        if (pod.is_ready && pod.server.is_of_druid() && about(pod.server.kind).key == name)
             ready.push_back(make_address(pod.server.address));
     }
     if (ready.empty()) return std::unexpected(NoAddress{"Name or service not known"});
@@ -73,7 +79,7 @@ net::Task<Result<Network::Connection>> Network::connect(net::Loop& loop, Endpoin
     const auto addresses = co_await loop.resolver().resolve(endpoint.host, deadline);
     const auto* server = addresses ? server_at(*addresses, endpoint.port) : nullptr;
     const auto is_answered = [&] { return !server || reaches(*server); };
-    const auto accepts = [&] { return server && reaches(*server) && !server->is_stopped(); };
+    const auto accepts = [&] { return server && reaches(*server) && !is_refused_by(*server); };
     if (!accepts()) co_await wait(loop, deadline, is_answered);
     if (accepts()) co_return Connection{server, server->stops};
     loop.resolver().connection_failed(endpoint.host);

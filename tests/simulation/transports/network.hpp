@@ -45,6 +45,8 @@ class Network {
     /// Moves the clock to the time of the model, lets the agent see what has changed, and runs the
     /// loop until just before the next step.
     void run(net::Loop& loop);
+    /// Ends all tasks of the loop.
+    void stop(net::Loop& loop);
 
     void set_timer(Monotonic at, std::function<void()> on_due);
 
@@ -54,12 +56,18 @@ class Network {
     bool reaches(const Server& server) const {
         return !server.is_host_gone && !(has_faults_ && server.is_cut_off_from_agent);
     }
+    bool is_refused_by(const Server& server) const {
+        return server.is_stopped() || (has_faults_ && server.has(Defect::refuses_agent));
+    }
     /// Whether the agent has learned that the other side has ended.
     bool is_closed(const Connection& connection) const {
-        return reaches(*connection.server) && connection.server->stops != connection.stops;
+        const auto& server = *connection.server;
+        return reaches(server) && (server.stops != connection.stops || is_refused_by(server));
     }
     bool is_served(const Connection& connection) const {
-        return reaches(*connection.server) && connection.server->works() && !is_closed(connection);
+        const auto& server = *connection.server;
+        return reaches(server) && server.works() && !is_closed(connection) &&
+               !(has_faults_ && server.has(Defect::ignores_agent));
     }
 
     /// The host of a frozen process accepts, too. A failure has only its reason and its text.

@@ -1,0 +1,84 @@
+#include "simulation/operator.hpp"
+
+#include <fmt/ranges.h>
+
+#include "simulation/scenario/faults.hpp"
+
+namespace druidwatch::simulation {
+
+bool Operator::is_command(const Step& step) {
+    constexpr std::string_view commands[] = {"status", "explain", "check", "ok-to-stop",
+                                             "rolling-restart"};
+    return std::ranges::count(commands, step.verb) > 0;
+}
+
+void Operator::run(const Step& command, Agent* agent, const std::function<void()>& on_ok) {
+    if (command.verb == "explain") {
+        explain(command.words);
+    } else if (command.verb == "rolling-restart") {
+        rolling_restart_.emplace(world_, servers_named(command.words, world_), report_);
+    } else if (command.verb == "check") {
+        ++waiting_;
+        checks_.emplace_back(
+            world_, [=, this, asked = world_.now](const cli::NagiosResult& result) {
+                --waiting_;
+                tell("check", result.text.substr(0, result.text.find(" - ")), asked);
+                if (result.status == 0) on_ok();
+            });
+    } else if (!agent) {
+        tell(command.verb, "the agent does not run", world_.now);
+    } else if (command.verb == "status") {
+        tell("status", agent->snapshot()->clusters.front().health.sentence, world_.now);
+    } else {
+        ask_whether_may_stop(command.words, *agent);
+    }
+}
+
+void Operator::step(Agent* agent) {
+    if (waiting_ == 0) checks_.clear();
+    for (auto& check : checks_) check.step();
+    if (rolling_restart_ && agent) rolling_restart_->step(*agent);
+}
+
+void Operator::leave_agent() {
+    if (waiting_ > std::ssize(checks_))
+        throw std::runtime_error("the agent ends before ok-to-stop has its answer");
+    questions_.clear();
+}
+
+void Operator::tell(std::string kind, std::string text, Time asked) {
+    report_.tell(world_.now, fmt::format("{}: {}", kind, text));
+    report_.outcomes.push_back({std::move(kind), std::move(text), asked});
+}
+
+void Operator::explain(const Words& alerts) {
+    for (const auto& [name, alert] : alertmanager_.alerts()) {
+        if (alert.fires() && (alerts.empty() || std::ranges::count(alerts, alert.key.name) > 0))
+            tell(name, alert.description, world_.now);
+    }
+}
+
+/// A word such as `--accept=failover` is a flag of the command. The others name servers.
+void Operator::ask_whether_may_stop(const Words& words, Agent& agent) {
+    Words query;
+    for (const auto& word : words) {
+        if (word.starts_with("--")) {
+            query.push_back(word.substr(2));
+            continue;
+        }
+        for (const auto* server : servers_named({word}, world_))
+            query.push_back("node=" + agent.label_of(*server));
+    }
+    const auto take = [=, this, asked = world_.now](const stopping::Answer& answer) {
+        std::string text(name_of(answer.outcome()));
+        for (const auto& objection : answer.objections)
+            text += (&objection == &answer.objections.front() ? ". " : " ") + objection.problem;
+        --waiting_;
+        tell(fmt::format("ok-to-stop {}", fmt::join(words, " ")), text, asked);
+    };
+    ++waiting_;
+    questions_.push_back(
+        agent.ask_whether_may_stop(fmt::format("{}", fmt::join(query, "&")), take));
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,162 @@
+#include "simulation/runs.hpp"
+
+#include <atomic>
+#include <mutex>
+#include <thread>
+
+#include <fmt/ranges.h>
+
+#include "simulation/scenario/seeds.hpp"
+#include "simulation/story.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+/// Calls `play` with 0 to `count` - 1 on several threads. Returns how often it returned false.
+std::size_t count_failures(std::size_t count, const RunOptions& options,
+                           const std::function<bool(std::size_t)>& play) {
+    std::atomic<std::size_t> next{0};
+    std::atomic<std::size_t> failed{0};
+    const auto work = [&] {
+        for (auto i = next++; i < count && !(options.stops_at_failure && failed > 0); i = next++)
+            failed += play(i) ? 0 : 1;
+    };
+    std::vector<std::jthread> threads;
+    for (unsigned i = 0; i < options.jobs; ++i) threads.emplace_back(work);
+    threads.clear();
+    return failed;
+}
+
+/// Writes the lines of `text` that `other` lacks, each after `sign`.
+std::string lines_only_in(const std::string& text, const std::string& other, char sign) {
+    std::string lines;
+    for (const auto part : std::views::split(text, '\n')) {
+        const std::string line(part.begin(), part.end());
+        if (!line.empty() && !('\n' + other).contains('\n' + line + '\n'))
+            lines += fmt::format("  {} {}\n", sign, line);
+    }
+    return lines;
+}
+
+/// Returns what is wrong with the case; empty if nothing is.
+std::string play_case(Case& played, const RunOptions& options, std::string& stories) {
+    std::vector<Report> reports;
+    bool is_known_to_fail = false;
+    for (const auto& variant : played.variants()) {
+        const auto scenario = read_scenario(variant.text);
+        is_known_to_fail = scenario.is_known_to_fail;
+        reports.push_back(simulate(scenario, options.tells_stories));
+        if (options.tells_stories)
+            stories +=
+                fmt::format("{}\n{}\n\n", text_of(scenario), fmt::join(reports.back().story, "\n"));
+    }
+    const auto result = played.result_of(reports);
+    const auto difference =
+        lines_only_in(played.expected, result, '-') + lines_only_in(result, played.expected, '+');
+    if (options.rewrites) played.expected = result;
+    const bool fails = any_of(reports, [](const Report& one) { return !one.mistakes.empty(); });
+    if (fails && !is_known_to_fail)
+        return "the judge finds a mistake\n" + lines_only_in(result, "", ' ');
+    if (!fails && is_known_to_fail) return "it does not fail. Remove the line known-to-fail\n";
+    return options.rewrites || difference.empty() ? "" : "expected (-), but got (+)\n" + difference;
+}
+
+/// A mistake that a scenario shows, and that nobody has mended yet.
+struct KnownMistake {
+    std::string kind;
+    Setup setup;
+
+    /// "missed: master NodeDown m1 within 20 s" is of the kind "missed: master NodeDown".
+    static std::string kind_of(const std::string& mistake) {
+        const auto subject = mistake.find(": ");
+        if (subject == std::string::npos) return mistake;
+        return mistake.substr(0, mistake.find_first_of(" :,", mistake.find(' ', subject + 2) + 1));
+    }
+
+    static bool leaves_out(const Setup& its, Kind which) {
+        return which != Kind::api_server && !its.watches(which) &&
+               (which != Kind::overlord || its.has_separate_overlords());
+    }
+
+    /// The other file must leave out each tier that this file leaves out. A mistake with a complete
+    /// file explains no seed, because it would hide each new mistake of its kind.
+    bool explains(const std::string& mistake, const Setup& other) const {
+        auto left_out = kinds_of_servers | std::views::transform(&KindOfServer::kind) |
+                        std::views::filter([&](Kind one) { return leaves_out(setup, one); });
+        return kind == kind_of(mistake) && !left_out.empty() &&
+               all_of(left_out, [&](Kind one) { return leaves_out(other, one); });
+    }
+};
+
+std::vector<KnownMistake> known_mistakes(const std::vector<Case>& cases) {
+    std::vector<KnownMistake> known;
+    for (const auto& one : cases) {
+        for (const auto& variant : one.variants()) {
+            const auto scenario = read_scenario(variant.text);
+            if (!scenario.is_known_to_fail) continue;
+            for (const auto& mistake : simulate(scenario).mistakes)
+                known.push_back({KnownMistake::kind_of(mistake), scenario.setup});
+        }
+    }
+    return known;
+}
+
+long cpu_seconds() { return std::clock() / CLOCKS_PER_SEC; }
+
+}  // namespace
+
+bool play_cases(std::vector<Case> cases, const RunOptions& options, std::ostream& out) {
+    std::mutex output;
+    const auto failed = count_failures(cases.size(), options, [&](std::size_t i) {
+        std::string stories;
+        std::string wrong;
+        try {
+            wrong = play_case(cases[i], options, stories);
+        } catch (const std::runtime_error& error) {
+            wrong = fmt::format("{}\n", error.what());
+        }
+        const std::lock_guard lock(output);
+        out << stories;
+        if (!wrong.empty())
+            out << fmt::format("{}:{}: {}", cases[i].file.string(), cases[i].line, wrong)
+                << std::flush;
+        return wrong.empty();
+    });
+    if (options.rewrites) write_cases(cases);
+    out << fmt::format("{} of {} scenarios failed. They took {} s of CPU time.\n", failed,
+                       cases.size(), cpu_seconds());
+    return failed == 0 && !cases.empty();
+}
+
+bool play_seeds(std::uint64_t first, std::uint64_t count, const std::vector<Case>& known,
+                const RunOptions& options, std::ostream& out) {
+    const auto mistakes = known_mistakes(known);
+    std::mutex output;
+    Tally tally;
+    std::size_t known_to_fail = 0;
+    const auto failed = count_failures(count, options, [&](std::size_t i) {
+        // Through its text, so that the printed scenario is the one that was played.
+        const auto scenario = read_scenario(text_of(draw_scenario(first + i)));
+        const auto report = simulate(scenario);
+        const std::lock_guard lock(output);
+        tally.add(report.tally);
+        if (report.mistakes.empty()) return true;
+        const auto& mistake = report.mistakes.front();
+        const bool is_known = any_of(
+            mistakes, [&](const auto& one) { return one.explains(mistake, scenario.setup); });
+        known_to_fail += is_known ? 1 : 0;
+        if (!is_known) out << fmt::format("seed {}: {}\n", first + i, mistake) << std::flush;
+        return is_known;
+    });
+    if (failed > 0 && options.stops_at_failure) return false;
+    tally.print(out);
+    const bool has_demanded_all = count < seeds_of_a_round || tally.has_demanded_all(out);
+    const bool keeps_shares = count < seeds_of_a_round || tally.keeps_shares(out);
+    out << fmt::format(
+        "\n{} of {} seeds had a new mistake, and {} a known one. {} simulated hours took {} s of "
+        "CPU time.\n",
+        failed, count, known_to_fail, tally.played / 1h, cpu_seconds());
+    return failed == 0 && has_demanded_all && keeps_shares;
+}
+
+}  // namespace druidwatch::simulation

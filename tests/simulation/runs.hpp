@@ -1,0 +1,25 @@
+#pragma once
+
+#include <ostream>
+
+#include "simulation/scenario/cases.hpp"
+
+namespace druidwatch::simulation {
+
+struct RunOptions {
+    unsigned jobs = 1;
+    bool stops_at_failure = false;
+    bool rewrites = false;  ///< the expected parts
+    bool tells_stories = false;
+};
+
+/// Plays the cases, and prints how each one differs from its expected part. Returns whether none
+/// differs, and whether the judge finds a mistake in exactly those that are known to fail.
+bool play_cases(std::vector<Case> cases, const RunOptions& options, std::ostream& out);
+
+/// Plays the seeds, and prints each mistake and the tally. Returns whether all is right.
+/// A mistake does not count if one of the `known` cases shows it, and is marked as known to fail.
+bool play_seeds(std::uint64_t first, std::uint64_t count, const std::vector<Case>& known,
+                const RunOptions& options, std::ostream& out);
+
+}  // namespace druidwatch::simulation

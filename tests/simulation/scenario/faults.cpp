@@ -1,0 +1,223 @@
+#include "simulation/scenario/faults.hpp"
+
+#include <fmt/format.h>
+
+namespace druidwatch::simulation {
+namespace {
+
+using End = Fault::End;
+using State = Server::State;
+using Action = std::function<void(World&, Server&)>;
+
+bool is_named(const Server& server, std::string_view word, const World& world) {
+    const auto is_led_by_it = [&](const Election& election) {
+        return election.leader() && &election.leader()->server() == &server;
+    };
+    if (word == "druid") return server.is_of_druid();
+    if (word == "masters") return server.kind == Kind::master || server.kind == Kind::overlord;
+    if (word == "leaders") return any_of(world.druid.elections(), is_led_by_it);
+    if (word == "primary") return &server == &world.databases.primary().server;
+    if (word == "standby")
+        return &server == &world.databases.standby().server && !is_named(server, "primary", world);
+    return word == "all" || word == server.name || word == server.machine ||
+           word == about(server.kind).plural;
+}
+
+auto to_each(const Action& begin, const Action& end = {}) {
+    return [=](World& world, const Servers& servers) -> End {
+        for (auto* server : servers) begin(world, *server);
+        if (!end) return {};
+        return [=, &world] {
+            for (auto* server : servers) end(world, *server);
+        };
+    };
+}
+
+template <class T>
+auto with_value(T Server::* field, T value) {
+    return to_each([=](World&, Server& its) { its.*field = value; },
+                   [=](World&, Server& its) { its.*field = T{}; });
+}
+
+auto with(Defect defect) { return with_value(&Server::defect, defect); }
+
+/// For a fault of the whole cluster. `turn` begins it, and ends it.
+auto turned_by(void (*turn)(World&)) {
+    return [=](World& world, const Servers&) -> End {
+        turn(world);
+        return [=, &world] { turn(world); };
+    };
+}
+
+auto once(void (*happen)(World&)) {
+    return [=](World& world, const Servers&) -> End {
+        happen(world);
+        return {};
+    };
+}
+
+void kill(World&, Server& server) { World::kill(server); }
+void stop(World&, Server& server) { World::terminate(server); }
+void start(World& world, Server& server) { world.start(server); }
+
+void restart(World& world, Server& server) {
+    World::terminate(server);
+    world.start(server);
+}
+
+/// A defect that comes and goes with a restart.
+auto started_with(Defect defect) {
+    const auto restart_with = [](Defect which) {
+        return [which](World& world, Server& its) {
+            restart(world, its);
+            its.defect = which;
+        };
+    };
+    return to_each(restart_with(defect), restart_with(Defect::none));
+}
+
+void lose_host(World&, Server& server) { server.is_host_gone = true; }
+
+void boot_host(World& world, Server& server) {
+    server.is_host_gone = false;
+    World::kill(server);
+    world.start(server);
+}
+
+void turn_one_way(World&, Server& server) {
+    server.is_isolated = server.is_cut_one_way = !server.is_cut_one_way;
+}
+
+void turn_in_file(World& world, Server& server) {
+    server.defect = server.defect == Defect::none ? Defect::not_in_file : Defect::none;
+    ++world.edition_of_file;
+}
+
+void promote(World& world, Server& server) {
+    world.databases.promote(world.databases.node_of(server));
+}
+void demote(World& world, Server& server) {
+    world.databases.demote(world.databases.node_of(server));
+}
+void switch_over(World& world, Server& to) {
+    world.databases.fail_over(world.databases.node_of(to));
+}
+
+void take_old_curator(World&, Server& master) { master.defect = Defect::old_curator; }
+
+/// Two leaders last until the operator restarts the false one.
+void restart_if_no_candidate(World& world, Server& server) {
+    server.defect = Defect::none;
+    if (any_of(world.druid.elections(), [&](const Election& election) {
+            return election.find(server) && !election.is_candidate(*election.find(server));
+        }))
+        restart(world, server);
+}
+
+void turn_agent(World& world) {
+    world.agent.runs = !world.agent.runs;
+    if (world.agent.runs) ++world.agent.restarts;
+}
+
+}  // namespace
+
+const std::vector<Fault>& faults() {
+    using enum Defect;
+    static const std::vector<Fault> all{
+        // clang-format off
+        {"kill", "all", "SIGKILL. The process starts again at the end", to_each(kill, start)},
+        {"stop", "all", "SIGTERM. The process starts again at the end", to_each(stop, start)},
+        {"start", "all", "starts a process before the end of its fault", to_each(start)},
+        {"restart", "all", "SIGTERM, and a start at once", to_each(restart)},
+        {"freeze", "all", "SIGSTOP: the host accepts connections, the process does nothing", with_value(&Server::state, State::frozen)},
+        {"lose-host", "all", "the host answers nothing, as without power", to_each(lose_host, boot_host)},
+        {"hang", "druid", "answers no request, but stays announced", with_value(&Server::state, State::hangs)},
+        {"isolate", "all", "reaches no member of ZooKeeper, or no API server", with_value(&Server::is_isolated, true)},
+        {"isolate-one-way", "druid", "gets no packets from ZooKeeper, but its own arrive", to_each(turn_one_way, turn_one_way)},
+
+        {"hide", "all", "a firewall drops the packets of the first agent", with_value(&Server::is_cut_off_from_agent, true)},
+        {"refuse-agent", "all", "a firewall refuses the first agent. Needs judge=no", with(refuses_agent)},
+        {"ignore-agent", "all", "a proxy accepts the first agent, and answers nothing. Needs judge=no", with(ignores_agent)},
+        {"stop-agent", "", "the first agent does not run", turned_by(turn_agent)},
+        {"restart-agent", "", "the first agent restarts", once([](World& world) { ++world.agent.restarts; })},
+        {"reload", "", "the agents reload a file that replaces all probes", once([](World& world) { ++world.edition_of_file; })},
+        {"remove-from-file", "druid", "the agents reload a file without the process", to_each(turn_in_file, turn_in_file)},
+        {"starve-agent", "", "the first agent gets no CPU time", turned_by([](World& world) { world.agent.is_starved ^= true; })},
+        {"lose-name-server", "", "no name server answers", turned_by([](World& world) { world.agent.has_no_name_server ^= true; })},
+
+        {"stall-disk", "members", "acknowledges no transaction", with(stalled_disk)},
+        {"queue-requests", "members", "has 500 outstanding requests", with(backlog)},
+        {"use-up-connections", "members", "closes each new connection", with(no_free_connection)},
+        {"fall-behind", "members", "a follower gets no transactions of its leader", with(behind_leader)},
+        {"start-standalone", "members", "starts without its list of servers", started_with(standalone)},
+        {"start-own-ensemble", "members", "starts as an ensemble of its own", started_with(own_ensemble)},
+
+        {"switch-over-to", "databases", "becomes the primary, and gets Druid's address", to_each(switch_over)},
+        {"promote", "databases", "takes writes beside the primary", to_each(promote, demote)},
+        {"keep-druid", "databases", "keeps Druid's sessions, also as a standby", with(keeps_druid)},
+        {"stop-replay", "databases", "a standby receives the log, but does not apply it", with(slow_replay)},
+        {"replace-data", "databases", "a standby has the data of another database", with(other_data)},
+        {"write-to-replica", "databases", "a MySQL replica has a transaction of its own", with(own_transaction)},
+        {"stall-commits", "databases", "commits of PostgreSQL wait for a missing standby", with(waiting_commits)},
+        {"lose-slot", "databases", "a replication slot of PostgreSQL is lost", with(lost_slot)},
+        {"pause-patroni", "databases", "its Patroni is paused", with(paused_patroni)},
+        {"lose-patroni-store", "", "no Patroni reaches etcd", turned_by([](World& world) { world.databases.is_store_lost ^= true; })},
+        {"cut-replication", "", "the databases do not reach each other", turned_by([](World& world) { world.databases.is_cut ^= true; })},
+        {"misdirect-druid", "", "Druid's address leads to the standby", turned_by([](World& world) { world.databases.is_endpoint_wrong ^= true; })},
+
+        {"use-old-curator", "masters", "may lead falsely after a long loss of the quorum, as Druid 33", to_each(take_old_curator, restart_if_no_candidate)},
+        {"leave-latch", "masters", "does not stand for election in ZooKeeper", with(no_candidate)},
+        {"delete-latch-entry", "masters", "somebody deletes its entry, and it does not notice", with(deleted_entry)},
+        {"start-other-base-path", "masters", "starts with another druid.zk.paths.base", started_with(other_base_path)},
+        {"start-other-database", "masters", "starts with another metadata store. Needs judge=no", started_with(other_database)},
+        {"hang-work", "masters", "as the leader, it answers no request for its work", with(hanging_work)},
+        {"name-itself", "masters", "as a standby, it names itself as the leader. Needs judge=no", with(names_itself)},
+        {"forget-leader", "druid", "a standby or a Router answers 503 instead of passing on. Needs judge=no", with(knows_no_leader)},
+        {"fail-work", "masters", "as the leader, it answers 500 to requests for its work", with(failing_work)},
+        {"redirect-to-self", "masters", "as a standby, it redirects to itself", with(wrong_redirect)},
+        {"hang-duties", "coordinators", "does not run its duties", with(hanging_duties)},
+        {"lose-rules", "coordinators", "has not read the load rules", with(no_rules)},
+        {"lose-workers", "", "the Overlord has no workers", turned_by([](World& world) { world.druid.has_workers ^= true; })},
+        {"add-unloadable-segments", "", "two new segments can't be loaded", turned_by([](World& world) { world.druid.unloaded_segments ^= 2; })},
+
+        {"fail-requests", "brokers", "answers 500 to each request", with(failing_requests)},
+        {"fail-queries", "druid", "a Broker or a Router is ready, and answers 500 to queries", with(failing_queries)},
+        {"hang-queries", "druid", "a Broker or a Router is ready, and answers no query", with(hanging_queries)},
+        {"start-never-ready", "brokers", "starts, and does not get ready", started_with(never_ready)},
+        {"miss-historical", "brokers", "does not see h1", with(missing_historical)},
+        {"skip-balancer-checks", "brokers", "the load balancers use it, whatever its state", with(unchecked_by_balancer)},
+        {"leave-out-of-balancer", "brokers", "the load balancers do not use it", with(not_in_balancer)},
+        // clang-format on
+    };
+    return all;
+}
+
+const Fault& fault_of(const Step& step, const World& world) {
+    const auto fault = std::ranges::find(faults(), step.verb, &Fault::verb);
+    if (fault == faults().end())
+        throw std::runtime_error(
+            fmt::format("`{}` is unknown; --faults lists the faults", step.verb));
+    if (fault->of.empty() != step.words.empty())
+        throw std::runtime_error(
+            fmt::format("`{}` takes {}", step.verb, fault->of.empty() ? "no server" : "servers"));
+    for (const auto* server : servers_named(step.words, world)) {
+        if (!is_named(*server, fault->of, world))
+            throw std::runtime_error(
+                fmt::format("`{}` takes {}, not {}", step.verb, fault->of, server->name));
+    }
+    return *fault;
+}
+
+Servers servers_named(const Words& words, const World& world) {
+    Servers named;
+    for (const auto& word : words) {
+        const auto before = named.size();
+        std::ranges::copy_if(world.servers, std::back_inserter(named),
+                             [&](const Server* its) { return is_named(*its, word, world); });
+        if (named.size() == before && word != "leaders")
+            throw std::runtime_error(fmt::format("the cluster has no `{}`", word));
+    }
+    return named;
+}
+
+}  // namespace druidwatch::simulation
