@@ -68,7 +68,7 @@ druidwatch_tests(os agent/os NEEDS net)
 druidwatch_tests(net agent/net NEEDS net)
 druidwatch_tests(probes agent/probes NEEDS probes)
 druidwatch_tests(invariants agent/invariants NEEDS invariants test_support)
-druidwatch_tests(alerting agent/alerting NEEDS alerting probes test_support)
+druidwatch_tests(alerting agent/alerting NEEDS alerting test_support)
 druidwatch_tests(history agent/history NEEDS history)
 druidwatch_tests(watch agent/watch NEEDS watch test_support)
 druidwatch_tests(recording agent/recording NEEDS recording test_stories)
@@ -79,57 +79,13 @@ druidwatch_tests(cli agent/cli NEEDS cli test_support)
 get_property(unit_tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${unit_tests} PROPERTIES LABELS unit TIMEOUT 300)
 
-# druidwatch_python_tests(LABEL SECONDS PATHS...): one test per file or folder of unittests. Those
-# with real servers run in three lanes, one after the other in each: they measure the agent and not
-# each other. With four lanes, ZooKeeper had no quorum for seconds, because two cores were too few.
-function(druidwatch_python_tests label timeout)
-  foreach(path IN LISTS ARGN)
-    get_filename_component(name ${path} NAME_WE)
-    string(REGEX REPLACE "^test_" "" name ${name})
-    add_test(NAME ${label}_${name}
-             COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/unittests.py ${path})
-    set_tests_properties(${label}_${name} PROPERTIES
-      LABELS ${label} TIMEOUT ${timeout} SKIP_RETURN_CODE 77
-      ENVIRONMENT "DRUIDWATCH_BINARY=$<TARGET_FILE:druidwatch>;PAGE_SERVER=$<TARGET_FILE:page_server>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/lab")
-    # Figures are promises of the program as shipped, so they run on that build. A footprint is CPU
-    # time, and may be taken beside other tests.
-    if(name MATCHES "^(start|detection|outages)$")
-      set_tests_properties(${label}_${name} PROPERTIES LABELS figures)
-    elseif(name MATCHES "footprint$")
-      set_tests_properties(${label}_${name} PROPERTIES LABELS "figures;footprint" COST 1000)
-    endif()
-    if(name MATCHES "^(bad_targets|alertmanager_outage|detection|configuration|start)$")
-      # A minute and a half at most; under sanitizers twice that.
-      set_tests_properties(${label}_${name} PROPERTIES TIMEOUT 300)
-    endif()
-    # The lanes take about twenty minutes each: what needs Druid, what is about ZooKeeper, and the
-    # rest. Beside them runs what hardly takes a core: what must stay calm for long, or waits for
-    # Alertmanager. What measures wall time has the lanes all to itself.
-    if(name MATCHES "^(calm|notifications|druid$|zookeeper_defaults$)")
-      set_tests_properties(${label}_${name} PROPERTIES COST 1000)  # the longest begin first
-    endif()
-    if(name STREQUAL "druid_setups")
-      # Its twenty servers answer for twenty clusters, so they need both cores.
-      set_tests_properties(${label}_${name} PROPERTIES
-        COST 2000 RESOURCE_LOCK "druid;zookeeper;servers;calm;calm_databases")
-    elseif(name MATCHES "^calm")
-      set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK ${name})
-    elseif(name MATCHES "^(failover_managers|database_logins|first_look)$")
-      set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK calm_databases)
-    elseif(name MATCHES "^(notifications|webhooks|http_settings|own_troubles|ok_to_stop|harmless)$")
-      # no lane
-    elseif(name MATCHES "^(start|detection|outages)$")
-      set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK "druid;zookeeper;servers")
-    elseif(name MATCHES "^(druid|dashboards|one_page|restarts|bad_targets)")
-      set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK druid)
-    elseif(name MATCHES "^(zookeeper|peers)")
-      set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK zookeeper)
-    elseif(label STREQUAL "integration")
-      set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK servers)
-    elseif(NOT label STREQUAL "checks")
-      set_tests_properties(${label}_${name} PROPERTIES RESOURCE_LOCK ${label})
-    endif()
-  endforeach()
+# add_python_test(NAME LABELS SECONDS PATH [OPTION OF add_test...]): a file or a folder of unittests.
+function(add_python_test name labels timeout path)
+  add_test(NAME ${name} ${ARGN} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/unittests.py
+                                        ${CMAKE_CURRENT_SOURCE_DIR}/${path})
+  set_tests_properties(${name} PROPERTIES
+    LABELS "${labels}" TIMEOUT ${timeout} SKIP_RETURN_CODE 77
+    ENVIRONMENT "DRUIDWATCH_BINARY=$<TARGET_FILE:druidwatch>;PAGE_SERVER=$<TARGET_FILE:page_server>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/lab")
 endfunction()
 
 foreach(check floors python_style tree)
@@ -146,38 +102,55 @@ foreach(document metrics configuration)
                    $<TARGET_FILE:print_${document}>)
   set_tests_properties(checks_${document}_reference PROPERTIES LABELS checks)
 endforeach()
-druidwatch_python_tests(checks 120 ${CMAKE_CURRENT_SOURCE_DIR}/checks ${CMAKE_CURRENT_SOURCE_DIR}/scripts)
-# Each of these takes up to a minute of CPU time, and shares the cores with tests on real servers.
-druidwatch_python_tests(checks 400 ${CMAKE_CURRENT_SOURCE_DIR}/alerts ${CMAKE_CURRENT_SOURCE_DIR}/packaging
-                        ${CMAKE_CURRENT_SOURCE_DIR}/dashboards)
+foreach(folder checks scripts alerts packaging dashboards)
+  add_python_test(checks_${folder} checks 400 ${folder})
+endforeach()
 # The lab waits 300 s for a server. After that, it needs time to say what it has waited for.
-druidwatch_python_tests(lab 600 ${CMAKE_CURRENT_SOURCE_DIR}/lab/tests)
+add_python_test(lab_tests lab 600 lab/tests)
 set_tests_properties(lab_tests PROPERTIES COST 1000)  # the longest begin first
-foreach(label browser integration)
-  file(GLOB files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${label}/test_*.py)
-  druidwatch_python_tests(${label} 1500 ${files})
+file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS browser/test_*.py)
+foreach(path IN LISTS files)
+  string(REGEX REPLACE "/test_(.+)[.]py" "_\\1" name ${path})
+  add_python_test(${name} browser 1500 ${path})
+  set_tests_properties(${name} PROPERTIES RESOURCE_LOCK browser)
 endforeach()
 
+# The files integration/test_NAME.py. CI runs those with real protocols, logins and costs, and one fault of each tier.
+# These play the logic of the rules in real time, as tests/scenarios does in simulated time, or try further versions.
+# Only `ctest -C Extended` runs them, before a release.
+set(only_for_releases calm calm_databases druid druid_footprint druid_hangs druid_setups metadata_store mysql_version notifications
+                      one_page_per_cause peers postgresql_versions zookeeper zookeeper_defaults zookeeper_ensembles
+                      zookeeper_growth zookeeper_partition)
+# These have more tests with DRUIDWATCH_EXTENDED=1, so they also run before a release.
+set(longer_for_releases druid_data failover_managers)
+# Figures are promises of the program as shipped, so they run on that build. What measures wall time runs alone.
+set(measure_time detection start)
+# The sanitizers need file descriptors and system calls of their own, so own_troubles is here, too.
+set(measure_cpu footprint own_troubles)
+# Two cores are enough for one real Druid at a time. These begin first, because they take longest together.
+set(start_druid authentication dashboards druid_audit druid_data druid_tls)
+
+file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS integration/test_*.py)
+foreach(path IN LISTS files ITEMS integration/rolling_restart.py)
+  string(REGEX REPLACE "integration/(test_)?(.+)[.]py" "\\2" name ${path})
+  if(name IN_LIST only_for_releases OR name IN_LIST longer_for_releases OR name STREQUAL rolling_restart)
+    add_python_test(extended_${name} extended 5400 ${path} CONFIGURATIONS Extended)
+    set_property(TEST extended_${name} APPEND PROPERTY ENVIRONMENT DRUIDWATCH_EXTENDED=1)
+    set_property(TEST extended_${name} PROPERTY RUN_SERIAL ON)
+    if(NOT name IN_LIST longer_for_releases)
+      continue()
+    endif()
+  endif()
+  add_python_test(integration_${name} integration 900 ${path})
+  if(name IN_LIST measure_time)
+    set_tests_properties(integration_${name} PROPERTIES LABELS figures RUN_SERIAL ON)
+  elseif(name IN_LIST measure_cpu)
+    set_tests_properties(integration_${name} PROPERTIES LABELS "figures;footprint")
+  elseif(name IN_LIST start_druid)
+    set_tests_properties(integration_${name} PROPERTIES RESOURCE_LOCK druid COST 1000)
+  endif()
+endforeach()
 set_tests_properties(integration_replay PROPERTIES LABELS cluster)
-# The sanitizers need file descriptors and system calls of their own.
-set_tests_properties(integration_own_troubles PROPERTIES LABELS "figures;footprint")
-
-# These files have more tests with DRUIDWATCH_EXTENDED=1. Only `ctest -C Extended` runs them so.
-foreach(name druid druid_data druid_setups failover_managers metadata_store zookeeper zookeeper_defaults zookeeper_growth)
-  add_test(NAME extended_${name} CONFIGURATIONS Extended
-           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/unittests.py
-                   ${CMAKE_CURRENT_SOURCE_DIR}/integration/test_${name}.py)
-  get_test_property(integration_${name} ENVIRONMENT environment)
-  set_tests_properties(extended_${name} PROPERTIES
-    LABELS extended TIMEOUT 5400 RUN_SERIAL ON ENVIRONMENT "${environment};DRUIDWATCH_EXTENDED=1")
-endforeach()
-
-add_test(NAME extended_rolling_restart CONFIGURATIONS Extended
-         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/unittests.py
-                 ${CMAKE_CURRENT_SOURCE_DIR}/integration/rolling_restart.py)
-get_test_property(integration_ok_to_stop ENVIRONMENT environment)
-set_tests_properties(extended_rolling_restart PROPERTIES
-  LABELS extended TIMEOUT 5400 RUN_SERIAL ON ENVIRONMENT "${environment}")
 
 # The one benchmark whose figure is a promise; of another build than the shipped one it says nothing.
 # It runs alone. Beside three other tests, a poll cost 1.7 times as much as one of pgbench.
@@ -185,6 +158,6 @@ if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT DRUIDWATCH_SANITIZE)
   add_test(NAME bench_databases
            COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/bench/databases.py --without-mariadb)
   set_tests_properties(bench_databases PROPERTIES
-    LABELS figures TIMEOUT 300 RESOURCE_LOCK servers
+    LABELS figures TIMEOUT 300 RUN_SERIAL ON
     ENVIRONMENT "DRUIDWATCH_BINARY=$<TARGET_FILE:druidwatch>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/lab")
 endif()

@@ -8,6 +8,7 @@ import functools
 import gzip
 import json
 import resource
+import threading
 import time
 
 import contest
@@ -16,10 +17,20 @@ from lab.agent import Agent
 from lab.place import Lab
 from lab.registration import Registration
 from lab.standin_answers import API, SQL, Process, plain
-from lab.standin_cluster import Loop
 from lab.standin_druid import Conversation
 from lab.usage import cpu_seconds, peak_bytes
 from lab.zookeeper import Ensemble
+
+
+class Loop:
+    """An event loop on a thread of its own."""
+
+    def __init__(self):
+        self.loop = asyncio.new_event_loop()
+        threading.Thread(target=self.loop.run_forever, daemon=True).start()
+
+    def run(self, coroutine):
+        asyncio.run_coroutine_threadsafe(coroutine, self.loop).result()
 
 
 class Connection(Conversation):

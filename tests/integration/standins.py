@@ -5,7 +5,6 @@ from lab.place import in_parallel
 from lab.zookeeper import Ensemble
 
 POLL = 1  # seconds between two rounds of every question, also of those that are rare by default
-HISTORICAL = "127.0.0.1:8083"  # no process has this address, and nobody asks it
 PROPERTIES = {"druid.zk.service.sessionTimeoutMs": "2000", "druid.coordinator.startDelay": "PT0S", "druid.metadata.storage.type": "postgresql",
               "druid.metadata.storage.connector.connectURI": "jdbc:postgresql://db.example:5432/druid"}
 

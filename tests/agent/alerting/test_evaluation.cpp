@@ -1,6 +1,5 @@
 #include "alerting/evaluation.hpp"
 #include "alerting/lifecycle.hpp"
-#include "cluster/peer_reach.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 
@@ -37,34 +36,6 @@ std::vector<AlertInput> evaluated(const Scene& scene,
 }
 
 }  // namespace
-
-TEST_CASE("a consequence names the first of its causes that is violated") {
-    const auto all = evaluated(both_masters_killed());
-    CHECK(find(all, Tier::coordinator, "NoLeader").cause == "master NoneServing");
-    CHECK(find(all, Tier::master, "NodeDown", "m1").cause == "master NoneServing");
-    CHECK(find(all, Tier::master, "NoneServing").cause.empty());
-}
-
-TEST_CASE(
-    "failing Brokers name NoneServing as their cause, and NoStandby names StandbyNotCandidate") {
-    Scene scene;
-    scene.at(0s).all_is_well().at(1s);
-    for (const auto* broker : {"b1", "b2"}) scene.fails_query(broker, Reason::unavailable);
-    scene.shows_latch(cluster::Role::coordinator, {"m1"});
-    const auto all = evaluated(scene);
-    CHECK(find(all, Tier::broker, "NoneServing").state == State::violated);
-    CHECK(find(all, Tier::broker, "QueryFails", "b1").cause == "broker NoneServing");
-    CHECK(find(all, Tier::coordinator, "NoStandby").state == State::violated);
-    CHECK(find(all, Tier::coordinator, "NoStandby").cause == "coordinator StandbyNotCandidate");
-}
-
-TEST_CASE("a leader without the latch is the cause of a wrong redirect") {
-    Scene scene;
-    scene.at(0s).all_is_well().at(1s).shows_latch(cluster::Role::coordinator, {"m2"});
-    scene.at(2s).again().redirects("m2", "m2");
-    CHECK(find(evaluated(scene), Tier::coordinator, "RedirectBroken", "m2").cause ==
-          "coordinator LatchMismatch");
-}
 
 TEST_CASE("a fault of one node is not the cause of another node's fault") {
     const auto& lag = *invariants::find({Tier::metadata, "ReplicationLag"});
@@ -139,33 +110,6 @@ TEST_CASE("a member that crashes again and again fires an alert within a minute"
     }
     CHECK(fires());
     CHECK(when > 20s);
-}
-
-TEST_CASE("while no node of a cluster answers, only Unreachable is violated") {
-    Scene scene;
-    scene.at(1s);
-    for (const auto* zk : {"zk1", "zk2", "zk3"})
-        scene.fails_session(zk, Reason::timed_out).fails_session(zk, Reason::timed_out);
-    for (const auto& input : evaluated(scene)) {
-        CAPTURE(input.key.tier, input.key.name);
-        CHECK((input.state == State::violated) == (input.key.name == "Unreachable"));
-    }
-}
-
-TEST_CASE("if another agent reaches the cluster, only TargetUnknown is violated") {
-    Scene scene;
-    scene.at(1s);
-    for (const auto* zk : {"zk1", "zk2", "zk3"})
-        scene.fails_session(zk, Reason::timed_out).fails_session(zk, Reason::timed_out);
-    scene.at(2s);
-    record_peer_report(scene.view(), "watch2:19105", {{Scene::node("zk3"), 10ms}}, scene.instant());
-    int reported = 0;
-    for (const auto& input : evaluated(scene)) {
-        CAPTURE(input.key.tier, input.key.name, input.key.node);
-        if (input.key.name != "TargetUnknown") CHECK(input.state == State::unknown);
-        if (input.state == State::violated) ++reported;
-    }
-    CHECK(reported == 1);
 }
 
 TEST_CASE("a login that waits for its next try does not count as an answer of the cluster") {

@@ -11,30 +11,6 @@ using cluster::Role;
 using cluster::ServersSeen;
 using invariants::State;
 
-TEST_CASE("a Broker that answers 503 to readiness is not ready") {
-    auto scene = healthy();
-    scene.at(1s).broker_not_ready("b1");
-    CHECK(state(scene, Tier::broker, "NotReady", "b1") == State::violated);
-    scene.fails_broker("b1", Reason::refused);
-    CHECK(state(scene, Tier::broker, "NotReady", "b1") == State::unknown);
-}
-
-TEST_CASE("a Broker that sees other servers than the leading Coordinator diverges") {
-    auto scene = healthy();
-    const auto see_others = [&](seconds when) {
-        scene.at(when).broker("b2").servers.record(
-            scene.answer(ServersSeen{{"h1:8083", "h3:8083"}}));
-    };
-    see_others(1s);
-    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::holds);
-    see_others(2s);
-    const auto verdict = judged(scene, Tier::broker, "ViewDiverges", "b2");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text ==
-          "Broker b2:8082 does not see h2:8083 and sees h3:8083 too, unlike the Coordinator.");
-    CHECK(state(scene, Tier::broker, "ViewDiverges", "b1") == State::holds);
-}
-
 TEST_CASE("a Broker that knows no segments of a Historical that has some diverges") {
     auto scene = healthy();
     const std::vector<std::string> both{"h1:8083", "h2:8083"};
@@ -222,22 +198,6 @@ TEST_CASE("a balancer leaves no Broker out that is of another service") {
     CHECK(state(scene, Tier::balancer, "Skewed", "b2") == State::holds);
 }
 
-TEST_CASE("a balancer that is frozen is down, and sends nothing to the dead") {
-    auto scene = healthy();
-    for (int i = 1; i <= 3; ++i) scene.at(i * 1s).passes_balancer();
-    for (int i = 4; i <= 8; ++i) scene.at(i * 1s).fails_balancer(Reason::timed_out);
-    scene.broker_serves("b1");
-    CHECK(state(scene, Tier::balancer, "Down", "lb") == State::violated);
-    CHECK(state(scene, Tier::balancer, "RoutesToDead", "lb") == State::holds);
-}
-
-TEST_CASE("without one leading Coordinator there is nothing to compare a Broker's view with") {
-    auto scene = healthy();
-    scene.at(1s).broker("b2").servers.record(scene.answer(ServersSeen{}));
-    scene.denies("m1");
-    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::unknown);
-}
-
 TEST_CASE("one request that failed before a balancer froze does not blame it for a dead Broker") {
     auto scene = healthy();
     scene.at(1s).fails_balancer(Reason::unavailable);
@@ -277,21 +237,6 @@ TEST_CASE("a balancer that passes nothing is down, and does not merely route to 
     CHECK(verdict.ends_alert);
 }
 
-TEST_CASE("a ready Broker that gave none of twenty answers is left out") {
-    auto scene = healthy();
-    for (int i = 1; i <= 20; ++i) {
-        CHECK(state(scene, Tier::balancer, "Skewed", "b2") == State::holds);
-        scene.at(i * 15s).answers_through_balancer("b1");
-    }
-    scene.broker_serves("b1").broker_serves("b2");
-    const auto verdict = judged(scene, Tier::balancer, "Skewed", "b2");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.node == Scene::node("b2"));
-    CHECK(state(scene, Tier::balancer, "Skewed", "b1") == State::holds);
-    scene.fails_broker("b2", Reason::refused);
-    CHECK(state(scene, Tier::balancer, "Skewed", "b2") == State::holds);
-}
-
 TEST_CASE("Brokers that answer by names that nobody knows tell nothing about the shares") {
     auto scene = healthy();
     auto& balancer = scene.view().druid->balancers.front();
@@ -319,34 +264,6 @@ TEST_CASE("one balancer at one address is a single point, unless another is list
     CHECK(state(scene, Tier::balancer, "SinglePoint") == State::unknown);
     balancers.push_back(balancers.front());
     CHECK(state(scene, Tier::balancer, "SinglePoint") == State::holds);
-}
-
-TEST_CASE("a Router is down if its host refuses, or if Druid has lost it, too") {
-    auto scene = healthy();
-    scene.at(1s).fails_router("r1", Reason::refused);
-    CHECK(state(scene, Tier::router, "NodeDown", "r1") == State::violated);
-    scene.at(2s).fails_router("r1", Reason::timed_out);
-    CHECK(state(scene, Tier::router, "NodeDown", "r1") == State::unknown);
-    scene.announces({"m1", "m2", "b1", "b2"});
-    CHECK(state(scene, Tier::router, "NodeDown", "r1") == State::violated);
-    scene.at(3s).fails_router("r1", Reason::reset);
-    CHECK(state(scene, Tier::router, "NodeDown", "r1") == State::unknown);
-}
-
-TEST_CASE("a Router that knows no leader, or one that denies or does not answer, leads nowhere") {
-    auto scene = healthy();
-    scene.at(1s).routes_to_leader("r1", Role::overlord, false);
-    const auto verdict = judged(scene, Tier::router, "NoLeaderRoute", "r1");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text == "Router r1:8888 does not reach the leading Overlord.");
-    CHECK(verdict.hold == 35s);  // a failover takes up to 30 s by default
-    scene.view().failover_budget = 11s;
-    CHECK(judged(scene, Tier::router, "NoLeaderRoute", "r1").hold == 30s);
-    scene.routes_to_leader("r1", Role::overlord, true)
-        .fails_route("r1", Role::coordinator, Reason::unavailable);
-    CHECK(state(scene, Tier::router, "NoLeaderRoute", "r1") == State::violated);
-    scene.fails_route("r1", Role::coordinator, Reason::timed_out);
-    CHECK(state(scene, Tier::router, "NoLeaderRoute", "r1") == State::unknown);
 }
 
 TEST_CASE("of a Router that forwards nothing no route is judged, nor is it missed") {

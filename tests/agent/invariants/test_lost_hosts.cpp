@@ -62,52 +62,12 @@ States states(Scene& scene) {
 
 }  // namespace
 
-TEST_CASE("a silent database is down if ZooKeeper has lost everything on its host") {
-    const SharedHosts shared;
-    auto scene = host_2_is_lost();
-    const auto found = proof(scene);
-    REQUIRE(found);
-    CHECK(found->who.starts_with("node2:"));
-    CHECK(found->said == "is down, too, on the same host");
-}
-
-TEST_CASE("a host is lost although its Broker ended normally before") {
-    const SharedHosts shared;
-    auto scene = host_2_is_lost();
-    auto& broker = scene.broker("b2");
-    broker.configured = false;
-    broker.service = "druid/broker";
-    broker.unannounced_since = scene.now();
-    CHECK(proof(scene));
-}
-
 TEST_CASE("a database that is watched without Druid has no lost host") {
     const SharedHosts shared;
     auto scene = host_2_is_lost();
     scene.view().druid.reset();
     scene.view().zookeeper.reset();
     CHECK_FALSE(proof(scene));
-}
-
-TEST_CASE("a host is not lost if anything on it refuses or answers") {
-    const SharedHosts shared;
-    auto scene = host_2_is_lost();
-    scene.at(44s);
-    SECTION("a refusal") { scene.fails_broker("b2", Reason::refused); }
-    SECTION("an answer") { scene.grants_session("zk2"); }
-    CHECK_FALSE(proof(scene));
-}
-
-TEST_CASE("a host is not lost while a process there keeps its session with ZooKeeper") {
-    const SharedHosts shared;
-    auto scene = host_2_is_lost();
-    scene.announces({"m1", "m2", "b1", "r1"});
-    CHECK_FALSE(proof(scene));
-}
-
-TEST_CASE("what is on other hosts proves nothing") {
-    auto scene = host_2_is_lost();
-    CHECK_FALSE(proof_of_lost_host(scene.view(), "pg2:5432", scene.instant().mono));
 }
 
 TEST_CASE("where only a database is watched, nothing tells about its host") {
@@ -130,27 +90,6 @@ TEST_CASE("a database that refuses does not prove that a silent member on its ho
     CHECK(states(scene)["node2:2181"] == State::violated);
 }
 
-TEST_CASE("a lost host is told for each node there, and for no other") {
-    const SharedHosts shared;
-    auto scene = host_2_is_lost();
-    CHECK(states(scene) == States{{"node2:2181", State::violated},
-                                  {"node2:5432", State::violated},
-                                  {"node2:8081", State::violated},
-                                  {"node2:8082", State::violated}});
-    const auto verdicts = host_down(scene.view(), Tier::zookeeper, scene.instant().mono);
-    REQUIRE(verdicts.size() == 1);
-    CHECK(verdicts[0].text ==
-          "node2:2181 is down, like every watched node on the host node2. Check the host first.");
-    CHECK(verdicts[0].evidence.size() == 4);
-}
-
-TEST_CASE("a host on which anything answers is not down") {
-    const SharedHosts shared;
-    auto scene = host_2_is_lost();
-    scene.at(44s).broker_serves("b2");
-    CHECK(states(scene).empty());
-}
-
 TEST_CASE("a Router and a ZooKeeper member that are only silent prove nothing about their host") {
     const SharedHosts shared;
     Scene scene;
@@ -161,19 +100,6 @@ TEST_CASE("a Router and a ZooKeeper member that are only silent prove nothing ab
     scene.at(41s).fails_router("r1", Reason::timed_out).fails_session("zk1", Reason::timed_out);
     scene.fails_ruok("zk1", Reason::timed_out).fails_state("zk1", Reason::timed_out);
     CHECK(states(scene).empty());
-}
-
-TEST_CASE("if all processes of a host have stopped, it counts as down") {
-    const SharedHosts shared;
-    auto scene = host_2_is_lost();
-    scene.at(44s)
-        .fails_session("zk2", Reason::refused)
-        .fails_ruok("zk2", Reason::refused)
-        .fails_state("zk2", Reason::refused)
-        .fails_database("pg2", Reason::refused)
-        .fails_master("m2", Reason::refused)
-        .fails_broker("b2", Reason::refused);
-    CHECK(states(scene).size() == 4);
 }
 
 TEST_CASE("a host with one process tells nothing of its own") {

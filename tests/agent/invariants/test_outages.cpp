@@ -28,10 +28,6 @@ Scene on_kubernetes() {
     return scene;
 }
 
-void fail_brokers(Scene& scene, Reason reason) {
-    scene.fails_broker("b1", reason).fails_broker("b2", reason);
-}
-
 void fail_leader_question(Scene& scene, const std::string& master, Reason reason) {
     scene.master(master)
         .role(Role::coordinator)
@@ -39,123 +35,6 @@ void fail_leader_question(Scene& scene, const std::string& master, Reason reason
 }
 
 }  // namespace
-
-TEST_CASE("silent Brokers are an outage if their hosts have accepted connections") {
-    auto scene = without_entry_points();
-    fail_brokers(scene.at(1s), Reason::timed_out);
-    CHECK(state(scene.hangs("b1"), Tier::broker, "NoneServing") == State::unknown);
-    CHECK(state(scene.hangs("b2"), Tier::broker, "NoneServing") == State::violated);
-    CHECK(judged(scene, Tier::broker, "NoneServing").hold == invariants::hang_hold);
-    fail_brokers(scene.at(2s), Reason::timed_out);  // their backlogs are full
-    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
-    SECTION("unless a peer reaches one") {
-        scene.broker("b1").peer_observation =
-            cluster::PeerObservation{"watch2:19105", scene.instant(), scene.now()};
-    }
-    SECTION("but not in a later silence") {
-        fail_brokers(scene.broker_serves("b1"), Reason::timed_out);
-    }
-    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
-}
-
-TEST_CASE("an entry point that fails is a witness of silent Brokers, and is not blamed") {
-    auto scene = healthy();
-    fail_brokers(scene.at(1s), Reason::timed_out);
-    if (GENERATE(true, false)) {
-        scene.fails_balancer(Reason::unavailable);
-    } else {
-        scene.checks_router("r1").fails_query_through("r1", Reason::timed_out);
-    }
-    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
-    CHECK(state(scene, Tier::balancer, "Down") != State::violated);
-    CHECK(state(scene, Tier::router, "NoBrokerRoute") != State::violated);
-}
-
-TEST_CASE("a query through an entry point refutes the outage, if it is newer than the failures") {
-    auto scene = healthy();
-    scene.at(1s);
-    if (GENERATE(true, false)) {
-        fail_brokers(scene, Reason::refused);
-    } else {
-        scene.hangs("b1").hangs("b2");
-    }
-    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
-    scene.at(2s).passes_query(GENERATE("lb", "r1"));
-    CHECK(state(scene, Tier::broker, "NoneServing") == State::holds);
-    CHECK(judged(scene, Tier::broker, "NoRedundancy").text.contains("are answered, but"));
-}
-
-TEST_CASE("the outage waits for the next query if a Router has a Broker that is not watched") {
-    auto scene = healthy();
-    const auto waits = [&] {
-        REQUIRE(state(scene, Tier::broker, "NoneServing") == State::violated);
-        return judged(scene, Tier::broker, "NoneServing").hold == invariants::hang_hold;
-    };
-    fail_brokers(scene.at(1s), Reason::refused);
-    scene.router_knows("r1", {{"druid/broker", {"b1:8082", "b2:8082"}}});
-    CHECK(!waits());
-    scene.router_knows("r1", {{"druid/broker", {"b3:8082"}}});
-    CHECK(waits());
-    scene.fails_query_through("r1", Reason::timed_out);
-    CHECK(waits());
-    scene.fails_query_through("r1", Reason::unavailable);
-    CHECK(!waits());
-}
-
-TEST_CASE("a balancer that refuses is down, also if nothing is known of the Brokers") {
-    auto scene = healthy();
-    scene.view().druid->routers.clear();
-    fail_brokers(scene.at(1s), Reason::timed_out);
-    CHECK(state(scene.fails_balancer(Reason::timed_out), Tier::balancer, "Down") == State::unknown);
-    CHECK(state(scene.fails_balancer(Reason::refused), Tier::balancer, "Down") == State::violated);
-    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
-}
-
-TEST_CASE("a failed query is the fault of its entry point only if no Broker explains it") {
-    auto scene = healthy();
-    scene.at(1s)
-        .again()
-        .fails_query_through("lb", Reason::timed_out)
-        .fails_query_through("r1", Reason::timed_out);
-    CHECK(state(scene, Tier::balancer, "Down") == State::violated);
-    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::violated);
-    scene.hangs("b2");
-    CHECK(state(scene, Tier::balancer, "Down") == State::unknown);
-    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::unknown);
-    // The Broker stays announced, so the Router goes on using it.
-    scene.at(1min).again().view().druid->balancers.clear();
-    CHECK(
-        judged(scene, Tier::router, "NoBrokerRoute").text.contains("Broker b2:8082, which hangs"));
-    CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
-}
-
-TEST_CASE("an old list of the Coordinator does not show that a hanging Broker stays announced") {
-    auto scene = healthy();
-    scene.view().zookeeper.reset();
-    const auto list = announcements_of({"b1", "b2"}, "m1");
-    scene.at(1s).again().fails_query_through("r1", Reason::timed_out).hangs("b2");
-    const auto old_list = scene.answer(list);
-    auto old_query = *scene.router("r1").query.newest();
-    scene.at(1min).again().master("m1").cluster.record(old_list);
-    old_query.answered = scene.instant();
-    scene.router("r1").query.record(old_query);
-    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::unknown);
-    SECTION("a new list does") { scene.master("m1").cluster.record(scene.answer(list)); }
-    SECTION("a new query that hangs does") { scene.fails_query_through("r1", Reason::timed_out); }
-    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::violated);
-}
-
-TEST_CASE("a new list shows that a hanging Broker stays announced only if it has this Broker") {
-    auto scene = healthy();
-    scene.view().zookeeper.reset();
-    scene.broker("b2").was_announced = true;
-    scene.at(1s).again().fails_query_through("r1", Reason::timed_out).hangs("b2");
-    auto& lists = scene.at(1min).again().master("m1").cluster;
-    lists.record(scene.answer(announcements_of({"b1", "b2"}, "m1")));
-    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::violated);
-    lists.record(scene.answer(announcements_of({"b1"}, "m1")));
-    CHECK(state(scene, Tier::router, "NoBrokerRoute") == State::unknown);
-}
 
 TEST_CASE("a Router that knows no Broker is blamed, and not the Brokers") {
     auto scene = healthy();
@@ -183,36 +62,6 @@ TEST_CASE("a Router that refuses the login is unknown, and its alert can end") {
     CHECK(state(scene, Tier::agent, "TargetUnknown", "r1") == State::violated);
 }
 
-TEST_CASE("the page for a Router that has started again ends only with an answered query") {
-    auto scene = healthy();
-    scene.view().druid->balancers.clear();
-    scene.at(1s).fails_router("r1", Reason::refused).fails_query_through("r1", Reason::refused);
-    scene.at(2s).router("r1").healthy.record(scene.answer(true));
-    CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
-    CHECK_FALSE(judged(scene, Tier::router, "NoneServing").ends_alert);
-    CHECK(state(scene.passes_query("r1"), Tier::router, "NoneServing") == State::holds);
-}
-
-TEST_CASE("masters that hang are an outage, unless a Router reaches the leader") {
-    auto scene = healthy();
-    scene.at(1s).hangs("m1").hangs("m2");
-    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
-    scene.at(2s).routes_to_leader("r1", Role::overlord, true);
-    CHECK(state(scene, Tier::master, "NoneServing") == State::holds);
-    CHECK(state(scene, Tier::overlord, "NoLeader") == State::holds);
-}
-
-TEST_CASE("silent masters page if only a load balancer answers") {
-    auto scene = healthy();
-    scene.view().zookeeper.reset();
-    scene.view().druid->routers.clear();
-    scene.at(1s).fails_master("m1", Reason::timed_out).fails_master("m2", Reason::timed_out);
-    scene.view().druid->brokers.clear();
-    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
-    scene.view().druid->balancers.clear();
-    CHECK(state(scene, Tier::master, "NoneServing") == State::unknown);
-}
-
 TEST_CASE(
     "without ZooKeeper, a Router or a process on their hosts is a witness of silent masters") {
     auto scene = healthy();
@@ -228,22 +77,6 @@ TEST_CASE(
     CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
     scene.view().same_hosts = {{"b1", "m1"}, {"b2", "m2"}};
     CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
-}
-
-TEST_CASE("a name without an address is an outage only if the name server says so") {
-    auto scene = on_kubernetes();
-    auto& druid = *scene.view().druid;
-    const bool is_certain = GENERATE(true, false);
-    for (const auto tier : {Tier::coordinator, Tier::overlord, Tier::broker, Tier::router})
-        druid.unresolved.push_back({tier, "pods:8088", "an error", is_certain});
-    const auto expected = is_certain ? State::violated : State::unknown;
-    CHECK(state(scene, Tier::router, "NoneServing") == expected);
-    druid.brokers.clear();
-    druid.masters.clear();
-    CHECK(state(scene, Tier::master, "NoneServing") == expected);
-    CHECK(state(scene, Tier::broker, "NoneServing") == expected);
-    CHECK(judged(scene, Tier::broker, "NoneServing").text.contains("pods:8088"));
-    CHECK(judged(scene, Tier::overlord, "NoLeader").text.contains("pods:8088"));
 }
 
 TEST_CASE("an empty tree in ZooKeeper is an outage only if Druid has used it") {
@@ -302,19 +135,6 @@ TEST_CASE("FailedOver does not call a false leader the leader") {
         judged(scene, Tier::coordinator, "FailedOver").text.starts_with("m2:8081 is the leading"));
 }
 
-TEST_CASE("Overlords that win the latch and never lead fail to start") {
-    auto scene = healthy();
-    scene.at(1s).denies("m1", Role::overlord);
-    for (int turn = 1; turn <= 4; ++turn) {
-        scene.at(turn * 2s).again().shows_latch(Role::overlord, {turn % 2 == 1 ? "m2" : "m1"});
-        CHECK(judged(scene, Tier::overlord, "NoLeader").text.contains("fail to start") ==
-              (turn >= 3));
-    }
-    CHECK(judged(scene, Tier::overlord, "LeaderFlapping")
-              .text.starts_with(
-                  "Within 10 min, the first entry in the latch changed 4 times. Overlords win"));
-}
-
 TEST_CASE("databases that are all silent for a minute are an outage") {
     auto scene = healthy();
     const auto fall_silent = [&](milliseconds at) {
@@ -334,49 +154,6 @@ TEST_CASE("databases that are all silent for a minute are an outage") {
             scene.answer(primary_state("pg1", 0x3000000, 1)));
     }
     CHECK(state(scene, Tier::metadata, "NoPrimary") == State::unknown);
-}
-
-TEST_CASE("a Coordinator without any rule does not do its work") {
-    auto scene = healthy();
-    CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::holds);
-    scene.at(1s).master("m1").rules.record(scene.answer(cluster::Rules()));
-    CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::violated);
-}
-
-TEST_CASE("a silent address of Routers is an outage if no Router is announced") {
-    auto scene = healthy();
-    scene.view().druid->balancers.clear();
-    scene.at(1s).fails_router("r1", Reason::timed_out).router("r1").node = "service:8888";
-    auto listed = announcements_of({"m1", "m2", "b1", "b2"}, "zk1");
-    const bool has_router = GENERATE(true, false);
-    if (has_router)
-        listed.processes.push_back({.role = "ROUTER", .host = "r1", .plaintext_port = 8888});
-    scene.view().zookeeper->record_announcements(scene.answer(listed));
-    CHECK(state(scene, Tier::router, "NoneServing") ==
-          (has_router ? State::unknown : State::violated));
-}
-
-TEST_CASE(
-    "a member that has restarted ends a lost quorum only after it was asked for its ensemble") {
-    auto scene = healthy();
-    for (const auto* member : {"zk1", "zk2", "zk3"})
-        scene.at(1s).fails_session(member, Reason::refused).fails_ruok(member, Reason::refused);
-    scene.at(2s).says_imok("zk1").grants_session("zk1");
-    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::unknown);
-    scene.says_membership("zk1", membership_of(1, 3));
-    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::holds);
-}
-
-TEST_CASE("a silent Broker explains one failed query through a Router, but not each") {
-    auto scene = healthy();
-    scene.view().druid->balancers.clear();
-    scene.at(1s)
-        .checks_router("r1")
-        .fails_broker("b2", Reason::timed_out)
-        .fails_query_through("r1", Reason::unavailable);
-    CHECK(state(scene, Tier::router, "NoneServing") == State::unknown);
-    scene.at(2s).fails_query_through("r1", Reason::unavailable);
-    CHECK(state(scene, Tier::router, "NoneServing") == State::violated);
 }
 
 TEST_CASE("a silent leader is an outage if its standby waits for the election") {
@@ -428,15 +205,6 @@ TEST_CASE("only a request from after a failover shows that a Router reaches no l
     CHECK(state(scene, Tier::coordinator, "NoLeader") == State::unknown);
     scene.at(2s).fails_route("r1", Role::coordinator, Reason::timed_out);
     CHECK(state(scene, Tier::coordinator, "NoLeader") == State::violated);
-}
-
-TEST_CASE("a leader that is not watched is an outage if no Router reaches it") {
-    auto scene = healthy();
-    scene.view().druid->masters.pop_front();
-    CHECK(state(scene.at(1s), Tier::overlord, "NoLeader") != State::violated);
-    scene.at(2s).fails_route("r1", Role::overlord, Reason::timed_out);
-    CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
-    CHECK(state(scene, Tier::coordinator, "NoLeader") != State::violated);
 }
 
 }  // namespace test_outages

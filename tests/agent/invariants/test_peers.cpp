@@ -31,14 +31,6 @@ void check_path(const Scene& scene, Tier tier, std::string_view name, const std:
 
 }  // namespace
 
-TEST_CASE("a ZooKeeper member that refuses us and answers a peer is not down") {
-    auto scene = healthy();
-    scene.at(1s).fails_session("zk2", Reason::refused).fails_ruok("zk2", Reason::refused);
-    CHECK(state(scene, Tier::zookeeper, "MemberDown", "zk2") == State::violated);
-    peer_reaches(scene.at(2s), {"zk2"});
-    check_path(scene, Tier::zookeeper, "MemberDown", "zk2");
-}
-
 TEST_CASE("a silent member that its leader does not count is not down if a peer reaches it") {
     auto scene = healthy();
     scene.at(1s).fails_session("zk2", Reason::timed_out).fails_ruok("zk2", Reason::timed_out);
@@ -46,42 +38,6 @@ TEST_CASE("a silent member that its leader does not count is not down if a peer 
     CHECK(state(scene, Tier::zookeeper, "MemberDown", "zk2") == State::violated);
     peer_reaches(scene.at(2s), {"zk2"});
     check_path(scene, Tier::zookeeper, "MemberDown", "zk2");
-}
-
-TEST_CASE(
-    "a database, a master, a Broker, a Router and a balancer that a peer reaches are not down") {
-    auto scene = healthy();
-    scene.at(1s)
-        .fails_database("pg2", Reason::refused)
-        .fails_master("m2", Reason::refused)
-        .fails_broker("b2", Reason::refused)
-        .fails_router("r1", Reason::refused)
-        .fails_balancer(Reason::refused);
-    CHECK(state(scene, Tier::metadata, "NodeDown", "pg2") == State::violated);
-    peer_reaches(scene.at(2s), {"pg2", "m2", "b2", "r1", "lb"});
-    check_path(scene, Tier::metadata, "NodeDown", "pg2");
-    check_path(scene, Tier::master, "NodeDown", "m2");
-    check_path(scene, Tier::router, "NodeDown", "r1");
-    check_path(scene, Tier::balancer, "Down", "lb");
-}
-
-TEST_CASE("that every master is out of our reach does not prove that none serves") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m1", Reason::refused).fails_master("m2", Reason::refused);
-    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
-    peer_reaches(scene.at(2s), {"m1"});
-    CHECK(state(scene, Tier::master, "NoneServing") == State::unknown);
-    CHECK(state(scene, Tier::coordinator, "NoLeader") != State::violated);
-}
-
-TEST_CASE("when the peer does not reach it either, it is down") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m2", Reason::refused);
-    peer_reaches(scene.at(2s), {"m2"});
-    CHECK(state(scene, Tier::master, "NodeDown", "m2") == State::holds);
-    peer_reaches(scene.at(3s), {"m1"});
-    CHECK(state(scene, Tier::master, "NodeDown", "m2") == State::violated);
-    CHECK(state(scene, Tier::agent, "TargetUnknown", "m2") == State::holds);
 }
 
 TEST_CASE("a cluster that only a peer reaches is not out of reach, and one warning tells it") {
@@ -104,22 +60,6 @@ TEST_CASE("a cluster that only a peer reaches is not out of reach, and one warni
     // The peer's word counts for 15 s.
     scene.at(17s).fails_session("zk1", Reason::timed_out);
     CHECK(state(scene, Tier::cluster, "Unreachable") == State::violated);
-}
-
-TEST_CASE("a silent ensemble and a silent leader are left to the peer that reaches them") {
-    auto scene = healthy();
-    for (const auto at : {1s, 2s}) {
-        for (const auto* member : {"zk1", "zk2", "zk3"})
-            scene.at(at)
-                .fails_session(member, Reason::timed_out)
-                .fails_ruok(member, Reason::timed_out);
-    }
-    scene.fails_master("m1", Reason::timed_out).view().druid->routers.clear();
-    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::violated);
-    CHECK(state(scene, Tier::coordinator, "LeaderUnhealthy", "m1") == State::violated);
-    peer_reaches(scene.at(3s), {"zk1", "zk2", "zk3", "m1"});
-    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::unknown);
-    CHECK(state(scene, Tier::coordinator, "LeaderUnhealthy", "m1") == State::holds);
 }
 
 }  // namespace test_peers

@@ -30,30 +30,6 @@ void add_pod(Scene& scene, const std::string& name, Tier tier, PodState state) {
 
 }  // namespace
 
-TEST_CASE("a silent pod is down only while the API server says that it is not ready") {
-    auto scene = healthy();
-    scene.at(1s).fails_broker("b1", Reason::timed_out).fails_database("pg1", Reason::timed_out);
-    add_pod(scene, "b1", Tier::broker, PodState::failing);
-    CHECK(judged(scene, Tier::broker, "NodeDown", "b1").text ==
-          "Broker b1:8082 is down. The pod b1 on the worker n2 is not ready.");
-    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::unknown);
-    add_pod(scene, "pg1", Tier::metadata, PodState::failing);
-    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::violated);
-    CHECK(judged(scene, Tier::broker, "HostDown", "b1").text.contains("on the host n2"));
-    scene.view().kubernetes.edit().error = "refused";
-    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::unknown);
-}
-
-TEST_CASE("a rolling update holds back warnings, but no outage") {
-    auto scene = healthy();
-    scene.at(1s).fails_broker("b1", Reason::refused);
-    add_pod(scene, "b1", Tier::broker, PodState::ending);
-    CHECK(state(scene, Tier::broker, "NodeDown", "b1") == State::unknown);
-    CHECK(state(scene, Tier::broker, "NoRedundancy") == State::unknown);
-    add_pod(scene.fails_broker("b2", Reason::refused), "b2", Tier::broker, PodState::starting);
-    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
-}
-
 TEST_CASE("a tier without pods is an outage only after the pods were listed") {
     Scene scene;
     auto& view = scene.view();

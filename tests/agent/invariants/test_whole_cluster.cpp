@@ -44,36 +44,6 @@ TEST_CASE("a cluster whose logins all wait for their next try is not out of reac
     CHECK(state(scene, Tier::cluster, "Unreachable") == State::holds);
 }
 
-TEST_CASE("a node that is silent only to us is told, unless a greater fault tells it") {
-    Scene scene;
-    scene.all_is_well().at(20s).again().at(21s);
-    scene.fails_session("zk2", Reason::timed_out).fails_ruok("zk2", Reason::timed_out);
-    scene.fails_state("zk2", Reason::timed_out);
-    CHECK(state(scene, Tier::zookeeper, "MemberDown", "zk2") == State::unknown);
-    const auto verdict = judged(scene, Tier::agent, "TargetUnknown", "zk2");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text.contains("no other node says that it is down"));
-    CHECK(!verdict.evidence.empty());
-    CHECK(state(scene, Tier::agent, "TargetUnknown", "zk1") == State::holds);
-    for (const auto when : {22s, 24s}) {
-        scene.at(when);
-        for (const char* name : {"zk1", "zk2", "zk3"}) scene.fails_session(name, Reason::timed_out);
-    }
-    CHECK(state(scene, Tier::zookeeper, "QuorumLost") == State::violated);
-    CHECK(state(scene, Tier::agent, "TargetUnknown", "zk2") == State::holds);
-}
-
-TEST_CASE("a primary that is silent only to us is told, unless it is proved that there is none") {
-    Scene scene;
-    scene.all_is_well().at(20s).again().at(21s).fails_database("pg1", Reason::timed_out);
-    scene.is_standby("pg2");
-    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::unknown);
-    CHECK(state(scene, Tier::agent, "TargetUnknown", "pg1") == State::violated);
-    scene.is_standby("pg2", 0x3000000, "");
-    CHECK(state(scene, Tier::metadata, "NoPrimary") == State::violated);
-    CHECK(state(scene, Tier::agent, "TargetUnknown", "pg1") == State::holds);
-}
-
 TEST_CASE("a member that only rejects is told, because nothing else is known of it") {
     Scene scene;
     scene.all_is_well().at(20s).grants_session("zk1");

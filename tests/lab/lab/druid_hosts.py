@@ -40,16 +40,6 @@ class HostsFile:
         return _with_hosts(self.path, command)
 
 
-class OnlyHostsFile(HostsFile):
-    """The same, without a name server behind it. So a name that is not in the list has no address."""
-
-    def inside(self, command: Iterable[object]) -> list[str]:
-        sources = self.path.with_name("nsswitch.conf")
-        if not sources.exists():
-            sources.write_text("hosts: files\n")
-        return super().inside(["sh", "-c", 'mount --bind "$0" /etc/nsswitch.conf && exec "$@"', sources, *command])
-
-
 def as_seen_on_loopback(folder: Path) -> list[str]:
     """The options for a JVM whose host has the name 127.0.0.1. An agent in a `Viewpoint` has no name server, and can still reach that."""
     hosts = HostsFile(folder / "hosts", [f"127.0.0.1 127.0.0.1 localhost {socket.gethostname()}"])

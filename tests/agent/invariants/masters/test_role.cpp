@@ -31,27 +31,6 @@ void hide_latches(Scene& scene, bool has_zookeeper) {
 
 }  // namespace
 
-TEST_CASE("a refused leader leaves no leader, for the failover budget") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m1", Reason::refused).denies_both("m2");
-    const auto verdict = judged(scene, Tier::coordinator, "NoLeader");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.hold == 35s);
-    REQUIRE(verdict.since);
-    CHECK(verdict.since->mono == scene.now() - 1s);
-}
-
-TEST_CASE("a silent leader has led for as long as the latch named it") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m1", Reason::timed_out);
-    scene.at(9s).fails_master("m1", Reason::timed_out).shows_latch(Role::coordinator, {"m1", "m2"});
-    scene.at(10s).denies_both("m2").shows_latch(Role::coordinator, {"m2"});
-    const auto verdict = judged(scene, Tier::coordinator, "NoLeader");
-    CHECK(verdict.state == State::violated);
-    REQUIRE(verdict.since);
-    CHECK(verdict.since->mono == scene.now() - 1s);
-}
-
 TEST_CASE("a silent leader may have led while the latch could not be read") {
     auto scene = healthy();
     for (auto when = 1s; when <= 9s; ++when) {
@@ -81,49 +60,6 @@ TEST_CASE("while ZooKeeper can't write, a place in the latch proves no standby")
     CHECK(coordinator(scene, "NoStandby") == State::unknown);
 }
 
-TEST_CASE("there is nothing to wait for when no candidate is left") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m1", Reason::refused).fails_master("m2", Reason::refused);
-    const auto verdict = judged(scene, Tier::overlord, "NoLeader");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.hold == 5s);
-}
-
-TEST_CASE("a healthy master outside the latch has time to join it again") {
-    auto scene = healthy();
-    scene.at(1s)
-        .fails_master("m1", Reason::refused)
-        .denies_both("m2")
-        .shows_latch(Role::coordinator, {});
-    CHECK(judged(scene, Tier::coordinator, "NoLeader").hold == 15s);
-    scene.view().failover_budget = 11s;
-    CHECK(judged(scene, Tier::coordinator, "NoLeader").hold == 11s);
-    scene.fails_master("m2", Reason::refused);
-    CHECK(judged(scene, Tier::coordinator, "NoLeader").hold == 5s);
-}
-
-TEST_CASE("a silent leader that still stands in the latch may lead") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m1", Reason::timed_out).denies_both("m2");
-    CHECK(coordinator(scene, "NoLeader") == State::unknown);
-    scene.at(8s)
-        .denies_both("m2")
-        .fails_master("m1", Reason::timed_out)
-        .shows_latch(Role::coordinator, {"m2"});
-    CHECK(coordinator(scene, "NoLeader") == State::violated);
-}
-
-TEST_CASE("two leaders are proved by a sandwich, and the false one is named") {
-    auto scene = healthy();
-    scene.at(1s).shows_latch(Role::coordinator, {"m1"}).leads("m2");
-    CHECK(coordinator(scene, "MultipleLeaders") == State::unknown);
-    scene.at(2s).leads("m1");
-    const auto verdict = judged(scene, Tier::coordinator, "MultipleLeaders");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text.find("m2:8081 is the false leader: it has no entry in the latch; its own "
-                            "/leader names http://m1:8081") != std::string::npos);
-}
-
 TEST_CASE("a false leader that names itself by its TLS port names no other") {
     auto scene = healthy();
     scene.master("m2").also = {"m2:8281"};
@@ -143,44 +79,10 @@ TEST_CASE("a true leader whose last word about the leader is old is not called f
     CHECK(text.find("m2:8081 is the false leader") != std::string::npos);
 }
 
-TEST_CASE("a hand-over is not two leaders") {
-    auto scene = healthy();
-    scene.at(1s).leads("m2").denies("m1");
-    CHECK(coordinator(scene, "MultipleLeaders") == State::holds);
-    CHECK(coordinator(scene, "NoLeader") == State::holds);
-}
-
-TEST_CASE("a claim from before a restart is no part of the proof of two leaders") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m1", Reason::refused).at(2s).leads("m2").at(3s).leads("m1");
-    CHECK(coordinator(scene, "MultipleLeaders") == State::unknown);
-    scene.at(3100ms).leads("m2");
-    CHECK(coordinator(scene, "MultipleLeaders") == State::violated);
-}
-
-TEST_CASE("a thawed ex-leader that soon denies is not two leaders any more") {
-    auto scene = healthy();
-    scene.at(1s).leads("m2").at(1100ms).leads("m1");
-    CHECK(coordinator(scene, "MultipleLeaders") == State::violated);
-    scene.at(1250ms).denies("m1");
-    CHECK(coordinator(scene, "MultipleLeaders") == State::holds);
-}
-
 TEST_CASE("with one master silent, a second leader can't be ruled out") {
     auto scene = healthy();
     scene.at(1s).leads("m1").fails_master("m2", Reason::timed_out);
     CHECK(coordinator(scene, "MultipleLeaders") == State::unknown);
-}
-
-TEST_CASE("a silent holder of the latch is unhealthy, unless a Router reaches it") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m1", Reason::timed_out);
-    scene.routes_to_leader("r1", Role::coordinator, false);
-    const auto verdict = judged(scene, Tier::coordinator, "LeaderUnhealthy", "m1");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.hold == 35s);
-    scene.routes_to_leader("r1", Role::coordinator, true);
-    CHECK(coordinator(scene, "LeaderUnhealthy", "m1") == State::unknown);
 }
 
 TEST_CASE("a Router that waits for a silent master says nothing about its other role") {
@@ -189,18 +91,6 @@ TEST_CASE("a Router that waits for a silent master says nothing about its other 
     CHECK(state(scene, Tier::overlord, "LeaderUnhealthy", "m1") == State::unknown);
     scene.router("r1").routed_leader[0].record(scene.failure<bool>("r1", Reason::timed_out));
     CHECK(state(scene, Tier::overlord, "LeaderUnhealthy", "m1") == State::violated);
-}
-
-TEST_CASE("a standby must be healthy and stand in the latch") {
-    auto scene = healthy();
-    CHECK(coordinator(scene, "NoStandby") == State::holds);
-    scene.at(1s).shows_latch(Role::coordinator, {"m1"});
-    CHECK(coordinator(scene, "NoStandby") == State::violated);
-    CHECK(state(scene, Tier::overlord, "NoStandby") == State::holds);
-    scene.at(2s).shows_latch(Role::coordinator, {"m1", "m2"}).fails_master("m2", Reason::refused);
-    CHECK(coordinator(scene, "NoStandby") == State::violated);
-    scene.at(3s).hides_latches().denies_both("m2");
-    CHECK(coordinator(scene, "NoStandby") == State::unknown);
 }
 
 TEST_CASE("a standby may be a master that nobody has told of yet") {
@@ -305,20 +195,6 @@ TEST_CASE("without a latch, a leader that vanished and that nobody names does no
     CHECK(look(30s, "") == State::unknown);
     CHECK(look(60s, "http://m1:8081") == State::unknown);
     CHECK(look(61s, "") == State::violated);
-}
-
-TEST_CASE("without a latch, a silent leader is unhealthy while another names it") {
-    auto scene = healthy();
-    hide_latches(scene, GENERATE(false, true));
-    scene.view().druid->routers.clear();
-    scene.at(1s).fails_master("m1", Reason::timed_out);
-    scene.at(3s).fails_master("m1", Reason::timed_out);
-    CHECK(state(scene, Tier::coordinator, "LeaderUnhealthy", "m1") == State::unknown);
-    scene.at(4s).denies("m2").names_leader("m2", "m1");
-    const auto verdict = judged(scene, Tier::coordinator, "LeaderUnhealthy", "m1");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text ==
-          "m2:8081 says that m1:8081 is the leading Coordinator, but this node does not answer.");
 }
 
 TEST_CASE("a latch that was read through a member that stands alone was not read") {

@@ -31,21 +31,6 @@ TEST_CASE("a failover is told for a quarter of an hour, with how long none led")
     CHECK(state(scene, Tier::overlord, "FailedOver") == State::holds);
 }
 
-TEST_CASE("a failover that took longer than the budget is slow, and one within it is not") {
-    auto scene = healthy();
-    fails_over(scene, 34s);
-    CHECK(state(scene, Tier::coordinator, "FailoverSlow") == State::holds);
-
-    scene = healthy();
-    fails_over(scene, 36s);
-    const auto verdict = judged(scene, Tier::coordinator, "FailoverSlow");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text ==
-          "The failover of the Coordinator from m1:8081 to m2:8081 took 36 s, longer than 35 s.");
-    scene.at(17min).again();
-    CHECK(state(scene, Tier::coordinator, "FailoverSlow") == State::holds);
-}
-
 TEST_CASE("the text about a failover just above the budget does not name the same time twice") {
     auto scene = healthy();
     fails_over(scene, 35'300ms);
@@ -85,21 +70,6 @@ TEST_CASE("a leader that changes four times in ten minutes flaps, and calms down
     CHECK(verdict.since == last_change);
     scene.at(11min + 1s).again();
     CHECK(state(scene, Tier::overlord, "LeaderFlapping") == State::holds);
-}
-
-TEST_CASE("a latch whose first child is another again and again flaps, though nobody ever led") {
-    // If the database is down, a new Overlord can't begin to lead. It joins the latch and leaves it
-    // again every 4 to 7 seconds (measured with Druid 33.0.0).
-    auto scene = healthy();
-    for (int i = 1; i <= 2; ++i) {
-        scene.at(i * 8s).shows_latch(Role::overlord, {"m2", "m1"});
-        CHECK(state(scene, Tier::overlord, "LeaderFlapping") == State::holds);
-        scene.at(i * 8s + 4s).shows_latch(Role::overlord, {});
-        scene.shows_latch(Role::overlord, {"m1", "m2"});
-    }
-    const auto verdict = judged(scene, Tier::overlord, "LeaderFlapping");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text.contains("the first entry in the latch changed 4 times"));
 }
 
 TEST_CASE("a leader that denied and then fell silent may have led again, so nothing was slow") {

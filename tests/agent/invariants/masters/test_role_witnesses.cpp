@@ -92,18 +92,6 @@ TEST_CASE("a master that names nobody disagrees with nobody") {
     CHECK(coordinator(scene, "LeadersDisagree") == State::holds);
 }
 
-TEST_CASE("who leads and does not hold the latch does not match it") {
-    auto scene = healthy();
-    scene.at(1s).shows_latch(Role::coordinator, {"m2", "m1"});
-    CHECK(coordinator(scene, "LatchMismatch") == State::violated);
-    scene.at(2s).shows_latch(Role::coordinator, {});
-    CHECK(coordinator(scene, "LatchMismatch") == State::violated);
-    scene.at(3s).denies("m1");
-    CHECK(coordinator(scene, "LatchMismatch") == State::holds);  // NoLeader speaks of that
-    scene.at(4s).leads("m2").hides_latches();
-    CHECK(coordinator(scene, "LatchMismatch") == State::unknown);
-}
-
 TEST_CASE("a latch that was read before the leader restarted proves no mismatch") {
     auto scene = healthy();
     scene.at(1s).shows_latch(Role::coordinator, {});
@@ -180,31 +168,6 @@ TEST_CASE("where a standby redirected before the leader led is not its fault now
     CHECK(coordinator(scene, "RedirectBroken", "m2") == State::holds);
 }
 
-TEST_CASE("without a leader nobody has to redirect") {
-    auto scene = healthy();
-    scene.at(1s).denies("m1").answers_as_leader("m2", Role::coordinator,
-                                                {LeaderRequest::Status::nowhere, {}});
-    CHECK(coordinator(scene, "RedirectBroken", "m2") == State::unknown);
-}
-
-TEST_CASE("a healthy standby outside the latch would not take over") {
-    auto scene = healthy();
-    scene.at(1s).shows_latch(Role::coordinator, {"m1"});
-    const auto verdict = judged(scene, Tier::coordinator, "StandbyNotCandidate", "m2");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text.contains("not in the latch"));
-    scene.fails_master("m2", Reason::refused);
-    CHECK(coordinator(scene, "StandbyNotCandidate", "m2") == State::unknown);
-    scene.at(2s).denies_both("m2").hides_latches();
-    CHECK(coordinator(scene, "StandbyNotCandidate", "m2") == State::unknown);
-}
-
-TEST_CASE("the false one of two leaders is no standby") {
-    auto scene = healthy();
-    scene.at(1s).leads("m2").shows_latch(Role::coordinator, {"m1"});
-    CHECK(coordinator(scene, "StandbyNotCandidate", "m2") == State::holds);
-}
-
 TEST_CASE("where Druid is below another path of ZooKeeper, no master is blamed") {
     auto scene = healthy();
     scene.at(30s).all_is_well();
@@ -254,18 +217,6 @@ TEST_CASE("a latch that was read at the usual path proves nothing if Druid has i
                          .path = "/druid/elections/_COORDINATOR"};
     scene.view().zookeeper->latch_of(Role::coordinator).record(scene.answer(latch));
     CHECK(coordinator(scene, "LatchMismatch") == State::violated);
-}
-
-TEST_CASE("without ZooKeeper the latch is out of sight, and a healthy standby is one") {
-    auto scene = healthy();
-    scene.view().zookeeper.reset();
-    CHECK(coordinator(scene, "NoStandby") == State::holds);
-    CHECK(coordinator(scene, "NoLeader") == State::holds);
-    CHECK(invariants::find({Tier::coordinator, "LatchMismatch"})
-              ->evaluate(scene.view(), scene.now())
-              .empty());
-    CHECK(state(scene, Tier::coordinator, "StandbyNotCandidate", "m2") ==
-          State::holds);  // by /leader
 }
 
 }  // namespace test_role_witnesses

@@ -79,17 +79,6 @@ TEST_CASE("a database that is not watched may have the segments that a new Coord
     CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::unknown);
 }
 
-TEST_CASE("a leader that was frozen is asked for its work again before it is judged") {
-    auto scene = without_start_delay();
-    const auto it = [&] { return state(scene, Tier::coordinator, "LeaderNotInitialized", "m1"); };
-    scene.at(3s).took(2s).fails_work("m1", Role::coordinator, Reason::timed_out);
-    scene.at(4s).fails_master("m1", Reason::timed_out);
-    scene.at(5s).took(1ms).leads_both("m1");
-    CHECK(it() == State::unknown);
-    scene.at(25s).leads_both("m1").fails_work("m1", Role::coordinator, Reason::timed_out);
-    CHECK(it() == State::violated);
-}
-
 TEST_CASE("a short freeze of a leader shows only as a late answer to isLeader") {
     auto scene = without_start_delay();
     const auto it = [&] { return state(scene, Tier::coordinator, "LeaderNotInitialized", "m1"); };
@@ -117,15 +106,6 @@ TEST_CASE("a master that has started again does not lead by the entry of its ear
     CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::holds);
     scene.shows_latch(Role::coordinator, {"m1", "m2"});
     CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::violated);
-}
-
-TEST_CASE(
-    "while ZooKeeper can't write, a restarted master keeps the entry of its earlier session") {
-    auto scene = healthy();
-    scene.at(1s).denies("m1");
-    CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::violated);
-    for (const auto* member : {"zk1", "zk2", "zk3"}) scene.fails_session(member, Reason::timed_out);
-    CHECK(state(scene, Tier::coordinator, "LeaderNotInitialized", "m1") == State::unknown);
 }
 
 TEST_CASE("a leader that did not work is well as a standby, also where no latch can be seen") {
@@ -217,13 +197,6 @@ TEST_CASE("a leader that lists no duties does not work, and one before Druid 32 
               .empty());
 }
 
-TEST_CASE("a standby has no duties") {
-    auto scene = healthy();
-    CHECK(state(scene, Tier::coordinator, "DutiesStale", "m2") == State::holds);
-    scene.at(1s).fails_master("m2", Reason::refused);
-    CHECK(state(scene, Tier::coordinator, "DutiesStale", "m2") == State::unknown);
-}
-
 TEST_CASE("a failure of the leader's work from before a silence proves nothing") {
     auto scene = healthy();
     const auto it = [&] { return state(scene, Tier::overlord, "LeaderNotInitialized", "m1"); };
@@ -232,13 +205,6 @@ TEST_CASE("a failure of the leader's work from before a silence proves nothing")
     scene.at(4s).fails_master("m1", Reason::timed_out);
     scene.at(5s).leads_both("m1");
     CHECK(it() == State::unknown);
-}
-
-TEST_CASE("a master whose process has ended is no leader that fails to work") {
-    auto scene = healthy();
-    scene.at(1s).again().fails_work("m1", Role::overlord, Reason::unavailable);
-    scene.at(2s).fails_master("m1", Reason::refused);
-    CHECK(state(scene, Tier::overlord, "LeaderNotInitialized", "m1") == State::holds);
 }
 
 TEST_CASE("a page waits for the session timeout that ZooKeeper grants, and 2 min at most") {

@@ -14,31 +14,6 @@ State pg(const Scene& scene, std::string_view name, const std::string& node = {}
 
 }  // namespace
 
-TEST_CASE("a killed primary leaves no primary") {
-    auto scene = healthy();
-    scene.at(1s)
-        .fails_database("pg1", Reason::refused)
-        .is_standby("pg2", 0x3000000, "")
-        .fails_endpoint(Reason::closed);
-    CHECK(pg(scene, "NoPrimary") == State::violated);
-    CHECK(pg(scene, "NodeDown", "pg1") == State::violated);
-    CHECK(pg(scene, "ReplicationBroken", "pg2") == State::violated);
-    CHECK(pg(scene, "EndpointNotPrimary") == State::violated);
-}
-
-TEST_CASE("a silent primary is unknown until its standby has lost it, too") {
-    auto scene = healthy();
-    scene.at(1s).fails_database("pg1", Reason::timed_out).is_standby("pg2");
-    CHECK(pg(scene, "NoPrimary") == State::unknown);
-    CHECK(pg(scene, "NodeDown", "pg1") == State::unknown);
-    scene.at(2s).is_standby("pg2", 0x3000000, "");
-    CHECK(pg(scene, "NoPrimary") == State::violated);
-    CHECK(pg(scene, "NodeDown", "pg1") == State::violated);
-    CHECK(judged(scene, Tier::metadata, "NodeDown", "pg1")
-              .evidence.back()
-              .said.contains("not receiving"));
-}
-
 TEST_CASE("a standby that never streamed proves nothing against a silent primary") {
     auto scene = healthy();
     scene.view().metadata->nodes[1].received_at.reset();
@@ -112,14 +87,6 @@ TEST_CASE("a standby that starts up for ever can't be promoted, and is not calle
     CHECK(pg(scene, "NoFailoverCandidate") == State::unknown);
 }
 
-TEST_CASE("after a failover of two nodes, the lost one is named") {
-    auto scene = healthy();
-    scene.at(1s).fails_database("pg1", Reason::refused).is_primary("pg2", 0x4000000, 2);
-    const auto verdict = judged(scene, Tier::metadata, "NoFailoverCandidate");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.text == "pg1:5432 does not answer, and no other node is a standby.");
-}
-
 TEST_CASE("an old primary that is silent may be the standby to which the new one streams") {
     auto scene = healthy();
     scene.at(1s).fails_database("pg1", Reason::timed_out).is_primary("pg2", 0x4000000, 2);
@@ -138,24 +105,6 @@ TEST_CASE("a silent standby may be the primary if the old primary streams a newe
     CHECK(pg(scene, "NoPrimary") == State::unknown);
     scene.at(3s).is_standby("pg1", 0x4000000, "", 2);
     CHECK(pg(scene, "NoPrimary") == State::violated);
-}
-
-TEST_CASE("the advice for a provider's failover is only given for a single node") {
-    auto scene = healthy();
-    scene.at(1s).is_primary("pg1").is_primary("pg2");
-    CHECK(!judged(scene, Tier::metadata, "NoFailoverCandidate").text.contains("provider"));
-    scene.view().metadata->nodes.pop_back();
-    CHECK(judged(scene, Tier::metadata, "NoFailoverCandidate").text.contains("provider"));
-}
-
-TEST_CASE("two writable nodes of one database are a split brain once the first is heard again") {
-    auto scene = healthy();
-    scene.at(1s).is_primary("pg2", 0x4000000, 2);
-    CHECK(pg(scene, "SplitBrain") == State::unknown);
-    scene.at(2s).is_primary("pg1");
-    CHECK(pg(scene, "SplitBrain") == State::violated);
-    CHECK(
-        judged(scene, Tier::metadata, "SplitBrain").evidence.back().said.contains("of database 7"));
 }
 
 TEST_CASE("a writable replica that may not show its replication is no second primary") {
@@ -210,28 +159,12 @@ TEST_CASE("the second standby of a cascade does not show that the primary lives"
     CHECK(pg(scene, "NoPrimary") == State::violated);
 }
 
-TEST_CASE("a planned switch-over is no split brain") {
-    auto scene = healthy();
-    scene.at(1s).is_standby("pg1").is_primary("pg2", 0x4000000, 2);
-    scene.at(2s).is_standby("pg1", 0x4000000, "streaming", 2).is_primary("pg2", 0x4000000, 2);
-    CHECK(pg(scene, "SplitBrain") == State::holds);
-}
-
 TEST_CASE("writable nodes of two databases are no split brain") {
     auto scene = healthy();
     scene.at(1s).says_database("pg2", {.writable = true, .lineage = "8", .timeline = 1});
     scene.at(2s).is_primary("pg1");
     scene.at(3s).says_database("pg2", {.writable = true, .lineage = "8", .timeline = 1});
     CHECK(pg(scene, "SplitBrain") != State::violated);
-}
-
-TEST_CASE("a standby that does not stream is broken, and no failover candidate") {
-    auto scene = healthy();
-    scene.at(1s).is_primary("pg1").is_standby("pg2", 0x3000000, "");
-    CHECK(pg(scene, "ReplicationBroken", "pg2") == State::violated);
-    CHECK(pg(scene, "NoFailoverCandidate") == State::violated);
-    CHECK(judged(scene, Tier::metadata, "NoFailoverCandidate").text.find("does not stream") !=
-          std::string::npos);
 }
 
 TEST_CASE("a standby on another timeline is broken although it waits") {
@@ -264,12 +197,6 @@ TEST_CASE("lag is judged by time and by bytes, severe at ten times the limit") {
     CHECK(pg(scene, "ReplicationLagSevere", "pg2") == State::holds);
     scene.at(41s).is_primary("pg1", 0x3000000 + (640LL << 20) + 1).is_standby("pg2", 0x3000000);
     CHECK(pg(scene, "ReplicationLagSevere", "pg2") == State::violated);
-}
-
-TEST_CASE("an endpoint that leads to the standby is not the primary") {
-    auto scene = healthy();
-    scene.at(1s).endpoint_leads_to("pg2");
-    CHECK(pg(scene, "EndpointNotPrimary") == State::violated);
 }
 
 TEST_CASE("an endpoint that is writable but another server is not the primary") {

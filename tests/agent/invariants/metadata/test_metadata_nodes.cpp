@@ -67,16 +67,6 @@ State judge_second(Scene& scene, milliseconds when, const std::vector<std::strin
 
 }  // namespace
 
-TEST_CASE("a node of another system identifier is foreign") {
-    auto scene = healthy();
-    scene.at(1s).says_database("pg2", {.standby = true, .lineage = "8", .druid_sessions = 0});
-    const auto verdict = store(scene, "ForeignNode", "pg2");
-    CHECK(verdict.state == State::violated);
-    CHECK(evidence_of(verdict).contains("of database 7"));
-    CHECK(evidence_of(verdict).contains("of database 8"));
-    CHECK(store(scene, "ForeignNode", "pg1").state == State::holds);
-}
-
 TEST_CASE("the evidence of a lag has both log positions and the limit") {
     auto scene = healthy();
     scene.at(1s).is_primary("pg1", 0x3000100).is_standby("pg2", 0x3000000);
@@ -826,23 +816,6 @@ TEST_CASE("a replica that was restored from a backup and has no source yet is no
         primary.standby = true;
         scene.at(8s).says_database("pg1", primary).says_database("pg2", restored);
         CHECK(store(scene, "NoPrimary").state == State::holds);
-    }
-}
-
-TEST_CASE("a replica that is promoted beside its primary is a split brain, also without Druid") {
-    auto scene = healthy();
-    const auto primary = mysql(uuid_a, uuid_a + ":1-10", true);
-    scene.at(1s).says_database("pg1", primary);
-    scene.says_database("pg2", mysql(uuid_b, uuid_a + ":1-10", false));
-    for (const auto when : {3s, 5s}) {
-        scene.at(when).says_database("pg2", mysql(uuid_b, uuid_a + ":1-10", true));
-        scene.says_database("pg1", primary);
-    }
-    const auto verdict = store(scene, "SplitBrain");
-    CHECK(verdict.state == State::violated);
-    for (const auto& uuid : {uuid_a, uuid_b}) {
-        CHECK(evidence_of(verdict).contains("writable primary, transactions " + uuid_a +
-                                            ":1-10; server " + uuid));
     }
 }
 

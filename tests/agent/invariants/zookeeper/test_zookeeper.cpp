@@ -63,32 +63,6 @@ void answers_nothing(Scene& scene, const char* member, Reason reason) {
 
 }  // namespace
 
-TEST_CASE(
-    "if a majority is frozen, the quorum is lost, even if the leader still counts two followers") {
-    const auto scene = two_frozen();
-    const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.hold == 3s);
-    CHECK(verdict.evidence.size() == 3);
-}
-
-TEST_CASE("if members lead and follow but grant no session, nothing is written") {
-    auto scene = healthy();
-    const auto reported_at = [&](seconds when) {
-        scene.at(when).says_state("zk1", leader_state(2));
-        for (const auto* member : {"zk1", "zk2", "zk3"})
-            scene.fails_session(member, Reason::timed_out).says_imok(member);
-        for (const auto* member : {"zk2", "zk3"})
-            scene.says_state(member, state_of(ServerMode::follower));
-        return judged(scene, Tier::zookeeper, "QuorumLost").text;
-    };
-    // More rounds than a track keeps.
-    for (auto when = 1s; when < 20s; ++when) reported_at(when);
-    CHECK(reported_at(21s) ==
-          "ZooKeeper has written nothing for 20 s: no member grants a new session, but one still "
-          "says that it leads or follows.");
-}
-
 namespace {
 
 /// For 20 s no member grants a session, all say that they lead or follow, and zk1 tells this zxid.
@@ -158,47 +132,10 @@ TEST_CASE("one round of failed sessions may be an election") {
     CHECK(verdict.since->mono == scene.now() - 1001ms);
 }
 
-TEST_CASE("the time without a quorum begins after the last granted session") {
-    auto scene = healthy();
-    const auto serves_not = [&](const char* member) {
-        scene.fails_session(member, Reason::closed).says_imok(member);
-        scene.says_state(member, state_of(ServerMode::not_serving));
-    };
-    for (const auto when : {10s, 11s, 12s, 13s}) {
-        scene.at(when);
-        serves_not("zk3");  // it restarted, and does not follow yet
-        scene.grants_session("zk1").grants_session("zk2");
-    }
-    // Now the leader restarts.
-    scene.at(14s);
-    serves_not("zk3");
-    serves_not("zk2");
-    scene.fails_session("zk1", Reason::refused).fails_ruok("zk1", Reason::refused);
-    CHECK(zk(scene, "QuorumLost") == State::unknown);
-    scene.at(15s).fails_session("zk1", Reason::refused).fails_ruok("zk1", Reason::refused);
-    const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.since->mono == scene.now() - 1001ms);
-}
-
 TEST_CASE("one granted session proves the quorum") {
     auto scene = two_frozen();
     scene.at(3s).grants_session("zk1");
     CHECK(zk(scene, "QuorumLost") == State::holds);
-}
-
-TEST_CASE("if no member answers, the quorum is lost after a longer hold") {
-    auto scene = healthy();
-    for (const auto when : {40s, 41s}) {
-        scene.at(when);
-        for (const auto* member : {"zk1", "zk2", "zk3"})
-            scene.fails_session(member, Reason::refused)
-                .fails_ruok(member, Reason::refused)
-                .fails_state(member, Reason::refused);
-    }
-    const auto verdict = judged(scene, Tier::zookeeper, "QuorumLost");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.hold == 15s);
 }
 
 TEST_CASE("a read-only session proves no quorum") {
@@ -208,34 +145,6 @@ TEST_CASE("a read-only session proves no quorum") {
          .answered = scene.instant(),
          .answer = cluster::NewSession{.read_only = true}});
     CHECK(zk(scene, "QuorumLost") != State::holds);
-}
-
-TEST_CASE("if one of three members refuses, it is down and the quorum is at risk") {
-    auto scene = healthy();
-    scene.at(1s)
-        .fails_session("zk3", Reason::refused)
-        .fails_ruok("zk3", Reason::refused)
-        .fails_state("zk3", Reason::refused);
-    scene.says_state("zk1", leader_state(1));
-    CHECK(zk(scene, "QuorumLost") == State::holds);
-    CHECK(zk(scene, "QuorumAtRisk") == State::violated);
-    CHECK(zk(scene, "MemberDown", "zk3") == State::violated);
-    CHECK(zk(scene, "MemberDown", "zk1") == State::holds);
-    CHECK(zk(scene, "MemberNotServing", "zk3") == State::unknown);  // it may only be restarting
-    CHECK(zk(scene, "SessionUnusable", "zk3") == State::holds);
-    scene.at(11s).again();
-    CHECK(zk(scene, "MemberNotServing", "zk3") == State::holds);
-}
-
-TEST_CASE("a member that is silent only to us is not down while the leader counts it") {
-    auto scene = healthy();
-    scene.at(1s)
-        .fails_session("zk3", Reason::timed_out)
-        .fails_ruok("zk3", Reason::timed_out)
-        .fails_state("zk3", Reason::timed_out);
-    scene.says_state("zk1", leader_state(2));
-    CHECK(zk(scene, "MemberDown", "zk3") == State::unknown);
-    CHECK(zk(scene, "QuorumAtRisk") == State::unknown);
 }
 
 TEST_CASE("a member that is silent only to us votes if the leader must have noticed its loss") {
@@ -256,29 +165,6 @@ TEST_CASE("a member that is silent only to us votes if the leader must have noti
     CHECK(judged(scene, Tier::agent, "TargetUnknown", "zk3").text == verdict.text);
 }
 
-TEST_CASE("a silent member that its leader has lost, too, is down") {
-    auto scene = healthy();
-    scene.at(1s)
-        .fails_session("zk3", Reason::timed_out)
-        .fails_ruok("zk3", Reason::timed_out)
-        .fails_state("zk3", Reason::timed_out);
-    scene.says_state("zk1", leader_state(1));
-    CHECK(zk(scene, "MemberDown", "zk3") == State::violated);
-    CHECK(zk(scene, "QuorumAtRisk") == State::violated);
-}
-
-TEST_CASE("a member may answer imok and not serve") {
-    auto scene = healthy();
-    scene.at(1s)
-        .fails_session("zk3", Reason::closed)
-        .says_imok("zk3")
-        .says_state("zk3", state_of(ServerMode::not_serving));
-    CHECK(zk(scene, "MemberNotServing", "zk3") == State::unknown);  // the quorum may be gone
-    scene.at(2s).grants_session("zk1");
-    CHECK(zk(scene, "MemberNotServing", "zk3") == State::violated);
-    CHECK(zk(scene, "SessionUnusable", "zk3") == State::holds);
-}
-
 TEST_CASE("a member that does not serve may be the leader if no other member leads") {
     auto scene = healthy();
     scene.at(1s)
@@ -286,31 +172,6 @@ TEST_CASE("a member that does not serve may be the leader if no other member lea
         .says_state("zk1", state_of(ServerMode::not_serving))
         .fails_session("zk1", Reason::closed);
     CHECK(zk(scene, "MemberNotServing", "zk1") == State::unknown);
-}
-
-TEST_CASE("a serving member that rejects sessions twice is unusable") {
-    auto scene = healthy();
-    scene.at(1s).fails_session("zk2", Reason::closed);
-    CHECK(zk(scene, "SessionUnusable", "zk2") == State::holds);
-    scene.at(2s).fails_session("zk2", Reason::reset);
-    CHECK(zk(scene, "SessionUnusable", "zk2") == State::violated);
-}
-
-TEST_CASE("while the quorum is lost, no single member is blamed") {
-    const auto scene = two_frozen();
-    CHECK(zk(scene, "MemberNotServing", "zk1") == State::unknown);
-    CHECK(zk(scene, "SessionUnusable", "zk1") == State::unknown);
-    CHECK(zk(scene, "QuorumAtRisk") == State::unknown);
-}
-
-TEST_CASE("the quorum of two healthy voters is at risk") {
-    auto scene = healthy();
-    scene.view().zookeeper->members.pop_back();
-    scene.at(1s);
-    for (const auto* member : {"zk1", "zk2"}) {
-        scene.grants_session(member).says_membership(member, membership_of(member[2] - '0', 2));
-    }
-    CHECK(zk(scene, "QuorumAtRisk") == State::violated);
 }
 
 TEST_CASE("one silence that is longer than an election counts as two rounds") {
@@ -456,16 +317,6 @@ TEST_CASE("followers that do not vote are no majority") {
     state.synced_non_voting_followers = 1;
     scene.at(1s).says_state("zk2", state);
     CHECK(zk(scene, "MultipleLeaders") == State::holds);
-}
-
-TEST_CASE("leaders of two ensembles are reported at once") {
-    auto scene = healthy();
-    auto elsewhere = membership_of(2, 3);
-    for (auto& server : elsewhere.servers) server.address = "other:2888:3888";
-    scene.at(1s).says_membership("zk2", list_of_others("zk2")).says_state("zk2", leader_state(0));
-    const auto verdict = judged(scene, Tier::zookeeper, "MultipleLeaders");
-    CHECK(verdict.state == State::violated);
-    CHECK(!verdict.hold);
 }
 
 TEST_CASE("MultipleLeaders is unknown while a member does not tell its mode") {

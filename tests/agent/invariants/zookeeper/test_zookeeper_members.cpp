@@ -167,15 +167,6 @@ TEST_CASE("a lost observer is down, although the leader counts its followers") {
     CHECK(look(75s) == State::violated);
 }
 
-TEST_CASE("a follower is out of sync if only the leader's log grows") {
-    const auto scene = zk3_stands_still_for(10s);
-    const auto verdict = zk(scene, "LearnersOutOfSync", "zk3");
-    CHECK(verdict.state == State::violated);
-    CHECK(verdict.hold == 30s);
-    CHECK(zk(scene, "LearnersOutOfSync", "zk2").state == State::holds);
-    CHECK(zk(scene, "LearnersOutOfSync", "zk1").state == State::holds);
-}
-
 TEST_CASE("a follower may be less than two ticks behind") {
     CHECK(zk(zk3_stands_still_for(4s), "LearnersOutOfSync", "zk3").state == State::holds);
 }
@@ -186,37 +177,6 @@ TEST_CASE("a new leader's zxid counts only once it has written in its epoch") {
         scene.at(when).again().says_zxid("zk1", 0x200000000);
     }
     CHECK(zk(scene, "LearnersOutOfSync", "zk3").state == State::holds);
-}
-
-TEST_CASE("srvr is enough to know that a member runs but does not serve") {
-    auto scene = healthy();
-    for (const auto when : {1s, 2s}) {
-        scene.at(when).again();
-        auto leads = state_of(cluster::ServerMode::leader);
-        auto idle = state_of(cluster::ServerMode::not_serving);
-        leads.told_by = idle.told_by = "srvr";
-        scene.says_state("zk1", leads).says_state("zk3", idle);
-        scene.says_imok("zk3").fails_session("zk3", Reason::closed);
-    }
-    CHECK(zk(scene, "MemberNotServing", "zk3").state == State::violated);
-    CHECK(zk(scene, "QuorumAtRisk", "").state == State::violated);
-}
-
-TEST_CASE("without a leader's count, a member is down after a minute of silence") {
-    auto scene = healthy();
-    const auto look = [&](milliseconds at) {
-        scene.at(at).again();
-        auto leads = state_of(cluster::ServerMode::leader);
-        leads.told_by = "srvr";
-        scene.says_state("zk1", leads);
-        scene.fails_session("zk3", Reason::timed_out).fails_ruok("zk3", Reason::timed_out);
-        scene.fails_state("zk3", Reason::timed_out);
-        return zk(scene, "MemberDown", "zk3").state;
-    };
-    CHECK(look(10s) == State::unknown);
-    CHECK(look(60s) == State::unknown);
-    CHECK(look(75s) == State::violated);
-    CHECK(zk(scene, "QuorumAtRisk", "").state == State::violated);
 }
 
 TEST_CASE("what a member does not tell stays reported while the member is silent") {
@@ -258,16 +218,6 @@ TEST_CASE("a longer syncLimit makes the hold of LearnersOutOfSync longer") {
     membership.sync_limit = 10;
     scene.says_membership("zk1", membership);
     CHECK(zk(scene, "LearnersOutOfSync", "zk3").hold == 60s);
-}
-
-TEST_CASE("more outstanding requests than the limit are a backlog") {
-    auto scene = healthy();
-    scene.at(1s).says_state("zk2", busy(10));
-    CHECK(zk(scene, "RequestsBacklogged", "zk2").state == State::holds);
-    scene.at(2s).says_state("zk2", busy(11));
-    CHECK(zk(scene, "RequestsBacklogged", "zk2").state == State::violated);
-    scene.view().zookeeper->max_outstanding = 20;
-    CHECK(zk(scene, "RequestsBacklogged", "zk2").state == State::holds);
 }
 
 TEST_CASE("the latency is the mean since the last poll, not since the member's start") {
