@@ -16,6 +16,9 @@ if(DRUIDWATCH_ISAL)
   pkg_check_modules(libisal IMPORTED_TARGET libisal)
 endif()
 pkg_check_modules(libcurl REQUIRED IMPORTED_TARGET libcurl>=7.87)  # built with OpenSSL
+# This .pc file has -isystem. CMake 3.25 makes other flags of it when it takes the answer from its cache.
+# Then the second `cmake --preset` would have most modules compiled again.
+unset(gssapi_FOUND CACHE)
 pkg_check_modules(gssapi REQUIRED IMPORTED_TARGET krb5-gssapi)
 pkg_check_modules(prometheus REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 pkg_check_modules(libpq REQUIRED IMPORTED_TARGET libpq)
