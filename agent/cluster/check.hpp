@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 
 #include "base/tier.hpp"
 #include "cluster/observation_history.hpp"
@@ -112,7 +113,10 @@ inline constexpr std::tuple<> checks_of{};
 
 template <class... Checks, class Visit>
 void for_each_check(const std::tuple<Checks...>& table, Visit visit) {
-    std::apply([&](const auto&... check) { (visit(check), ...); }, table);
+    // Not std::apply: the compiler would optimise all visits again in each of its three layers.
+    [&]<std::size_t... Index>(std::index_sequence<Index...>) {
+        (visit(std::get<Index>(table)), ...);
+    }(std::index_sequence_for<Checks...>());
 }
 
 /// What one node has answered to one check, or how the check has failed. It never changes.

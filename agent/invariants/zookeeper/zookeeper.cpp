@@ -134,7 +134,7 @@ AbsentVoters absent_voters(const Ensemble& ensemble, Monotonic now) {
         if (is_unclear) absent.may_vote.insert(member.id);
     }
     if (!leader_counts) {
-        absent.may_vote.insert(ensemble.not_configured.begin(), ensemble.not_configured.end());
+        for (const auto id : ensemble.not_configured) absent.may_vote.insert(id);
     }
     return absent;
 }
@@ -179,7 +179,8 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
         return unknown("Only another agent reaches the members that may have a quorum.",
                        all_sessions(ensemble));
     }
-    const ServerIds unwatched(ensemble.not_configured.begin(), ensemble.not_configured.end());
+    ServerIds unwatched;  // one by one: the insertion of a range takes seconds to compile
+    for (const auto id : ensemble.not_configured) unwatched.insert(id);
     if (ensemble.quorum.has_quorum(unwatched)) {
         return unknown(fmt::format("{} of the {} voters are not configured here. They may have a "
                                    "quorum.",
