@@ -18,22 +18,27 @@ include(cmake/embed.cmake)
 option(DRUIDWATCH_TESTS "Build the tests and benchmarks" ON)
 
 # The layers of ARCHITECTURE.md, the lowest first: a module links only what stands below it.
-add_module(base agent/base LINK fmt::fmt Boost::json Boost::url)
-add_module(config agent/config NO_OPTIMIZE NEEDS base LINK yaml-cpp Boost::url)
+add_module(base agent/base WITHOUT_MODEL LINK fmt::fmt Boost::json Boost::url)
+add_module(config agent/config WITHOUT_MODEL NEEDS base LINK yaml-cpp Boost::url
+                RARE sections/*.cpp yaml/codecs.cpp yaml/reference.cpp http_client.cpp load.cpp)
 add_module(cluster agent/cluster NEEDS config)
-add_module(os agent/os NEEDS base LINK PkgConfig::libsystemd)
-add_module(net agent/net NEEDS config os
+add_module(os agent/os WITHOUT_MODEL NEEDS base LINK PkgConfig::libsystemd)
+add_module(net agent/net WITHOUT_MODEL NEEDS config os
                 LINK asio_parts Boost::url PkgConfig::libpq PkgConfig::libmariadb
                      PkgConfig::libcurl PkgConfig::gssapi zookeeper_client Boost::json)
 add_module(probes agent/probes NEEDS cluster net LINK Boost::json Boost::url ZLIB::ZLIB)
 add_module(invariants agent/invariants NEEDS cluster)
 add_module(alerting agent/alerting NEEDS invariants net LINK Boost::json)
-add_module(history agent/history NEEDS cluster net LINK Boost::json SQLite::SQLite3)
+add_module(history agent/history WITHOUT_MODEL NEEDS cluster net LINK Boost::json SQLite::SQLite3)
 add_module(watch agent/watch NEEDS probes invariants alerting history)
 add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
-add_module(stopping agent/stopping NEEDS watch LINK Boost::json)
-add_module(exporters exporters NO_OPTIMIZE NEEDS recording stopping
-                LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url crypt)
+add_module(stopping agent/stopping NEEDS watch LINK Boost::json
+                RARE advi*.cpp answer.cpp details_reader.cpp plan.cpp question.cpp stop.cpp
+                     stop_leaders.cpp stop_queries.cpp)
+add_module(exporters exporters NEEDS recording stopping
+                LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url crypt
+                RARE prometheus/reference.cpp web/access/web_config*.cpp web/runbooks/*.cpp
+                     web/stop_adviser.cpp)
 if(TARGET PkgConfig::libisal)
   target_link_libraries(druidwatch_exporters PRIVATE PkgConfig::libisal)
   target_compile_definitions(druidwatch_exporters PRIVATE DRUIDWATCH_ISAL)
@@ -45,9 +50,9 @@ druidwatch_embed(druidwatch_exporters embedded_api exporters/web/api openapi.jso
 file(GLOB_RECURSE runbooks CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/alerts/runbooks
      alerts/runbooks/*.md)
 druidwatch_embed(druidwatch_exporters embedded_runbooks alerts/runbooks ${runbooks})
-add_module(cli agent/cli NO_OPTIMIZE NEEDS exporters LINK Boost::program_options)
+add_module(cli agent/cli NEEDS exporters LINK Boost::program_options RARE *.cpp)
 configure_file(cmake/version.hpp.in generated/version.hpp @ONLY)
-target_include_directories(druidwatch_cli PRIVATE ${PROJECT_BINARY_DIR})
+target_include_directories(druidwatch_cli PUBLIC ${PROJECT_BINARY_DIR})
 
 add_executable(druidwatch agent/main.cpp)
 target_link_libraries(druidwatch PRIVATE druidwatch_cli)
@@ -55,7 +60,10 @@ target_link_libraries(druidwatch PRIVATE druidwatch_cli)
 if(TARGET PkgConfig::jemalloc)
   target_link_libraries(druidwatch PRIVATE PkgConfig::jemalloc)
 endif()
-apply_common_options(druidwatch)
+apply_common_options(druidwatch WITHOUT_MODEL)
+link_optimised_first(druidwatch)
+# RARE sources leave 1 MB of functions that nothing calls.
+target_link_options(druidwatch PRIVATE -Wl,--gc-sections)
 install(TARGETS druidwatch RUNTIME)
 add_subdirectory(packaging)
 

@@ -1,51 +1,96 @@
 # A module's sources compile before the modules below are archived: only linking needs those.
 set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 
-# The headers of libraries that most files need, compiled once; and once more for what is compiled
-# without optimisation: that takes less than half as long.
+# Without optimisation, a source compiles in less than half of the time. A debug build has none anyway.
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+  set(unoptimised _unoptimised)
+endif()
+
+# druidwatch_precompile(NAME HEADERS...): headers of this folder, compiled once. They are compiled
+# once more for sources without optimisation, because the flags must be the same.
 function(druidwatch_precompile name)
-  add_library(${name} STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled.cpp)
-  target_compile_options(${name} PRIVATE ${ARGN})
-  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.hpp)
-  target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR}/agent ${PROJECT_SOURCE_DIR})
-  target_link_libraries(${name} PUBLIC Boost::json fmt::fmt OpenSSL::SSL Threads::Threads)
+  list(TRANSFORM ARGN PREPEND ${PROJECT_SOURCE_DIR}/cmake/ OUTPUT_VARIABLE headers)
+  foreach(suffix "" ${unoptimised})
+    set(target ${name}${suffix})
+    add_library(${target} STATIC EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/cmake/precompiled.cpp)
+    if(suffix)
+      target_compile_options(${target} PRIVATE -O0)
+    endif()
+    target_precompile_headers(${target} PRIVATE ${headers})
+    target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR}/agent ${PROJECT_SOURCE_DIR})
+    target_link_libraries(${target} PUBLIC Boost::json fmt::fmt OpenSSL::SSL Threads::Threads)
+  endforeach()
 endfunction()
-druidwatch_precompile(druidwatch_precompiled)
-druidwatch_precompile(druidwatch_precompiled_unoptimised -O0)
+
+druidwatch_precompile(druidwatch_precompiled precompiled.hpp)
+# Only in a unity build: other builds must notice a missing include, and compile little after a change.
+# Only with clang: it keeps instantiated templates in a precompiled header.
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  druidwatch_precompile(druidwatch_precompiled_model precompiled.hpp model.hpp)
+endif()
 
 # Asio, its TLS and Beast are declared everywhere and compiled here, once.
 add_library(asio_parts STATIC ${PROJECT_SOURCE_DIR}/cmake/asio_parts.cpp)
 target_link_libraries(asio_parts PUBLIC Boost::headers OpenSSL::SSL Threads::Threads)
 
-# What every target of the project shares: include roots and the precompiled header.
+# apply_common_options(TARGET [UNOPTIMISED] [WITHOUT_MODEL]): what every target of the project shares:
+# include roots and a precompiled header. WITHOUT_MODEL: the target does not use the views of agent/cluster.
 function(apply_common_options target)
+  cmake_parse_arguments(IS "UNOPTIMISED;WITHOUT_MODEL" "" "" ${ARGN})
+  set(precompiled druidwatch_precompiled)
+  if(TARGET druidwatch_precompiled_model AND NOT IS_WITHOUT_MODEL)
+    set(precompiled druidwatch_precompiled_model)
+  endif()
+  if(IS_UNOPTIMISED AND unoptimised)
+    string(APPEND precompiled ${unoptimised})
+    target_compile_options(${target} PRIVATE -O0)
+  endif()
   target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR}/agent ${PROJECT_SOURCE_DIR})
-  target_precompile_headers(${target} REUSE_FROM druidwatch_precompiled)
-  target_link_libraries(${target} PRIVATE druidwatch_precompiled asio_parts)
+  target_precompile_headers(${target} REUSE_FROM ${precompiled})
+  target_link_libraries(${target} PRIVATE ${precompiled} asio_parts)
 endfunction()
 
-# The same of programs of tests, which run for seconds.
-function(apply_common_options_unoptimised target)
-  target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR}/agent ${PROJECT_SOURCE_DIR})
-  target_compile_options(${target} PRIVATE -O0)
-  target_precompile_headers(${target} REUSE_FROM druidwatch_precompiled_unoptimised)
-  target_link_libraries(${target} PRIVATE druidwatch_precompiled_unoptimised asio_parts)
-endfunction()
-
-# add_module(NAME FOLDER [NEEDS modules below] [LINK libraries] [NO_OPTIMIZE]): a library of all sources
-# in FOLDER. NO_OPTIMIZE: no probe waits for what runs there, so under sanitizers it is not optimised.
+# add_module(NAME FOLDER [WITHOUT_MODEL] [NEEDS modules below] [LINK libraries] [RARE patterns]): a
+# library of all sources in FOLDER. RARE: the sources that run once or rarely. A unity build does not
+# optimise them, and puts them into a second library.
 function(add_module name folder)
-  cmake_parse_arguments(MODULE "NO_OPTIMIZE" "" "NEEDS;LINK" ${ARGN})
+  cmake_parse_arguments(MODULE "WITHOUT_MODEL" "" "NEEDS;LINK;RARE" ${ARGN})
+  set(module druidwatch_${name})
+  if(MODULE_WITHOUT_MODEL)
+    set(options WITHOUT_MODEL)
+  endif()
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
+  add_library(${module} STATIC)
+  list(TRANSFORM MODULE_NEEDS PREPEND druidwatch_)
+  target_link_libraries(${module} PUBLIC ${MODULE_NEEDS} ${MODULE_LINK})
+  apply_common_options(${module} ${options})
+
+  if(MODULE_RARE AND CMAKE_UNITY_BUILD AND unoptimised)
+    list(TRANSFORM MODULE_RARE PREPEND ${PROJECT_SOURCE_DIR}/${folder}/)
+    file(GLOB_RECURSE rare CONFIGURE_DEPENDS ${MODULE_RARE})
+    list(REMOVE_ITEM sources ${rare})
+    add_library(${module}_rare STATIC ${rare})
+    target_link_libraries(${module}_rare PRIVATE ${module})
+    target_link_libraries(${module} INTERFACE ${module}_rare)
+    apply_common_options(${module}_rare UNOPTIMISED ${options})
+  endif()
   if(NOT sources)
     set(sources ${PROJECT_SOURCE_DIR}/cmake/precompiled.cpp)
   endif()
-  add_library(druidwatch_${name} STATIC ${sources})
-  list(TRANSFORM MODULE_NEEDS PREPEND druidwatch_)
-  target_link_libraries(druidwatch_${name} PUBLIC ${MODULE_NEEDS} ${MODULE_LINK})
-  if(MODULE_NO_OPTIMIZE AND DRUIDWATCH_SANITIZE)
-    apply_common_options_unoptimised(druidwatch_${name})
-  else()
-    apply_common_options(druidwatch_${name})
+  target_sources(${module} PRIVATE ${sources})
+  set_property(GLOBAL APPEND PROPERTY DRUIDWATCH_MODULES ${name})
+endfunction()
+
+# link_optimised_first(PROGRAM [EXCEPT modules]): many objects have a copy of the same template or inline
+# function, and the linker keeps the first one. That must not be the copy of a RARE source. So the
+# optimised objects come before all libraries.
+function(link_optimised_first program)
+  if(NOT CMAKE_UNITY_BUILD OR NOT unoptimised)
+    return()
   endif()
+  cmake_parse_arguments(MODULES "" "" "EXCEPT" ${ARGN})
+  get_property(modules GLOBAL PROPERTY DRUIDWATCH_MODULES)
+  list(REMOVE_ITEM modules ${MODULES_EXCEPT})
+  list(TRANSFORM modules REPLACE ".+" "$<TARGET_OBJECTS:druidwatch_\\0>")
+  target_link_libraries(${program} PRIVATE ${modules} $<TARGET_OBJECTS:asio_parts>)
 endfunction()

@@ -7,37 +7,39 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_library(druidwatch_test_support STATIC support/scene.cpp support/scene_zookeeper.cpp support/scene_druid.cpp)
 target_link_libraries(druidwatch_test_support PUBLIC druidwatch_cluster)
 target_include_directories(druidwatch_test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-apply_common_options(druidwatch_test_support)
+apply_common_options(druidwatch_test_support UNOPTIMISED)
 
 # Whole snapshots, told as stories, for the exporters' tests and for a browser's.
 add_library(druidwatch_test_stories STATIC support/story.cpp)
 target_link_libraries(druidwatch_test_stories PUBLIC druidwatch_watch druidwatch_test_support)
-apply_common_options(druidwatch_test_stories)
+apply_common_options(druidwatch_test_stories UNOPTIMISED)
 add_executable(page_server browser/page_server.cpp browser/told_day.cpp)
 target_link_libraries(page_server PRIVATE druidwatch_exporters druidwatch_test_stories)
-apply_common_options(page_server)
+apply_common_options(page_server UNOPTIMISED)
 
 add_subdirectory(simulation)
+link_optimised_first(simulate EXCEPT net cli)
 
 # What exporters/prometheus/METRICS.md has to say.
 add_executable(print_metrics checks/print_metrics.cpp)
 target_link_libraries(print_metrics PRIVATE druidwatch_exporters)
-apply_common_options(print_metrics)
+apply_common_options(print_metrics UNOPTIMISED)
 
 # Every alert, for the check of the runbooks.
 add_executable(print_catalog checks/print_catalog.cpp)
 target_link_libraries(print_catalog PRIVATE druidwatch_alerting)
-apply_common_options(print_catalog)
+apply_common_options(print_catalog UNOPTIMISED)
 
 # What docs/configuration.md has to say.
 add_executable(print_configuration checks/print_configuration.cpp)
 target_link_libraries(print_configuration PRIVATE druidwatch_config)
-apply_common_options(print_configuration)
+apply_common_options(print_configuration UNOPTIMISED WITHOUT_MODEL)
 
 # What all tests but the unit tests ask for.
 add_custom_target(shipped DEPENDS packaged page_server print_catalog print_metrics print_configuration simulate)
 
-# druidwatch_tests(NAME FOLDER NEEDS modules): one test program per module, of all sources in FOLDER.
+# druidwatch_tests(NAME FOLDER [WITHOUT_MODEL] NEEDS modules): one test program per module, of all
+# sources in FOLDER.
 function(druidwatch_tests name folder)
   cmake_parse_arguments(TESTS "" "" "NEEDS;LINK" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
@@ -50,7 +52,7 @@ function(druidwatch_tests name folder)
   target_include_directories(test_${name} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
   target_compile_definitions(test_${name} PRIVATE
     DRUIDWATCH_FIXTURES="${CMAKE_CURRENT_SOURCE_DIR}/fixtures")
-  apply_common_options_unoptimised(test_${name})
+  apply_common_options(test_${name} UNOPTIMISED ${TESTS_UNPARSED_ARGUMENTS})
   add_test(NAME ${name} COMMAND test_${name})
   add_dependencies(tested test_${name})
 endfunction()
@@ -61,15 +63,15 @@ add_custom_target(for_servers DEPENDS druidwatch page_server)
 # The programs of the unit tests.
 add_custom_target(tested DEPENDS druidwatch)
 
-druidwatch_tests(base agent/base NEEDS base)
-druidwatch_tests(config agent/config NEEDS config)
+druidwatch_tests(base agent/base WITHOUT_MODEL NEEDS base)
+druidwatch_tests(config agent/config WITHOUT_MODEL NEEDS config)
 druidwatch_tests(cluster agent/cluster NEEDS cluster test_support)
-druidwatch_tests(os agent/os NEEDS net)
-druidwatch_tests(net agent/net NEEDS net)
+druidwatch_tests(os agent/os WITHOUT_MODEL NEEDS net)
+druidwatch_tests(net agent/net WITHOUT_MODEL NEEDS net)
 druidwatch_tests(probes agent/probes NEEDS probes)
 druidwatch_tests(invariants agent/invariants NEEDS invariants test_support)
 druidwatch_tests(alerting agent/alerting NEEDS alerting test_support)
-druidwatch_tests(history agent/history NEEDS history)
+druidwatch_tests(history agent/history WITHOUT_MODEL NEEDS history)
 druidwatch_tests(watch agent/watch NEEDS watch test_support)
 druidwatch_tests(recording agent/recording NEEDS recording test_stories)
 druidwatch_tests(stopping agent/stopping NEEDS stopping test_support)
