@@ -16,24 +16,31 @@ foreach(source
   list(APPEND parsers ${PROJECT_SOURCE_DIR}/agent/${source}.cpp)
 endforeach()
 
-file(GLOB_RECURSE config CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/agent/config/*.cpp)  # a recording has a configuration
-add_library(fuzz_parsers STATIC target.cpp ${parsers} ${config})
+add_library(fuzz_parsers STATIC target.cpp ${parsers})
 # The linker drops the functions that no parser calls.
 target_compile_options(fuzz_parsers PUBLIC -ffunction-sections -fdata-sections)
 target_link_options(fuzz_parsers PUBLIC -Wl,--gc-sections)
 target_include_directories(fuzz_parsers PUBLIC ${PROJECT_SOURCE_DIR}/agent
                                                ${PROJECT_SOURCE_DIR}/tests)
-target_precompile_headers(fuzz_parsers PRIVATE ${PROJECT_SOURCE_DIR}/cmake/standard.hpp)
+target_precompile_headers(fuzz_parsers PRIVATE ${PROJECT_SOURCE_DIR}/cmake/model.hpp)
 target_link_libraries(fuzz_parsers PUBLIC fmt::fmt Boost::headers Boost::json Boost::url ZLIB::ZLIB yaml-cpp)
 
+# A recording has a configuration, so its parser is instrumented, too. It is not optimised, because its
+# many templates would take minutes.
+file(GLOB_RECURSE config CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/agent/config/*.cpp)
+add_library(fuzz_config STATIC ${config})
+target_compile_options(fuzz_config PRIVATE -O0)
+
 # The catalog and the checks refer to these modules. No target runs them, so they are built the fast way.
-foreach(module invariants cluster)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/agent/${module}/*.cpp)
-  list(REMOVE_ITEM sources ${parsers})
-  add_library(linked_${module} STATIC ${sources})
-  target_include_directories(linked_${module} PRIVATE ${PROJECT_SOURCE_DIR}/agent)
-  target_compile_options(linked_${module} PRIVATE -O0 -g0 -fno-sanitize=all)
-  target_link_libraries(fuzz_parsers INTERFACE linked_${module})
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS
+     ${PROJECT_SOURCE_DIR}/agent/cluster/*.cpp ${PROJECT_SOURCE_DIR}/agent/invariants/*.cpp)
+list(REMOVE_ITEM sources ${parsers})
+add_library(only_linked STATIC ${sources})
+target_compile_options(only_linked PRIVATE -O0 -g0 -fno-sanitize=all)
+
+foreach(library fuzz_config only_linked)
+  target_include_directories(${library} PRIVATE ${PROJECT_SOURCE_DIR}/agent)
+  target_link_libraries(fuzz_parsers INTERFACE ${library})
 endforeach()
 
 # Seeds are what real servers answered: tests/fixtures, in the form that each target reads.
