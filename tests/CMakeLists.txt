@@ -80,6 +80,9 @@ druidwatch_tests(cli agent/cli NEEDS cli test_support)
 
 get_property(unit_tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${unit_tests} PROPERTIES LABELS unit TIMEOUT 300)
+if(DRUIDWATCH_SANITIZE)  # the replays of test_recording then take two minutes of CPU time
+  set_tests_properties(${unit_tests} PROPERTIES TIMEOUT 900)
+endif()
 
 # add_python_test(NAME LABELS SECONDS PATH [OPTION OF add_test...]): a file or a folder of unittests.
 function(add_python_test name labels timeout path)
