@@ -111,9 +111,9 @@ class Story {
         const auto end = fault.begin(world_, servers);
         // A restart of the agent counts as a second fault, because the agent forgets what it saw.
         if (faults_ == 1 && !is_of_agent(step) && have_one_cause(servers, world_))
-            notifications_.emplace(
-                world_.setup, alertmanager_, report_,
-                step.verb == "lose-host" && servers.front()->kind != servers.back()->kind);
+            notifications_.emplace(world_.setup, alertmanager_, report_,
+                                   step.verb == "lose-host" && !servers.empty() &&
+                                       servers.front()->kind != servers.back()->kind);
         const int weight = is_of_agent(step) ? 0 : 1;
         lasting_faults_ += weight;
         if (weight > 0) changed_at_ = world_.now;

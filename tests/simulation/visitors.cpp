@@ -148,14 +148,15 @@ void check_hanging_druid(Limits& limits) {
     }
 }
 
-/// A Router keeps a thread for each query that it has passed on.
+/// A query counts as open for three minutes, so two more may follow after each such time.
 void check_hanging_queries(Limits& limits) {
     const auto is_query = [](const Server&, std::string_view, std::string_view body) {
         return body.contains("SELECT 1");
     };
     auto visit = play_visit({.hangs = is_query});
     limits.at_least("queries that hang in a Router", visit.hanging["r1"], 1);
-    limits.at_most("queries that hang in a Router", visit.hanging["r1"], 2);
+    limits.at_most("queries that hang in a Router", visit.hanging["r1"],
+                   2 * (1 + length_of_visit / 3min));
 }
 
 void check_healthy_druid(Limits& limits) {

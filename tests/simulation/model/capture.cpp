@@ -87,7 +87,6 @@ void Capture::impose(Election& election, Time now) const {
     Indexes claims;
     for (const auto& master : masters) {
         const auto* answer = said(fmt::format("{} {} isLeader", master.server().name, role), now);
-        if (!answer) throw std::runtime_error("the capture has no " + master.server().name);
         claims[master.server().index] = answer->status == 0 ? master.claims : answer->status == 200;
     }
     std::vector<Election::Entry> latch;

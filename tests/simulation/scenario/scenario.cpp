@@ -112,13 +112,20 @@ Words unusual_keys_of(Scenario scenario) {
     return words;
 }
 
-void check_cluster(const Setup& setup) {
+void check(const Scenario& scenario) {
+    const auto& [setup, play, steps, is_known_to_fail] = scenario;
     for (const auto kind : {Kind::database, Kind::master, Kind::broker, Kind::historical}) {
         if (setup.count(kind) == 0)
             throw std::runtime_error(fmt::format("a cluster needs {}", about(kind).plural));
     }
     if (setup.copies == 0 || setup.copies > setup.count(Kind::historical))
         throw std::runtime_error("`copies` must be at least 1, and at most `historicals`");
+    if (!play.capture.empty() && (setup.count(Kind::master) != 2 || setup.has_separate_overlords()))
+        throw std::runtime_error("a capture has two masters with both roles");
+    for (const auto& step : steps) {
+        if (play.until > 0s && std::ranges::max(step.times) >= play.until)
+            throw std::runtime_error(fmt::format("`{}` comes after `until`", step.verb));
+    }
 }
 
 Step read_step(Words words) {
@@ -173,7 +180,7 @@ Scenario read_scenario(std::string_view text) {
     set_keys(scenario, keys);
     scenario.setup = usual_beside(scenario.setup);
     set_keys(scenario, keys);
-    check_cluster(scenario.setup);
+    check(scenario);
     return scenario;
 }
 

@@ -158,7 +158,7 @@ Steps slow_failover(World& world, milliseconds) {
 }
 
 Steps leaders_restart(World&, milliseconds) {
-    return {{{0s, 20s, 40s, 60s, 80s}, "restart", {"leaders"}, 8s}};
+    return {{{0s, 20s, 40s, 60s, 80s}, "restart", {"leaders"}}};
 }
 
 // Which clusters a fault is played with.
@@ -266,7 +266,7 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {1, 1min, happens("start-own-ensemble", member), allows_mntr},
         // Of the metadata store.
         {3, 1min, followed_by(happens("kill", these("primary")), switch_over), has_standby},
-        {3, 10s, happens("switch-over-to", these("standby")), has_standby},
+        {3, 0s, [](World&, milliseconds) { return Steps{switch_over}; }, has_standby},
         {1, 1min, followed_by(happens("keep-druid", these("primary")), switch_over), has_standby},
         {3, 1min, happens("promote", these("standby")), has_standby_of<Store::patroni, false>},
         {0, 2min, happens("lose-host", these("databases"))},
