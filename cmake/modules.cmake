@@ -1,8 +1,9 @@
 # A module's sources compile before the modules below are archived: only linking needs those.
 set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 
-# Without optimisation, a source compiles in less than half of the time. A debug build has none anyway.
-if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+# Without optimisation, a source compiles in less than half of the time. A debug build has none anyway,
+# unless it has sanitizers: without optimisation, that agent is too slow for the tests on real servers.
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug" OR DRUIDWATCH_SANITIZE)
   set(unoptimised _unoptimised)
 endif()
 

@@ -80,9 +80,6 @@ druidwatch_tests(cli agent/cli NEEDS cli test_support)
 
 get_property(unit_tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${unit_tests} PROPERTIES LABELS unit TIMEOUT 300)
-if(DRUIDWATCH_SANITIZE)  # the replays of test_recording then take two minutes of CPU time
-  set_tests_properties(${unit_tests} PROPERTIES TIMEOUT 900)
-endif()
 
 # add_python_test(NAME LABELS SECONDS PATH [OPTION OF add_test...]): a file or a folder of unittests.
 function(add_python_test name labels timeout path)
@@ -123,17 +120,18 @@ endforeach()
 # The files integration/test_NAME.py. CI runs those with real protocols, logins and costs, and one fault of each tier.
 # These play the logic of the rules in real time, as tests/scenarios does in simulated time, or try further versions.
 # Only `ctest -C Extended` runs them, before a release.
-set(only_for_releases calm calm_databases druid druid_footprint druid_hangs druid_setups metadata_store mysql_version notifications
-                      one_page_per_cause peers postgresql_versions zookeeper zookeeper_defaults zookeeper_ensembles
+set(only_for_releases calm calm_databases druid druid_data druid_footprint druid_hangs druid_setups metadata_store mysql_version
+                      notifications one_page_per_cause peers postgresql_versions zookeeper zookeeper_defaults zookeeper_ensembles
                       zookeeper_growth zookeeper_partition)
 # These have more tests with DRUIDWATCH_EXTENDED=1, so they also run before a release.
-set(longer_for_releases druid_data failover_managers)
+set(longer_for_releases failover_managers)
 # Figures are promises of the program as shipped, so they run on that build. What measures wall time runs alone.
 set(measure_time detection start)
 # The sanitizers need file descriptors and system calls of their own, so own_troubles is here, too.
 set(measure_cpu footprint own_troubles)
-# Two cores are enough for one real Druid at a time. These begin first, because they take longest together.
-set(start_druid authentication dashboards druid_audit druid_data druid_tls)
+# Two cores are enough for one test of each of these lists at a time. They begin first, because they take longest together.
+set(start_many_jvms bad_targets dashboards druid_audit druid_tls zookeeper_closed zookeeper_remedies)
+set(start_many_databases database_logins failover_managers galera managed_mysql mariadb postgresql_standbys postgresql_traps)
 
 file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS integration/test_*.py)
 foreach(path IN LISTS files ITEMS integration/rolling_restart.py)
@@ -151,8 +149,10 @@ foreach(path IN LISTS files ITEMS integration/rolling_restart.py)
     set_tests_properties(integration_${name} PROPERTIES LABELS figures RUN_SERIAL ON)
   elseif(name IN_LIST measure_cpu)
     set_tests_properties(integration_${name} PROPERTIES LABELS "figures;footprint")
-  elseif(name IN_LIST start_druid)
-    set_tests_properties(integration_${name} PROPERTIES RESOURCE_LOCK druid COST 1000)
+  elseif(name IN_LIST start_many_jvms)
+    set_tests_properties(integration_${name} PROPERTIES RESOURCE_LOCK jvms COST 1000)
+  elseif(name IN_LIST start_many_databases)
+    set_tests_properties(integration_${name} PROPERTIES RESOURCE_LOCK databases COST 1000)
   endif()
 endforeach()
 set_tests_properties(integration_replay PROPERTIES LABELS cluster)
