@@ -25,9 +25,9 @@ std::string with_names_of_model(std::string line) {
 }
 
 Capture::Said read_answer(const std::string& text) {
-    const int status = std::atoi(text.c_str());
-    if (status < 200 || text.at(3) != ' ') return {.text = text};
-    return {status, text.substr(4)};
+    const bool has_status = text.find_first_not_of("0123456789") == 3 && text[3] == ' ';
+    if (!has_status) return {.text = text};
+    return {std::stoi(text), text.substr(4)};
 }
 
 }  // namespace
