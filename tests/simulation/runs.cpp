@@ -101,6 +101,14 @@ std::vector<KnownMistake> known_mistakes(const std::vector<Case>& cases) {
     return known;
 }
 
+/// A line for each alert and each mistake: "17 00:25.150 critical: master NoneServing".
+std::string alerts_of_seed(std::uint64_t seed, const Report& report) {
+    std::string lines;
+    for (const auto& one : report.outcomes)
+        lines += fmt::format("{} {} {}: {}\n", seed, clock_time(one.from), one.kind, one.text);
+    return lines;
+}
+
 long cpu_seconds() { return std::clock() / CLOCKS_PER_SEC; }
 
 }  // namespace
@@ -140,6 +148,7 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const std::vector<Case
         const auto report = simulate(scenario);
         const std::lock_guard lock(output);
         tally.add(report.tally);
+        if (options.lists_alerts) out << alerts_of_seed(first + i, report);
         if (report.mistakes.empty()) return true;
         const auto& mistake = report.mistakes.front();
         const bool is_known = any_of(

@@ -11,6 +11,7 @@ struct RunOptions {
     bool stops_at_failure = false;
     bool rewrites = false;  ///< the expected parts
     bool tells_stories = false;
+    bool lists_alerts = false;  ///< of each seed
 };
 
 /// Plays the cases, and prints how each one differs from its expected part. Returns whether none

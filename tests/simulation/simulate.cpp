@@ -32,6 +32,7 @@ options::options_description flags() {
         ("verbose", "tell all that happens in each scenario")                               //
         ("faults", "list the faults that a scenario can have")                              //
         ("seeds", number(seeds_of_a_round), "how many seeds to play")                       //
+        ("alerts", "list the alerts of each seed, to compare two builds")                   //
         ("first", number(1), "the first seed")                                              //
         ("print", options::value<std::uint64_t>(), "print the scenario of this seed")       //
         ("story", options::value<std::uint64_t>(), "tell all that happens with this seed")  //
@@ -55,7 +56,8 @@ bool run(const options::variables_map& given) {
     const RunOptions run_options{.jobs = std::max(1U, static_cast<unsigned>(number("jobs"))),
                                  .stops_at_failure = given.contains("fail-fast"),
                                  .rewrites = given.contains("rewrite"),
-                                 .tells_stories = given.contains("verbose")};
+                                 .tells_stories = given.contains("verbose"),
+                                 .lists_alerts = given.contains("alerts")};
     if (given.contains("promises"))
         return check_promises(std::cout) && are_allowances_documented(std::cout);
     if (given.contains("visitors")) return check_visitors(std::cout);
