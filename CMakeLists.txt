@@ -27,13 +27,14 @@ add_module(net agent/net WITHOUT_MODEL NEEDS config os
                 LINK asio_parts Boost::url PkgConfig::libpq PkgConfig::libmariadb
                      PkgConfig::libcurl PkgConfig::gssapi zookeeper_client Boost::json)
 add_module(probes agent/probes NEEDS cluster net LINK Boost::json Boost::url ZLIB::ZLIB)
-add_module(invariants agent/invariants NEEDS cluster)
+add_module(analysis agent/analysis NEEDS cluster)
+add_module(invariants agent/invariants NEEDS analysis)
 add_module(alerting agent/alerting NEEDS invariants net LINK Boost::json)
 add_module(history agent/history WITHOUT_MODEL NEEDS cluster net LINK Boost::json SQLite::SQLite3)
 add_module(watch agent/watch NEEDS probes invariants alerting history)
 add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
 add_module(stopping agent/stopping NEEDS watch LINK Boost::json
-                RARE advi*.cpp answer.cpp details_reader.cpp plan.cpp question.cpp stop.cpp
+                RARE advi*.cpp answer.cpp details_reader.cpp plan.cpp request.cpp stop.cpp
                      stop_leaders.cpp stop_queries.cpp)
 add_module(exporters exporters NEEDS recording stopping
                 LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url crypt

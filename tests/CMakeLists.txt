@@ -5,7 +5,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # Builders of views that several test programs share.
 add_library(druidwatch_test_support STATIC support/scene.cpp support/scene_zookeeper.cpp support/scene_druid.cpp)
-target_link_libraries(druidwatch_test_support PUBLIC druidwatch_cluster)
+target_link_libraries(druidwatch_test_support PUBLIC druidwatch_analysis)
 target_include_directories(druidwatch_test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 apply_common_options(druidwatch_test_support UNOPTIMISED)
 

@@ -22,6 +22,8 @@ std::string_view name_of(Reason reason) {
             return "exhausted";
         case Reason::starting_up:
             return "starting_up";
+        case Reason::expired:
+            return "expired";
         case Reason::tls:
             return "tls";
         case Reason::authentication:

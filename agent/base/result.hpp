@@ -8,7 +8,7 @@
 
 namespace druidwatch {
 
-/// Why a question got no usable answer. `cluster::probe_status_of` says what that means for the
+/// Why a check got no usable answer. `cluster::probe_status_of` says what that means for the
 /// node.
 enum class Reason {
     refused,         ///< the host answered that no process listens on the port
@@ -19,21 +19,23 @@ enum class Reason {
     exhausted,       ///< the server is alive, but takes no more connections or queries now
     starting_up,     ///< the server is starting or shutting down
     tls,             ///< the TLS handshake or the check of the certificate failed
+    expired,         ///< the server's certificate has expired
     authentication,  ///< the server did not accept our login
-    not_allowed,     ///< the server refuses this question: a whitelist, or a missing grant
+    not_allowed,     ///< the server refuses this check: a whitelist, or a missing grant
     unavailable,     ///< the server answered that it can't serve: HTTP 5xx
     protocol,        ///< the answer could not be understood
     too_large,       ///< the answer has more bytes than the limit
     local,  ///< the agent lacks file descriptors, memory, ports or the like: it has not asked
 };
 BOOST_DESCRIBE_ENUM(Reason, refused, unreachable, timed_out, reset, closed, exhausted, starting_up,
-                    tls, authentication, not_allowed, unavailable, protocol, too_large, local)
+                    tls, expired, authentication, not_allowed, unavailable, protocol, too_large,
+                    local)
 
 inline constexpr Reason all_reasons[] = {
-    Reason::refused,        Reason::unreachable, Reason::timed_out,   Reason::reset,
-    Reason::closed,         Reason::exhausted,   Reason::starting_up, Reason::tls,
-    Reason::authentication, Reason::not_allowed, Reason::unavailable, Reason::protocol,
-    Reason::too_large,      Reason::local};
+    Reason::refused,  Reason::unreachable,    Reason::timed_out,   Reason::reset,
+    Reason::closed,   Reason::exhausted,      Reason::starting_up, Reason::tls,
+    Reason::expired,  Reason::authentication, Reason::not_allowed, Reason::unavailable,
+    Reason::protocol, Reason::too_large,      Reason::local};
 
 std::string_view name_of(Reason reason);
 
@@ -42,7 +44,7 @@ inline bool is_disconnect(Reason reason) {
     return reason == Reason::closed || reason == Reason::reset;
 }
 
-/// Why one question failed: what the agent tried, which server it asked, and what came back.
+/// Why one check failed: what the agent tried, which server it asked, and what came back.
 struct Failure {
     Reason reason;
     std::string attempted;  ///< "GET /druid/coordinator/v1/isLeader", "mntr", "new session"

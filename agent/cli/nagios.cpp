@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alerting/alert_inputs.hpp"
 #include "alerting/maintenance.hpp"
 #include "cli/terminal.hpp"
 

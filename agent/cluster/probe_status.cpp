@@ -32,6 +32,7 @@ ProbeStatus probe_status_of(Reason reason) {
         case Reason::tls:
         case Reason::authentication:
         case Reason::not_allowed:
+        case Reason::too_large:  // the limit is the agent's own
             return ProbeStatus::not_allowed;
         case Reason::reset:
         case Reason::closed:
@@ -39,7 +40,7 @@ ProbeStatus probe_status_of(Reason reason) {
         case Reason::starting_up:
         case Reason::unavailable:
         case Reason::protocol:
-        case Reason::too_large:
+        case Reason::expired:  // Druid's own clients refuse such a server, too
             return ProbeStatus::rejected;
         case Reason::local:
             return ProbeStatus::unknown;

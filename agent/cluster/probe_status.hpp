@@ -4,20 +4,20 @@
 
 namespace druidwatch::cluster {
 
-/// What one question tells about the node that was asked. The order matters: if a master has two
+/// What one check tells about the node that was asked. The order matters: if a master has two
 /// roles, the first of the two results in this order counts.
 enum class ProbeStatus {
     answers,
     down,         ///< its host refuses the connection
     rejected,     ///< it is alive, but gave no usable answer
     no_response,  ///< nothing came back until the deadline
-    not_allowed,  ///< login, rights or TLS are wrong
+    not_allowed,  ///< it concerns only the agent: its login, its rights, its CA or its limits
     unknown,      ///< never asked, or too long ago
 };
 
 std::string_view name_of(ProbeStatus reach);
 
-/// What a failed question tells.
+/// What a failed check tells.
 ProbeStatus probe_status_of(Reason reason);
 
 template <class T>

@@ -5,10 +5,11 @@
 
 #include <fmt/format.h>
 
+#include "analysis/evidence_lines.hpp"
+#include "analysis/node_status.hpp"
+#include "analysis/reported_processes.hpp"
 #include "base/endpoint.hpp"
 #include "cluster/discovery/discovery.hpp"
-#include "invariants/evidence_lines.hpp"
-#include "invariants/liveness.hpp"
 
 namespace druidwatch::invariants {
 namespace {
@@ -125,7 +126,7 @@ Verdicts address_of_others(const ClusterView& view, Monotonic now) {
                                  "redirects to the leader. Write the address of each process "
                                  "instead.",
                                  master.node),
-                     evidence_of(master))
+                     {{master.node, "leads, and redirects", wall_time(view, now)}})
                 .of(master.node));
     }
     // After a reload, the agent must find out again which addresses lead to other nodes.

@@ -8,21 +8,17 @@
 #include <fmt/format.h>
 
 #include "invariants/addresses.hpp"
-#include "invariants/data/data_nodes.hpp"
 #include "invariants/data/segments.hpp"
-#include "invariants/evaluation_context.hpp"
-#include "invariants/liveness.hpp"
-#include "invariants/lost_hosts.hpp"
 #include "invariants/masters/master.hpp"
 #include "invariants/masters/role.hpp"
-#include "invariants/masters/role_evidence.hpp"
-#include "invariants/metadata/failover_manager.hpp"
 #include "invariants/metadata/metadata.hpp"
+#include "invariants/node_down.hpp"
 #include "invariants/pods.hpp"
 #include "invariants/queries/balancer.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/queries/router.hpp"
-#include "invariants/whole_cluster.hpp"
+#include "invariants/target_unknown.hpp"
+#include "invariants/unreachable.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 
 namespace druidwatch::invariants {
@@ -33,7 +29,7 @@ using cluster::Role;
 using enum Severity;
 
 // Invariants that are causes of others.
-constexpr InvariantId unreachable{Tier::cluster, "Unreachable"};
+constexpr InvariantId out_of_reach{Tier::cluster, "Unreachable"};
 constexpr InvariantId quorum_lost{Tier::zookeeper, "QuorumLost"};
 constexpr InvariantId out_of_sync{Tier::zookeeper, "LearnersOutOfSync"};
 constexpr InvariantId store_lost{Tier::metadata, "ManagerStoreLost"};
@@ -56,25 +52,27 @@ constexpr InvariantId segments_lost{Tier::historical, "SegmentsUnavailable"};
 
 /// The functions of the invariants take only what they need, and return one verdict or several.
 /// `rule<Rule>` has the same type for all of them. If the cluster does not have what a function
-/// needs, there is no verdict. `Arguments` stand between the view and the time.
+/// needs, there is no verdict. `Arguments` follow the facts or the view.
 template <auto Rule, auto... Arguments>
-Verdicts rule(const EvaluationContext& context) {
+Verdicts rule(const Facts& facts) {
     using Function = decltype(Rule);
-    const auto& [view, now, ensemble, newest_results] = context;
-    if constexpr (std::is_invocable_v<Function, const EvaluationContext&>) {
-        return Verdicts{Rule(context)};
+    const auto& view = facts.view;
+    const auto& ensemble = facts.ensemble;
+    if constexpr (std::is_invocable_v<Function, const Facts&, decltype(Arguments)...>) {
+        return Verdicts{Rule(facts, Arguments...)};
     } else if constexpr (std::is_invocable_v<Function, const Ensemble&>) {
         return ensemble ? Verdicts{Rule(*ensemble)} : Verdicts{};
     } else if constexpr (std::is_invocable_v<Function, const Ensemble&, Monotonic>) {
-        return ensemble ? Verdicts{Rule(*ensemble, now)} : Verdicts{};
+        return ensemble ? Verdicts{Rule(*ensemble, facts.now)} : Verdicts{};
     } else if constexpr (std::is_invocable_v<Function, const cluster::MetadataView&,
                                              decltype(Arguments)..., Monotonic>) {
-        return view.metadata ? Verdicts{Rule(*view.metadata, Arguments..., now)} : Verdicts{};
+        return Verdicts{Rule(*view.metadata, Arguments..., facts.now)};
     } else {
-        return Verdicts{Rule(view, Arguments..., now)};
+        return Verdicts{Rule(view, Arguments..., facts.now)};
     }
 }
 
+bool has_store(const ClusterView& view) { return static_cast<bool>(view.metadata); }
 bool has_endpoint(const ClusterView& view) { return view.metadata && view.metadata->endpoint; }
 bool has_druid(const ClusterView& view) {
     return view.druid && (!view.druid->masters.empty() || view.zookeeper);
@@ -108,7 +106,7 @@ bool has_routers(const ClusterView& view) { return view.druid && !view.druid->ro
 
 bool needs_brokers(const ClusterView& view) {
     return has_brokers(view) || has_balancers(view) || has_routers(view) ||
-           (view.druid && (view.druid->looks_for_brokers || broker::are_missing(view)));
+           (view.druid && (view.druid->looks_for_brokers || are_brokers_missing(view)));
 }
 /// With a load balancer, users have another way to the Brokers, and Down tells if that fails.
 bool needs_routers(const ClusterView& view) {
@@ -127,19 +125,17 @@ Invariant host_down_row() {
             .of_a_node = true,
             .summary = "All watched nodes on a host are down.",
             .phrase = "has a host on which all watched nodes are down",
-            .rule = [](const EvaluationContext& context) {
-                return host_down(context.view, Id.tier, context.now);
-            }};
+            .rule = rule<host_down, Id.tier>};
 }
 
 std::vector<Invariant> of_cluster() {
     return {
-        {.id = unreachable,
+        {.id = out_of_reach,
          .severity = critical,
          .hold = 15s,
          .summary = "No node of a Druid cluster answers.",
          .phrase = "is out of reach",
-         .rule = rule<whole_cluster::unreachable>},
+         .rule = rule<unreachable>},
     };
 }
 
@@ -236,7 +232,7 @@ std::vector<Invariant> of_zookeeper() {
 }
 
 std::vector<Invariant> of_metadata() {
-    return {
+    std::vector<Invariant> rows{
         {.id = store_lost,
          .severity = critical,
          .hold = 5s,
@@ -351,6 +347,10 @@ std::vector<Invariant> of_metadata() {
          .phrase = "has a new metadata store primary",
          .rule = rule<metadata::failed_over>},
     };
+    for (auto& row : rows) {
+        if (!row.applies_to) row.applies_to = has_store;
+    }
+    return rows;
 }
 
 std::vector<Invariant> of_master() {
@@ -373,7 +373,7 @@ std::vector<Invariant> of_master() {
          .summary = "A master is down.",
          .phrase = "has a master down",
          .applies_to = has_masters,
-         .rule = rule<master::node_down>},
+         .rule = rule<processes_down, Tier::master>},
         {.id = {Tier::master, "ConfigurationDiverges"},
          .severity = critical,
          .hold = 1min,
@@ -404,7 +404,7 @@ std::vector<Invariant> of_master() {
 template <Role Which>
 std::vector<Invariant> of_role() {
     const auto tier = tier_of(Which);
-    const auto named = role::display_name(Which);  // "Coordinator"
+    const auto named = display_name(Which);  // "Coordinator"
     const InvariantId no_leader{tier, "NoLeader"};
     const InvariantId several{tier, "MultipleLeaders"};
     const InvariantId unhealthy{tier, "LeaderUnhealthy"};
@@ -551,7 +551,7 @@ std::vector<Invariant> of_overlord() {
                     .because_of = {quorum_lost},
                     .summary = "The Overlord has lost all its workers.",
                     .phrase = "has no workers for its tasks",
-                    .rule = rule<data::no_workers>});
+                    .rule = rule<role::no_workers>});
     return rows;
 }
 
@@ -580,7 +580,7 @@ std::vector<Invariant> of_historical() {
          .because_of = {host_of_historical, segments_lost},
          .summary = "A Historical is down.",
          .phrase = "has a Historical down",
-         .rule = rule<data::node_down>},
+         .rule = rule<processes_down, Tier::historical>},
     };
 }
 
@@ -614,7 +614,7 @@ std::vector<Invariant> of_broker() {
          .summary = "A Broker is down.",
          .phrase = "has a Broker down",
          .applies_to = has_brokers,
-         .rule = rule<broker::node_down>},
+         .rule = rule<processes_down, Tier::broker>},
         {.id = {Tier::broker, "NotReady"},
          .severity = warning,
          .hold = 1min,
@@ -702,7 +702,7 @@ std::vector<Invariant> of_router() {
          .summary = "A Router is down.",
          .phrase = "has a Router down",
          .applies_to = has_routers,
-         .rule = rule<router::node_down>},
+         .rule = rule<processes_down, Tier::router>},
         {.id = {Tier::router, "NoLeaderRoute"},
          .severity = warning,
          .hold = 35s,
@@ -732,10 +732,10 @@ std::vector<Invariant> of_the_agents_view() {
          .severity = warning,
          .hold = 5min,
          .of_a_node = true,
-         .because_of = {unreachable},
+         .because_of = {out_of_reach},
          .summary = "A node can be watched only in part.",
          .phrase = "has a node that can be watched only in part",
-         .rule = rule<whole_cluster::target_unknown>},
+         .rule = rule<target_unknown>},
         {.id = {Tier::agent, "AddressOfOthers"},
          .severity = info,
          .hold = 5min,
@@ -834,29 +834,6 @@ std::optional<Severity> parse_severity(std::string_view name) {
 std::string to_string(InvariantId id) { return fmt::format("{} {}", id.tier, id.name); }
 
 std::string alert_name(std::string_view invariant) { return fmt::format("DruidHa{}", invariant); }
-
-Verdicts Invariant::evaluate(const ClusterView& view, Monotonic now) const {
-    return evaluate(EvaluationContext(view, now));
-}
-
-Verdicts Invariant::evaluate(const EvaluationContext& context) const {
-    const auto& view = context.view;
-    if (applies_to != nullptr && !applies_to(view)) return {};
-    if (auto none =
-            view.kubernetes ? verdicts_without_pods(*this, view, context.now) : std::nullopt)
-        return *std::move(none);
-    auto verdicts = rule(context);
-    if (view.kubernetes) {
-        for (auto& verdict : verdicts) add_pods(verdict, *this, view, context.now);
-    }
-    if (!compares_nodes || !view.druid || view.druid->names_compared) return verdicts;
-    for (auto& verdict : verdicts) {
-        if (verdict.state != State::violated) continue;
-        verdict = unknown("It is not known yet which names belong to the same process.")
-                      .of(std::move(verdict.node));
-    }
-    return verdicts;
-}
 
 std::span<const Invariant> catalog() {
     static const auto rows = all_rows();

@@ -10,8 +10,6 @@
 
 namespace druidwatch::invariants {
 
-struct EvaluationContext;
-
 enum class Severity { critical, warning, info, none };
 
 std::string_view name_of(Severity severity);
@@ -62,13 +60,9 @@ struct Invariant {
     /// Whether the rule counts or compares Druid's nodes. Until it is known which names belong to
     /// one process, it could count one process twice. So the verdict is `unknown` until then.
     bool compares_nodes = false;
-    Verdicts (*rule)(const EvaluationContext&);
-
-    /// Evaluates a cluster. If the cluster does not have what the invariant is about, there is no
-    /// verdict, not even `holds`. Whoever evaluates several rows makes the `EvaluationContext` once
-    /// for all.
-    Verdicts evaluate(const EvaluationContext& context) const;
-    Verdicts evaluate(const cluster::ClusterView& view, Monotonic now) const;
+    /// If the cluster does not have what the invariant is about, there is no verdict, not even
+    /// `holds`. Call it through `evaluate` in evaluation.hpp.
+    Verdicts (*rule)(const Facts&);
 };
 
 /// All invariants, each once. Tiers that others depend on come first.

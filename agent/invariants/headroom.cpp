@@ -1,25 +1,23 @@
 #include "invariants/headroom.hpp"
 
+#include "analysis/standbys.hpp"
+#include "analysis/zookeeper/ensemble.hpp"
 #include "invariants/data/segments.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/queries/balancer.hpp"
 #include "invariants/queries/broker.hpp"
-#include "invariants/standbys.hpp"
-#include "invariants/zookeeper/ensemble.hpp"
 
 namespace druidwatch::invariants {
 namespace {
 
 using cluster::ClusterView;
-using cluster::ZooKeeperView;
 
-std::optional<int> of_zookeeper(const ZooKeeperView& view, Monotonic now) {
-    const auto ensemble = assess(view, now);
+std::optional<int> of_zookeeper(const Ensemble& ensemble, Monotonic now) {
     for (const auto& member : ensemble.members) {
         if (!member.asked->new_session.evidence(now)) return {};
     }
     const bool all_silent = std::ranges::none_of(ensemble.members, [](const auto& member) {
-        return member.liveness == Liveness::down || member.serves || member.answers_at_all;
+        return member.status == Status::down || member.serves || member.answers_at_all;
     });
     if (all_silent) return {};
     const auto headroom = ensemble.quorum.headroom(ensemble.alive());
@@ -29,63 +27,66 @@ std::optional<int> of_zookeeper(const ZooKeeperView& view, Monotonic now) {
 
 /// The number of standbys: the leader is not counted, because one node must remain. -1 if nobody
 /// leads. nullopt if a master may lead that is not watched, as behind a Service of Kubernetes.
-std::optional<int> of_role(const ClusterView& view, cluster::Role which, Monotonic now) {
-    const auto spare = standbys(view, which, now);
-    if ((!spare && view.druid->has(which)) || view.druid->is_led(which, now)) return spare;
-    const bool is_without_leader = role::no_leader(view, which, now).state == State::violated;
+std::optional<int> of_role(const Facts& facts, cluster::Role which) {
+    const auto spare = standbys(facts, which);
+    if ((!spare && facts.druid().has(which)) || facts.druid().is_led(which, facts.now))
+        return spare;
+    const bool is_without_leader = role::no_leader(facts, which).state == State::violated;
     return is_without_leader ? std::optional(-1) : std::nullopt;
 }
 
-std::optional<int> of_metadata(const cluster::MetadataView& view, Monotonic now) {
-    const auto* primary = view.primary(now);
-    const auto spare = standbys(view, now);
-    if (!spare || view.nodes.empty()) return {};
+std::optional<int> of_metadata(const Facts& facts) {
+    const auto* primary = facts.store().primary(facts.now);
+    const auto spare = standbys(facts);
+    if (!spare || facts.store().nodes.empty()) return {};
     if (!primary) return -1;
-    const auto& group = primary->state.current(now)->group;
+    const auto& group = primary->state.current(facts.now)->group;
     if (!group) return spare;
     // A group commits only while most of its members are there.
     const int majority = group->size / 2 + 1;
     return std::min(*spare, group->reachable - majority);
 }
 
-std::optional<int> of_brokers(const ClusterView& view, Monotonic now) {
-    if (!view.druid->names_compared) return {};
-    const auto serving = broker::fewest_serving(view, now);
-    if (!serving || (*serving > 0 && !view.druid->knows_all_masters)) return {};
+std::optional<int> of_brokers(const Facts& facts) {
+    if (!facts.druid().names_compared) return {};
+    const auto serving = broker::fewest_serving(facts);
+    if (!serving || (*serving > 0 && !facts.druid().knows_all_masters)) return {};
     return *serving - 1;
 }
 
-std::optional<int> of_balancers(const ClusterView& view, Monotonic now) {
+std::optional<int> of_balancers(const Facts& facts) {
     int passing = 0;
-    for (const auto& verdict : balancer::down(view, now)) {
+    for (const auto& verdict : balancer::down(facts)) {
         if (verdict.state == State::unknown) return {};
         passing += verdict.state == State::holds ? 1 : 0;
     }
     // A Service works as long as a Broker does.
-    const auto is_service = [&](const auto& one) { return balancer::is_service(view, one); };
-    if (passing > 0 && std::ranges::all_of(view.druid->balancers, is_service))
-        return std::max(passing - 1, of_brokers(view, now).value_or(0));
+    const auto is_service = [&](const auto& one) { return balancer::is_service(facts.view, one); };
+    if (passing > 0 && std::ranges::all_of(facts.druid().balancers, is_service))
+        return std::max(passing - 1, of_brokers(facts).value_or(0));
     return passing - 1;
 }
 
 }  // namespace
 
-std::vector<Headroom> headroom(const ClusterView& view, Monotonic now) {
+std::vector<Headroom> headroom(const Facts& facts) {
+    const auto& view = facts.view;
     std::vector<Headroom> tiers;
-    if (view.zookeeper) tiers.push_back({Tier::zookeeper, of_zookeeper(*view.zookeeper, now)});
-    if (view.metadata) tiers.push_back({Tier::metadata, of_metadata(*view.metadata, now)});
+    if (view.zookeeper)
+        tiers.push_back({Tier::zookeeper, of_zookeeper(*facts.ensemble, facts.now)});
+    if (view.metadata) tiers.push_back({Tier::metadata, of_metadata(facts)});
     if (!view.druid) return tiers;
     for (const auto role : cluster::both_roles) {
         if (!view.druid->has(role) && !view.druid->looks_for_masters) continue;
-        tiers.push_back({tier_of(role), of_role(view, role, now)});
+        tiers.push_back({tier_of(role), of_role(facts, role)});
     }
     if (data::has_data(*view.druid))
-        tiers.push_back({Tier::historical, data::data_headroom(view, now)});
+        tiers.push_back({Tier::historical, data::data_headroom(facts)});
     if (view.druid->looks_for_brokers || !view.druid->brokers.empty() ||
-        broker::are_missing(view)) {
-        tiers.push_back({Tier::broker, of_brokers(view, now)});
+        are_brokers_missing(view)) {
+        tiers.push_back({Tier::broker, of_brokers(facts)});
     }
-    if (!view.druid->balancers.empty()) tiers.push_back({Tier::balancer, of_balancers(view, now)});
+    if (!view.druid->balancers.empty()) tiers.push_back({Tier::balancer, of_balancers(facts)});
     return tiers;
 }
 

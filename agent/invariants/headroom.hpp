@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/cluster_view.hpp"
+#include "invariants/verdict.hpp"
 
 namespace druidwatch::invariants {
 
@@ -18,7 +18,7 @@ struct Headroom {
 };
 
 /// One entry for each tier that the view has. Tiers that others depend on come first.
-std::vector<Headroom> headroom(const cluster::ClusterView& view, Monotonic now);
+std::vector<Headroom> headroom(const Facts& facts);
 
 /// The lowest number of all tiers; nullopt while one of them is not known. Historicals count only
 /// after a loss, because one copy of the data is the operator's choice.

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "invariants/evidence_lines.hpp"
-#include "invariants/reported_processes.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/reported_processes.hpp"
 
 namespace druidwatch::invariants {
 
@@ -50,14 +50,15 @@ bool works_without_pods(const cluster::ClusterView& view, Tier tier, Monotonic n
            });
 }
 
-}  // namespace
-
-cluster::Evidence evidence_of(const Pod& pod, WallTime at) {
+/// "pod broker-0 on the worker n2 is not ready (CrashLoopBackOff, 3 restarts)"
+cluster::Evidence evidence_of_pod(const Pod& pod, WallTime at) {
     return {KubernetesView::node,
             fmt::format("pod {}{} {}", pod.name,
                         pod.worker.empty() ? "" : " on the worker " + pod.worker, pod.status),
             at};
 }
+
+}  // namespace
 
 void add_pods(Verdict& verdict, const Invariant& row, const cluster::ClusterView& view,
               Monotonic now) {
@@ -68,7 +69,7 @@ void add_pods(Verdict& verdict, const Invariant& row, const cluster::ClusterView
     if (row.severity == Severity::warning && std::ranges::all_of(pods, &Pod::starts_or_ends))
         verdict.state = State::unknown;
     for (const auto* pod : pods | std::views::take(named_pods)) {
-        const auto line = evidence_of(*pod, wall_time(view, now));
+        const auto line = evidence_of_pod(*pod, wall_time(view, now));
         verdict.text += fmt::format(" The {}.", line.said);
         if (std::ranges::count(verdict.evidence, line) == 0) verdict.evidence.push_back(line);
     }

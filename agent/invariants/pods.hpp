@@ -6,9 +6,6 @@ namespace druidwatch::invariants {
 
 // What the API server of Kubernetes adds to the verdicts of all rows.
 
-/// "pod broker-0 on the worker n2 is not ready (CrashLoopBackOff, 3 restarts)"
-cluster::Evidence evidence_of(const cluster::Pod& pod, WallTime at);
-
 /// Adds the pods that are concerned to a violation. A warning becomes `unknown` if these pods only
 /// start or end, as in a rolling update. A critical verdict always stays, because users suffer.
 void add_pods(Verdict& verdict, const Invariant& row, const cluster::ClusterView& view,

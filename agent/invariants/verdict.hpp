@@ -5,10 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "cluster/cluster_view.hpp"
+#include "analysis/facts.hpp"
 #include "cluster/evidence.hpp"
 
 namespace druidwatch::invariants {
+
+using namespace analysis;  // the rules are written in the terms of that layer
+
+/// The hold of an outage if its nodes hang.
+inline constexpr milliseconds hang_hold = longest_pause;
 
 /// How long an alert tells of something that happened once, such as a failover.
 inline constexpr milliseconds event_lasts{15min};
@@ -16,6 +21,8 @@ inline constexpr milliseconds event_lasts{15min};
 BOOST_DEFINE_ENUM_CLASS(State, holds, violated, unknown)
 
 std::string_view name_of(State state);
+
+struct Invariant;
 
 /// What the evidence says about one invariant, or about one node if the invariant is about single
 /// nodes.
@@ -34,6 +41,10 @@ struct Verdict {
     /// For `unknown`: the node that was down runs again, but does not let the agent check the rest.
     /// Its alert ends, because no other proof will come.
     bool ends_alert = false;
+    /// For `violated`: the nodes are silent, and nothing shows why.
+    bool lacks_witness = false;
+    /// For `unknown`: the row whose violation is the reason; nullptr if there is none.
+    const Invariant* explained_by = nullptr;
 
     bool operator==(const Verdict&) const = default;
 

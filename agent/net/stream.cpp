@@ -88,9 +88,9 @@ struct Stream::Impl {
         }
         const auto reason = reason_of(error);
         if (reason == Reason::tls && tls) {
-            return failure(reason,
-                           describe_tls_failure(SSL_get_verify_result(tls->stream.native_handle()),
-                                                error, tls->files, tls->host));
+            const auto verified = SSL_get_verify_result(tls->stream.native_handle());
+            return failure(reason_of_verification(verified, tls->files),
+                           describe_tls_failure(verified, error, tls->files, tls->host));
         }
         return failure(reason, error == asio::error::eof ? "connection closed" : error.message());
     }
@@ -271,6 +271,10 @@ void Stream::close() {
     error_code ignored;
     impl_->closed = true;
     impl_->socket.close(ignored);
+}
+
+WallTime Stream::certificate_end() const {
+    return impl_->tls ? end_of_certificates(impl_->tls->stream.native_handle()) : WallTime::max();
 }
 
 int Stream::descriptor() const { return impl_->socket.native_handle(); }

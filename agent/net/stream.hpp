@@ -31,8 +31,8 @@ class Receiver {
 };
 
 /// A connection over TCP or TLS that carries bytes. Its failures are refused, unreachable,
-/// timed_out, reset, closed, tls and local. They have the endpoint as it was given, and the text
-/// `attempted`. Do not move or destroy a stream while one of its tasks runs.
+/// timed_out, reset, closed, tls, expired and local. They have the endpoint as it was given, and
+/// the text `attempted`. Do not move or destroy a stream while one of its tasks runs.
 class Stream {
   public:
     /// `tls` is null for plain TCP. It is read only during this call.
@@ -70,6 +70,9 @@ class Stream {
 
     /// Closes the connection at once, without a last message. Calls in progress fail with closed.
     void close();
+
+    /// When the server's certificate expires; the end of time if none was verified.
+    WallTime certificate_end() const;
 
     int descriptor() const;
     /// Gives the socket to the caller. The stream must be without TLS.

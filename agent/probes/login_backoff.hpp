@@ -83,6 +83,7 @@ class LoginBackoff {
         }
         switch (failure.reason) {
             case Reason::tls:
+            case Reason::expired:
             case Reason::authentication:
             case Reason::not_allowed:
             case Reason::unavailable:

@@ -19,10 +19,10 @@ namespace druidwatch::probes {
 
 namespace checks = cluster::checks;
 
-/// One question that was asked, for the metrics.
+/// One check that was asked, for the metrics.
 struct ProbeReport {
     Tier tier;
-    std::string_view question;  ///< a string literal
+    std::string_view check;  ///< a string literal
     std::string_view target;
     std::chrono::nanoseconds duration;
     std::optional<Reason> failure;
@@ -36,10 +36,10 @@ using Sink = std::function<void(cluster::Answer)>;
 /// What every probe needs.
 struct ProbeContext {
     net::Loop& loop;
-    milliseconds timeout{2s};  ///< the deadline of one question
-    /// After a start each question is asked once within this time. 0: at once.
+    milliseconds timeout{2s};  ///< the deadline of one check
+    /// After a start each check is asked once within this time. 0: at once.
     milliseconds first_rounds_within{1s};
-    Monotonic not_before{};  ///< no question is due before this time
+    Monotonic not_before{};  ///< no check is due before this time
     ProbeMeter meter;
     std::shared_ptr<LoginMemory> logins = std::make_shared<LoginMemory>();
     std::shared_ptr<const config::Poll> poll = std::make_shared<config::Poll>();
@@ -47,7 +47,7 @@ struct ProbeContext {
     std::string node{};  ///< the label of the target, if it is not the address that is asked
 };
 
-/// Asks one target its questions. Make it with `make_probe`. Use it only on the loop's thread,
+/// Asks one target its checks. Make it with `make_probe`. Use it only on the loop's thread,
 /// where its sink is called, too.
 class Probe : public std::enable_shared_from_this<Probe> {
   public:
@@ -57,11 +57,11 @@ class Probe : public std::enable_shared_from_this<Probe> {
 
     void start();
 
-    /// Stops the probe. From now on its sink is not called. Questions in progress end in the next
+    /// Stops the probe. From now on its sink is not called. Checks in progress end in the next
     /// turns of the loop.
     void stop();
 
-    /// Changes all questions to their fast interval, or back to the normal one.
+    /// Changes all checks to their fast interval, or back to the normal one.
     void set_fast(bool so);
 
     std::uint64_t missed_rounds() const;
@@ -73,7 +73,7 @@ class Probe : public std::enable_shared_from_this<Probe> {
     virtual void on_start() {}
     virtual void on_stop() {}
 
-    /// Adds a question that is asked again and again. The poller lives as long as the probe. If the
+    /// Adds a check that is asked again and again. The poller lives as long as the probe. If the
     /// probe runs already, the poller starts at once.
     Poller& ask_every(const cluster::CheckInfo& check, Poller::Ask ask);
     Poller& ask_every(config::PollInterval intervals, milliseconds phase, Poller::Ask ask);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "alerting/evaluation.hpp"
+#include "alerting/alert_inputs.hpp"
 #include "alerting/maintenance.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/peer_reach.hpp"

@@ -31,68 +31,68 @@ boost::json::object json_of(const Advice& advice) {
     return advice.plan ? json_of(advice.answer, *advice.plan) : json_of(advice.answer);
 }
 
-std::vector<Subject> subjects_of(const Question& question, const watch::Snapshot& snapshot,
+std::vector<Subject> subjects_of(const Request& request, const watch::Snapshot& snapshot,
                                  DetailsByCluster& details) {
     std::vector<Subject> subjects;
     for (std::size_t i = 0; i < snapshot.clusters.size(); ++i) {
         const auto& view = snapshot.clusters[i].view;
-        if (question.cluster.empty() || question.cluster == view.name)
+        if (request.cluster.empty() || request.cluster == view.name)
             subjects.push_back(
                 {view, snapshot.config->clusters[i], details[view.name], snapshot.taken.mono});
     }
     return subjects;
 }
 
-std::vector<std::string> unmatched_names(const Question& question,
+std::vector<std::string> unmatched_names(const Request& request,
                                          const std::vector<Subject>& subjects) {
     std::vector<std::string> mistakes;
-    const auto matches = [&](const Question& one) {
+    const auto matches = [&](const Request& one) {
         return std::ranges::any_of(
             subjects, [&](const Subject& subject) { return !subject.named_by(one).empty(); });
     };
-    if (subjects.empty()) return {fmt::format("No cluster is called {}.", question.cluster)};
-    for (const auto& name : question.nodes) {
+    if (subjects.empty()) return {fmt::format("No cluster is called {}.", request.cluster)};
+    for (const auto& name : request.nodes) {
         if (!matches({.nodes = {name}}))
             mistakes.push_back(
                 fmt::format("No node is called {}.{}", name,
                             matches({.hosts = {name}}) ? " Add its port, or use --host." : ""));
     }
-    for (const auto& name : question.hosts) {
+    for (const auto& name : request.hosts) {
         if (!matches({.hosts = {name}}))
             mistakes.push_back(fmt::format("No node is on the host {}.", name));
     }
-    for (const auto& name : question.zones) {
+    for (const auto& name : request.zones) {
         if (!matches({.zones = {name}}))
             mistakes.push_back(fmt::format("No node is in the zone {}.", name));
     }
     return mistakes;
 }
 
-Advice advise(const Question& question, const std::vector<Subject>& subjects, Judge judge_nodes) {
+Advice advise(const Request& request, const std::vector<Subject>& subjects, Judge judge_nodes) {
     Answer whole;
     std::vector<Part> plan;
     for (const auto& subject : subjects) require_all_nodes(whole, subject);
     const bool are_all_known = whole.objections.empty();
-    for (auto& mistake : unmatched_names(question, subjects))
+    for (auto& mistake : unmatched_names(request, subjects))
         whole.objections.push_back({.outcome = Outcome::unknown,
                                     .problem = std::move(mistake),
                                     .remedy = "`druidwatch ok-to-stop --plan` lists all nodes.",
                                     .is_final = are_all_known});
     const bool has_mistake = are_all_known && !whole.objections.empty();
     for (const auto& subject : subjects) {
-        const auto nodes = subject.named_by(question);
-        if (!question.zones.empty()) require_zones(whole, subject.all());
+        const auto nodes = subject.named_by(request);
+        if (!request.zones.empty()) require_zones(whole, subject.all());
         if (nodes.empty() || has_mistake) continue;
-        if (question.plan) {
+        if (request.plan) {
             std::ranges::move(
-                plan_restart(subject.view, subject.details, nodes, question, subject.now),
+                plan_restart(subject.view, subject.details, nodes, request, subject.now),
                 std::back_inserter(plan));
         } else {
-            add_to(whole, judge_nodes(subject.view, subject.details, nodes, question, subject.now),
+            add_to(whole, judge_nodes(subject.view, subject.details, nodes, request, subject.now),
                    subjects.size() > 1 ? subject.view.name + ": " : "");
         }
     }
-    return {std::move(whole), question.plan ? std::optional(std::move(plan)) : std::nullopt};
+    return {std::move(whole), request.plan ? std::optional(std::move(plan)) : std::nullopt};
 }
 
 std::vector<Part> advise_on_losses(const Subject& subject) {

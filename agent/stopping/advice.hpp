@@ -4,7 +4,7 @@
 #include "stopping/nodes.hpp"
 #include "watch/snapshot.hpp"
 
-// Puts the answers about all clusters of a question together. It does no I/O.
+// Puts the answers about all clusters of a request together. It does no I/O.
 
 namespace druidwatch::stopping {
 
@@ -18,7 +18,7 @@ boost::json::object json_of(const Advice& advice);
 
 using DetailsByCluster = std::map<std::string, Details>;
 
-/// One cluster that a question is about.
+/// One cluster that a request is about.
 struct Subject {
     const cluster::ClusterView& view;
     const config::Cluster& config;
@@ -26,21 +26,21 @@ struct Subject {
     Monotonic now;
 
     Nodes all() const { return nodes_of(view, config, details, now); }
-    Nodes named_by(const Question& question) const { return chosen(all(), question, details); }
+    Nodes named_by(const Request& request) const { return chosen(all(), request, details); }
 };
 
-std::vector<Subject> subjects_of(const Question& question, const watch::Snapshot& snapshot,
+std::vector<Subject> subjects_of(const Request& request, const watch::Snapshot& snapshot,
                                  DetailsByCluster& details);
 
-/// A sentence for each name in the question that no cluster has.
-std::vector<std::string> unmatched_names(const Question& question,
+/// A sentence for each name in the request that no cluster has.
+std::vector<std::string> unmatched_names(const Request& request,
                                          const std::vector<Subject>& subjects);
 
 /// `judge` or `judge_without_segments`.
-using Judge = Answer (*)(const cluster::ClusterView&, const Details&, const Nodes&, const Question&,
+using Judge = Answer (*)(const cluster::ClusterView&, const Details&, const Nodes&, const Request&,
                          Monotonic);
 
-Advice advise(const Question& question, const std::vector<Subject>& subjects, Judge judge_nodes);
+Advice advise(const Request& request, const std::vector<Subject>& subjects, Judge judge_nodes);
 
 /// Judges the loss of each host and each zone.
 std::vector<Part> advise_on_losses(const Subject& subject);

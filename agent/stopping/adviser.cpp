@@ -23,31 +23,30 @@ Adviser::Readings::Readings(Adviser& adviser, const std::string& cluster)
       segments(adviser.gates_.loop(),
                std::bind_front(&Adviser::read_segments, &adviser, cluster, std::ref(budget))) {}
 
-net::Task<Advice> Adviser::advise(Question question) {
+net::Task<Advice> Adviser::advise(Request request) {
     if (!is_view_fresh()) co_return without_fresh_view();
     const auto deadline = gates_.loop().in(longest_reading);
     const auto snapshot = board_.latest();
     DetailsByCluster details;
-    const auto subjects = subjects_of(question, *snapshot, details);
-    const bool needs_all_nodes = question.plan || !question.hosts.empty() ||
-                                 !question.zones.empty() ||
-                                 !unmatched_names(question, subjects).empty();
+    const auto subjects = subjects_of(request, *snapshot, details);
+    const bool needs_all_nodes = request.plan || !request.hosts.empty() || !request.zones.empty() ||
+                                 !unmatched_names(request, subjects).empty();
     for (const auto& subject : subjects)
-        co_await add_cheap_details(question, subject, needs_all_nodes, deadline);
+        co_await add_cheap_details(request, subject, needs_all_nodes, deadline);
 
     const auto has_historicals = [&](const Subject& one) {
-        return has_kind(one.named_by(question), Kind::historical);
+        return has_kind(one.named_by(request), Kind::historical);
     };
-    if (!question.plan && std::ranges::any_of(subjects, has_historicals)) {
-        auto cheap = co_await judge_now(question, details, judge_without_segments);
+    if (!request.plan && std::ranges::any_of(subjects, has_historicals)) {
+        auto cheap = co_await judge_now(request, details, judge_without_segments);
         if (!cheap.answer.objections.empty()) co_return cheap;
     }
-    for (const auto& subject : subjects) co_await add_segments(question, subject, deadline);
-    co_return co_await judge_now(question, details, judge);
+    for (const auto& subject : subjects) co_await add_segments(request, subject, deadline);
+    co_return co_await judge_now(request, details, judge);
 }
 
 net::Task<std::vector<Part>> Adviser::advise_on_losses() {
-    const Question everything{.plan = true};
+    const Request everything{.plan = true};
     const auto snapshot = board_.latest();
     DetailsByCluster details;
     std::vector<Part> losses;
@@ -61,7 +60,7 @@ net::Task<std::vector<Part>> Adviser::advise_on_losses() {
     co_return losses;
 }
 
-net::Task<void> Adviser::add_cheap_details(const Question& question, const Subject& subject,
+net::Task<void> Adviser::add_cheap_details(const Request& request, const Subject& subject,
                                            bool needs_all_nodes, Monotonic deadline) {
     const auto& [view, config, details, now] = subject;
     if (needs_all_nodes && view.druid && view.druid->looks_for_masters) {
@@ -70,17 +69,17 @@ net::Task<void> Adviser::add_cheap_details(const Question& question, const Subje
     }
     if (!is_watched(view)) co_return;
     DetailsReader reader(gates_, board_, settings_(), view.name, details);
-    if (needs_all_nodes) co_await reader.read_places(question);
-    const auto nodes = subject.named_by(question);
+    if (needs_all_nodes) co_await reader.read_places(request);
+    const auto nodes = subject.named_by(request);
     if (has_kind(nodes, Kind::broker) || has_kind(nodes, Kind::router))
         co_await reader.read_balancers(nodes);
     if (has_kind(nodes, Kind::worker)) co_await reader.ask_workers(deadline);
 }
 
-net::Task<void> Adviser::add_segments(const Question& question, const Subject& subject,
+net::Task<void> Adviser::add_segments(const Request& request, const Subject& subject,
                                       Monotonic deadline) {
     const auto& [view, config, details, now] = subject;
-    const auto nodes = subject.named_by(question);
+    const auto nodes = subject.named_by(request);
     if (!has_kind(nodes, Kind::historical)) co_return;
     const auto read = co_await readings_of(view.name).segments.next(deadline);
     details.segments_error = read ? read->segments_error : "they were not read in time";
@@ -111,11 +110,10 @@ net::Task<Details> Adviser::read_segments(std::string cluster, ListBudget& budge
 }
 
 /// Judges by the newest view, on another thread: a plan goes over all segments for each step.
-net::Task<Advice> Adviser::judge_now(Question question, DetailsByCluster details,
-                                     Judge judge_nodes) {
+net::Task<Advice> Adviser::judge_now(Request request, DetailsByCluster details, Judge judge_nodes) {
     if (!is_view_fresh()) co_return without_fresh_view();
-    auto work = [question, details, judge_nodes, snapshot = board_.latest()]() mutable {
-        return stopping::advise(question, subjects_of(question, *snapshot, details), judge_nodes);
+    auto work = [request, details, judge_nodes, snapshot = board_.latest()]() mutable {
+        return stopping::advise(request, subjects_of(request, *snapshot, details), judge_nodes);
     };
     co_return *co_await net::run_off_loop(gates_.loop(), Monotonic::max(), std::move(work));
 }
@@ -124,7 +122,7 @@ Adviser::Readings& Adviser::readings_of(const std::string& cluster) {
     return readings_.try_emplace(cluster, *this, cluster).first->second;
 }
 
-/// A reload may remove a cluster, or its Druid, while a question waits.
+/// A reload may remove a cluster, or its Druid, while a request waits.
 bool Adviser::is_watched(const cluster::ClusterView& then) const {
     const auto* now = view_called(*board_.latest(), then.name);
     return now && (now->druid || !then.druid);

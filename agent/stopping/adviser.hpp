@@ -11,8 +11,8 @@ namespace druidwatch::stopping {
 /// The longest time for reading the details.
 inline constexpr seconds longest_reading{120};
 
-/// Answers the questions of `ok-to-stop` beside an agent, on its loop. It reads what the agent's
-/// view lacks, the cheap things first. Questions that come at the same time share these readings.
+/// Answers the requests of `ok-to-stop` beside an agent, on its loop. It reads what the agent's
+/// view lacks, the cheap things first. Requests that come at the same time share these readings.
 ///
 /// It must outlive the loop's tasks.
 class Adviser {
@@ -22,12 +22,12 @@ class Adviser {
             std::function<watch::SettingsPtr()> settings)
         : gates_(gates), board_(board), settings_(std::move(settings)) {}
 
-    net::Task<Advice> advise(Question question);
+    net::Task<Advice> advise(Request request);
     /// Judges the loss of each host and each zone.
     net::Task<std::vector<Part>> advise_on_losses();
 
   private:
-    /// What all questions about one cluster share.
+    /// What all requests about one cluster share.
     struct Readings {
         Readings(Adviser& adviser, const std::string& cluster);
 
@@ -38,11 +38,11 @@ class Adviser {
 
     net::Task<Details> read_nodes(std::string cluster);
     net::Task<Details> read_segments(std::string cluster, ListBudget& budget);
-    net::Task<void> add_cheap_details(const Question& question, const Subject& subject,
+    net::Task<void> add_cheap_details(const Request& request, const Subject& subject,
                                       bool needs_all_nodes, Monotonic deadline);
-    net::Task<void> add_segments(const Question& question, const Subject& subject,
+    net::Task<void> add_segments(const Request& request, const Subject& subject,
                                  Monotonic deadline);
-    net::Task<Advice> judge_now(Question question, DetailsByCluster details, Judge judge_nodes);
+    net::Task<Advice> judge_now(Request request, DetailsByCluster details, Judge judge_nodes);
     Readings& readings_of(const std::string& cluster);
     bool is_watched(const cluster::ClusterView& then) const;
     bool has_druid(const std::string& cluster) const;

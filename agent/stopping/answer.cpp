@@ -5,8 +5,8 @@
 #include <boost/json/value_from.hpp>
 #include <fmt/ranges.h>
 
+#include "analysis/evidence_lines.hpp"
 #include "base/text.hpp"
-#include "invariants/evidence_lines.hpp"
 
 namespace druidwatch::stopping {
 
@@ -46,7 +46,7 @@ Outcome Answer::outcome() const {
 std::string text_of(const Answer& answer) {
     auto text =
         fmt::format(fmt::runtime(wording_of(answer.outcome()).headline),
-                    answer.nodes.empty() ? "anything" : invariants::enumerate_some(answer.nodes)) +
+                    answer.nodes.empty() ? "anything" : analysis::enumerate_some(answer.nodes)) +
         "\n";
     for (const auto& objection : answer.objections) {
         text += fmt::format("  - {}\n", objection.problem);

@@ -4,7 +4,7 @@
 
 #include <boost/json/object.hpp>
 
-#include "stopping/question.hpp"
+#include "stopping/request.hpp"
 
 namespace druidwatch::stopping {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "invariants/liveness.hpp"
+#include "analysis/facts.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "net/loop/off_loop.hpp"
@@ -81,7 +81,7 @@ net::Task<bool> DetailsReader::ask_leader(Role role, cluster::CheckRequest what,
                                           std::string& error) {
     const auto* leader = view_.druid->sole_leader(role, now_);
     if (!leader) {
-        error = "that needs one leading " + invariants::role::display_name(role);
+        error = "that needs one leading " + display_name(role);
         co_return false;
     }
     auto answer = co_await ask(leader->url, what, parse, count_timeout);
@@ -108,8 +108,8 @@ net::Task<void> DetailsReader::read_workers() {
                         details_.workers, details_.list_error);
 }
 
-net::Task<void> DetailsReader::read_places(const Question& question) {
-    std::set hosts(question.hosts.begin(), question.hosts.end());
+net::Task<void> DetailsReader::read_places(const Request& request) {
+    std::set hosts(request.hosts.begin(), request.hosts.end());
     for (const auto& node : nodes_of(view_, config_, details_, now_)) {
         if (!view_.pod_of(node.name) && !node.host.empty()) hosts.insert(node.host);
     }
@@ -120,7 +120,7 @@ net::Task<void> DetailsReader::read_places(const Question& question) {
         if (addresses)
             details_.addresses[host] = net::of_one_family(*addresses).front().to_string();
     }
-    if (!view_.kubernetes || (!question.plan && question.zones.empty())) co_return;
+    if (!view_.kubernetes || (!request.plan && request.zones.empty())) co_return;
     details_.zones = co_await probes::kubernetes::read_zones(
         loop_, config_.kubernetes.value_or(config::Kubernetes{}), view_.kubernetes->pods, timeout_);
 }
@@ -251,11 +251,10 @@ net::Task<bool> DetailsReader::read_list(SegmentServer& server, Segments& segmen
 }
 
 net::Task<bool> DetailsReader::read_brokers(Segments& segments) {
+    const analysis::Facts facts(view_, now_);
     for (const auto& broker : view_.druid->brokers) {
         const auto* ready = broker.ready.current(now_);
-        if (ready ? !*ready
-                  : invariants::liveness_of(view_, broker, now_) == invariants::Liveness::down)
-            continue;
+        if (ready ? !*ready : facts.is_down(broker)) continue;
         const auto seen =
             co_await ask(broker.url, checks::broker_servers.request, checks::broker_servers.parse,
                          ready ? count_timeout : timeout_);

@@ -19,7 +19,7 @@ class DetailsReader {
     /// Asks the leaders for the Historicals and the workers, which the view may lack.
     net::Task<void> read_nodes();
     /// Finds the hosts and zones of all nodes.
-    net::Task<void> read_places(const Question& question);
+    net::Task<void> read_places(const Request& request);
     /// Lists the workers again.
     net::Task<void> read_workers();
     net::Task<void> ask_workers(Monotonic deadline);

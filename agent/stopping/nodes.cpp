@@ -56,7 +56,7 @@ void find_host(Node& node, const ClusterView& view, const Details& details,
     }
 }
 
-/// A node that the file puts into two zones has none, so a question about a zone is unknown.
+/// A node that the file puts into two zones has none, so a request about a zone is unknown.
 void find_zone(Node& node, const config::Cluster& config, const Details& details) {
     int found = 0;
     for (const auto& [zone, names] : config.zones) {
@@ -129,18 +129,18 @@ Nodes nodes_of(const ClusterView& view, const config::Cluster& config, const Det
     return nodes;
 }
 
-Nodes chosen(Nodes nodes, const Question& question, const Details& details) {
+Nodes chosen(Nodes nodes, const Request& request, const Details& details) {
     // A host may be known by a name that only one of its nodes has.
     std::set<std::string> hosts;
     for (const auto& node : nodes) {
-        if (std::ranges::any_of(question.hosts,
+        if (std::ranges::any_of(request.hosts,
                                 [&](const auto& host) { return node.is_on(host, details); }))
             hosts.insert(node.host);
     }
     std::erase_if(nodes, [&](const Node& node) {
-        return !question.plan && !hosts.contains(node.host) &&
-               std::ranges::count(question.zones, node.zone) == 0 &&
-               std::ranges::none_of(question.nodes,
+        return !request.plan && !hosts.contains(node.host) &&
+               std::ranges::count(request.zones, node.zone) == 0 &&
+               std::ranges::none_of(request.nodes,
                                     [&](const auto& name) { return node.is_called(name); });
     });
     return nodes;

@@ -2,7 +2,7 @@
 
 #include "cluster/cluster_view.hpp"
 #include "stopping/details.hpp"
-#include "stopping/question.hpp"
+#include "stopping/request.hpp"
 
 namespace druidwatch::stopping {
 
@@ -34,8 +34,8 @@ using Nodes = std::vector<Node>;
 Nodes nodes_of(const cluster::ClusterView& view, const config::Cluster& config,
                const Details& details, Monotonic now);
 
-/// Those that the question names.
-Nodes chosen(Nodes nodes, const Question& question, const Details& details);
+/// Those that the request names.
+Nodes chosen(Nodes nodes, const Request& request, const Details& details);
 
 bool has_kind(const Nodes& nodes, Kind kind);
 

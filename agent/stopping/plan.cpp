@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "invariants/evidence_lines.hpp"
+#include "analysis/evidence_lines.hpp"
 #include "stopping/stop.hpp"
 
 namespace druidwatch::stopping {
 
 std::vector<Part> plan_restart(const cluster::ClusterView& view, const Details& details,
-                               Nodes nodes, const Question& question, Monotonic now) {
+                               Nodes nodes, const Request& request, Monotonic now) {
     std::erase_if(nodes, std::mem_fn(&Node::is_proxy));
     std::ranges::sort(nodes, {}, [](const Node& node) {
         return std::tie(node.kind, node.leads, node.zone, node.name);
@@ -31,7 +31,7 @@ std::vector<Part> plan_restart(const cluster::ClusterView& view, const Details& 
         }
         together = {node};
         steps.push_back({view.name, boost::describe::enum_to_string(node.kind, ""),
-                         judge(view, details, together, question, now)});
+                         judge(view, details, together, request, now)});
     }
     return steps;
 }
@@ -47,14 +47,14 @@ std::vector<Part> judge_losses(const cluster::ClusterView& view, const Details& 
     // An address that has no other node may move from host to host.
     std::erase_if(
         hosts, [](const auto& host) { return std::ranges::all_of(host.second, &Node::is_proxy); });
-    const Question question{.accepted = {Risk::failover, Risk::tasks, Risk::sticky_balancer},
-                            .is_failure = true};
+    const Request request{.accepted = {Risk::failover, Risk::tasks, Risk::sticky_balancer},
+                          .is_failure = true};
     std::vector<Part> losses;
     losses.reserve(hosts.size() + zones.size());
     for (const auto& [name, its] : hosts)
-        losses.push_back({view.name, "host " + name, judge(view, details, its, question, now)});
+        losses.push_back({view.name, "host " + name, judge(view, details, its, request, now)});
     for (const auto& [name, its] : zones) {
-        losses.push_back({view.name, "zone " + name, judge(view, details, its, question, now)});
+        losses.push_back({view.name, "zone " + name, judge(view, details, its, request, now)});
         require_zones(losses.back().answer, nodes);
     }
     return losses;
@@ -68,7 +68,7 @@ void require_zones(Answer& answer, const Nodes& all) {
     if (!names.empty())
         answer.objections.push_back(
             {Outcome::unknown,
-             fmt::format("The zone of {} is not known.", invariants::enumerate_some(names)),
+             fmt::format("The zone of {} is not known.", analysis::enumerate_some(names)),
              {},
              "Write each into one of the `zones`. For pods, allow the agent to get the nodes of "
              "Kubernetes."});

@@ -7,7 +7,7 @@ namespace druidwatch::stopping {
 
 /// An order in which all these nodes can restart: by `Kind`, and leaders last.
 std::vector<Part> plan_restart(const cluster::ClusterView& view, const Details& details,
-                               Nodes nodes, const Question& question, Monotonic now);
+                               Nodes nodes, const Request& request, Monotonic now);
 
 /// Whether the cluster survives the loss of each host and each zone. A failover of the database and
 /// failed tasks count as surviving.

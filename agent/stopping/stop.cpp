@@ -2,11 +2,10 @@
 
 #include <algorithm>
 
+#include "analysis/evidence_lines.hpp"
+#include "analysis/reported_processes.hpp"
 #include "cluster/all_checks.hpp"
-#include "invariants/evidence_lines.hpp"
 #include "invariants/queries/broker.hpp"
-#include "invariants/reported_processes.hpp"
-#include "invariants/whole_cluster.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 
 namespace druidwatch::stopping {
@@ -20,40 +19,44 @@ using Names = std::set<std::string, std::less<>>;
 /// Whatever the intervals are, an older answer allows no stop.
 constexpr seconds oldest_answer{10};
 
-bool is_unclear(const invariants::whole_cluster::NewestResults& results, const std::string& node,
-                Monotonic now) {
-    const auto result = results.find(node);
-    return result == results.end() || now - result->second.at > oldest_answer ||
-           result->second.reach == ProbeStatus::no_response;
+/// Whether the agent knows how the node is now: it has just answered or refused.
+bool has_fresh_result(const analysis::Facts& facts, const std::string& node) {
+    const auto result = facts.newest_results().find(node);
+    return result != facts.newest_results().end() &&
+           facts.now - result->second.at <= oldest_answer &&
+           result->second.reach != ProbeStatus::no_response;
+}
+
+bool is_among(const Nodes& nodes, const std::string& node) {
+    return std::ranges::any_of(nodes, [&](const Node& one) { return one.is_called(node); });
 }
 
 /// The nodes that stop, and those that must not count although they may still answer.
-Names gone_after(const Stop& stop) {
-    const auto& view = stop.before;
-    const auto results = invariants::whole_cluster::newest_results(view, stop.now);
+Names gone_after(const analysis::Facts& before, const Nodes& stopping) {
+    const auto& view = before.view;
     Names gone;
     cluster::for_each_node(view, [&](const auto& node) {
-        if (stop.has(node.node) || view.is_pod_unready(node.node) ||
-            is_unclear(results, node.node, stop.now))
+        if (is_among(stopping, node.node) || view.is_pod_unready(node.node) ||
+            !has_fresh_result(before, node.node))
             gone.insert(node.node);
     });
     if (!view.druid) return gone;
     for_each_process_kind(*view.druid, [&](const auto& nodes) {
         for (const auto& node : nodes) {
             if ((node.was_listed() && node.unannounced_since) ||
-                (view.zookeeper && view.zookeeper->announced(node.node, stop.now) == false))
+                (view.zookeeper && view.zookeeper->announced(node.node, before.now) == false))
                 gone.insert(node.node);
         }
     });
-    for (const auto& verdict : invariants::broker::view_diverges(view, stop.now)) {
+    for (const auto& verdict : invariants::broker::view_diverges(view, before.now)) {
         if (verdict.state == State::violated) gone.insert(verdict.node);
     }
     return gone;
 }
 
-void remove_nodes(cluster::ClusterView& view, const Names& gone, Monotonic now) {
+cluster::ClusterView without(cluster::ClusterView view, const Names& gone, Monotonic now) {
     // Later than every answer, so that no old answer through a Router shows that they work.
-    const auto at = Instant{now, invariants::wall_time(view, now)} + 1ms;
+    const auto at = Instant{now, analysis::wall_time(view, now)} + 1ms;
     const auto refuse = [&](auto* history) {
         if (history)
             history->record({.asked = at,
@@ -67,16 +70,16 @@ void remove_nodes(cluster::ClusterView& view, const Names& gone, Monotonic now) 
                                 [&](const auto& check) { refuse(check.of(node)); });
         if constexpr (std::same_as<One, cluster::DatabaseNode>) refuse(&node.state);
     });
+    return view;
 }
 
 void judge_druid(Stop& stop) {
-    const auto& view = stop.before;
+    const auto& view = stop.before.view;
     if (!view.druid->names_compared || !view.druid->knows_all_masters)
         return stop.object(
             {Outcome::unknown, "The agent does not know all processes of Druid yet."});
     if (view.zookeeper &&
-        !stop.require(invariants::zookeeper::quorum_lost(
-                          invariants::assess(*view.zookeeper, stop.now), stop.now),
+        !stop.require(invariants::zookeeper::quorum_lost(*stop.before.ensemble, stop.now),
                       "Druid could neither notice the stop nor elect a leader."))
         return;
     for (const auto role : cluster::both_roles) judge_role(stop, role);
@@ -87,13 +90,15 @@ void judge_druid(Stop& stop) {
     if (has_kind(stop.nodes, Kind::balancer)) judge_balancers(stop);
 }
 
-Answer answer_to(Stop stop) {
-    const auto& view = stop.before;
-    const auto& nodes = stop.nodes;
+Answer answer_to(const analysis::Facts& before, const Details& details, const Nodes& nodes,
+                 const Request& request, bool judges_segments) {
+    const auto& view = before.view;
+    const auto view_after = without(view, gone_after(before, nodes), before.now);
+    const analysis::Facts after(view_after, before.now);
+    Stop stop{before, after, details, nodes, request, before.now, judges_segments};
     for (const auto& node : nodes) stop.answer.nodes.push_back(node.name);
     if (view.kubernetes && !view.kubernetes->is_current())
         stop.object({Outcome::unknown, "The pods can't be read. " + view.kubernetes->error});
-    remove_nodes(stop.after, gone_after(stop), stop.now);
     if (has_kind(nodes, Kind::zookeeper)) judge_zookeeper(stop);
     if (has_kind(nodes, Kind::metadata)) judge_metadata(stop);
     if (has_kind(nodes, Kind::endpoint))
@@ -109,21 +114,19 @@ Answer answer_to(Stop stop) {
 }  // namespace
 
 Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
-             const Question& question, Monotonic now) {
-    return answer_to({view, view, details, nodes, question, now});
+             const Request& request, Monotonic now) {
+    return answer_to({view, now}, details, nodes, request, true);
 }
 
 Answer judge_without_segments(const cluster::ClusterView& view, const Details& details,
-                              const Nodes& nodes, const Question& question, Monotonic now) {
-    return answer_to({view, view, details, nodes, question, now, false});
+                              const Nodes& nodes, const Request& request, Monotonic now) {
+    return answer_to({view, now}, details, nodes, request, false);
 }
 
-bool Stop::has(const std::string& node) const {
-    return std::ranges::any_of(nodes, [&](const Node& one) { return one.is_called(node); });
-}
+bool Stop::has(const std::string& node) const { return is_among(nodes, node); }
 
 void Stop::object(Objection objection) {
-    if (objection.risk && question.accepted.contains(*objection.risk)) {
+    if (objection.risk && request.accepted.contains(*objection.risk)) {
         note(fmt::format("Accepted: {} {}", objection.problem, objection.impact));
     } else if (std::ranges::count(answer.objections, objection.problem, &Objection::problem) == 0) {
         answer.objections.push_back(std::move(objection));
@@ -142,7 +145,7 @@ void Stop::note_spares(std::string_view kind, int spares) {
         return note(
             fmt::format("Then {} more {}{} may fail.", spares, kind, spares == 1 ? "" : "s"));
     auto text = fmt::format("Then no other {} may fail.", kind);
-    if (!question.remove) return note(std::move(text));
+    if (!request.remove) return note(std::move(text));
     object({Outcome::no, std::move(text), "The next failure would be an outage.",
             fmt::format("Add another {} first.", kind), Risk::single_node});
 }
@@ -156,12 +159,11 @@ void Stop::lose_tier(std::string problem, std::string impact, std::size_t stoppe
 
 void Stop::wait_for(const std::vector<std::string>& others, std::string problem,
                     std::string impact) {
-    const auto results = invariants::whole_cluster::newest_results(before, now);
-    const auto names = invariants::enumerate_some(others);
+    const auto names = analysis::enumerate_some(others);
     if (std::ranges::any_of(others, [&](const auto& node) {
-            return (is_unclear(results, node, now) ||
-                    results.at(node).reach >= ProbeStatus::not_allowed) &&
-                   !before.is_pod_unready(node);
+            return (!has_fresh_result(before, node) ||
+                    before.newest_results().at(node).reach >= ProbeStatus::not_allowed) &&
+                   !before.view.is_pod_unready(node);
         }))
         return object({Outcome::unknown,
                        fmt::format("It depends on {}, and the agent lacks fresh answers.", names)});

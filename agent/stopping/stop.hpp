@@ -8,22 +8,22 @@ namespace druidwatch::stopping {
 
 /// Judges whether these nodes may stop together. It does no I/O.
 Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
-             const Question& question, Monotonic now);
+             const Request& request, Monotonic now);
 
 /// The same without the rules about Historicals, which need the lists of segments. So only an
 /// objection in the result counts, not its yes.
 Answer judge_without_segments(const cluster::ClusterView& view, const Details& details,
-                              const Nodes& nodes, const Question& question, Monotonic now);
+                              const Nodes& nodes, const Request& request, Monotonic now);
 
 /// One stop while it is judged. The functions below ask the rules of the alerts about `after`, and
 /// add to `answer`.
 struct Stop {
-    const cluster::ClusterView& before;
+    const analysis::Facts& before;
     /// Here the nodes refuse all connections. So do others that are just leaving, or not back yet.
-    cluster::ClusterView after;
+    const analysis::Facts& after;
     const Details& details;
     const Nodes& nodes;
-    const Question& question;
+    const Request& request;
     Monotonic now;
     bool judges_segments = true;
     Answer answer{};

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <span>
 
+#include "analysis/evidence_lines.hpp"
 #include "invariants/data/segments.hpp"
-#include "invariants/evidence_lines.hpp"
 #include "stopping/stop.hpp"
 
 namespace druidwatch::stopping {
@@ -11,7 +11,7 @@ namespace druidwatch::stopping {
 
 namespace {
 
-using invariants::enumerate_some;
+using analysis::enumerate_some;
 
 constexpr auto less_data = "Queries would return less data, without an error.";
 
@@ -27,7 +27,7 @@ std::int64_t bytes_known(const cluster::ServersSeen& seen, const std::string& se
 /// A Broker knows the segments of a server if it counts as many bytes there as the Coordinator. Its
 /// own lists cost it seconds, and need a permission for each data source.
 bool do_brokers_know(const Stop& stop, const SegmentServer& server) {
-    return std::ranges::all_of(stop.before.druid->brokers, [&](const cluster::Broker& broker) {
+    return std::ranges::all_of(stop.before.druid().brokers, [&](const cluster::Broker& broker) {
         const auto seen = stop.details.segments->of_brokers.find(broker.node);
         if (seen == stop.details.segments->of_brokers.end() || stop.has(broker.node)) return true;
         const auto bytes = bytes_known(seen->second, server.name);
@@ -46,9 +46,9 @@ Standing standing_of(const Stop& stop, const SegmentServer& server) {
         return Standing::clone;
     if (!server.is_ready) return Standing::silent;
     const bool is_leaving =
-        stop.before.kubernetes &&
-        std::ranges::any_of(stop.before.druid->historicals, [&](const auto& one) {
-            return stop.before.is_pod_unready(one.node) && one.is_called(server.name);
+        stop.before.view.kubernetes &&
+        std::ranges::any_of(stop.before.druid().historicals, [&](const auto& one) {
+            return stop.before.view.is_pod_unready(one.node) && one.is_called(server.name);
         });
     return *server.is_ready && !is_leaving && server.copies && do_brokers_know(stop, server)
                ? Standing::serves
@@ -133,7 +133,7 @@ bool are_own_segments_known(const Stop& stop) {
             (!server.copies || std::ranges::any_of(stop.details.segments->of_brokers, knows_more)))
             return false;
     }
-    return std::ranges::all_of(stop.before.druid->historicals, [&](const auto& node) {
+    return std::ranges::all_of(stop.before.druid().historicals, [&](const auto& node) {
         return !stop.has(node.node) || is_listed(stop.details, node) ||
                probe_status(node.ready, stop.now) == cluster::ProbeStatus::down;
     });
@@ -146,7 +146,7 @@ std::vector<std::string> absent_servers(const Stop& stop, const std::vector<Stan
         if (servers[i] == Standing::not_yet || servers[i] == Standing::silent)
             absent.push_back(stop.details.servers[i].name);
     }
-    for (const auto& node : stop.before.druid->historicals) {
+    for (const auto& node : stop.before.druid().historicals) {
         if (!stop.has(node.node) && !is_listed(stop.details, node)) absent.push_back(node.node);
     }
     return absent;
@@ -252,7 +252,7 @@ void judge_historicals(Stop& stop) {
         return stop.object({Outcome::unknown, "The lists of segments can't be read: " +
                                                   stop.details.segments_error + "."});
     if (!stop.details.segments) {
-        if (invariants::data::data_headroom(stop.before, stop.now) >=
+        if (invariants::data::data_headroom(stop.before) >=
             std::ranges::count(stop.nodes, Kind::historical, &Node::kind))
             return stop.note("By the Coordinator's last count, every segment has another copy.");
         return stop.object({Outcome::unknown,
@@ -278,7 +278,7 @@ void judge_historicals(Stop& stop) {
     servers.reserve(stop.details.servers.size());
     for (const auto& server : stop.details.servers) servers.push_back(standing_of(stop, server));
     judge_fates(stop, servers);
-    if (stop.question.remove) judge_removal(stop, servers);
+    if (stop.request.remove) judge_removal(stop, servers);
 }
 
 void judge_workers(Stop& stop) {

@@ -1,13 +1,13 @@
 #include <algorithm>
 
-#include "invariants/evidence_lines.hpp"
-#include "invariants/masters/latch_place.hpp"
+#include "analysis/databases.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/latch_place.hpp"
+#include "analysis/standbys.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
-#include "invariants/metadata/database_nodes.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/pods.hpp"
-#include "invariants/standbys.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 #include "stopping/stop.hpp"
 
@@ -17,8 +17,8 @@ namespace druidwatch::stopping {
 
 namespace {
 
+using analysis::Readiness;
 using cluster::Role;
-using invariants::Readiness;
 using invariants::State;
 
 constexpr auto no_writes = "Tasks could not start or publish segments.";
@@ -32,37 +32,36 @@ std::string impact_without(Role role) {
 /// The next entry in the latch may be of a process that has died. Nobody leads until its session
 /// ends.
 bool is_next_in_latch_ready(const Stop& stop, Role role) {
-    const auto* history = invariants::latch_of(stop.after, role);
+    const auto* history = analysis::latch_of(stop.after.view, role);
     if (!history) return true;
     const auto& entries = history->current(stop.now)->contenders;
     const auto next = std::ranges::find_if(
-        entries, [&](const auto& one) { return !stop.has(stop.after.druid->named_by(one.url)); });
+        entries, [&](const auto& one) { return !stop.has(stop.after.druid().named_by(one.url)); });
     return next != entries.end() &&
            std::ranges::count(entries, next->url, &cluster::Contender::url) == 1 &&
-           std::ranges::any_of(stop.after.druid->masters, [&](const auto& master) {
+           std::ranges::any_of(stop.after.druid().masters, [&](const auto& master) {
                return master.is_at(next->url) &&
-                      invariants::readiness_of(stop.after, role, master, stop.now) ==
-                          Readiness::ready;
+                      analysis::readiness_of(stop.after, role, master) == Readiness::ready;
            });
 }
 
-void require_working_leader(Stop& stop, const cluster::ClusterView& view, Role role) {
+void require_working_leader(Stop& stop, const analysis::Facts& facts, Role role) {
     namespace rules = invariants::role;
+    const auto& view = facts.view;
 
-    stop.require(rules::multiple_leaders(view, role, stop.now),
-                 "Two leaders may undo each other's work.");
+    stop.require(rules::multiple_leaders(facts, role), "Two leaders may undo each other's work.");
     if (view.zookeeper || !invariants::holder_of_lock(view, role).empty())
         stop.require(rules::latch_mismatch(view, role, stop.now), impact_without(role));
-    for (const auto& verdict : rules::leader_not_initialized(view, role, stop.now))
+    for (const auto& verdict : rules::leader_not_initialized(facts, role))
         stop.require(verdict, impact_without(role));
 }
 
 /// A leader that loses its member goes to the end of the latch. Then the entry of a dead master
 /// would be first, and nobody would lead until its session ends.
 void require_no_dead_entry(Stop& stop) {
-    const auto& view = stop.before;
+    const auto& view = stop.before.view;
     for (const auto role : cluster::both_roles) {
-        const auto* latch = invariants::latch_of(view, role)->current(stop.now);
+        const auto* latch = analysis::latch_of(view, role)->current(stop.now);
         if (!latch || !view.druid) continue;
         for (const auto& master : view.druid->masters) {
             const auto entries = std::ranges::count_if(
@@ -79,27 +78,27 @@ void require_no_dead_entry(Stop& stop) {
 /// An election must not be disturbed. If a master loses ZooKeeper meanwhile, Druid may get two
 /// leaders. If a new Coordinator loses the database, it may never read its rules (Druid 33).
 void require_no_election(Stop& stop) {
-    const auto& view = stop.before;
+    const auto& view = stop.before.view;
     for (const auto role : cluster::both_roles) {
         const bool does_any_run =
             view.druid && std::ranges::any_of(view.druid->masters, [&](const auto& one) {
                 return one.role(role) && one.role(role)->leads.current(stop.now);
             });
         if (!does_any_run ||
-            !stop.require(invariants::role::no_leader(view, role, stop.now), impact_without(role)))
+            !stop.require(invariants::role::no_leader(stop.before, role), impact_without(role)))
             continue;
-        if (view.druid->is_led(role, stop.now)) require_working_leader(stop, view, role);
+        if (view.druid->is_led(role, stop.now)) require_working_leader(stop, stop.before, role);
     }
 }
 
 void judge_new_leader(Stop& stop, Role role, const std::string& old_leader) {
-    const auto& view = stop.before;
+    const auto& view = stop.before.view;
     if (view.metadata)
-        stop.require(invariants::metadata::no_primary(*view.metadata, stop.now),
+        stop.require(invariants::metadata::no_primary(stop.before),
                      "A new leader can't start without the metadata store.");
     // On Kubernetes, Druid keeps its lock even at a normal end.
     stop.note(fmt::format("Another {} takes over from {}. Nobody leads for {}up to {}{}.",
-                          invariants::role::display_name(role), old_leader,
+                          display_name(role), old_leader,
                           view.druid->discovery_type() == "k8s" ? "" : "some seconds, or ",
                           human(failover_budget(view)),
                           view.druid->discovery_type() == "k8s" ? "" : " after a kill"));
@@ -113,10 +112,10 @@ void judge_commits(Stop& stop, const cluster::DatabaseState& primary,
     if (!commits->acknowledging)
         return stop.object({Outcome::unknown, "It is not known for which standbys commits wait."});
     int left = 0;
-    for (const auto& node : stop.after.metadata->nodes) {
+    for (const auto& node : stop.after.store().nodes) {
         const auto* state = node.state.current(stop.now);
         if (!state || !is_streaming(*state) ||
-            &stop.after.metadata->first_address_of(node, stop.now) != &node)
+            &stop.after.store().first_address_of(node, stop.now) != &node)
             continue;
         const auto* client = find_client(primary, *state);
         if (client && client->sync_state != "async") ++left;
@@ -139,7 +138,7 @@ int spare_members(const Stop& stop, const cluster::Group& group) {
             return node.state.current(stop.now) != nullptr;
         });
     };
-    const auto leaving = std::max(answering(stop.before) - answering(stop.after),
+    const auto leaving = std::max(answering(stop.before.view) - answering(stop.after.view),
                                   std::ranges::count(stop.nodes, Kind::metadata, &Node::kind));
     return group.reachable - static_cast<int>(leaving) - (group.size / 2 + 1);
 }
@@ -148,10 +147,10 @@ int spare_members(const Stop& stop, const cluster::Group& group) {
 
 void judge_zookeeper(Stop& stop) {
     const auto* impact = "Druid would have no leaders, and ingestion would stop.";
-    const auto before = invariants::assess(*stop.before.zookeeper, stop.now);
-    const auto after = invariants::assess(*stop.after.zookeeper, stop.now);
+    const auto& before = *stop.before.ensemble;
+    const auto& after = *stop.after.ensemble;
     auto staying = before.quorum.voters();
-    invariants::ServerIds serving;  // the leader's count is left out: it still has those that stop
+    analysis::ServerIds serving;  // the leader's count is left out: it still has those that stop
     std::vector<std::string> absent;
     for (std::size_t i = 0; i < before.members.size(); ++i) {
         const auto& member = before.members[i];
@@ -182,16 +181,16 @@ void judge_zookeeper(Stop& stop) {
     }
     require_no_election(stop);
     require_no_dead_entry(stop);
-    if (stop.before.druid)
+    if (stop.before.view.druid)
         stop.note(
             "A leading master that loses its connection to ZooKeeper steps down. The election "
             "takes some seconds.");
 }
 
 void judge_metadata(Stop& stop) {
-    const auto& before = *stop.before.metadata;
-    const auto& after = *stop.after.metadata;
-    if (!stop.require(invariants::metadata::no_primary(before, stop.now), no_writes)) return;
+    const auto& before = stop.before.store();
+    const auto& after = stop.after.store();
+    if (!stop.require(invariants::metadata::no_primary(stop.before), no_writes)) return;
     const auto* primary = before.primary(stop.now);
     if (!primary)
         return stop.object({Outcome::unknown, "It is not known which node is the primary."});
@@ -206,8 +205,7 @@ void judge_metadata(Stop& stop) {
             std::ranges::find(after.nodes, node.node, &cluster::DatabaseNode::node)
                 ->state.current(stop.now) &&
             (node.source == primary->node || !stop.has(node.source));
-        if (stays_connected &&
-            invariants::readiness_of(before, node, stop.now) == Readiness::ready) {
+        if (stays_connected && analysis::readiness_of(stop.before, node) == Readiness::ready) {
             ++spares;
         } else {
             unfit.push_back(node.node);
@@ -230,7 +228,7 @@ void judge_metadata(Stop& stop) {
         const bool causes_election = std::ranges::any_of(stop.nodes, [](const Node& node) {
             return node.kind == Kind::zookeeper || (node.leads && node.kind != Kind::metadata);
         });
-        if (causes_election && !stop.question.is_failure)
+        if (causes_election && !stop.request.is_failure)
             stop.object({Outcome::no,
                          "Druid would elect a leader while the metadata store fails over.",
                          "The new leader might not work until its next restart.",
@@ -249,8 +247,8 @@ void judge_metadata(Stop& stop) {
 }
 
 void judge_role(Stop& stop, Role role) {
-    const auto kind = invariants::role::display_name(role);
-    const auto& masters = stop.after.druid->masters;
+    const auto kind = display_name(role);
+    const auto& masters = stop.after.druid().masters;
     std::vector<std::string> others;
     std::size_t stopped = 0;
     int ready = 0;
@@ -261,21 +259,20 @@ void judge_role(Stop& stop, Role role) {
         } else {
             others.push_back(master.node);
         }
-        if (invariants::readiness_of(stop.after, role, master, stop.now) == Readiness::ready)
-            ++ready;
+        if (analysis::readiness_of(stop.after, role, master) == Readiness::ready) ++ready;
     }
     if (stopped == 0) return;
     if (others.empty()) {
-        if (const auto more = invariants::unwatched_masters(stop.before, role, stop.now))
+        if (const auto more = analysis::unwatched_masters(stop.before.view, role, stop.now))
             return stop.object({Outcome::unknown, more->said + "."});
         return stop.lose_tier(fmt::format("No {} would be left.", kind), impact_without(role),
                               stopped, masters.front().configured);
     }
-    if (stop.after.druid->is_led(role, stop.now)) {
+    if (stop.after.druid().is_led(role, stop.now)) {
         require_working_leader(stop, stop.after, role);
         return stop.note_spares(kind, ready);
     }
-    const auto* leader = stop.before.druid->sole_leader(role, stop.now);
+    const auto* leader = stop.before.druid().sole_leader(role, stop.now);
     if (!leader || !stop.has(leader->node) || ready == 0 || !is_next_in_latch_ready(stop, role))
         return stop.wait_for(others,
                              fmt::format("No other {} leads, or could take over at once.", kind),

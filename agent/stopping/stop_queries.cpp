@@ -1,9 +1,9 @@
 #include <algorithm>
 
+#include "analysis/brokers.hpp"
+#include "analysis/entry_points.hpp"
 #include "cluster/discovery/node_list.hpp"
 #include "invariants/queries/balancer.hpp"
-#include "invariants/queries/broker.hpp"
-#include "invariants/queries/entry_points.hpp"
 #include "stopping/stop.hpp"
 
 namespace druidwatch::stopping {
@@ -42,7 +42,7 @@ bool judge_alike(Stop& stop, std::string_view kind, auto&& nodes, auto serves) {
 void judge_rotation(Stop& stop) {
     const auto stops = [&](const std::string& name) { return stop.has(name); };
     const auto is_known = [&](const std::string& name) {
-        return std::ranges::any_of(node_list(*stop.before.druid).processes,
+        return std::ranges::any_of(node_list(*stop.before.view.druid).processes,
                                    [&](const auto& one) { return one.is_called(name); });
     };
     for (const auto& [balancer, backends] : stop.details.behind_balancers) {
@@ -61,7 +61,7 @@ void judge_rotation(Stop& stop) {
 
 void judge_routes_to_brokers(Stop& stop) {
     const auto stops = [&](const auto& name) { return stop.has(name); };
-    for (const auto& router : stop.after.druid->routers) {
+    for (const auto& router : stop.after.druid().routers) {
         const auto* known = router.brokers.current(stop.now);
         if (known && std::ranges::any_of(known->services, [&](const auto& one) {
                 return !one.brokers.empty() && std::ranges::all_of(one.brokers, stops);
@@ -74,31 +74,30 @@ void judge_routes_to_brokers(Stop& stop) {
 /// Without SQL, it counts that the node runs.
 auto passes_queries(const Stop& stop) {
     return [&stop](const auto& node) {
-        using Status = invariants::EntryPoint::Status;
-        const auto status = invariants::entry_point(stop.after, node, stop.now).status;
-        return status == Status::answers ||
-               (status == Status::untested && node.query.current(stop.now));
+        using enum analysis::EntryPoint::Outcome;
+        const auto outcome = analysis::entry_point(stop.after, node).outcome;
+        return outcome == answers || (outcome == untested && node.query.current(stop.now));
     };
 }
 
 }  // namespace
 
 void judge_brokers(Stop& stop) {
-    const auto& brokers = stop.after.druid->brokers;
+    const auto& brokers = stop.after.druid().brokers;
     std::set<std::string> services;
     for (const auto& broker : brokers) {
         if (stop.has(broker.node)) services.insert(broker.service_name());
     }
-    const auto more = invariants::broker::unwatched_brokers(stop.before, stop.now);
+    const auto more = analysis::unwatched_brokers(stop.before.view, stop.now);
     if (more && std::ranges::all_of(brokers, [&](const auto& one) { return stop.has(one.node); }))
         return stop.object({Outcome::unknown, more->said + "."});
     for (const auto& service : services) {
-        // A Broker that is down may not have told its service.
+        // A Broker that is down may not have reported its service.
         const auto may_have_it = [&](const auto& one) {
             return service.empty() || one.service_name().empty() || one.service_name() == service;
         };
         const auto serves = [&](const auto& one) {
-            return invariants::broker::serves(stop.after, one, stop.now) == true &&
+            return analysis::serves(stop.after, one) == true &&
                    (service.empty() || one.service_name() == service);
         };
         if (!judge_alike(stop,
@@ -111,12 +110,12 @@ void judge_brokers(Stop& stop) {
 }
 
 void judge_routers(Stop& stop) {
-    if (judge_alike(stop, "Router", stop.after.druid->routers, passes_queries(stop)))
+    if (judge_alike(stop, "Router", stop.after.druid().routers, passes_queries(stop)))
         judge_rotation(stop);
 }
 
 void judge_balancers(Stop& stop) {
-    judge_alike(stop, "load balancer", stop.after.druid->balancers, passes_queries(stop));
+    judge_alike(stop, "load balancer", stop.after.druid().balancers, passes_queries(stop));
 }
 
 }  // namespace druidwatch::stopping

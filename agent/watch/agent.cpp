@@ -123,7 +123,7 @@ ChangeKind Agent::evaluate_what_is_due() {
 void Agent::count(const probes::ProbeReport& report) {
     ++counters_.probes;
     if (report.failure == Reason::local) {
-        local_failure_ = {fmt::format("{} on {}: {}", report.question, report.target, report.error),
+        local_failure_ = {fmt::format("{} on {}: {}", report.check, report.target, report.error),
                           loop_.now()};
     } else {
         last_answer_ = loop_.now().mono;

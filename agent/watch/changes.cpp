@@ -15,7 +15,7 @@ std::string name_of(Tier tier, std::string_view name, std::string_view node) {
     return fmt::format("{} {}{}{}", tier, name, node.empty() ? "" : " ", node);
 }
 
-std::map<std::string, const invariants::Verdict*> by_name(const alerting::Evaluation& evaluated) {
+std::map<std::string, const invariants::Verdict*> by_name(const invariants::Evaluation& evaluated) {
     std::map<std::string, const invariants::Verdict*> verdicts;
     for (const auto& [row, of_row] : evaluated) {
         for (const auto& verdict : of_row) {
@@ -36,8 +36,8 @@ std::string_view message_of(AlertState before, AlertState now) {
 
 }  // namespace
 
-std::vector<Change> changes_of_verdicts(const alerting::Evaluation& before,
-                                        const alerting::Evaluation& now) {
+std::vector<Change> changes_of_verdicts(const invariants::Evaluation& before,
+                                        const invariants::Evaluation& now) {
     std::vector<Change> changes;
     const auto old = by_name(before);
     for (const auto& [name, verdict] : by_name(now)) {

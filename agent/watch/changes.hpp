@@ -3,7 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "alerting/evaluation.hpp"
+#include "alerting/alert.hpp"
+#include "invariants/evaluation.hpp"
 
 namespace druidwatch::watch {
 
@@ -18,8 +19,8 @@ struct Change {
 };
 
 /// Verdicts whose state has changed: "holds → violated". A new one was `unknown` before.
-std::vector<Change> changes_of_verdicts(const alerting::Evaluation& before,
-                                        const alerting::Evaluation& now);
+std::vector<Change> changes_of_verdicts(const invariants::Evaluation& before,
+                                        const invariants::Evaluation& now);
 
 /// Alerts whose hold has begun or ended, and alerts that have resolved.
 std::vector<Change> changes_of_alerts(const std::vector<alerting::Alert>& before,

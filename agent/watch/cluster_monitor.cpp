@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "analysis/reported_processes.hpp"
 #include "cluster/discovery/own_names.hpp"
 #include "cluster/kubernetes/pod_nodes.hpp"
-#include "invariants/reported_processes.hpp"
 #include "watch/discovery/discovered_processes.hpp"
 #include "watch/discovery/discovered_servers.hpp"
 #include "watch/discovery/same_hosts.hpp"
@@ -154,7 +154,7 @@ void ClusterMonitor::log_failure(const probes::ProbeReport& report) const {
     shared_.loop.log().debug("a question failed",
                              {{"cluster", name()},
                               {"node", std::string(report.target)},
-                              {"question", fmt::format("{} {}", report.tier, report.question)},
+                              {"question", fmt::format("{} {}", report.tier, report.check)},
                               {"reason", std::string(name_of(*report.failure))}});
 }
 
@@ -218,11 +218,11 @@ void ClusterMonitor::look_at_pods() {
     if (is_new) known_->apply(std::move(seen), now);
     has_new_answers_ |= is_new;
     if (!has_pods(config_.druid)) return;
-    const auto* list = invariants::last_reported_processes(view);
+    const auto* list = analysis::last_reported_processes(view);
     const auto as_of = list ? list->answered.mono : Monotonic{};
     if (std::exchange(nodes_as_of_, as_of) == as_of && !is_new) return;
     set_nodes(with_pods(node_list(*view.druid), *view.kubernetes,
-                        invariants::reported_processes(view, now.mono),
+                        analysis::reported_processes(view, now.mono),
                         config_.druid->client.tls.has_value()));
 }
 

@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "alerting/maintenance.hpp"
+#include "analysis/lost_hosts.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/cluster_view.hpp"
 #include "cluster/peer_reach.hpp"
 #include "cluster/zookeeper/memberships.hpp"
-#include "invariants/lost_hosts.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "watch/health.hpp"
 
@@ -77,10 +77,10 @@ cluster::Effects ClusterState::take(const cluster::KubernetesView& kubernetes, I
 }
 
 bool ClusterState::evaluate(Instant now) {
-    invariants::note_witnesses(view_, now.mono);
-    invariants::note_lost_hosts(view_, now.mono);
-    if (view_.metadata) invariants::metadata::note_end_of_outage(*view_.metadata, now.mono);
-    evaluated_ = alerting::evaluate(view_, now.mono);
+    const analysis::Facts facts(view_, now.mono);
+    view_.lost_hosts = analysis::lost_hosts(facts);
+    if (view_.metadata) invariants::metadata::note_end_of_outage(*view_.metadata, facts);
+    evaluated_ = invariants::evaluate(facts);
     auto inputs =
         alerting::make_alert_inputs(view_.name, evaluated_.rows(), overrides_, &lifecycle_);
     alerting::add_peer_verdicts(inputs, peers_, now.mono);
@@ -131,7 +131,7 @@ std::optional<Monotonic> ClusterState::next_deadline(Monotonic now) const {
 bool ClusterState::complete() const {
     if (const auto& api = view_.kubernetes; api && !api->was_listed && api->error.empty())
         return false;
-    // With `discovery: dns`, the first questions go to the name server.
+    // With `discovery: dns`, the first checks go to the name server.
     bool all = !view_.druid || std::ranges::none_of(view_.druid->unresolved, [](const auto& name) {
         return name.error.empty();
     });
@@ -142,7 +142,7 @@ bool ClusterState::complete() const {
 }
 
 ClusterSnapshot ClusterState::snapshot(Instant now) const {
-    auto headroom = invariants::headroom(view_, now.mono);
+    auto headroom = invariants::headroom({view_, now.mono});
     auto its_alerts = alerts();
     for (auto& alert : its_alerts)
         alert.in_maintenance = alerting::in_maintenance(maintenance_, alert, now.wall);
@@ -162,13 +162,12 @@ void ClusterState::count_answer(const probes::ProbeReport& report) {
     if (!was_asked) return;
     auto& all = counters_.answer_times;
     auto of_check = std::ranges::find_if(all, [&](const AnswerTimes& one) {
-        return one.question == report.question && one.tier == report.tier;
+        return one.check == report.check && one.tier == report.tier;
     });
     if (of_check == all.end()) {
-        all.reserve(all.size() + 1);  // saves memory: a new question is rare
-        all.push_back({.tier = report.tier,
-                       .question = report.question,
-                       .duration = {.bounds = answer_bounds}});
+        all.reserve(all.size() + 1);  // saves memory: a new check is rare
+        all.push_back(
+            {.tier = report.tier, .check = report.check, .duration = {.bounds = answer_bounds}});
         of_check = std::prev(all.end());
     }
     of_check->duration.observe(Seconds(report.duration).count());

@@ -3,7 +3,7 @@
 #include <optional>
 #include <string_view>
 
-#include "alerting/evaluation.hpp"
+#include "alerting/alert_inputs.hpp"
 #include "cluster/record_answer.hpp"
 #include "config/config.hpp"
 #include "probes/probe.hpp"
@@ -44,7 +44,7 @@ class ClusterState {
         return std::min(next_deadline(evaluated_at).value_or(Monotonic::max()), evaluated_at + 2s);
     }
 
-    const alerting::Evaluation& evaluated() const { return evaluated_; }
+    const invariants::Evaluation& evaluated() const { return evaluated_; }
     std::vector<alerting::Alert> alerts() const { return lifecycle_.alerts(); }
     const alerting::Lifecycle& lifecycle() const { return lifecycle_; }
 
@@ -89,7 +89,7 @@ class ClusterState {
     InputEvents* recorded_ = nullptr;
     std::vector<config::Override> overrides_;
     std::vector<config::Maintenance> maintenance_;
-    alerting::Evaluation evaluated_;
+    invariants::Evaluation evaluated_;
     alerting::PeerVerdicts peers_;
     alerting::Lifecycle lifecycle_;
     FastPolling fast_polling_;

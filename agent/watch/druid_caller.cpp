@@ -1,13 +1,13 @@
 #include "watch/druid_caller.hpp"
 
-#include "invariants/zookeeper/ensemble.hpp"
+#include "analysis/zookeeper/ensemble.hpp"
 #include "watch/reload/credentials.hpp"
 
 namespace druidwatch::watch {
 
 bool may_send_blocking_requests(const cluster::ClusterView& view, Monotonic now) {
     if (!view.zookeeper) return true;
-    const auto ensemble = invariants::assess(*view.zookeeper, now);
+    const auto ensemble = analysis::assess(*view.zookeeper, now);
     return ensemble.proven && ensemble.quorum.has_quorum(ensemble.alive());
 }
 

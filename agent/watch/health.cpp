@@ -4,12 +4,12 @@
 
 #include <fmt/format.h>
 
-#include "invariants/data/data_nodes.hpp"
-#include "invariants/evidence_lines.hpp"
+#include "analysis/brokers.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/failover_manager.hpp"
+#include "analysis/historicals.hpp"
 #include "invariants/masters/role.hpp"
-#include "invariants/metadata/failover_manager.hpp"
 #include "invariants/metadata/metadata.hpp"
-#include "invariants/queries/broker.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -136,7 +136,7 @@ const std::array<PartRule, 6> part_rules{{
 /// Everything that the health of a cluster follows from.
 struct HealthInput {
     const cluster::ClusterView& view;
-    const std::vector<alerting::EvaluatedInvariant>& evaluated;
+    const std::vector<invariants::EvaluatedInvariant>& evaluated;
     const std::vector<Headroom>& headroom;
     const std::vector<Alert>& alerts;
     Instant now;
@@ -236,8 +236,7 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
         if (parts[i].state == PartState::not_watched && (view.druid || !rule.is_of_druid))
             titles.emplace_back(rule.title);
     }
-    if (const auto title =
-            view.metadata ? invariants::metadata::unwatched_failover(*view.metadata) : "";
+    if (const auto title = view.metadata ? analysis::unwatched_failover(*view.metadata) : "";
         !title.empty())
         titles.emplace_back(title);
     if (!view.druid) {
@@ -246,14 +245,14 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
         if (watches_queries(view) && !view.druid->looks_for_brokers)
             titles.emplace_back("single Brokers");
         if (!view.druid->data->servers.empty() && !view.druid->data->sources.empty() &&
-            !invariants::data::watches_historicals(*view.druid))
+            !analysis::watches_historicals(*view.druid))
             titles.emplace_back("single Historicals");
-        if (std::ranges::any_of(view.druid->brokers, invariants::broker::is_sql_off))
+        if (std::ranges::any_of(view.druid->brokers, analysis::is_sql_off))
             titles.emplace_back("queries (SQL is switched off)");
         if (invariants::role::lists_no_duties(view, input.now.mono))
             titles.emplace_back("single runs of the Coordinator's duties (before Druid 32)");
     }
-    return titles.empty() ? "" : fmt::format(" Not watched: {}.", invariants::enumerate(titles));
+    return titles.empty() ? "" : fmt::format(" Not watched: {}.", analysis::enumerate(titles));
 }
 
 }  // namespace
@@ -273,7 +272,7 @@ std::string_view name_of(PartState state) {
 }
 
 Health health_of(const cluster::ClusterView& view,
-                 const std::vector<alerting::EvaluatedInvariant>& evaluated,
+                 const std::vector<invariants::EvaluatedInvariant>& evaluated,
                  const std::vector<Headroom>& headroom, const std::vector<Alert>& alerts,
                  Instant now) {
     const HealthInput input{view, evaluated, headroom, alerts, now};

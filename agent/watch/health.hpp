@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "alerting/alert.hpp"
-#include "alerting/evaluation.hpp"
+#include "invariants/evaluation.hpp"
 #include "invariants/headroom.hpp"
 
 namespace druidwatch::watch {
@@ -39,7 +39,7 @@ struct Health {
 
 /// `alerts` are the cluster's own, worst first.
 Health health_of(const cluster::ClusterView& view,
-                 const std::vector<alerting::EvaluatedInvariant>& evaluated,
+                 const std::vector<invariants::EvaluatedInvariant>& evaluated,
                  const std::vector<invariants::Headroom>& headroom,
                  const std::vector<alerting::Alert>& alerts, Instant now);
 

@@ -13,8 +13,8 @@
 #include <boost/iterator/indirect_iterator.hpp>
 
 #include "alerting/delivery/receiver_status.hpp"
-#include "alerting/evaluation.hpp"
 #include "history/status.hpp"
+#include "invariants/evaluation.hpp"
 #include "invariants/headroom.hpp"
 #include "watch/health.hpp"
 
@@ -31,10 +31,10 @@ struct Histogram {
     void observe(double value);
 };
 
-/// How long the answers to one question took.
+/// How long the answers to one check took.
 struct AnswerTimes {
     Tier tier;
-    std::string_view question;  ///< a string literal
+    std::string_view check;  ///< a string literal
     Histogram duration;
 };
 
@@ -49,7 +49,7 @@ struct ClusterCounters {
 /// One cluster as it was known and evaluated at one moment.
 struct ClusterSnapshot {
     cluster::ClusterView view;
-    alerting::Evaluation evaluated;
+    invariants::Evaluation evaluated;
     std::vector<invariants::Headroom> headroom;
     Health health;
     /// Every check has run at least once, except those that are optional or may block.
@@ -99,8 +99,8 @@ struct PeerStatus {
     std::string peer;               ///< host:port
     std::string url;                ///< as configured
     std::optional<bool> answers{};  ///< nullopt: it was not asked yet
-    std::string error{};            ///< of the last question; empty while it answers
-    /// When the first question was sent that it did not answer.
+    std::string error{};            ///< of the last check; empty while it answers
+    /// When the first check was sent that it did not answer.
     std::optional<Instant> silent_since{};
     WallTime failed_at{};  ///< when the last one failed
 };

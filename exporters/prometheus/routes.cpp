@@ -24,7 +24,7 @@ std::string outcome(const cluster::ObservationHistory<T>& history) {
     return fmt::format("answered after {}", human(newest->answered.mono - newest->asked.mono));
 }
 
-/// Says for `debug=true` what was asked and answered, one line for each question.
+/// Says for `debug=true` what was asked and answered, one line for each check.
 std::string describe_probe(const watch::Snapshot& snapshot) {
     std::string text;
     for (const auto& cluster : snapshot.clusters) {
@@ -34,7 +34,7 @@ std::string describe_probe(const watch::Snapshot& snapshot) {
                 text += fmt::format("{} {}, {}: {}\n", asked.check.tier, asked.node,
                                     asked.check.title, outcome(history));
             });
-        for (const auto& [tier, rows] : node_rows(cluster.view, snapshot.taken.mono)) {
+        for (const auto& [tier, rows] : node_rows({cluster.view, snapshot.taken.mono})) {
             for (const auto& row : rows) {
                 text += fmt::format("{} {} is {}: {}\n", tier, row.node, name_of(row.state),
                                     row.said.empty() ? row.note : row.said);
@@ -44,7 +44,7 @@ std::string describe_probe(const watch::Snapshot& snapshot) {
     return text;
 }
 
-/// Whether any question was asked. A target that nobody asked must not be called down.
+/// Whether any check was asked. A target that nobody asked must not be called down.
 bool something_was_asked(const cluster::ClusterView& view) {
     bool any = false;
     cluster::for_each_history(

@@ -7,12 +7,9 @@ Scrape scrape_of(const watch::Snapshot& snapshot) {
     const auto now = snapshot.taken.mono;
     scrape.clusters.reserve(snapshot.clusters.size());
     for (const auto& cluster : snapshot.clusters) {
-        ClusterScrape one{
-            .snapshot = cluster, .tiers = node_rows(cluster.view, now), .ensemble = {}, .now = now};
-        if (const auto& zookeeper = cluster.view.zookeeper) {
-            one.ensemble = invariants::assess(*zookeeper, now);
-        }
-        scrape.clusters.push_back(std::move(one));
+        analysis::Facts facts(cluster.view, now);
+        auto tiers = node_rows(facts);
+        scrape.clusters.push_back({cluster, std::move(tiers), std::move(facts), now});
     }
     return scrape;
 }

@@ -3,9 +3,9 @@
 #include <optional>
 #include <vector>
 
+#include "analysis/facts.hpp"
 #include "exporters/process_usage.hpp"
 #include "exporters/rows/node_rows.hpp"
-#include "invariants/zookeeper/ensemble.hpp"
 #include "watch/snapshot.hpp"
 
 namespace druidwatch::exporters {
@@ -14,7 +14,7 @@ namespace druidwatch::exporters {
 struct ClusterScrape {
     const watch::ClusterSnapshot& snapshot;
     std::vector<TierRows> tiers;
-    std::optional<invariants::Ensemble> ensemble;
+    analysis::Facts facts;
     Monotonic now;
 
     const cluster::ClusterView& view() const { return snapshot.view; }

@@ -2,21 +2,21 @@
 
 #include <fmt/format.h>
 
+#include "analysis/entry_points.hpp"
+#include "analysis/historicals.hpp"
+#include "analysis/latch_place.hpp"
+#include "analysis/standbys.hpp"
 #include "exporters/rows/tier_rows.hpp"
-#include "invariants/data/data_nodes.hpp"
-#include "invariants/masters/latch_place.hpp"
-#include "invariants/queries/entry_points.hpp"
-#include "invariants/standbys.hpp"
 
 namespace druidwatch::exporters {
 namespace {
 
+using analysis::LatchPlace;
+using analysis::place_in_latch;
+using analysis::Readiness;
 using cluster::Master;
 using cluster::ObservationHistory;
 using cluster::Role;
-using invariants::LatchPlace;
-using invariants::place_in_latch;
-using invariants::Readiness;
 
 /// The master that holds the role's latch. nullptr if the latch can't be read, or if its holder is
 /// not known here: it may be configured by another name than it announces.
@@ -36,8 +36,9 @@ std::vector<std::string_view> roles_led(const Master& master, Monotonic now) {
 }
 
 /// `holder` is the master that holds the latch, or nullptr.
-NodeRow row_of(const cluster::ClusterView& view, const Master& master, Role role,
-               const Master* holder, Monotonic now) {
+NodeRow row_of(const analysis::Facts& facts, const Master& master, Role role,
+               const Master* holder) {
+    const auto now = facts.now;
     const auto& history = master.role(role)->leads;
     const auto summary = NodeStatusSummary(now).add(history);
     auto row = summary.row(master.node);
@@ -51,11 +52,11 @@ NodeRow row_of(const cluster::ClusterView& view, const Master& master, Role role
         row.note = holder && holder != &master ? "false leader" : "leader";
         return row;
     }
-    const auto readiness = invariants::readiness_of(view, role, master, now);
+    const auto readiness = analysis::readiness_of(facts, role, master);
     row.note = readiness == Readiness::next    ? "holds the latch, but does not lead"
                : readiness == Readiness::unfit ? "standby · not in the latch"
                                                : "standby";
-    if (invariants::fails_to_read_election(view, role, master, now))
+    if (analysis::fails_to_read_election(facts.view, role, master, now))
         row.note = "standby · /leader fails";
     if (row.note != "standby") row.state = NodeState::degraded;
     return row;
@@ -76,21 +77,21 @@ NodeRow ready_row(const std::string& node, const ObservationHistory<bool>& histo
 
 }  // namespace
 
-std::vector<NodeRow> master_rows(const cluster::ClusterView& view, Role role, Monotonic now) {
-    const auto* holder = latch_holder(view, role, now);
+std::vector<NodeRow> master_rows(const analysis::Facts& facts, Role role) {
+    const auto* holder = latch_holder(facts.view, role, facts.now);
     std::vector<NodeRow> rows;
-    for (const auto& master : view.druid->masters) {
-        if (master.role(role)) rows.push_back(row_of(view, master, role, holder, now));
+    for (const auto& master : facts.druid().masters) {
+        if (master.role(role)) rows.push_back(row_of(facts, master, role, holder));
     }
     return rows;
 }
 
 std::vector<NodeRow> historical_rows(const cluster::ClusterView& view, Monotonic now) {
     std::vector<NodeRow> rows;
-    if (!invariants::data::watches_historicals(*view.druid)) return rows;
+    if (!analysis::watches_historicals(*view.druid)) return rows;
     for (const auto& node : view.druid->historicals) {
         auto& row = rows.emplace_back(ready_row(node.node, node.ready, now));
-        if (invariants::data::was_stopped(view, node)) row.note = "stopped normally";
+        if (analysis::has_ended_normally(view, node)) row.note = "stopped normally";
         const auto* server = view.druid->server_of(node);
         if (!server) continue;
         if (row.state == NodeState::up && !server->second.is_listed) {
@@ -126,13 +127,14 @@ std::vector<NodeRow> balancer_rows(const cluster::DruidView& view, Monotonic now
     return rows;
 }
 
-std::vector<NodeRow> router_rows(const cluster::ClusterView& view, Monotonic now) {
+std::vector<NodeRow> router_rows(const analysis::Facts& facts) {
+    const auto now = facts.now;
     std::vector<NodeRow> rows;
-    for (const auto& router : view.druid->routers) {
+    for (const auto& router : facts.druid().routers) {
         auto& row = rows.emplace_back(ready_row(router.node, router.healthy, now));
         const bool lacks_broker = !router.services_without_broker(now).empty();
-        if (lacks_broker || invariants::entry_point(view, router, now).status ==
-                                invariants::EntryPoint::Status::fails) {
+        if (lacks_broker ||
+            analysis::entry_point(facts, router).outcome == analysis::EntryPoint::Outcome::fails) {
             row.state = NodeState::degraded;
             row.note = lacks_broker ? "a service has no Broker" : "SELECT 1 fails";
         }

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "analysis/databases.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/failover_manager.hpp"
 #include "exporters/rows/tier_rows.hpp"
-#include "invariants/evidence_lines.hpp"
-#include "invariants/metadata/database_nodes.hpp"
-#include "invariants/metadata/failover_manager.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -16,7 +16,7 @@ using cluster::DatabaseState;
 bool streams(const DatabaseState& state) {
     // Without the grant, a standby that streams shows no stream. That does not mean that it has
     // none.
-    return !state.hidden.empty() || is_streaming(state) || invariants::needs_no_receiver(state);
+    return !state.hidden.empty() || is_streaming(state) || analysis::needs_no_receiver(state);
 }
 
 void describe_standby(NodeRow& row, const DatabaseNode& node, const cluster::MetadataView& view) {
@@ -26,7 +26,7 @@ void describe_standby(NodeRow& row, const DatabaseNode& node, const cluster::Met
     if (node.lag.time) {
         row.note += fmt::format(" · lag {}", *node.lag.time == 0ms ? "0 s" : human(*node.lag.time));
     }
-    row.said = invariants::description(state);
+    row.said = analysis::description(state);
     const bool paused = std::ranges::any_of(state.channels, &cluster::Channel::paused);
     const bool stopped = !std::ranges::all_of(state.channels, &cluster::Channel::applies);
     if (!streams(state)) row.note += " · does not stream";
@@ -39,21 +39,22 @@ void describe_standby(NodeRow& row, const DatabaseNode& node, const cluster::Met
     }
 }
 
-void describe_manager(NodeRow& row, const DatabaseNode& node, const cluster::MetadataView& view,
-                      Monotonic now) {
-    for (const auto& line : invariants::metadata::evidence_from_manager(view, node))
+void describe_manager(NodeRow& row, const DatabaseNode& node, const analysis::Facts& facts) {
+    for (const auto& line : analysis::evidence_from_manager(facts.store(), node))
         row.said += "; " + line.said;
-    if (!node.state.current(now)->standby) return;
-    const auto objections = invariants::metadata::objections_of_manager(view, node, now);
+    if (!node.state.current(facts.now)->standby) return;
+    const auto objections = analysis::objections_of_manager(facts, node);
     if (!objections) {
         row.note += " · promotion unknown";
     } else if (!objections->empty()) {
         row.note += " · would not be promoted";
-        row.said += "; it " + invariants::enumerate(*objections);
+        row.said += "; it " + analysis::enumerate(*objections);
     }
 }
 
-NodeRow row_of(const DatabaseNode& node, const cluster::MetadataView& view, Monotonic now) {
+NodeRow row_of(const DatabaseNode& node, const analysis::Facts& facts) {
+    const auto& view = facts.store();
+    const auto now = facts.now;
     const auto summary = NodeStatusSummary(now).add(node.state);
     auto row = summary.row(node.node);
     if (!summary.answers()) return row;
@@ -67,16 +68,16 @@ NodeRow row_of(const DatabaseNode& node, const cluster::MetadataView& view, Mono
     if (state.writable) {
         row.state = NodeState::leading;
         row.note = "primary";
-        row.said = invariants::description(state);
+        row.said = analysis::description(state);
         row.leads = {name_of(Tier::metadata)};
-    } else if (state.standby && &node != invariants::read_only_primary(view, now)) {
+    } else if (state.standby && &node != analysis::read_only_primary(view, now)) {
         describe_standby(row, node, view);
     } else {
         row.state = NodeState::degraded;
         row.note = "read-only";
         row.said = "neither a standby nor writable";
     }
-    describe_manager(row, node, view, now);
+    describe_manager(row, node, facts);
     return row;
 }
 
@@ -97,13 +98,14 @@ NodeRow endpoint_row(const DatabaseNode& endpoint, Monotonic now) {
 
 }  // namespace
 
-std::vector<NodeRow> metadata_rows(const cluster::MetadataView& view, Monotonic now) {
+std::vector<NodeRow> metadata_rows(const analysis::Facts& facts) {
+    const auto& view = facts.store();
     std::vector<NodeRow> rows;
-    for (const auto& node : view.nodes) rows.push_back(row_of(node, view, now));
+    for (const auto& node : view.nodes) rows.push_back(row_of(node, facts));
     if (!view.endpoint) return rows;
     for (const auto& host : view.endpoint->hosts) {
         if (std::ranges::find(rows, host.node, &NodeRow::node) == rows.end()) {
-            rows.push_back(endpoint_row(host, now));
+            rows.push_back(endpoint_row(host, facts.now));
         }
     }
     return rows;

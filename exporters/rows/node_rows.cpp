@@ -30,7 +30,9 @@ std::string_view name_of(NodeState state) {
     std::unreachable();
 }
 
-std::vector<TierRows> node_rows(const cluster::ClusterView& view, Monotonic now) {
+std::vector<TierRows> node_rows(const analysis::Facts& facts) {
+    const auto& view = facts.view;
+    const auto now = facts.now;
     std::vector<TierRows> tiers;
     const auto add = [&](Tier tier, std::vector<NodeRow> rows) {
         if (view.druid) add_unresolved_names(*view.druid, tier, rows);
@@ -39,15 +41,15 @@ std::vector<TierRows> node_rows(const cluster::ClusterView& view, Monotonic now)
             tiers.push_back({tier, std::move(rows)});
     };
     if (view.zookeeper) add(Tier::zookeeper, zookeeper_rows(*view.zookeeper, now));
-    if (view.metadata) add(Tier::metadata, metadata_rows(*view.metadata, now));
+    if (view.metadata) add(Tier::metadata, metadata_rows(facts));
     if (view.druid) {
         for (const auto role : cluster::both_roles) {
-            add(tier_of(role), master_rows(view, role, now));
+            add(tier_of(role), master_rows(facts, role));
         }
         add(Tier::historical, historical_rows(view, now));
         add(Tier::broker, broker_rows(*view.druid, now));
         add(Tier::balancer, balancer_rows(*view.druid, now));
-        add(Tier::router, router_rows(view, now));
+        add(Tier::router, router_rows(facts));
     }
     return tiers;
 }

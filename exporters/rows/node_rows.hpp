@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/cluster_view.hpp"
+#include "analysis/facts.hpp"
 
 namespace druidwatch::exporters {
 
@@ -35,8 +35,8 @@ struct NodeRow {
     std::optional<bool> claims;
     std::vector<std::string_view> leads;  ///< all tiers that it says it leads
     cluster::Lag lag;                     ///< of a database standby
-    std::optional<WallTime> last_answer;  ///< to any question, whatever failed since
-    std::string said;                     ///< its newest answer, or how the question failed
+    std::optional<WallTime> last_answer;  ///< to any check, whatever failed since
+    std::string said;                     ///< its newest answer, or how the check failed
 };
 
 struct TierRows {
@@ -46,7 +46,7 @@ struct TierRows {
 
 /// The rows of all tiers that the view has. Tiers that others depend on come first: zookeeper,
 /// metadata, coordinator, overlord, historical, broker, balancer, router.
-std::vector<TierRows> node_rows(const cluster::ClusterView& view, Monotonic now);
+std::vector<TierRows> node_rows(const analysis::Facts& facts);
 
 /// How many nodes say that they lead the tier. nullopt while a node that may be alive does not say.
 /// But if two others say that they lead, that is already too many, and the number is returned.

@@ -6,7 +6,7 @@
 
 namespace druidwatch::exporters {
 
-/// Sums up all questions to one node: whether it answers any of them. If it answers none, the
+/// Sums up all checks to one node: whether it answers any of them. If it answers none, the
 /// failure that tells most counts: a refusal tells more than silence.
 class NodeStatusSummary {
   public:
@@ -28,7 +28,7 @@ class NodeStatusSummary {
 
     bool answers() const { return reach_ == cluster::ProbeStatus::answers; }
 
-    /// Makes the row. If the node does not answer, it says how the questions failed. If it answers,
+    /// Makes the row. If the node does not answer, it says how the checks failed. If it answers,
     /// the caller must fill in the rest.
     NodeRow row(std::string node) const;
 
@@ -42,15 +42,14 @@ class NodeStatusSummary {
 };
 
 std::vector<NodeRow> zookeeper_rows(const cluster::ZooKeeperView& view, Monotonic now);
-std::vector<NodeRow> metadata_rows(const cluster::MetadataView& view, Monotonic now);
+std::vector<NodeRow> metadata_rows(const analysis::Facts& facts);
 /// The masters that have the role. If two say that they lead, Druid's election entry in ZooKeeper
 /// (the latch) names the real leader.
-std::vector<NodeRow> master_rows(const cluster::ClusterView& view, cluster::Role role,
-                                 Monotonic now);
+std::vector<NodeRow> master_rows(const analysis::Facts& facts, cluster::Role role);
 std::vector<NodeRow> historical_rows(const cluster::ClusterView& view, Monotonic now);
 std::vector<NodeRow> broker_rows(const cluster::DruidView& view, Monotonic now);
 std::vector<NodeRow> balancer_rows(const cluster::DruidView& view, Monotonic now);
-std::vector<NodeRow> router_rows(const cluster::ClusterView& view, Monotonic now);
+std::vector<NodeRow> router_rows(const analysis::Facts& facts);
 
 /// Adds a row for each name of the tier that has no address.
 void add_unresolved_names(const cluster::DruidView& view, Tier tier, std::vector<NodeRow>& rows);

@@ -5,7 +5,7 @@
 
 namespace druidwatch::exporters {
 
-/// Answers /api/v1/ok-to-stop. It passes each question to the agent's loop.
+/// Answers /api/v1/ok-to-stop. It passes each request to the agent's loop.
 class StopAdviser {
   public:
     static constexpr std::size_t at_once = 16;
@@ -16,11 +16,11 @@ class StopAdviser {
         : loop_(gates.loop()), adviser_(gates, board, std::move(settings)) {}
 
     /// Call it on the web server's thread.
-    boost::asio::awaitable<Response> answer(stopping::Question question,
+    boost::asio::awaitable<Response> answer(stopping::Request request,
                                             std::function<bool()> has_left);
 
   private:
-    net::Task<stopping::Advice> advise(stopping::Question question);
+    net::Task<stopping::Advice> advise(stopping::Request request);
 
     net::Loop& loop_;
     stopping::Adviser adviser_;

@@ -33,7 +33,8 @@ target_compile_options(fuzz_config PRIVATE -O0)
 
 # The catalog and the checks refer to these modules. No target runs them, so they are built the fast way.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS
-     ${PROJECT_SOURCE_DIR}/agent/cluster/*.cpp ${PROJECT_SOURCE_DIR}/agent/invariants/*.cpp)
+     ${PROJECT_SOURCE_DIR}/agent/cluster/*.cpp ${PROJECT_SOURCE_DIR}/agent/analysis/*.cpp
+     ${PROJECT_SOURCE_DIR}/agent/invariants/*.cpp)
 list(REMOVE_ITEM sources ${parsers})
 add_library(only_linked STATIC ${sources})
 target_compile_options(only_linked PRIVATE -O0 -g0 -fno-sanitize=all)

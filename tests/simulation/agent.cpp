@@ -64,14 +64,14 @@ std::string Agent::label_of(const Server& server) const {
 
 net::TaskHandle Agent::ask_whether_may_stop(const std::string& query,
                                             std::function<void(stopping::Answer)> take) {
-    auto question = stopping::parse_question(query);
-    if (!question) throw std::runtime_error(question.error());
-    return loop_.start(advise(*std::move(question), std::move(take)));
+    auto request = stopping::parse_request(query);
+    if (!request) throw std::runtime_error(request.error());
+    return loop_.start(advise(*std::move(request), std::move(take)));
 }
 
-net::Task<void> Agent::advise(stopping::Question question,
+net::Task<void> Agent::advise(stopping::Request request,
                               std::function<void(stopping::Answer)> take) {
-    auto advice = co_await adviser_.advise(std::move(question));
+    auto advice = co_await adviser_.advise(std::move(request));
     take(std::move(advice.answer));
 }
 

@@ -43,7 +43,7 @@ class Agent {
 
   private:
     watch::SettingsPtr read_file();
-    net::Task<void> advise(stopping::Question question, std::function<void(stopping::Answer)> take);
+    net::Task<void> advise(stopping::Request request, std::function<void(stopping::Answer)> take);
     net::Task<void> run_probe(std::string query, std::function<void(bool)> take);
 
     Network network_;

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "analysis/facts.hpp"
 #include "cluster/cluster_view.hpp"
 #include "cluster/discovery/own_names.hpp"
 #include "config/config.hpp"
@@ -23,11 +24,12 @@ class Scene {
     Instant instant() const { return now_; }
     const cluster::ClusterView& view() const { return view_; }
     cluster::ClusterView& view() { return view_; }
+    analysis::Facts facts() const { return {view_, now()}; }
 
     /// Gives every answer of a healthy cluster: zk1 leads the ensemble, pg1 is the primary, and m1
     /// leads in both roles.
     Scene& all_is_well();
-    /// Repeats the newest answer to every question at the current time: time passes, nothing
+    /// Repeats the newest answer to every check at the current time: time passes, nothing
     /// changes.
     Scene& again();
 

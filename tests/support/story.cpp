@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "alerting/evaluation.hpp"
+#include "alerting/alert_inputs.hpp"
 #include "watch/health.hpp"
 
 namespace druidwatch::test {
@@ -72,7 +72,7 @@ void all_silent(Scene& scene, seconds at) {
         scene.fails_broker(broker, Reason::timed_out).fails_query(broker, Reason::timed_out);
     }
     scene.fails_balancer(Reason::timed_out);
-    // `Scene` has no functions that let these two questions fail.
+    // `Scene` has no functions that let these two checks fail.
     for (auto& member : scene.view().zookeeper->members) fall_silent(member.membership, scene);
     for (auto& master : scene.view().druid->masters) {
         for (const auto role : cluster::both_roles) fall_silent(master.role(role)->leader, scene);
@@ -113,8 +113,8 @@ void conf_is_refused(Scene& scene, seconds at) {
 watch::ClusterSnapshot evaluated(const cluster::ClusterView& view,
                                  const std::vector<alerting::Alert>& alerts, Instant now) {
     watch::ClusterSnapshot snapshot{.view = view,
-                                    .evaluated = alerting::evaluate(view, now.mono),
-                                    .headroom = invariants::headroom(view, now.mono)};
+                                    .evaluated = invariants::evaluate({view, now.mono}),
+                                    .headroom = invariants::headroom({view, now.mono})};
     snapshot.health =
         watch::health_of(view, snapshot.evaluated.rows(), snapshot.headroom, alerts, now);
     snapshot.complete = view.zookeeper->members.front().new_session.newest() != nullptr;
@@ -123,7 +123,7 @@ watch::ClusterSnapshot evaluated(const cluster::ClusterView& view,
 
 watch::ClusterCounters counted() {
     watch::AnswerTimes sessions{
-        .tier = Tier::zookeeper, .question = "new_session", .duration = {.bounds = answer_bounds}};
+        .tier = Tier::zookeeper, .check = "new_session", .duration = {.bounds = answer_bounds}};
     sessions.duration.observe(0.02);
     sessions.duration.observe(0.3);
     watch::Histogram failover{.bounds = failover_bounds};
@@ -139,7 +139,7 @@ Story& Story::until(seconds at) {
     while (reported_ < at) {
         ++reported_;
         plot_(scene_.at(reported_), reported_);
-        const auto verdicts = alerting::evaluate(scene_.view(), scene_.now());
+        const auto verdicts = invariants::evaluate(scene_.facts());
         lifecycle_.step(alerting::make_alert_inputs(scene_.view().name, verdicts, {}),
                         scene_.instant());
     }

@@ -15,7 +15,7 @@
 #include "base/url.hpp"
 #include "config/values.hpp"
 #include "config/yaml/nearest.hpp"
-#include "stopping/question.hpp"
+#include "stopping/request.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -399,8 +399,8 @@ std::optional<std::string> read_stop(const po::variables_map& flags,
         if (flags[name].as<bool>()) add(name, "true");
     }
     if (flags.contains("cluster.name")) add("cluster", given(flags, "cluster.name"));
-    if (const auto question = stopping::parse_question(options.stop_query); !question)
-        return question.error();
+    if (const auto request = stopping::parse_request(options.stop_query); !request)
+        return request.error();
     options.has_url = flags.contains("url");
     if (options.has_url && flags.contains("config.file"))
         return "give either --url or a configuration file";

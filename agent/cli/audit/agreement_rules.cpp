@@ -4,19 +4,19 @@
 
 #include <fmt/format.h>
 
+#include "analysis/evidence_lines.hpp"
 #include "cli/audit/rules.hpp"
 #include "cluster/zookeeper/connect_string.hpp"
-#include "invariants/evidence_lines.hpp"
 
 // The rules about what all processes must have in common.
 
 namespace druidwatch::cli::auditing {
 namespace {
 
+using analysis::enumerate;
+using analysis::said;
 using cluster::DruidProperties;
 using cluster::EvidenceList;
-using invariants::enumerate;
-using invariants::said;
 
 /// What each process says about one property.
 struct Said {

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "analysis/brokers.hpp"
+#include "analysis/evidence_lines.hpp"
 #include "cli/audit/rules.hpp"
-#include "invariants/evidence_lines.hpp"
 #include "invariants/queries/balancer.hpp"
-#include "invariants/queries/broker.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {
@@ -22,10 +22,10 @@ bool has_brokers(const AuditInput& input) {
 EvidenceList describe_brokers(const AuditInput& input) {
     EvidenceList evidence;
     for (const auto& broker : input.druid()->brokers) {
-        invariants::add_evidence(evidence, broker.node, broker.ready, [](bool ready) {
+        analysis::add_evidence(evidence, broker.node, broker.ready, [](bool ready) {
             return std::string(ready ? "readiness: ready" : "readiness: not ready");
         });
-        invariants::add_evidence(
+        analysis::add_evidence(
             evidence, broker.node, broker.query, [](cluster::QueryResult result) {
                 return fmt::format("SELECT 1: {}", result == cluster::QueryResult::answered
                                                        ? "1"
@@ -49,13 +49,13 @@ Reached through(const BalancerAnswers& balancer, const std::list<cluster::Broker
     Reached reached;
     for (const auto& seen : balancer.answers) {
         if (!seen.answer) {
-            reached.evidence.push_back(invariants::said(balancer.node, seen, {}));
+            reached.evidence.push_back(analysis::said(balancer.node, seen, {}));
             continue;
         }
         ++reached.answered;
         if (!reached.by.insert(seen.answer->broker).second) continue;
         reached.evidence.push_back(
-            invariants::said(balancer.node, seen, "reaches " + seen.answer->broker));
+            analysis::said(balancer.node, seen, "reaches " + seen.answer->broker));
     }
     const Names recent_backends(reached.by.begin(), reached.by.end());
     for (const auto& broker : brokers) {
@@ -78,7 +78,7 @@ Outcome several_brokers(const AuditInput& input) {
 
 Outcome every_broker_answers(const AuditInput& input) {
     if (!has_brokers(input)) return no_broker_known();
-    const auto* text = std::ranges::any_of(input.druid()->brokers, invariants::broker::is_sql_off)
+    const auto* text = std::ranges::any_of(input.druid()->brokers, analysis::is_sql_off)
                            ? "Each is ready. Where SQL is switched off, no query was tried."
                            : "Each is ready and answers SELECT 1.";
     return by_catalog(
@@ -93,7 +93,7 @@ Outcome balancer_in_front(const AuditInput& input) {
     }
     EvidenceList evidence;
     for (const auto& balancer : input.druid()->balancers) {
-        invariants::add_evidence(evidence, balancer.node, balancer.ready, [](bool ready) {
+        analysis::add_evidence(evidence, balancer.node, balancer.ready, [](bool ready) {
             return std::string(ready ? "reaches a Broker that is ready" : "reaches no Broker");
         });
     }
@@ -113,7 +113,7 @@ Outcome balancer_reaches_all(const AuditInput& input) {
         if (reached.left_out.empty() || outcome.compliance == Compliance::broken) continue;
         outcome.text =
             fmt::format("{} requests through {} got an answer, but none from {}.", reached.answered,
-                        balancer.node, invariants::enumerate(reached.left_out));
+                        balancer.node, analysis::enumerate(reached.left_out));
         // The balancer may keep each client on one Broker, by the client's address. And a Broker
         // that gives an unknown name may be any of them. In both cases nothing is proved.
         const auto& brokers = input.druid()->brokers;
@@ -130,7 +130,7 @@ Outcome balancer_reaches_all(const AuditInput& input) {
     }
     if (outcome.compliance == Compliance::kept && !without_balancer.empty()) {
         return unknown(fmt::format("No load balancer in the configuration leads to {}.",
-                                   invariants::enumerate(without_balancer)),
+                                   analysis::enumerate(without_balancer)),
                        std::move(outcome.evidence));
     }
     return outcome;

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "analysis/evidence_lines.hpp"
 #include "cli/audit/rules.hpp"
 #include "cluster/metadata/connect_uri.hpp"
-#include "invariants/evidence_lines.hpp"
 #include "invariants/masters/role_evidence.hpp"
 
 namespace druidwatch::cli::auditing {
@@ -12,7 +12,6 @@ namespace {
 
 using cluster::Master;
 using cluster::Role;
-using invariants::role::display_name;
 
 std::vector<const Master*> masters_of(const AuditInput& input, Role role) {
     std::vector<const Master*> found;
@@ -65,7 +64,7 @@ Outcome one_store_of_masters(const AuditInput& input) {
     for (const auto& [process, version, properties] : input.answers.processes) {
         if (!process.is_master()) continue;
         const auto store = properties.answer ? store_of(*properties.answer) : std::string{};
-        evidence.push_back(invariants::said(process.node, properties, store));
+        evidence.push_back(analysis::said(process.node, properties, store));
         if (store.empty()) {
             unreported.push_back(process.node);
         } else {
@@ -80,7 +79,7 @@ Outcome one_store_of_masters(const AuditInput& input) {
     if (!unreported.empty() || stores.empty()) {
         return unknown(stores.empty() ? "No master reports its metadata store."
                                       : fmt::format("{} does not report its metadata store.",
-                                                    invariants::enumerate(unreported)),
+                                                    analysis::enumerate(unreported)),
                        std::move(evidence));
     }
     return kept(fmt::format("All use {}.", *stores.begin()), std::move(evidence));
@@ -118,7 +117,7 @@ Outcome others_redirect(const AuditInput& input, Role role) {
         if (!request || request->fate != cluster::LeaderRequest::Status::redirected) {
             unreported.push_back(master->node);
         }
-        invariants::add_evidence(
+        analysis::add_evidence(
             evidence, master->node, master->role(role)->request,
             [](const auto& one) { return std::string(words_of(one)) + one.location; });
     }
@@ -130,7 +129,7 @@ Outcome others_redirect(const AuditInput& input, Role role) {
         unreported.empty()
             ? kept("Requests for the active one are redirected to it.", std::move(evidence))
             : unknown(fmt::format("It is not known whether {} redirects requests.",
-                                  invariants::enumerate(unreported)),
+                                  analysis::enumerate(unreported)),
                       std::move(evidence));
     return by_catalog(input, {{tier_of(role), "RedirectBroken"}}, std::move(outcome));
 }

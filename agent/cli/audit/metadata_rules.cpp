@@ -1,14 +1,14 @@
 #include <fmt/format.h>
 
+#include "analysis/databases.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/failover_manager.hpp"
 #include "cli/audit/rules.hpp"
-#include "invariants/evidence_lines.hpp"
-#include "invariants/metadata/database_nodes.hpp"
-#include "invariants/metadata/failover_manager.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {
 
-using invariants::evidence_from_all;
+using analysis::evidence_from_all;
 
 /// The result if no metadata store is configured. If the masters say that they use Derby, it is
 /// broken: Derby runs inside one Coordinator.
@@ -18,7 +18,7 @@ Outcome without_nodes(const AuditInput& input) {
         if (!process.is_master() || !properties.answer) continue;
         if (properties.answer->storage_type != "derby") continue;
         derby.push_back(
-            invariants::said(process.node, properties, "druid.metadata.storage.type=derby"));
+            analysis::said(process.node, properties, "druid.metadata.storage.type=derby"));
     }
     if (derby.empty())
         return unknown("No metadata store is configured, so druidwatch can't ask it.");
@@ -33,8 +33,7 @@ std::string who_promotes(const cluster::MetadataView& view) {
         return "repmgrd would promote it if repmgr.conf has failover=automatic, which the agent "
                "can't see.";
     if (view.manager == external) return "Something else does the failover, which is not watched.";
-    if (invariants::metadata::unwatched_failover(view).empty())
-        return "The nodes fail over by themselves.";
+    if (analysis::unwatched_failover(view).empty()) return "The nodes fail over by themselves.";
     return "No failover manager is known, so failover is not watched.";
 }
 
@@ -53,7 +52,7 @@ Outcome store_is_replicated(const AuditInput& input) {
         if (is_streaming(*state) || state->group) standbys.push_back(node.node);
     }
     auto outcome =
-        !standbys.empty() ? kept(fmt::format("{} replicates.", invariants::enumerate(standbys)),
+        !standbys.empty() ? kept(fmt::format("{} replicates.", analysis::enumerate(standbys)),
                                  std::move(evidence))
         : all_report
             ? broken("No node is a standby that replicates.", std::move(evidence))
@@ -87,7 +86,7 @@ Outcome address_leads_to_primary(const AuditInput& input) {
     }
     cluster::EvidenceList evidence;
     for (const auto& host : view->endpoint->hosts) {
-        for (auto& line : invariants::evidence_from(host)) evidence.push_back(std::move(line));
+        for (auto& line : analysis::evidence_from(host)) evidence.push_back(std::move(line));
     }
     return by_catalog(input,
                       {{Tier::metadata, "EndpointNotPrimary"}, {Tier::metadata, "DruidOnStandby"}},

@@ -34,7 +34,7 @@ Outcome one_time_zone(const AuditInput& input);
 Outcome time_zone_is_utc(const AuditInput& input);
 Outcome one_version(const AuditInput& input);
 
-// In other_rules.cpp.
+// In data_and_router_rules.cpp.
 Outcome routers_forward(const AuditInput& input);
 Outcome has_historicals(const AuditInput& input);
 Outcome segments_are_available(const AuditInput& input);

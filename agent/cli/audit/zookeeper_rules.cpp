@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
+#include "analysis/evidence_lines.hpp"
+#include "analysis/zookeeper/ensemble.hpp"
 #include "cli/audit/rules.hpp"
 #include "cluster/zookeeper/memberships.hpp"
-#include "invariants/evidence_lines.hpp"
-#include "invariants/zookeeper/ensemble.hpp"
 #include "invariants/zookeeper/zookeeper_evidence.hpp"
 
 namespace druidwatch::cli::auditing {
@@ -42,7 +42,7 @@ Outcome ensemble_of_three_or_five(const AuditInput& input) {
     if (!size_is_reported(*view, input.now)) {
         return unknown("No member reports the number of voters.", std::move(evidence));
     }
-    const auto ensemble = invariants::assess(*view, input.now);
+    const auto ensemble = analysis::assess(*view, input.now);
     return by_catalog(
         input, {{Tier::zookeeper, "EnsembleSizeUnsafe"}},
         kept(fmt::format("The ensemble has {} voters.", ensemble.quorum.voters().size()),

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/utf8.hpp"
-#include "cli/audit/inquiry.hpp"
+#include "cli/audit/collect.hpp"
 #include "cli/audit/json.hpp"
 #include "cli/audit/requirements.hpp"
 #include "cli/audit/text.hpp"
@@ -27,7 +27,7 @@ int audit(const Options& options) {
     for (const auto& gap : startup->gaps) print_message(gap);
     const auto snapshot = access.look(*startup, watch::Purpose::command, nothing_is_unclear);
     const auto answers =
-        access.await(auditing::inquire(access.gates(), access.settings(), *snapshot));
+        access.await(auditing::collect(access.gates(), access.settings(), *snapshot));
     std::vector<auditing::ClusterAudit> audits;
     for (std::size_t i = 0; i < answers.size(); ++i) {
         audits.push_back(

@@ -43,7 +43,7 @@ Document unknown_because(std::string why, bool is_final) {
                                               .is_final = is_final}}});
 }
 
-/// Starts an agent for the clusters of the question. Returns the answer if that is not possible.
+/// Starts an agent for the clusters of the request. Returns the answer if that is not possible.
 std::optional<Document> watch_clusters(const Options& options, ClusterAccess& access) {
     auto startup = prepare(options, &access);
     if (!startup) return unknown_because(startup.error().front(), true);
@@ -58,7 +58,7 @@ std::optional<Document> watch_clusters(const Options& options, ClusterAccess& ac
 
 Document ask_clusters(const Options& options, ClusterAccess& access) {
     return json_of(
-        access.await(access.adviser().advise(*stopping::parse_question(options.stop_query))));
+        access.await(access.adviser().advise(*stopping::parse_request(options.stop_query))));
 }
 
 net::Task<void> get_advice(net::Loop& loop, AgentApi& agent, const Options& options,

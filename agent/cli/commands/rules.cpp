@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "alerting/rules/alertmanager_config.hpp"
-#include "alerting/rules/prometheus_rules.hpp"
+#include "alerting/rule_files/alertmanager_config.hpp"
+#include "alerting/rule_files/prometheus_rules.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/config_check/config_check.hpp"
 #include "cli/default_config.hpp"

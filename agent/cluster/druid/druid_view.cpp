@@ -106,11 +106,6 @@ bool DruidView::record_claim(Master& master, Role role, Observation<bool> observ
         past.leader = master.node;
     }
     if (claim && claim->made && past.leader == master.node) past.last_proof = claim;
-    if (!past.complete_since && std::ranges::all_of(masters, [&](const Master& m) {
-            return !m.role(role) || m.role(role)->leads.newest();
-        })) {
-        past.complete_since = now;
-    }
     return changed;
 }
 

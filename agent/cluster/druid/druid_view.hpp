@@ -42,8 +42,7 @@ struct RoleHistory {
     std::optional<Claim> last_proof;  ///< the newest claim to lead of `leader`
     std::string leader;  ///< the last node that was the only one to lead; empty: no node yet
     std::optional<Instant> ended;  ///< when `leader` stopped; set when it denies or does not answer
-    std::vector<Failover> failovers;        ///< newest first
-    std::optional<Instant> complete_since;  ///< when every master had been asked for the first time
+    std::vector<Failover> failovers;  ///< newest first
 
     /// Forgets who led last, so that the next leader does not count as a failover.
     void forget_leader() {
@@ -88,7 +87,7 @@ struct DiscoveryState {
     /// may be counted as two nodes.
     bool names_compared = true;
     /// False while the agent only knows the configured processes and the masters that others name
-    /// as leader, but was not told yet which masters and Brokers there are besides.
+    /// as leader, but does not know yet which masters and Brokers there are besides.
     bool knows_all_masters = true;
 
     bool operator==(const DiscoveryState&) const = default;

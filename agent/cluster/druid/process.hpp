@@ -25,6 +25,10 @@ constexpr std::string_view by_role(Role role, std::string_view one, std::string_
     return role == Role::coordinator ? one : other;
 }
 
+inline std::string display_name(Role role) {
+    return std::string(by_role(role, "Coordinator", "Overlord"));
+}
+
 /// Declares a kind of node that the agent asks over HTTP. `for_each_kind` lists all kinds.
 struct NodeKind {
     Tier tier;

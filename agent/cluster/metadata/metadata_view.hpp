@@ -9,7 +9,6 @@
 #include "base/copy_on_write.hpp"
 #include "cluster/check.hpp"
 #include "cluster/claims.hpp"
-#include "cluster/evidence.hpp"
 #include "cluster/metadata/connect_uri.hpp"
 #include "cluster/metadata/database_state.hpp"
 #include "cluster/metadata/manager_answers.hpp"
@@ -43,10 +42,6 @@ struct DatabaseNode {
     ObservationHistory<DatabaseState> state;
     Lag lag{};
     Boxed<PeerObservation> peer_observation{};
-    /// While it is silent: what proves that it is down. Its whole host is lost, its pod is not
-    /// ready, or the name server has dropped it.
-    std::optional<Evidence> witness_of_loss{};
-    bool is_pod_ending = false;
     std::optional<Monotonic> received_at{};  ///< when it last reported that it receives changes
     std::string source{};  ///< the node that streams to it, as that node or this one last reported
     /// MySQL: since when commits wait and none is acknowledged.

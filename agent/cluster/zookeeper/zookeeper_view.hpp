@@ -58,7 +58,6 @@ struct ZooKeeperMember {
     /// name its host by another name than `node`.
     std::optional<ListedServer> listed_as;
     Boxed<PeerObservation> peer_observation;
-    bool is_pod_unready = false;
 
     /// Whether it is an observer. The last answer of any age counts: an observer that is down is
     /// still an observer.

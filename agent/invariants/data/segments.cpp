@@ -2,9 +2,9 @@
 
 #include <cmath>
 
+#include "analysis/evidence_lines.hpp"
+#include "analysis/historicals.hpp"
 #include "cluster/data/count_schedule.hpp"
-#include "invariants/data/data_nodes.hpp"
-#include "invariants/evidence_lines.hpp"
 
 namespace druidwatch::invariants::data {
 
@@ -68,7 +68,7 @@ cluster::EvidenceList evidence_of_counts(const ClusterView& view, Monotonic now)
 }
 
 /// The verdict if the answer depends on a run of the Coordinator's duties that is missing.
-Verdict waits_for_run(std::string_view question, const ClusterView& view, Monotonic now) {
+Verdict waits_for_run(std::string_view what, const ClusterView& view, Monotonic now) {
     const auto& data = *view.druid->data;
     const auto& leader = *view.druid->sole_leader(Role::coordinator, now);
     auto why = last_error(leader.node, leader.duties, now) +
@@ -77,7 +77,7 @@ Verdict waits_for_run(std::string_view question, const ClusterView& view, Monoto
     if (why.empty())
         why = data.config.is_paused ? " The Coordinator is paused (pauseCoordination)."
                                     : " The Coordinator's next runs will show it.";
-    return unknown(fmt::format("It is not known whether {}.{} {}", question, why,
+    return unknown(fmt::format("It is not known whether {}.{} {}", what, why,
                                age_of_count(data.copies_counted_at, now)));
 }
 
@@ -169,7 +169,9 @@ std::optional<std::string> why_count_is_stale(const cluster::DruidView& druid, M
     return {};
 }
 
-Verdict segments_lost(const ClusterView& view, Monotonic now) {
+Verdict segments_lost(const Facts& facts) {
+    const auto& view = facts.view;
+    const auto now = facts.now;
     if (auto why = why_count_is_stale(*view.druid, now)) return unknown(*std::move(why));
     const auto& data = *view.druid->data;
     const auto is_old_gap = [](const DataSource& source) {
@@ -205,9 +207,9 @@ Verdict segments_lost(const ClusterView& view, Monotonic now) {
                                    "of {} may have no other copy, and queries for them fail.",
                                    name_servers(view, servers), enumerate_some(names));
     };
-    if (auto text = exposed_by(failing_servers(view, now, failover_budget(view))); !text.empty())
+    if (auto text = exposed_by(failing_servers(facts, failover_budget(view))); !text.empty())
         return violated(std::move(text), evidence_of_counts(view, now));
-    if (auto text = exposed_by(unproved_servers(view, now)); !text.empty())
+    if (auto text = exposed_by(unproved_servers(facts)); !text.empty())
         return unknown(std::move(text));
 
     const auto& unreadable =
@@ -277,12 +279,12 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
         evidence_of_counts(view, now));
 }
 
-std::vector<DataTier> data_tiers(const ClusterView& view, Monotonic now) {
-    const auto& data = *view.druid->data;
-    const auto failing = failing_servers(view, now);
+std::vector<DataTier> data_tiers(const Facts& facts) {
+    const auto& data = *facts.druid().data;
+    const auto failing = failing_servers(facts);
     const auto sizes = data.tier_sizes({}, failing);
-    const auto holders = holders_of_lost_segments(view, now);
-    const bool is_stale = why_count_is_stale(*view.druid, now).has_value();
+    const auto holders = holders_of_lost_segments(facts.view, facts.now);
+    const bool is_stale = why_count_is_stale(facts.druid(), facts.now).has_value();
     std::vector<DataTier> tiers;
     for (const auto& [name, size] : sizes) {
         auto& tier = tiers.emplace_back(DataTier{name, size.serving, false, size.serving});
@@ -312,9 +314,9 @@ bool has_data(const cluster::DruidView& druid) {
                                 &DataSource::has_only_cold_segments);
 }
 
-std::optional<int> data_headroom(const ClusterView& view, Monotonic now) {
-    if (segments_lost(view, now).state == State::violated) return -1;
-    auto tiers = data_tiers(view, now);
+std::optional<int> data_headroom(const Facts& facts) {
+    if (segments_lost(facts).state == State::violated) return -1;
+    auto tiers = data_tiers(facts);
     std::erase_if(tiers, [](const DataTier& tier) { return !tier.is_used; });
     auto least = tiers.empty() ? std::nullopt : tiers.front().headroom;
     for (const auto& tier : tiers) least = lower(least, tier.headroom);

@@ -5,7 +5,7 @@
 namespace druidwatch::invariants::data {
 
 /// SegmentsUnavailable of the Historicals: segments went with one of them, or none is left.
-Verdict segments_lost(const cluster::ClusterView& view, Monotonic now);
+Verdict segments_lost(const Facts& facts);
 /// SegmentsUnavailable of the Coordinator: segments are missing for another reason.
 Verdict segments_not_loaded(const cluster::ClusterView& view, Monotonic now);
 Verdict under_replicated(const cluster::ClusterView& view, Monotonic now);
@@ -22,11 +22,11 @@ struct DataTier {
     std::optional<int> headroom{};  ///< as in `Headroom`
 };
 
-std::vector<DataTier> data_tiers(const cluster::ClusterView& view, Monotonic now);
+std::vector<DataTier> data_tiers(const Facts& facts);
 
 /// Whether the cluster has segments that Historicals should serve. Only then has it a headroom.
 bool has_data(const cluster::DruidView& druid);
 /// The lowest headroom of the tiers that are used.
-std::optional<int> data_headroom(const cluster::ClusterView& view, Monotonic now);
+std::optional<int> data_headroom(const Facts& facts);
 
 }  // namespace druidwatch::invariants::data

@@ -4,14 +4,13 @@
 
 #include <fmt/format.h>
 
+#include "analysis/evidence_lines.hpp"
+#include "analysis/latch_place.hpp"
+#include "analysis/leader_routes.hpp"
+#include "analysis/reported_processes.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/metadata/connect_uri.hpp"
 #include "cluster/zookeeper/connect_string.hpp"
-#include "invariants/evidence_lines.hpp"
-#include "invariants/liveness.hpp"
-#include "invariants/masters/latch_place.hpp"
-#include "invariants/queries/router.hpp"
-#include "invariants/reported_processes.hpp"
 
 namespace druidwatch::invariants::master {
 namespace {
@@ -109,12 +108,12 @@ bool differ(const std::vector<Reported>& all, const Property& property) {
 }
 
 /// The verdict of NoneServing if the agent knows no master.
-Verdict none_is_known(const ClusterView& view, Monotonic now) {
+Verdict none_is_known(const Facts& facts) {
     EvidenceList evidence;
     for (const auto role : cluster::both_roles) {
-        const auto proof = proof_of_no_master(view, role, now);
+        const auto proof = proof_of_no_master(facts.view, role, facts.now);
         if (proof.empty())
-            return unknown(why_none_is_watched(view, Tier::coordinator, "master", now));
+            return unknown(why_none_is_watched(facts.view, Tier::coordinator, "master", facts.now));
         if (proof != evidence) append(evidence, proof);
     }
     auto text = fmt::format("No Coordinator and no Overlord runs. {}: {}.", evidence.front().who,
@@ -150,37 +149,37 @@ std::optional<cluster::Evidence> wrong_base_path(const ClusterView& view, Monoto
                              view.zookeeper->announcements.newest()->answered.wall};
 }
 
-Verdict none_serving(const ClusterView& view, Monotonic now) {
-    const auto& masters = view.druid->masters;
+Verdict none_serving(const Facts& facts) {
+    const auto& masters = facts.druid().masters;
     cluster::Epoch all_fail;
     for (const auto& master : masters) {
-        if (probe_status(master, now) == cluster::ProbeStatus::answers) return holds();
-        all_fail = all_fail &
-                   cluster::Epoch(liveness_checks(master).front()->failing_since().value_or(now));
+        if (facts.status_of(master).status == Status::answers) return holds();
+        all_fail =
+            all_fail &
+            cluster::Epoch(liveness_checks(master).front()->failing_since().value_or(facts.now));
     }
     EvidenceList of_routers;
     for (const auto role : cluster::both_roles) {
-        if (auto witness = router::reached_leader_since(view, role, all_fail, now)) {
+        if (auto witness = reached_leader_since(facts.view, role, all_fail, facts.now)) {
             return holds_by_witness("This agent reaches no master, but a Router does.",
                                     {*std::move(witness)});
         }
-        append(of_routers, router::none_reaches_leader(view, role, now));
+        append(of_routers, none_reaches_leader(facts.view, role, facts.now));
     }
-    if (masters.empty()) return none_is_known(view, now);
+    if (masters.empty()) return none_is_known(facts);
 
     EvidenceList evidence;
     std::vector<std::string> unclear;
     bool are_all_down = true;
     for (const auto& master : masters) {
-        append(evidence, evidence_of(master));
-        if (liveness_of(view, master, now) == Liveness::down) continue;
+        const auto status = facts.status_of(master);
+        append(evidence, status.evidence());
+        if (status.status == Status::down) continue;
         are_all_down = false;
-        const auto witness =
-            witness_of_failure(view, master, *liveness_checks(master).front(), now);
-        if (witness) evidence.push_back(*witness);
-        const bool is_lost = probe_status(master, now) == cluster::ProbeStatus::no_response &&
-                             has_only_balancers(view, now);
-        if ((!witness && !is_lost) || master.reached_by(now)) unclear.push_back(master.node);
+        const bool is_lost = status.status == Status::silent &&
+                             status.check == cluster::ProbeStatus::no_response &&
+                             has_only_balancers(facts.view, facts.now);
+        if (status.status != Status::failing && !is_lost) unclear.push_back(master.node);
     }
     if (are_all_down)
         return violated("Every master is down: no Coordinator, no Overlord.", std::move(evidence));
@@ -267,16 +266,6 @@ Verdict configuration_diverges(const ClusterView& view, Monotonic now) {
     }
     if (unreported.empty()) return holds();
     return unknown(fmt::format("The properties of {} are not known.", enumerate(unreported)));
-}
-
-Verdicts node_down(const ClusterView& view, Monotonic now) {
-    return evaluate_each(view.druid->masters, [&](const Master& master) {
-        const auto liveness = liveness_of(view, master, now);
-        if (liveness == Liveness::up || (liveness == Liveness::down && was_removed(view, master)))
-            return holds();
-        return process_down(liveness, probe_status(master, now), "Master", master.node,
-                            master.reached_by(now), evidence_of(master));
-    });
 }
 
 }  // namespace druidwatch::invariants::master

@@ -15,8 +15,7 @@ std::optional<cluster::Evidence> wrong_base_path(const cluster::ClusterView& vie
 // Each function is the row of the same name in the catalog's master tier.
 /// Violated if ZooKeeper has no master, unless a configured master shows that Druid works.
 Verdict none_found(const cluster::ClusterView& view, Monotonic now);
-Verdict none_serving(const cluster::ClusterView& view, Monotonic now);
+Verdict none_serving(const Facts& facts);
 Verdict configuration_diverges(const cluster::ClusterView& view, Monotonic now);
-Verdicts node_down(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::master

@@ -18,20 +18,21 @@ inline constexpr milliseconds without_lock_hold = 20s;
 inline constexpr milliseconds no_duties_hold = 35s;
 
 // Each function is the row of the same name in the catalog's coordinator and overlord tiers.
-Verdict no_leader(const cluster::ClusterView& view, Role role, Monotonic now);
-Verdict multiple_leaders(const cluster::ClusterView& view, Role role, Monotonic now);
-Verdicts leader_unhealthy(const cluster::ClusterView& view, Role role, Monotonic now);
-Verdict no_standby(const cluster::ClusterView& view, Role role, Monotonic now);
+Verdict no_leader(const Facts& facts, Role role);
+Verdict multiple_leaders(const Facts& facts, Role role);
+Verdicts leader_unhealthy(const Facts& facts, Role role);
+Verdict no_standby(const Facts& facts, Role role);
 
-// In role_witnesses.cpp: whether the masters, the latch and the redirects agree about the leader.
-Verdict leaders_disagree(const cluster::ClusterView& view, Role role, Monotonic now);
+// In latch.cpp: whether the masters, the latch and the redirects agree about the leader.
+Verdict leaders_disagree(const Facts& facts, Role role);
 Verdict latch_mismatch(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdicts redirect_broken(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdicts standby_not_candidate(const cluster::ClusterView& view, Role role, Monotonic now);
 
-// In role_work.cpp: whether the leader does a leader's work.
-Verdicts leader_not_initialized(const cluster::ClusterView& view, Role role, Monotonic now);
+// In leader_work.cpp: whether the leader does a leader's work.
+Verdicts leader_not_initialized(const Facts& facts, Role role);
 Verdicts duties_stale(const cluster::ClusterView& view, Role role, Monotonic now);
+Verdicts no_workers(const cluster::ClusterView& view, Monotonic now);
 
 /// Whether a master leads, and no recent answer shows that it does a leader's work. The agent does
 /// not ask for that while blocking requests must wait.
@@ -41,7 +42,7 @@ bool is_work_unknown(const cluster::ClusterView& view, Role role, Monotonic now)
 /// run, and DutiesStale has a verdict only after its load queues have shown that they don't.
 bool lists_no_duties(const cluster::ClusterView& view, Monotonic now);
 
-// In role_failovers.cpp: how the role went from one node to another.
+// In failovers.cpp: how the role went from one node to another.
 Verdict failed_over(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdict failover_slow(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdict leader_flapping(const cluster::ClusterView& view, Role role, Monotonic now);

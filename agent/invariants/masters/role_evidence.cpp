@@ -10,10 +10,6 @@ using cluster::ClusterView;
 using cluster::EvidenceList;
 using cluster::Role;
 
-std::string display_name(Role role) {
-    return role == Role::coordinator ? "Coordinator" : "Overlord";
-}
-
 EvidenceList evidence_of_all(const ClusterView& view, Role role) {
     EvidenceList list;
     for (const auto& master : view.druid->masters) {

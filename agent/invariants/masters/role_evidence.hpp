@@ -1,13 +1,10 @@
 #pragma once
 
-#include "invariants/evidence_lines.hpp"
-#include "invariants/masters/latch_place.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/latch_place.hpp"
 #include "invariants/verdict.hpp"
 
 namespace druidwatch::invariants::role {
-
-/// "Coordinator" or "Overlord".
-std::string display_name(cluster::Role role);
 
 /// What every master of the role answered to isLeader.
 cluster::EvidenceList evidence_of_all(const cluster::ClusterView& view, cluster::Role role);

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "invariants/metadata/database_nodes.hpp"
-#include "invariants/metadata/failover_manager.hpp"
+#include "analysis/databases.hpp"
+#include "analysis/failover_manager.hpp"
 #include "invariants/metadata/metadata.hpp"
 
 namespace druidwatch::invariants::metadata {
@@ -83,8 +83,10 @@ EvidenceList evidence_of_servers(const MetadataView& view, Monotonic now) {
     return evidence;
 }
 
-Verdict evaluate_endpoint(const MetadataView& view, Monotonic now) {
-    const auto& endpoint = host_of_druid(view, now);
+Verdict evaluate_endpoint(const Facts& facts) {
+    const auto& view = facts.store();
+    const auto now = facts.now;
+    const auto& endpoint = host_of_druid(facts);
     if (may_be_another_server_for_druid(view, endpoint)) {
         return unknown(
             fmt::format("On the agent's host, {} does not lead to a node of the metadata "
@@ -138,7 +140,7 @@ Verdict evaluate_endpoint(const MetadataView& view, Monotonic now) {
     // If there is no primary, the endpoint cannot lead to one. This must be said although the
     // endpoint is silent: a proxy that looks for a dead server may not answer for a while (HAProxy
     // retries for 3 s).
-    if (no_primary(view, now).state == State::violated) {
+    if (no_primary(facts).state == State::violated) {
         return violated(
             fmt::format("Druid connects to {}, but there is no primary that it could lead to.",
                         endpoint.node),
@@ -150,20 +152,21 @@ Verdict evaluate_endpoint(const MetadataView& view, Monotonic now) {
 
 }  // namespace
 
-Verdict endpoint_not_primary(const MetadataView& view, Monotonic now) {
-    return unless_switching_over(evaluate_endpoint(view, now), view, now);
+Verdict endpoint_not_primary(const Facts& facts) {
+    return unless_switching_over(evaluate_endpoint(facts), facts.store(), facts.now);
 }
 
-void note_end_of_outage(MetadataView& view, Monotonic now) {
+void note_end_of_outage(MetadataView& view, const Facts& facts) {
+    const auto now = facts.now;
     if (view.failovers.empty() || !view.endpoint) return;
     auto& failover = view.failovers.front();
     // For some seconds, a proxy may send connections to both the old and the new primary.
     if (failover.endpoint_followed && now - failover.endpoint_followed->mono > usual_switchover)
         return;
-    const auto state = evaluate_endpoint(view, now).state;
+    const auto state = evaluate_endpoint(facts).state;
     if (state == State::violated && view.primary(now)) failover.endpoint_followed.reset();
     if (state != State::holds || failover.endpoint_followed) return;
-    const auto& seen = *host_of_druid(view, now).state.newest();
+    const auto& seen = *host_of_druid(facts).state.newest();
     if (seen.answer->writable)
         failover.endpoint_followed =
             std::ranges::max(seen.answered, failover.first_proof_of_new, {}, &Instant::mono);

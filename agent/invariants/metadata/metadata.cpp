@@ -2,13 +2,13 @@
 
 #include <fmt/format.h>
 
+#include "analysis/databases.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/failover_manager.hpp"
+#include "analysis/standbys.hpp"
 #include "base/endpoint.hpp"
-#include "invariants/evidence_lines.hpp"
-#include "invariants/metadata/database_nodes.hpp"
-#include "invariants/metadata/failover_manager.hpp"
-#include "invariants/standbys.hpp"
 
-// The rows about the metadata store as a whole. Those about one node are in metadata_nodes.cpp.
+// The rows about the metadata store as a whole. Those about one node are in node_rules.cpp.
 
 namespace druidwatch::invariants::metadata {
 namespace {
@@ -173,24 +173,25 @@ bool was_no_standby(const DatabaseNode& node, Monotonic now) {
 
 /// Whether a node that the agent can't ask may have become a standby: it is not known to be down,
 /// and the primary streams to a client that the agent does not know.
-bool may_follow_unseen(const MetadataView& view, const DatabaseNode& node, Monotonic now) {
-    const auto* primary = view.primary(now);
-    return primary && liveness_of(view, node, now) != Liveness::down &&
-           !streams_only_to_known(view, *primary->state.current(now), now);
+bool may_follow_unseen(const Facts& facts, const DatabaseNode& node) {
+    const auto* primary = facts.store().primary(facts.now);
+    return primary && !facts.is_down(node) &&
+           !streams_only_to_known(facts.store(), *primary->state.current(facts.now), facts.now);
 }
 
 }  // namespace
 
-Verdict no_primary(const MetadataView& view, Monotonic now) {
+Verdict no_primary(const Facts& facts) {
+    const auto& view = facts.store();
+    const auto now = facts.now;
     if (druid_writes_to_a_replica(view, now)) return holds();
     std::vector<std::string> unclear;
     for (const auto& node : view.nodes) {
         const auto* state = node.state.current(now);
         const bool accepts_writes = state && state->writable;
         if (accepts_writes && !may_follow_a_lost_primary(view, node, now)) return holds();
-        const bool is_known =
-            state ? !accepts_writes && !may_be_promoted(*state)
-                  : in_transition(node, now) || liveness_of(view, node, now) == Liveness::down;
+        const bool is_known = state ? !accepts_writes && !may_be_promoted(*state)
+                                    : in_transition(node, now) || facts.is_down(node);
         if (!is_known) unclear.push_back(node.node);
     }
     if (!unclear.empty() && is_silent_without_sign_of_primary(view, now)) {
@@ -214,13 +215,15 @@ Verdict no_primary(const MetadataView& view, Monotonic now) {
     return unless_switching_over(violated(std::move(text), evidence_from_all(view)), view, now);
 }
 
-Verdict split_brain(const MetadataView& view, Monotonic now) {
+Verdict split_brain(const Facts& facts) {
+    const auto& view = facts.store();
+    const auto now = facts.now;
     std::vector<const DatabaseNode*> writable;
     bool everyone_answered = true;
     for (const auto& node : view.nodes) {
         const auto* state = node.state.current(now);
         if (state && state->writable) writable.push_back(&node);
-        if (!state && liveness_of(view, node, now) != Liveness::down) everyone_answered = false;
+        if (!state && !facts.is_down(node)) everyone_answered = false;
     }
     const auto still = [&](const std::string& name) {
         return std::ranges::find(writable, name, &DatabaseNode::node) != writable.end();
@@ -287,22 +290,23 @@ Verdict split_brain(const MetadataView& view, Monotonic now) {
                              : unknown("Not every node answered.", evidence_from_all(view));
 }
 
-Verdict no_failover_candidate(const MetadataView& view, Monotonic now) {
+Verdict no_failover_candidate(const Facts& facts) {
+    const auto& view = facts.store();
     std::vector<std::string> reasons;
     std::vector<std::string> unclear;
     bool does_manager_object = false;
     std::string why_unclear;
     std::vector<std::string> lost;
     for (const auto& node : view.nodes) {
-        const auto readiness = readiness_of(view, node, now);
+        const auto readiness = readiness_of(facts, node);
         if (readiness == Readiness::ready) return holds();
         if (readiness == Readiness::leads) continue;
-        if (was_no_standby(node, now) && !may_follow_unseen(view, node, now)) {
+        if (was_no_standby(node, facts.now) && !may_follow_unseen(facts, node)) {
             lost.push_back(node.node);
             continue;
         }
-        if (node.state.current(now)) {
-            const auto objections = objections_of_manager(view, node, now);
+        if (node.state.current(facts.now)) {
+            const auto objections = objections_of_manager(facts, node);
             does_manager_object |= objections && !objections->empty();
             if (!objections) why_unclear = ": " + objections.error();
         }
@@ -310,7 +314,7 @@ Verdict no_failover_candidate(const MetadataView& view, Monotonic now) {
             unclear.push_back(node.node);
             continue;
         }
-        const auto obstacles = obstacles_to_promotion(view, node, now);
+        const auto obstacles = obstacles_to_promotion(facts, node);
         reasons.push_back(fmt::format("{} {}", node.node, enumerate(*obstacles)));
     }
     if (!unclear.empty()) {
@@ -324,7 +328,7 @@ Verdict no_failover_candidate(const MetadataView& view, Monotonic now) {
                         evidence_from_all(view));
     }
     if (reasons.empty()) {
-        if (auto others = unwatched_standbys(view, now))
+        if (auto others = unwatched_standbys(view, facts.now))
             return unknown("The primary has standbys that are not watched.", {*std::move(others)});
         std::string text = "No node is a standby, so the metadata store can't fail over.";
         if (view.nodes.size() == 1) {
@@ -389,6 +393,32 @@ Verdict failed_over(const MetadataView& view, Monotonic now) {
                     {{last.from, "writable, for the last time", last.last_proof_of_old.wall},
                      {last.to, "writable, for the first time", last.first_proof_of_new.wall}})
         .from(last.first_proof_of_new);
+}
+
+Verdict unless_switching_over(Verdict verdict, const MetadataView& view, Monotonic now) {
+    if (verdict.state != State::violated || !is_switching_over(view, now)) return verdict;
+    return unknown(
+        verdict.text + " The failover manager runs, so this may be a switchover or a restart.",
+        std::move(verdict.evidence));
+}
+
+Verdicts manager_store_lost(const Facts& facts) {
+    const auto& view = facts.store();
+    if (view.manager != config::ManagerKind::patroni) return {};
+    if (view.primary(facts.now)) return {holds()};
+    const auto any_has = [&](StoreAccess access) {
+        return std::ranges::any_of(view.nodes, [&](const DatabaseNode& node) {
+            return store_access(node.manager, facts.now) == access;
+        });
+    };
+    if (any_has(StoreAccess::works)) return {holds()};
+    if (!any_has(StoreAccess::lost) || no_primary(facts).state != State::violated)
+        return {
+            unknown("It is not known whether the primary is missing because of Patroni's store.")};
+    return {
+        violated("Patroni does not reach its store (etcd, Consul, ZooKeeper or Kubernetes). "
+                 "Without it, Patroni lets no node of the metadata store be writable.",
+                 evidence_from_all(view))};
 }
 
 }  // namespace druidwatch::invariants::metadata

@@ -13,14 +13,15 @@ inline constexpr milliseconds longest_silence{1min};
 
 // Each function is the row of the same name in the catalog's metadata tier. One name differs:
 // ReplicationLagSevere is replication_lag at ten times the limit.
-Verdict no_primary(const cluster::MetadataView& view, Monotonic now);
-Verdict split_brain(const cluster::MetadataView& view, Monotonic now);
-Verdict no_failover_candidate(const cluster::MetadataView& view, Monotonic now);
-Verdict endpoint_not_primary(const cluster::MetadataView& view, Monotonic now);
+Verdicts manager_store_lost(const Facts& facts);
+Verdict no_primary(const Facts& facts);
+Verdict split_brain(const Facts& facts);
+Verdict no_failover_candidate(const Facts& facts);
+Verdict endpoint_not_primary(const Facts& facts);
 Verdict commits_stalled(const cluster::MetadataView& view, Monotonic now);
 Verdict failed_over(const cluster::MetadataView& view, Monotonic now);
 
-Verdicts node_down(const cluster::MetadataView& view, Monotonic now);
+Verdicts node_down(const Facts& facts);
 Verdicts replication_lag(const cluster::MetadataView& view, int factor, Monotonic now);
 Verdicts replication_broken(const cluster::MetadataView& view, Monotonic now);
 Verdicts foreign_node(const cluster::MetadataView& view, Monotonic now);
@@ -35,6 +36,9 @@ std::optional<cluster::Evidence> unknown_druid_user(const cluster::MetadataView&
                                                     Monotonic now);
 
 /// Notes in the last failover since when Druid's address leads to the new primary.
-void note_end_of_outage(cluster::MetadataView& view, Monotonic now);
+void note_end_of_outage(cluster::MetadataView& view, const Facts& facts);
+
+/// Makes a violation unknown while the failover manager may be switching over.
+Verdict unless_switching_over(Verdict verdict, const cluster::MetadataView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::metadata

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "invariants/evidence_lines.hpp"
-#include "invariants/liveness.hpp"
+#include "analysis/entry_points.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "invariants/node_down.hpp"
 #include "invariants/queries/broker.hpp"
-#include "invariants/queries/entry_points.hpp"
 
 namespace druidwatch::invariants::balancer {
 
@@ -70,13 +70,11 @@ bool hides_backends(const Balancer& balancer, Monotonic now) {
 }
 
 /// Whether a Broker serves to which this balancer may lead.
-bool has_a_serving_broker(const cluster::ClusterView& view, const Balancer& balancer,
-                          Monotonic now) {
-    const auto& brokers = view.druid->brokers;
+bool has_a_serving_broker(const Facts& facts, const Balancer& balancer) {
+    const auto& brokers = facts.druid().brokers;
     const Names recent_backends(balancer.recent_backends.begin(), balancer.recent_backends.end());
     return std::ranges::any_of(brokers, [&](const cluster::Broker& broker) {
-        return may_be_behind(broker, brokers, recent_backends) &&
-               broker::serves(view, broker, now) == true;
+        return may_be_behind(broker, brokers, recent_backends) && serves(facts, broker) == true;
     });
 }
 
@@ -93,18 +91,17 @@ bool has_passed_without(const Balancer& balancer, const cluster::Broker& broker)
 /// another Broker. Some balancers keep each client on one Broker (`balance source` of HAProxy,
 /// `sessionAffinity: ClientIP` of Kubernetes). Their checks need some time to find a Broker that
 /// hangs.
-bool may_keep_us_on_a_dead_broker(const cluster::ClusterView& view, const Balancer& balancer,
-                                  Monotonic now) {
+bool may_keep_us_on_a_dead_broker(const Facts& facts, const Balancer& balancer) {
     const auto& recent_backends = balancer.recent_backends;
     const auto* last = balancer.answered_by.last_answer();
-    if (recent_backends.empty() || !last || now >= last->answered.mono + dead_broker_found_within) {
+    if (recent_backends.empty() || !last ||
+        facts.now >= last->answered.mono + dead_broker_found_within) {
         return false;
     }
     const bool is_one =
         std::ranges::count(recent_backends, recent_backends.front()) == std::ssize(recent_backends);
-    return is_one && std::ranges::any_of(view.druid->brokers, [&](const cluster::Broker& broker) {
-               return broker.is_called(recent_backends.front()) &&
-                      broker::serves(view, broker, now) != true &&
+    return is_one && std::ranges::any_of(facts.druid().brokers, [&](const cluster::Broker& broker) {
+               return broker.is_called(recent_backends.front()) && serves(facts, broker) != true &&
                       !has_passed_without(balancer, broker);
            });
 }
@@ -124,17 +121,18 @@ bool had_no_broker(const Balancer& balancer, Monotonic at) {
 }
 
 /// Evaluates a balancer through which a ready Broker answers. Queries may fail all the same.
-Verdict passes_queries(const cluster::ClusterView& view, const Balancer& balancer, Monotonic now) {
-    auto entry = entry_point(view, balancer, now);
-    if (entry.status == EntryPoint::Status::untested && balancer.query.failure(now)) {
-        return unknown(fmt::format("It is not known whether queries pass through {}.{}",
-                                   balancer.node, last_error(balancer.node, balancer.query, now)),
-                       std::move(entry.evidence))
+Verdict passes_queries(const Facts& facts, const Balancer& balancer) {
+    auto entry = entry_point(facts, balancer);
+    if (entry.outcome == EntryPoint::Outcome::untested && balancer.query.failure(facts.now)) {
+        return unknown(
+                   fmt::format("It is not known whether queries pass through {}.{}", balancer.node,
+                               last_error(balancer.node, balancer.query, facts.now)),
+                   std::move(entry.evidence))
             .ending_alert();
     }
-    if (entry.status != EntryPoint::Status::fails) return holds();
-    if (had_no_broker(balancer, entry.asked) || broker::is_any_serving(view, now) != true ||
-        broker::may_have_failed_query(view, entry.asked, now)) {
+    if (entry.outcome != EntryPoint::Outcome::fails) return holds();
+    if (had_no_broker(balancer, entry.asked) || broker::is_any_serving(facts) != true ||
+        may_have_failed_query(facts.view, entry.asked, facts.now)) {
         return unknown(
                    fmt::format("A query through {} failed, perhaps at a Broker.", balancer.node),
                    std::move(entry.evidence))
@@ -148,12 +146,11 @@ Verdict passes_queries(const cluster::ClusterView& view, const Balancer& balance
 
 /// Evaluates a balancer that passes no request, while no Broker behind it serves the agent. If the
 /// Brokers' NoneServing does not tell of that, this rule must: users get no answer.
-Verdict without_serving_broker(const cluster::ClusterView& view, const Balancer& balancer,
-                               Monotonic now) {
-    auto entry = entry_point(view, balancer, now);
+Verdict without_serving_broker(const Facts& facts, const Balancer& balancer) {
+    auto entry = entry_point(facts, balancer);
     const bool fails =
-        entry.status == EntryPoint::Status::fails || entry.status == EntryPoint::Status::down;
-    if (!fails || broker::none_serving(view, now).state == State::violated) {
+        entry.outcome == EntryPoint::Outcome::fails || entry.outcome == EntryPoint::Outcome::down;
+    if (!fails || broker::none_serving(facts).state == State::violated) {
         return unknown("No Broker is known to serve, so the load balancer can't be checked.",
                        std::move(entry.evidence));
     }
@@ -163,7 +160,7 @@ Verdict without_serving_broker(const cluster::ClusterView& view, const Balancer&
             balancer.node),
         std::move(entry.evidence));
     // If the Brokers have just failed, their alert needs this time.
-    const bool may_wait = entry.hangs || !view.druid->brokers.empty();
+    const bool may_wait = entry.hangs || !facts.druid().brokers.empty();
     return may_wait ? std::move(verdict).after(hang_hold) : verdict;
 }
 
@@ -192,27 +189,26 @@ bool may_be_behind(const cluster::Broker& broker, const std::list<cluster::Broke
            });
 }
 
-Verdicts down(const cluster::ClusterView& view, Monotonic now) {
-    if (!view.druid) return {};
-    return evaluate_each(view.druid->balancers, [&](const Balancer& balancer) {
-        const auto reached = cluster::probe_status(balancer.ready, now);
-        if (reached == ProbeStatus::answers && *balancer.ready.current(now))
-            return passes_queries(view, balancer, now);
+Verdicts down(const Facts& facts) {
+    if (!facts.view.druid) return {};
+    return evaluate_each(facts.druid().balancers, [&](const Balancer& balancer) {
+        const auto reached = cluster::probe_status(balancer.ready, facts.now);
+        if (reached == ProbeStatus::answers && *balancer.ready.current(facts.now))
+            return passes_queries(facts, balancer);
         EvidenceList evidence;
         add_evidence(evidence, balancer.node, balancer.ready, [](bool ready) {
             return ready ? "readiness through it: 200" : "readiness through it: 503";
         });
-        if (const auto* by_peer = balancer.reached_by(now)) {
-            return reached_by_peer(balancer.node, *by_peer, std::move(evidence));
-        }
+        if (const auto status = facts.status_of(balancer); status.peer)
+            return reached_by_peer(status);
         if (reached == ProbeStatus::not_allowed) {
             return unknown(balancer.node + " does not let the agent ask for readiness.",
                            std::move(evidence));
         }
-        if (!has_a_serving_broker(view, balancer, now) || reached == ProbeStatus::unknown) {
-            return without_serving_broker(view, balancer, now);
+        if (!has_a_serving_broker(facts, balancer) || reached == ProbeStatus::unknown) {
+            return without_serving_broker(facts, balancer);
         }
-        if (may_keep_us_on_a_dead_broker(view, balancer, now)) {
+        if (may_keep_us_on_a_dead_broker(facts, balancer)) {
             return unknown(fmt::format("{} may only send the agent to {}, which does not serve.",
                                        balancer.node, balancer.recent_backends.front()),
                            std::move(evidence));
@@ -229,14 +225,15 @@ Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now) {
                          [&](const Balancer& balancer) { return routes_of(balancer, now); });
 }
 
-Verdicts skewed(const cluster::ClusterView& view, Monotonic now) {
+Verdicts skewed(const Facts& facts) {
+    const auto& view = facts.view;
     if (!view.druid || view.druid->balancers.empty()) return {};
     Names recent_backends;
     bool all_answer = true;
     bool all_answered_often = true;
     for (const auto& balancer : view.druid->balancers) {
-        if (hides_backends(balancer, now)) return {};
-        all_answer = all_answer && balancer.answered_by.current(now);
+        if (hides_backends(balancer, facts.now)) return {};
+        all_answer = all_answer && balancer.answered_by.current(facts.now);
         all_answered_often =
             all_answered_often && balancer.recent_backends.size() == Balancer::requests_kept;
         recent_backends.insert(recent_backends.end(), balancer.recent_backends.begin(),
@@ -246,9 +243,9 @@ Verdicts skewed(const cluster::ClusterView& view, Monotonic now) {
     // Routers are behind the balancer, or the Brokers have names that the agent does not know.
     if (!recent_backends.empty() && !are_recognised(brokers, recent_backends)) return {};
     return evaluate_each(brokers, [&](const cluster::Broker& broker) {
-        const auto serves = broker::serves(view, broker, now);
+        const auto is_serving = serves(facts, broker);
         if (has_answered(broker, recent_backends) ||
-            !may_be_behind(broker, brokers, recent_backends) || serves == false) {
+            !may_be_behind(broker, brokers, recent_backends) || is_serving == false) {
             return holds();
         }
         EvidenceList evidence;
@@ -256,7 +253,7 @@ Verdicts skewed(const cluster::ClusterView& view, Monotonic now) {
             add_evidence(evidence, balancer.node, balancer.answered_by,
                          [](const auto& by) { return "answered by " + by.broker; });
         }
-        if (!all_answer || !serves) {
+        if (!all_answer || !is_serving) {
             return unknown("It is not known which Brokers answer through the load balancer.",
                            std::move(evidence));
         }

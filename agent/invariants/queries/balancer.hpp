@@ -9,10 +9,10 @@ inline constexpr milliseconds shortest_skewed_hold = 5min;
 inline constexpr milliseconds longest_skewed_hold = 1h;
 
 // Each function is the row of the same name in the catalog's balancer tier.
-Verdicts down(const cluster::ClusterView& view, Monotonic now);
+Verdicts down(const Facts& facts);
 Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now);
 /// The verdicts are about Brokers, not balancers.
-Verdicts skewed(const cluster::ClusterView& view, Monotonic now);
+Verdicts skewed(const Facts& facts);
 Verdict single_point(const cluster::ClusterView& view, Monotonic now);
 
 /// Whether this is a Service of Kubernetes. Every worker forwards its address, so no host can fail.

@@ -3,10 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "invariants/evidence_lines.hpp"
-#include "invariants/liveness.hpp"
-#include "invariants/queries/entry_points.hpp"
-#include "invariants/reported_processes.hpp"
+#include "analysis/entry_points.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/reported_processes.hpp"
 
 namespace druidwatch::invariants::broker {
 namespace {
@@ -42,8 +41,8 @@ struct Group {
 
 /// Groups the Brokers by service. If any Broker has another service than the usual one, a Broker
 /// that does not tell its service may belong to any group, or be the only one of its service.
-std::vector<Group> groups_of(const ClusterView& view, Monotonic now) {
-    const auto& brokers = view.druid->brokers;
+std::vector<Group> groups_of(const Facts& facts) {
+    const auto& brokers = facts.druid().brokers;
     const bool may_differ = std::ranges::any_of(brokers, [](const Broker& broker) {
         return !broker.service_name().empty() && broker.service_name() != usual_service;
     });
@@ -57,10 +56,10 @@ std::vector<Group> groups_of(const ClusterView& view, Monotonic now) {
             group = groups.insert(group, {.service = service, .is_down = true});
         }
         group->brokers.push_back(&broker);
-        const auto serving = serves(view, broker, now);
+        const auto serving = serves(facts, broker);
         if (serving == true) ++group->serving;
         group->is_down = group->is_down && serving == false;
-        if (is_silent_to_queries(broker, now)) group->may_be_busy = true;
+        if (is_silent_to_queries(broker, facts.now)) group->may_be_busy = true;
         if (!serving || service.empty()) group->unclear.push_back(broker.node);
         if (serving != false && service.empty()) of_any_group.push_back(broker.node);
     }
@@ -109,38 +108,37 @@ bool does_any_serve(const std::vector<Group>& groups) {
 
 /// If no Broker serves the agent: an entry point that has answered a query since the last of them
 /// failed. Then the agent can't reach the Brokers, or does not know all, but users are served.
-std::optional<EntryPoint> serves_users_only(const ClusterView& view,
-                                            const std::vector<Group>& groups, Monotonic now) {
+std::optional<EntryPoint> serves_users_only(const Facts& facts, const std::vector<Group>& groups) {
     if (does_any_serve(groups)) return {};
     std::optional<Monotonic> since;
-    for (const auto& broker : view.druid->brokers) {
+    for (const auto& broker : facts.druid().brokers) {
         const auto of_readiness = broker.ready.failing_since();
         since = std::max(since, of_readiness ? of_readiness : broker.query.failing_since());
     }
     if (!since && !groups.empty()) return {};
-    return answering_entry_point(view, cluster::Epoch(since), now);
+    return answering_entry_point(facts, cluster::Epoch(since));
 }
 
 /// Whether a ready Broker answers through a balancer at which the agent can't try a query.
-bool is_any_ready_behind_balancer(const ClusterView& view, Monotonic now) {
-    return std::ranges::any_of(view.druid->balancers, [&](const cluster::Balancer& balancer) {
-        const auto entry = entry_point(view, balancer, now);
-        return entry.status == EntryPoint::Status::untested && !entry.hangs;
+bool is_any_ready_behind_balancer(const Facts& facts) {
+    return std::ranges::any_of(facts.druid().balancers, [&](const cluster::Balancer& balancer) {
+        const auto entry = entry_point(facts, balancer);
+        return entry.outcome == EntryPoint::Outcome::untested && !entry.hangs;
     });
 }
 
 /// What users get, if the agent gets no answer from any Broker itself.
-std::optional<Verdict> outage_at_entry_points(const ClusterView& view, Monotonic now) {
+std::optional<Verdict> outage_at_entry_points(const Facts& facts) {
     std::vector<std::string> failing;
     EvidenceList evidence;
     bool hangs = false;
-    for (const auto& entry : entry_points(view, now)) {
-        if (entry.status != EntryPoint::Status::fails) continue;
+    for (const auto& entry : entry_points(facts)) {
+        if (entry.outcome != EntryPoint::Outcome::fails) continue;
         failing.push_back(entry.process->node);
         append(evidence, entry.evidence);
         hangs = hangs || entry.hangs;
     }
-    if (failing.empty() || is_any_ready_behind_balancer(view, now)) return {};
+    if (failing.empty() || is_any_ready_behind_balancer(facts)) return {};
     auto verdict = violated(
         fmt::format("Druid answers no queries through {}, and no Broker answers this agent.",
                     enumerate(failing)),
@@ -149,8 +147,9 @@ std::optional<Verdict> outage_at_entry_points(const ClusterView& view, Monotonic
 }
 
 /// The verdict of NoneServing if the agent knows no Broker.
-Verdict none_is_known(const ClusterView& view, Monotonic now) {
-    if (auto names = names_without_address(view, Tier::broker, now); !names.empty()) {
+Verdict none_is_known(const Facts& facts) {
+    const auto& view = facts.view;
+    if (auto names = names_without_address(view, Tier::broker, facts.now); !names.empty()) {
         auto text =
             names.front().who == cluster::KubernetesView::node
                 ? fmt::format("No Broker runs: {}.", names.front().said)
@@ -158,7 +157,7 @@ Verdict none_is_known(const ClusterView& view, Monotonic now) {
                               names.front().who);
         return violated(std::move(text), std::move(names));
     }
-    if (are_missing(view) && reported_processes(view, now)) {
+    if (are_brokers_missing(view) && reported_processes(view, facts.now)) {
         const auto& reported = *last_reported_processes(view);
         const auto who = view.zookeeper ? "announcements" : "the leading Coordinator";
         const auto historicals = enumerate_some(names_of_kind(*reported.answer, "HISTORICAL"));
@@ -166,34 +165,35 @@ Verdict none_is_known(const ClusterView& view, Monotonic now) {
             "Druid runs without a Broker, so it answers no queries.",
             {said(who, reported, fmt::format("Historicals: {}; no Broker", historicals))});
     }
-    if (auto outage = outage_at_entry_points(view, now)) return *std::move(outage);
+    if (auto outage = outage_at_entry_points(facts)) return *std::move(outage);
     EvidenceList evidence;
-    for (const auto& entry : entry_points(view, now)) append(evidence, entry.evidence);
-    return unknown(why_none_is_watched(view, Tier::broker, "Broker", now), std::move(evidence))
-        .ending_alert(is_any_ready_behind_balancer(view, now));
+    for (const auto& entry : entry_points(facts)) append(evidence, entry.evidence);
+    return unknown(why_none_is_watched(view, Tier::broker, "Broker", facts.now),
+                   std::move(evidence))
+        .ending_alert(is_any_ready_behind_balancer(facts));
 }
 
 /// Evaluates a group without a Broker that is known to serve, if some of them are not proved to be
 /// down. `others_serve`: Brokers of another group do, so the entry points say nothing of this one.
-Verdict by_witnesses(const ClusterView& view, const Group& group, const std::string& title,
-                     bool others_serve, Monotonic now) {
+Verdict by_witnesses(const Facts& facts, const Group& group, const std::string& title,
+                     bool others_serve) {
     auto evidence = group.evidence();
     std::size_t failing = 0;
     for (const auto* broker : group.brokers) {
-        if (serves(view, *broker, now) == false) continue;
-        if (broker->ready.current(now)) {
-            return unclear(group).ending_alert(probe_status(broker->query, now) ==
+        if (serves(facts, *broker) == false) continue;
+        if (broker->ready.current(facts.now)) {
+            return unclear(group).ending_alert(probe_status(broker->query, facts.now) ==
                                                ProbeStatus::not_allowed);
         }
-        if (broker->reached_by(now)) return unclear(group);
-        if (const auto witness = witness_of_failure(view, *broker, broker->ready, now)) {
-            evidence.push_back(*witness);
-            ++failing;
-        }
+        const auto status = facts.status_of(*broker);
+        if (status.status == Status::reached_by_peer) return unclear(group);
+        if (status.status != Status::failing) continue;
+        evidence.push_back(status.evidence().back());
+        ++failing;
     }
-    if (others_serve ? group.service.empty() : is_any_ready_behind_balancer(view, now))
+    if (others_serve ? group.service.empty() : is_any_ready_behind_balancer(facts))
         return unclear(group);
-    const auto outage = others_serve ? std::nullopt : outage_at_entry_points(view, now);
+    const auto outage = others_serve ? std::nullopt : outage_at_entry_points(facts);
     const bool all_fail = failing == group.unclear.size();
     if (!all_fail && !outage) return unclear(group);
     if (outage) append(evidence, outage->evidence);
@@ -205,10 +205,10 @@ Verdict by_witnesses(const ClusterView& view, const Group& group, const std::str
 
 /// A service to which a Router sends queries, and of which nobody knows a Broker. Only Routers tell
 /// of a service whose Brokers all died before the agent started.
-std::optional<Verdict> service_without_broker(const ClusterView& view, Monotonic now) {
-    for (const auto& router : view.druid->routers) {
-        for (const auto& service : router.services_without_broker(now)) {
-            if (is_fault_of_router(view, router, service, now)) continue;
+std::optional<Verdict> service_without_broker(const Facts& facts) {
+    for (const auto& router : facts.druid().routers) {
+        for (const auto& service : router.services_without_broker(facts.now)) {
+            if (is_fault_of_router(facts, router, service)) continue;
             return violated(fmt::format("Router {} has no Broker for {}, so Druid does not answer "
                                         "the queries for it.",
                                         router.node, service),
@@ -229,15 +229,15 @@ bool does_a_router_have_all_brokers(const ClusterView& view, Monotonic now) {
 
 /// Whether a Router lists a Broker that the agent does not watch, and has refused no query. Only
 /// the next query shows whether that Broker serves. The last one may still wait for a lost host.
-bool may_unwatched_broker_serve(const ClusterView& view, Monotonic now) {
+bool may_unwatched_broker_serve(const Facts& facts) {
     const auto is_watched = [&](const std::string& name) {
-        return std::ranges::any_of(view.druid->brokers,
+        return std::ranges::any_of(facts.druid().brokers,
                                    [&](const Broker& broker) { return broker.is_called(name); });
     };
-    for (const auto& router : view.druid->routers) {
-        const auto* known = router.brokers.current(now);
-        const auto entry = entry_point(view, router, now);
-        const bool may_answer = entry.status == EntryPoint::Status::answers || entry.hangs;
+    for (const auto& router : facts.druid().routers) {
+        const auto* known = router.brokers.current(facts.now);
+        const auto entry = entry_point(facts, router);
+        const bool may_answer = entry.outcome == EntryPoint::Outcome::answers || entry.hangs;
         if (!known || !may_answer) continue;
         for (const auto& service : known->services) {
             if (!std::ranges::all_of(service.brokers, is_watched)) return true;
@@ -248,94 +248,75 @@ bool may_unwatched_broker_serve(const ClusterView& view, Monotonic now) {
 
 }  // namespace
 
-bool are_missing(const ClusterView& view) {
-    const auto* reported = last_reported_processes(view);
-    return view.druid->brokers.empty() && reported && reported->answer->unreadable.empty() &&
-           !names_of_kind(*reported->answer, "HISTORICAL").empty() &&
-           names_of_kind(*reported->answer, "BROKER").empty();
-}
-
-std::optional<cluster::Evidence> unwatched_brokers(const ClusterView& view, Monotonic now) {
-    const auto& brokers = view.druid->brokers;
-    for (const auto& broker : brokers) {
-        const auto* seen = broker.servers.current(now);
-        if (!seen || seen->brokers.size() <= brokers.size()) continue;
-        return said(broker.node, *broker.servers.newest(),
-                    fmt::format("Druid has the Brokers {}. Write the address of each in `brokers`, "
-                                "or set `discovery`",
-                                enumerate(seen->brokers.items())));
-    }
-    return {};
-}
-
-bool is_fault_of_router(const ClusterView& view, const cluster::Router& router,
-                        const std::string& service, Monotonic now) {
+bool is_fault_of_router(const Facts& facts, const cluster::Router& router,
+                        const std::string& service) {
     // With a wrong druid.router.defaultBrokerServiceName, it looks for a service that nobody has.
-    if (router.knows_no_broker(now)) return true;
+    if (router.knows_no_broker(facts.now)) return true;
     const auto has_service = [&](const cluster::Router& other) {
-        const auto* known = other.brokers.current(now);
+        const auto* known = other.brokers.current(facts.now);
         return known && std::ranges::any_of(known->services, [&](const auto& one) {
                    return one.name == service && !one.brokers.empty();
                });
     };
-    return std::ranges::any_of(view.druid->routers, has_service) ||
-           std::ranges::any_of(view.druid->brokers, [&](const Broker& broker) {
-               return broker.service_name() == service && serves(view, broker, now) == true;
+    return std::ranges::any_of(facts.druid().routers, has_service) ||
+           std::ranges::any_of(facts.druid().brokers, [&](const Broker& broker) {
+               return broker.service_name() == service && serves(facts, broker) == true;
            });
 }
 
-std::optional<bool> is_any_serving(const ClusterView& view, Monotonic now) {
-    const auto is_serving = [&](const Broker& broker) { return serves(view, broker, now) == true; };
-    if (std::ranges::any_of(view.druid->brokers, is_serving)) return true;
-    const auto state = none_serving(view, now).state;
+std::optional<bool> is_any_serving(const Facts& facts) {
+    const auto is_serving = [&](const Broker& broker) { return serves(facts, broker) == true; };
+    if (std::ranges::any_of(facts.druid().brokers, is_serving)) return true;
+    const auto state = none_serving(facts).state;
     return state == State::unknown ? std::nullopt : std::optional(state == State::holds);
 }
 
-std::optional<int> fewest_serving(const ClusterView& view, Monotonic now) {
-    if (none_serving(view, now).state == State::violated) return 0;
-    const auto groups = groups_of(view, now);
+std::optional<int> fewest_serving(const Facts& facts) {
+    if (none_serving(facts).state == State::violated) return 0;
+    const auto groups = groups_of(facts);
     if (!does_any_serve(groups)) return {};
     const bool is_known =
         std::ranges::all_of(groups, [](const Group& group) { return group.unclear.empty(); });
     if (!is_known) return {};
     const auto fewest = std::ranges::min(groups | std::views::transform(&Group::serving));
-    if (fewest == 1 && unwatched_brokers(view, now)) return {};
+    if (fewest == 1 && unwatched_brokers(facts.view, facts.now)) return {};
     return fewest;
 }
 
-Verdict none_serving(const ClusterView& view, Monotonic now) {
-    const auto groups = groups_of(view, now);
-    if (auto entry = serves_users_only(view, groups, now)) {
+Verdict none_serving(const Facts& facts) {
+    const auto groups = groups_of(facts);
+    if (auto entry = serves_users_only(facts, groups)) {
         auto text = fmt::format("Queries through {} are answered.", entry->process->node);
-        return service_without_broker(view, now).value_or(
+        return service_without_broker(facts).value_or(
             holds_by_witness(std::move(text), std::move(entry->evidence)));
     }
-    if (groups.empty()) return none_is_known(view, now);
+    if (groups.empty()) return none_is_known(facts);
     const bool others_serve = does_any_serve(groups);
     auto verdict = worst_of(groups, [&](const Group& group, const auto& title) {
         if (group.serving > 0) return holds();
-        if (group.is_down && group.service.empty() && does_a_router_have_all_brokers(view, now))
+        if (group.is_down && group.service.empty() &&
+            does_a_router_have_all_brokers(facts.view, facts.now))
             return holds();
         const bool are_all_down = std::ranges::all_of(groups, &Group::is_down);
         if (!group.unclear.empty() && !are_all_down)
-            return by_witnesses(view, group, title, others_serve, now);
+            return by_witnesses(facts, group, title, others_serve);
         auto none_serves = violated(fmt::format("No {} is ready and answers SELECT 1: {}.", title,
                                                 what_users_lose(others_serve)),
                                     group.evidence());
-        const bool may_serve = group.may_be_busy || may_unwatched_broker_serve(view, now);
+        const bool may_serve = group.may_be_busy || may_unwatched_broker_serve(facts);
         return may_serve ? std::move(none_serves).after(hang_hold) : none_serves;
     });
     if (verdict.state == State::violated) return verdict;
-    return service_without_broker(view, now).value_or(std::move(verdict));
+    return service_without_broker(facts).value_or(std::move(verdict));
 }
 
-Verdict no_redundancy(const ClusterView& view, Monotonic now) {
-    const auto& brokers = view.druid->brokers;
+Verdict no_redundancy(const Facts& facts) {
+    const auto& brokers = facts.druid().brokers;
     const auto replaced = std::ranges::find_if(brokers, [&](const Broker& broker) {
-        return may_be_replaced(view, broker, broker.ready, now);
+        return may_be_replaced(facts.view, broker, broker.ready, facts.now);
     });
-    const auto groups = groups_of(view, now);
-    if (auto entry = serves_users_only(view, groups, now)) {
+    const auto groups = groups_of(facts);
+    if (auto entry = serves_users_only(facts, groups)) {
         const auto works = fmt::format("Queries through {} are answered", entry->process->node);
         if (!std::ranges::all_of(groups, &Group::is_down) || replaced != brokers.end()) {
             return unknown(works + ", but this agent can't check the Brokers.",
@@ -353,9 +334,10 @@ Verdict no_redundancy(const ClusterView& view, Monotonic now) {
                            group.evidence());
         if (group.serving == 0)
             return violated(fmt::format("No {} serves.", title), group.evidence());
-        if (!view.druid->knows_all_masters)
-            return unknown("The agent was not told yet which Brokers there are.", group.evidence());
-        if (auto others = unwatched_brokers(view, now))
+        if (!facts.druid().knows_all_masters)
+            return unknown("The agent does not know yet which Brokers there are.",
+                           group.evidence());
+        if (auto others = unwatched_brokers(facts.view, facts.now))
             return unknown("Druid has Brokers that are not watched.", {*std::move(others)});
         return violated(
             fmt::format("Only one {} serves. If it fails, Druid answers no queries.", title),

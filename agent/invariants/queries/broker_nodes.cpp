@@ -1,11 +1,10 @@
 // The rows about one Broker. Those about all Brokers together are in broker.cpp.
 #include <fmt/format.h>
 
-#include "invariants/evidence_lines.hpp"
-#include "invariants/liveness.hpp"
+#include "analysis/entry_points.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/reported_processes.hpp"
 #include "invariants/queries/broker.hpp"
-#include "invariants/queries/entry_points.hpp"
-#include "invariants/reported_processes.hpp"
 
 namespace druidwatch::invariants::broker {
 namespace {
@@ -72,14 +71,7 @@ Verdict lacks_segments(const Broker& broker, const std::vector<std::string>& his
         .after(lacks_segments_hold);
 }
 
-/// Whether the Broker fails the query although it can be reached: it answers with an error or not
-/// at all.
-bool fails_query(const Broker& broker, Monotonic now) {
-    const auto reached = cluster::probe_status(broker.query, now);
-    return reached == ProbeStatus::rejected || reached == ProbeStatus::no_response;
-}
-
-/// Evaluates the Brokers that have SQL. The others can't answer the questions of the rule.
+/// Evaluates the Brokers that have SQL. The others can't answer the checks of the rule.
 template <class Evaluate>
 Verdicts evaluate_those_with_sql(const ClusterView& view, Evaluate evaluate) {
     Verdicts all;
@@ -130,65 +122,6 @@ std::optional<Instant> differ_since(const cluster::Broker& broker, const cluster
 }
 
 }  // namespace
-
-EvidenceList evidence_of(const Broker& broker) {
-    EvidenceList list;
-    add_evidence(list, broker.node, broker.ready,
-                 [](bool ready) { return ready ? "readiness: 200" : "readiness: 503"; });
-    add_query(list, broker.node, broker.query);
-    return list;
-}
-
-std::optional<bool> serves(const ClusterView& view, const Broker& broker, Monotonic now) {
-    const auto* ready = broker.ready.current(now);
-    if (!ready) {
-        const auto liveness = liveness_of(view, broker, now);
-        return liveness == Liveness::down ? std::optional(false) : std::nullopt;
-    }
-    if (!*ready) return false;
-    if (broker.query.current(now)) return true;
-    // A Broker that runs as many queries as it may (druid.query.scheduler.numThreads) denies
-    // further ones with 429. So it answers queries.
-    const auto* failure = broker.query.failure(now);
-    if (failure && failure->reason == Reason::exhausted) return true;
-    // If the last query could not connect (`ProbeStatus::down`), it was sent before the Broker came
-    // back. So it does not tell whether queries work now.
-    if (!fails_query(broker, now)) return {};
-    // A Broker that is silent to both questions, or was until a moment ago, may have been cut off
-    // from the agent.
-    const bool was_cut_off = !broker.ready.was_in_sight_during(*broker.query.newest());
-    const bool is_silent = cluster::probe_status(broker.query, now) == ProbeStatus::no_response;
-    return is_silent && was_cut_off ? std::nullopt : std::optional(false);
-}
-
-bool is_sql_off(const Broker& broker) {
-    const auto* seen = broker.query.last_answer();
-    return seen && *seen->answer != cluster::QueryResult::answered;
-}
-
-const Broker* may_have_failed_query(const ClusterView& view, Monotonic asked, Monotonic now) {
-    // A Router sends queries to a dead Broker until the Broker's session has ended.
-    const auto in_rotation_for = failover_budget(view);
-    for (const auto& broker : view.druid->brokers) {
-        if (broker.unannounced_since && *broker.unannounced_since + in_rotation_for < asked)
-            continue;
-        const auto in_sight =
-            broker.ready.timeline().since_silence() & broker.query.timeline().since_silence();
-        const bool has_just_died = broker.ready.failing_since() > asked - in_rotation_for;
-        if (!in_sight.contains(asked) || has_just_died || fails_query(broker, now)) return &broker;
-    }
-    return nullptr;
-}
-
-Verdicts node_down(const ClusterView& view, Monotonic now) {
-    return evaluate_each(view.druid->brokers, [&](const Broker& broker) {
-        const auto liveness = liveness_of(view, broker, now);
-        if (liveness == Liveness::up || (liveness == Liveness::down && was_removed(view, broker)))
-            return holds();
-        return process_down(liveness, cluster::probe_status(broker.ready, now), "Broker",
-                            broker.node, broker.reached_by(now), evidence_of(broker));
-    });
-}
 
 Verdicts query_fails(const ClusterView& view, Monotonic now) {
     return evaluate_those_with_sql(view, [&](const Broker& broker) {

@@ -1,7 +1,7 @@
 #include "invariants/zookeeper/zookeeper.hpp"
 
-#include "invariants/zookeeper/ensemble.hpp"
-#include "invariants/zookeeper/new_sessions.hpp"
+#include "analysis/zookeeper/ensemble.hpp"
+#include "analysis/zookeeper/new_sessions.hpp"
 #include "invariants/zookeeper/zookeeper_evidence.hpp"
 
 // The rows about the ensemble as a whole. Those about one member are in zookeeper_members.cpp.
@@ -102,14 +102,14 @@ std::vector<Leader> leaders_of(const Ensemble& ensemble, Monotonic now) {
 bool may_follow(const Ensemble::Member& member, Monotonic now) {
     const auto* state = member.asked->state.current(now);
     const bool denies_it = state && knows_no_quorum(*state);
-    return member.liveness == Liveness::unclear || (member.liveness == Liveness::up && !denies_it);
+    return is_unclear(member.status) || (member.status == Status::answers && !denies_it);
 }
 
 /// Whether a member that does not serve may vote all the same, if no leader counts its followers. A
 /// leader with leaderServes=no says that it does not serve.
 bool may_lead(const Ensemble& ensemble, const Ensemble::Member& member, Monotonic now) {
-    return member.liveness == Liveness::unclear ||
-           (member.liveness == Liveness::up && leaders_of(ensemble, now).empty());
+    return is_unclear(member.status) ||
+           (member.status == Status::answers && leaders_of(ensemble, now).empty());
 }
 
 /// The voters that do not serve.
@@ -128,10 +128,10 @@ AbsentVoters absent_voters(const Ensemble& ensemble, Monotonic now) {
     for (const auto& member : ensemble.members) {
         if (!member.voter || member.serves) continue;
         add_member(absent.evidence, *member.asked);
-        const bool is_unclear = leader_counts ? leader_counts_more && may_follow(member, now)
-                                              : may_lead(ensemble, member, now);
-        (is_unclear ? absent.unclear : absent.missing).push_back(member.asked->node);
-        if (is_unclear) absent.may_vote.insert(member.id);
+        const bool may_vote = leader_counts ? leader_counts_more && may_follow(member, now)
+                                            : may_lead(ensemble, member, now);
+        (may_vote ? absent.unclear : absent.missing).push_back(member.asked->node);
+        if (may_vote) absent.may_vote.insert(member.id);
     }
     if (!leader_counts) {
         for (const auto id : ensemble.not_configured) absent.may_vote.insert(id);
@@ -156,7 +156,7 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
     if (ensemble.proven) {
         if (!is_granted_only_after_restart(ensemble, now)) return holds();
         return unknown(
-            "A member that has started again grants sessions, but has not yet told its ensemble.",
+            "A member that has started again grants sessions, but has not yet named its ensemble.",
             all_sessions(ensemble));
     }
     const bool others_may_work = others_may_have_quorum(ensemble, now);
@@ -268,7 +268,7 @@ Verdict multiple_leaders(const Ensemble& ensemble, Monotonic now) {
     }
     std::vector<std::string> unreported;
     for (const auto& member : ensemble.members) {
-        if (member.asked->state.current(now) || member.liveness == Liveness::down) continue;
+        if (member.asked->state.current(now) || member.status == Status::down) continue;
         if (member.may_follow) continue;
         unreported.push_back(member.asked->node);
     }

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "analysis/zookeeper/ensemble.hpp"
 #include "invariants/verdict.hpp"
-#include "invariants/zookeeper/ensemble.hpp"
 
 namespace druidwatch::invariants::zookeeper {
 
@@ -18,7 +18,7 @@ Verdict quorum_at_risk(const Ensemble& ensemble, Monotonic now);
 Verdict multiple_leaders(const Ensemble& ensemble, Monotonic now);
 Verdict ensemble_size_unsafe(const Ensemble& ensemble);
 
-Verdicts member_down(const Ensemble& ensemble, Monotonic now);
+Verdicts member_down(const Facts& facts);
 Verdicts member_not_serving(const Ensemble& ensemble, Monotonic now);
 Verdicts member_foreign(const Ensemble& ensemble, Monotonic now);
 Verdicts member_removed(const Ensemble& ensemble);

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "analysis/evidence_lines.hpp"
 #include "cluster/zookeeper/zookeeper_view.hpp"
-#include "invariants/evidence_lines.hpp"
 
 // Turns the answers of ZooKeeper's members into lines of evidence.
 

@@ -1,6 +1,7 @@
+#include "analysis/zookeeper/ensemble.hpp"
+#include "analysis/zookeeper/new_sessions.hpp"
 #include "cluster/all_checks.hpp"
-#include "invariants/zookeeper/ensemble.hpp"
-#include "invariants/zookeeper/new_sessions.hpp"
+#include "invariants/node_down.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 #include "invariants/zookeeper/zookeeper_evidence.hpp"
 
@@ -138,9 +139,10 @@ std::optional<Verdict> some_are_down(const Ensemble& ensemble, Monotonic now) {
     EvidenceList evidence;
     for (const auto& member : ensemble.members) {
         const auto reached = probe_status(member.asked->new_session, now);
-        const bool is_unclear = member.voter && member.liveness == Liveness::unclear;
+        const bool may_be_down =
+            member.voter && is_unclear(member.status) && member.status != Status::reached_by_peer;
         const bool answers = reached != ProbeStatus::down && reached != ProbeStatus::no_response;
-        if (!is_unclear || answers || member.asked->reached_by(now)) continue;
+        if (!may_be_down || answers) continue;
         out_of_reach.push_back(member.asked->node);
         add_session(evidence, *member.asked);
     }
@@ -158,23 +160,19 @@ std::optional<Verdict> some_are_down(const Ensemble& ensemble, Monotonic now) {
 
 }  // namespace
 
-Verdicts member_down(const Ensemble& ensemble, Monotonic now) {
+Verdicts member_down(const Facts& facts) {
+    if (!facts.ensemble) return {};
+    const auto& ensemble = *facts.ensemble;
+    const auto now = facts.now;
     auto verdicts = evaluate_members(ensemble, [&](const Member& member) {
         const auto& node = member.asked->node;
         // `member_removed` tells of it. Nothing is missing without this server.
         if (member.belonging == MembershipStatus::removed) return holds();
-        switch (member.liveness) {
-            case Liveness::up:
-                return holds();
-            case Liveness::down:
-                return violated(fmt::format("ZooKeeper member {} is down.", node),
-                                evidence_of(member));
-            case Liveness::unclear:
-                break;
-        }
-        if (const auto* by_peer = member.asked->reached_by(now)) {
-            return reached_by_peer(node, *by_peer, evidence_of(member));
-        }
+        if (member.status == Status::answers) return holds();
+        if (member.status == Status::down)
+            return violated(fmt::format("ZooKeeper member {} is down.", node), evidence_of(member));
+        if (member.status == Status::reached_by_peer)
+            return reached_by_peer(facts.status_of(*member.asked));
         const auto reached = probe_status(member.asked->new_session, now);
         const auto refuses = reached == ProbeStatus::down ? "refuses" : "does not answer";
         if (reached == ProbeStatus::rejected) {
@@ -213,7 +211,7 @@ Verdicts member_not_serving(const Ensemble& ensemble, Monotonic now) {
         if (!member.ours) return holds();  // `member_foreign` or `member_removed` tells of it
         const auto* session = member.asked->new_session.current(now);
         if (session && !session->read_only) return holds();
-        if (member.liveness == Liveness::down) {
+        if (member.status == Status::down) {
             if (fails_for_longer_than_a_restart(*member.asked, now)) return holds();
             return unknown(fmt::format("{} is down, perhaps only to start again.", node),
                            evidence_of(member));
@@ -297,7 +295,7 @@ Verdicts member_removed(const Ensemble& ensemble) {
         for (const auto& other : ensemble.members) add_membership(evidence, *other.asked);
         return violated(
             fmt::format("{} is not in the ensemble's list of servers{}", node,
-                        member.liveness == Liveness::up
+                        member.status == Status::answers
                             ? ", but it runs. Its clients may see old data."
                             : ". If it was removed or replaced, remove it from `ensemble`, too."),
             evidence);
@@ -311,7 +309,7 @@ Verdicts learners_out_of_sync(const Ensemble& ensemble, Monotonic now) {
     return evaluate_members(ensemble, [&](const Member& member) {
         const auto& node = member.asked->node;
         if (!ensemble.proven) return unknown(std::string(quorum_unproved));
-        if (member.liveness == Liveness::down || !member.ours) return holds();
+        if (member.status == Status::down || !member.ours) return holds();
         if (&member == leader) return holds();
         const auto* log = member.asked->current_log(now);
         if (!log || !leader || !leader->asked->current_log(now)) {
@@ -340,7 +338,7 @@ Verdicts requests_backlogged(const Ensemble& ensemble, Monotonic now) {
     return evaluate_members(ensemble, [&](const Member& member) {
         const auto& node = member.asked->node;
         const auto* state = member.asked->state.current(now);
-        if (member.liveness == Liveness::down) return holds();
+        if (member.status == Status::down) return holds();
         if (!state || state->mode == ServerMode::not_serving || !state->outstanding_requests) {
             return unknown(fmt::format("{} does not tell how many requests wait.", node),
                            evidence_of(member));

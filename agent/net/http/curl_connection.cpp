@@ -83,6 +83,7 @@ void CurlConnection::set_callbacks() {
         });
     set(
         CURLOPT_HEADERFUNCTION, +[](char*, std::size_t, std::size_t count, void* data) {
+            if (self(data).header_bytes_ == 0) self(data).note_certificate();
             return (self(data).header_bytes_ += count) > max_header_bytes ? 0 : count;
         });
 }
@@ -96,6 +97,14 @@ void CurlConnection::set(CURLoption option, const std::vector<std::string>& line
 bool CurlConnection::take(std::string_view bytes) {
     if (take_body_ && info(CURLINFO_RESPONSE_CODE) == 200) return take_body_(bytes);
     return body_.append(bytes).size() <= max_body_;
+}
+
+/// libcurl shows its connection only during a transfer.
+void CurlConnection::note_certificate() {
+    const curl_tlssessioninfo* session = nullptr;
+    curl_easy_getinfo(easy_, CURLINFO_TLS_SSL_PTR, &session);
+    if (session && session->backend == CURLSSLBACKEND_OPENSSL && session->internals)
+        certificate_end = end_of_certificates(static_cast<const SSL*>(session->internals));
 }
 
 long CurlConnection::info(CURLINFO what) const {
@@ -242,7 +251,7 @@ Failure CurlConnection::failure_of(CURLcode code, const TlsFiles& files,
             // libcurl checks the name itself, after OpenSSL has accepted the chain.
             const auto chain =
                 std::max(info(CURLINFO_SSL_VERIFYRESULT), info(CURLINFO_PROXY_SSL_VERIFYRESULT));
-            return {Reason::tls,
+            return {reason_of_verification(info(CURLINFO_SSL_VERIFYRESULT), files),
                     {},
                     {},
                     describe_tls_failure(

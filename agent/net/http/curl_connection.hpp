@@ -37,6 +37,7 @@ class CurlConnection final : public HttpConnection {
     long info(CURLINFO what) const;
     void set_callbacks();
     bool take(std::string_view bytes);
+    void note_certificate();
     void set_route(const HttpRequest& request, const HttpCredentials& credentials,
                    const Endpoint& host);
     void set_request(const HttpRequest& request, const HttpCredentials& credentials,

@@ -67,9 +67,11 @@ struct Origin {
 
     /// Returns an idle connection to this address, or nullptr. It is the one that was used last, so
     /// that connections which were needed only once become too old.
-    std::shared_ptr<HttpConnection> take(const boost::asio::ip::address& address, Monotonic now) {
+    std::shared_ptr<HttpConnection> take(const boost::asio::ip::address& address, Instant now) {
         std::erase_if(idle, [&](const Kept& kept) {
-            if (kept.connection->is_usable() && now - kept.since <= longest_idle) return false;
+            if (kept.connection->is_usable() && now.mono - kept.since <= longest_idle &&
+                now.wall < kept.connection->certificate_end)
+                return false;
             kept.connection->close();
             return true;
         });
@@ -292,7 +294,7 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask_address(PendingRequest& pe
         if (pause > 0ms) co_await loop_.wheel().sleep_until(loop_.in(pause));
         attempt = co_await ask(pending, address, Connection::fresh);
     }
-    // The watcher may have other questions for this server, and their answers are old now.
+    // The watcher may have other requests for this server, and their answers are old now.
     if (has_lost_kept && attempt.refused()) pending.origin->report(Loss::unexpected);
     co_return attempt;
 }
@@ -301,8 +303,7 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask(PendingRequest& pending,
                                                       boost::asio::ip::address address,
                                                       Connection choice) {
     const auto origin = pending.origin;
-    auto connection =
-        choice == Connection::kept ? origin->take(address, loop_.now().mono) : nullptr;
+    auto connection = choice == Connection::kept ? origin->take(address, loop_.now()) : nullptr;
     const bool is_reused = connection != nullptr;
     if (!connection) {
         auto opened = co_await open(pending, address);

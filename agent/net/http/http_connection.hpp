@@ -23,6 +23,10 @@ class HttpConnection {
     virtual int descriptor() const = 0;
     /// `on_idle_closed` is not called any more.
     virtual void close() = 0;
+
+    /// An open connection goes on working after the server's certificate has expired, while all new
+    /// clients fail. So it is not used after this time.
+    WallTime certificate_end = WallTime::max();
 };
 
 }  // namespace druidwatch::net

@@ -17,7 +17,9 @@ class LeanConnection final : public HttpConnection,
                              public Receiver,
                              public std::enable_shared_from_this<LeanConnection> {
   public:
-    LeanConnection(Loop& loop, Stream stream) : loop_(loop), stream_(std::move(stream)) {}
+    LeanConnection(Loop& loop, Stream stream) : loop_(loop), stream_(std::move(stream)) {
+        certificate_end = stream_.certificate_end();
+    }
 
     void start(std::move_only_function<void()> on_idle_closed) override;
     Task<Result<HttpResponse>> ask(const HttpRequest& request, const Endpoint& host,

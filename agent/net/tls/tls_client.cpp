@@ -109,6 +109,24 @@ void copy_certificates(const TlsContext& from, SSL_CTX* to) {
     SSL_CTX_use_cert_and_key(to, certificate, SSL_CTX_get0_privatekey(context), chain, 1);
 }
 
+WallTime end_of_certificates(const SSL* tls) {
+    auto end = WallTime::max();
+    if (SSL_get_verify_mode(tls) == SSL_VERIFY_NONE) return end;
+    const auto* chain = SSL_get0_verified_chain(tls);
+    for (int i = 0; i < sk_X509_num(chain); ++i) {
+        std::tm date{};
+        if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &date) != 1) continue;
+        // A certificate without an end has the year 9999, which `WallTime` can't hold.
+        const seconds since_1970(timegm(&date));
+        if (since_1970 < std::chrono::years(200)) end = std::min(end, WallTime(since_1970));
+    }
+    return end;
+}
+
+Reason reason_of_verification(long verified, const TlsFiles& files) {
+    return files.verify && verified == X509_V_ERR_CERT_HAS_EXPIRED ? Reason::expired : Reason::tls;
+}
+
 std::string describe_tls_failure(long verified, const error_code& error, const TlsFiles& files,
                                  const std::string& host) {
     if (files.verify && verified != X509_V_OK) return of_verification(verified, files, host);

@@ -6,6 +6,8 @@
 
 #include <boost/system/error_code.hpp>
 
+#include "base/result.hpp"
+#include "base/time.hpp"
 #include "net/tls/tls_files.hpp"
 
 namespace boost::asio::ssl {
@@ -32,6 +34,13 @@ void expect_host(ssl_st* tls, std::string host, bool verify_name);
 /// Gives the authorities and the client's certificate to the context of a library, which then reads
 /// no file.
 void copy_certificates(const TlsContext& from, ssl_ctx_st* to);
+
+/// When the first certificate of the server's chain expires; the end of time if the chain was not
+/// verified. Call it after the handshake.
+WallTime end_of_certificates(const ssl_st* tls);
+
+/// Whose fault a failed handshake is. `verified` is OpenSSL's result about the server's chain.
+Reason reason_of_verification(long verified, const TlsFiles& files);
 
 /// Says what failed in a TLS handshake or in the first read after it, and which file or name to
 /// check. With TLS 1.3 only that read tells that the server refused our certificate. `verified` is

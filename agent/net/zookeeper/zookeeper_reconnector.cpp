@@ -149,6 +149,7 @@ std::optional<Failure> ZooKeeperReconnector::trouble() const {
     auto trouble = handle_ ? handle_->trouble() : std::nullopt;
     if (!trouble) return last_error_;
     const bool lasting = trouble->reason == Reason::local || trouble->reason == Reason::tls ||
+                         trouble->reason == Reason::expired ||
                          trouble->reason == Reason::protocol ||
                          trouble->reason == Reason::too_large;
     return lasting ? std::move(trouble) : std::nullopt;

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t short_answer = 1024;
 
-// This question is asked only when `want_admin` wants it.
+// This check is asked only when `want_admin` wants it.
 constexpr config::PollInterval only_when_wanted{.interval = 24h, .fast = 24h};
 
 // Whether the member could be reached. If it could not, it does not answer other words either.
@@ -22,7 +22,8 @@ bool was_reached(const Result<bool>& answer) {
     if (answer) return true;
     const auto reason = answer.error().reason;
     return reason != Reason::refused && reason != Reason::unreachable &&
-           reason != Reason::timed_out && reason != Reason::tls && reason != Reason::local;
+           reason != Reason::timed_out && reason != Reason::tls && reason != Reason::expired &&
+           reason != Reason::local;
 }
 
 }  // namespace

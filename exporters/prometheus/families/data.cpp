@@ -23,7 +23,7 @@ auto per_data_tier(auto value) {
     return each_cluster([value](const ClusterScrape& cluster, Samples& samples) {
         const auto& druid = cluster.view().druid;
         if (!druid || invariants::data::why_count_is_stale(*druid, cluster.now)) return;
-        for (const auto& tier : invariants::data::data_tiers(cluster.view(), cluster.now))
+        for (const auto& tier : invariants::data::data_tiers(cluster.facts))
             samples.add({cluster.name(), tier.name}, std::invoke(value, tier));
     });
 }

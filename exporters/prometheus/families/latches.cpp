@@ -1,16 +1,16 @@
+#include "analysis/latch_place.hpp"
 #include "base/endpoint.hpp"
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
-#include "invariants/masters/latch_place.hpp"
 
 namespace druidwatch::exporters {
 namespace {
 
+using analysis::LatchPlace;
 using cluster::LeaderRequest;
 using cluster::Master;
 using cluster::Role;
 using cluster::RoleAnswers;
-using invariants::LatchPlace;
 
 std::optional<std::size_t> candidates(const ClusterScrape& cluster, Role role) {
     const auto& zookeeper = cluster.view().zookeeper;
@@ -24,7 +24,7 @@ std::optional<std::size_t> candidates(const ClusterScrape& cluster, Role role) {
 auto in_latch(std::vector<LatchPlace> places) {
     return each_master([places](const ClusterScrape& cluster, Role role, const Master& master,
                                 const RoleAnswers&, Samples& samples) {
-        const auto place = invariants::place_in_latch(cluster.view(), role, master, cluster.now);
+        const auto place = analysis::place_in_latch(cluster.view(), role, master, cluster.now);
         if (place != LatchPlace::first && place != LatchPlace::waits &&
             place != LatchPlace::absent) {
             return;

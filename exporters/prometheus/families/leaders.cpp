@@ -1,6 +1,6 @@
+#include "analysis/standbys.hpp"
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
-#include "invariants/standbys.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -49,13 +49,12 @@ void failovers(const ClusterScrape& cluster, Samples& samples) {
 void count_standbys(const ClusterScrape& cluster, Samples& samples) {
     const auto& view = cluster.view();
     if (view.metadata) {
-        samples.add({cluster.name(), name_of(Tier::metadata)},
-                    invariants::standbys(*view.metadata, cluster.now));
+        samples.add({cluster.name(), name_of(Tier::metadata)}, analysis::standbys(cluster.facts));
     }
     for (const auto role : cluster::both_roles) {
         if (!view.druid || !view.druid->has(role)) continue;
         samples.add({cluster.name(), cluster::name_of(role)},
-                    invariants::standbys(view, role, cluster.now));
+                    analysis::standbys(cluster.facts, role));
     }
 }
 

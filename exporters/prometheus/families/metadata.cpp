@@ -1,6 +1,6 @@
+#include "analysis/databases.hpp"
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
-#include "invariants/metadata/database_nodes.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -16,7 +16,7 @@ auto of_endpoint(Rule rule) {
     return each_cluster([rule](const ClusterScrape& cluster, Samples& samples) {
         const auto& view = cluster.view().metadata;
         if (!view || !view->endpoint) return;
-        const auto& host = invariants::host_of_druid(*view, cluster.now);
+        const auto& host = analysis::host_of_druid(cluster.facts);
         const auto* state = host.state.current(cluster.now);
         if (state) rule(cluster, host, *state, samples);
     });

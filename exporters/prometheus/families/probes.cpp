@@ -7,7 +7,7 @@ namespace {
 void durations(const Scrape& scrape, Samples& samples) {
     for (const auto& cluster : scrape.clusters) {
         for (const auto& one : cluster.snapshot.counters.answer_times) {
-            samples.add({cluster.name(), one.question, name_of(one.tier)}, one.duration);
+            samples.add({cluster.name(), one.check, name_of(one.tier)}, one.duration);
         }
     }
 }

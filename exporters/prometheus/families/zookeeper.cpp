@@ -5,10 +5,10 @@
 namespace druidwatch::exporters {
 namespace {
 
+using analysis::Ensemble;
 using cluster::ServerMode;
 using cluster::ServerState;
 using cluster::ZooKeeperMember;
-using invariants::Ensemble;
 
 /// Whether the ensemble commits writes, by the verdict of QuorumLost. It considers new sessions;
 /// `mntr` alone would not be a proof.
@@ -26,7 +26,7 @@ std::optional<bool> quorum(const ClusterScrape& cluster) {
 template <class Count>
 auto of_ensemble(Count count) {
     return per_cluster([count](const ClusterScrape& cluster) -> std::optional<int> {
-        return cluster.ensemble ? count(*cluster.ensemble) : std::nullopt;
+        return cluster.facts.ensemble ? count(*cluster.facts.ensemble) : std::nullopt;
     });
 }
 
@@ -36,7 +36,7 @@ std::optional<int> voters(const Ensemble& ensemble) {
 
 std::optional<int> serving(const Ensemble& ensemble) {
     const auto unclear = [](const Ensemble::Member& member) {
-        return member.voter && !member.serves && member.liveness == invariants::Liveness::unclear;
+        return member.voter && !member.serves && analysis::is_unclear(member.status);
     };
     const bool counted = ensemble.proven && ensemble.synced_voters > 0;
     const bool all_seen =

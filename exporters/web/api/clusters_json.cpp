@@ -56,15 +56,16 @@ bool in_maintenance(const watch::Snapshot& snapshot, const std::string& cluster,
     });
 }
 
-void add_data_tiers(json::object& historicals, const cluster::ClusterView& view, Monotonic now) {
+void add_data_tiers(json::object& historicals, const analysis::Facts& facts) {
     json::array tiers;
-    for (const auto& tier : invariants::data::data_tiers(view, now))
+    for (const auto& tier : invariants::data::data_tiers(facts))
         tiers.push_back(json::object{{"name", tier.name},
                                      {"serving", tier.serving},
 
                                      {"headroom", number_or_null(tier.headroom)}});
     historicals["druid_tiers"] = std::move(tiers);
-    if (const auto at = view.druid->data->counted_at) historicals["counted_at"] = rfc3339(at->wall);
+    if (const auto at = facts.druid().data->counted_at)
+        historicals["counted_at"] = rfc3339(at->wall);
 }
 
 json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster) {
@@ -74,7 +75,8 @@ json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnap
     cluster::for_each_node(cluster.view, [&](const auto&) { ++count; });
     const bool advises = count * snapshot.clusters.size() <= most_advised;
     json::array tiers;
-    for (const auto& [tier, rows] : node_rows(cluster.view, snapshot.taken.mono)) {
+    const analysis::Facts facts(cluster.view, snapshot.taken.mono);
+    for (const auto& [tier, rows] : node_rows(facts)) {
         json::array nodes;
         for (const auto& row : rows) {
             auto node = node_json(row);
@@ -88,13 +90,12 @@ json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnap
         tiers.push_back(json::object{{"tier", name_of(tier)},
                                      {"headroom", number_or_null(headroom_of(cluster, tier))},
                                      {"nodes", std::move(nodes)}});
-        if (tier == Tier::historical)
-            add_data_tiers(tiers.back().as_object(), cluster.view, snapshot.taken.mono);
+        if (tier == Tier::historical) add_data_tiers(tiers.back().as_object(), facts);
     }
     return tiers;
 }
 
-/// The questions that are refused for a reason that a person can remove.
+/// The checks that are refused for a reason that a person can remove.
 json::array refused_questions_json(const watch::ClusterSnapshot& cluster, Monotonic now) {
     json::array array;
     cluster::for_each_history(

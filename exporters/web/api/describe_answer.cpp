@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "invariants/metadata/database_nodes.hpp"
+#include "analysis/databases.hpp"
 
 namespace druidwatch::exporters {
 
@@ -51,12 +51,12 @@ std::string describe(
     const cluster::DatabaseState& state) {  // A replica of MySQL accepts writes by default. One
                                             // answer does not show whether it is the primary.
     if (!state.writable || (!state.standby && state.stopped_channels.empty()))
-        return invariants::description(state);
+        return analysis::description(state);
     auto replica = state;
     replica.writable = false;
     replica.standby = true;
     if (!state.standby) replica.channels = state.stopped_channels;
-    return invariants::description(replica) + ", accepts writes";
+    return analysis::description(replica) + ", accepts writes";
 }
 
 std::string describe(std::uint64_t zxid) { return fmt::format("zxid {:#x}", zxid); }

@@ -55,6 +55,11 @@ std::string_view remedy(const cluster::CheckId& asked, Reason reason) {
             return credentials(asked.check.tier);
         case Reason::tls:
             return tls_files(asked.check.tier);
+        case Reason::expired:
+            return "Renew the server's certificate, then restart the server.";
+        case Reason::too_large:
+            return "The answer is above a limit of druidwatch. Check that the address leads to the "
+                   "right server. If it does, report the size of your cluster to the project.";
         case Reason::unreachable:
             return "Check that this agent can resolve the name and has a route to the address.";
         case Reason::refused:
@@ -65,7 +70,6 @@ std::string_view remedy(const cluster::CheckId& asked, Reason reason) {
         case Reason::starting_up:
         case Reason::unavailable:
         case Reason::protocol:
-        case Reason::too_large:
         case Reason::local:
             return {};
     }

@@ -1,5 +1,5 @@
 #include "alerting/agent_alerts.hpp"
-#include "alerting/evaluation.hpp"
+#include "alerting/alert_inputs.hpp"
 #include "support/catch.hpp"
 
 namespace test_agent_alerts {

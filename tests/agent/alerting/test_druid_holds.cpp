@@ -1,7 +1,7 @@
 #include <fstream>
 #include <regex>
 
-#include "alerting/evaluation.hpp"
+#include "alerting/alert_inputs.hpp"
 #include "alerting/lifecycle.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
@@ -31,7 +31,7 @@ TEST_CASE("a thawed leader claims to lead for 0.15 s, which fires no alert") {
         for (auto now = 5ms; now < 2s; now += 20ms) {
             scene.at(now).leads("m1");
             now <= milliseconds{std::stoi(part[1])} ? scene.leads("m2") : scene.denies("m2");
-            const auto evaluated = alerting::evaluate(scene.view(), scene.now());
+            const auto evaluated = invariants::evaluate(scene.facts());
             lifecycle.step(alerting::make_alert_inputs("production", evaluated, {}),
                            scene.instant());
             for (const auto& alert : lifecycle.alerts()) {
@@ -61,7 +61,7 @@ TEST_CASE("a balancer may need ten seconds to find out that a Broker is frozen")
             } else {
                 scene.passes_balancer();
             }
-            const auto evaluated = alerting::evaluate(scene.view(), scene.now());
+            const auto evaluated = invariants::evaluate(scene.facts());
             lifecycle.step(alerting::make_alert_inputs("production", evaluated, {}),
                            scene.instant());
             fired |= std::ranges::any_of(lifecycle.alerts(), [](const alerting::Alert& alert) {

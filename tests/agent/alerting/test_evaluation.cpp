@@ -1,4 +1,4 @@
-#include "alerting/evaluation.hpp"
+#include "alerting/alert_inputs.hpp"
 #include "alerting/lifecycle.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
@@ -32,7 +32,7 @@ Scene both_masters_killed() {
 
 std::vector<AlertInput> evaluated(const Scene& scene,
                                   const std::vector<config::Override>& overrides = {}) {
-    return make_alert_inputs("production", evaluate(scene.view(), scene.now()), overrides);
+    return make_alert_inputs("production", invariants::evaluate(scene.facts()), overrides);
 }
 
 }  // namespace
@@ -152,7 +152,7 @@ TEST_CASE("an override changes only the alerts that it matches") {
 TEST_CASE("rows share their verdicts only if these are the same") {
     Scene scene;
     scene.at(0s).all_is_well();
-    const auto rows = evaluate(scene.view(), scene.now());
+    const auto rows = invariants::evaluate(scene.facts());
     const auto verdicts_of = [&](invariants::InvariantId id) {
         const auto row =
             std::ranges::find(rows, invariants::find(id), &EvaluatedInvariant::invariant);

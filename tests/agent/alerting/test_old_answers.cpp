@@ -1,4 +1,4 @@
-#include "alerting/evaluation.hpp"
+#include "alerting/alert_inputs.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 
@@ -16,9 +16,8 @@ std::optional<seconds> fires_at(std::string_view name, const auto& answer) {
     alerting::Lifecycle lifecycle;
     for (auto at = 1s; at <= 60s; ++at) {
         answer(scene.at(at).leads_both("m1"), at);
-        lifecycle.step(
-            alerting::make_alert_inputs("c", alerting::evaluate(scene.view(), scene.now()), {}),
-            scene.instant());
+        lifecycle.step(alerting::make_alert_inputs("c", invariants::evaluate(scene.facts()), {}),
+                       scene.instant());
         CHECK(lifecycle.next_deadline().value_or(Monotonic::max()) > scene.now());
         for (const auto& alert : lifecycle.alerts()) {
             if (alert.key.name == name && alert.state == alerting::AlertState::firing) return at;

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "invariants/catalog.hpp"
+#include "invariants/evaluation.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 
@@ -13,12 +13,18 @@ inline Scene healthy() {
     return scene;
 }
 
+inline invariants::Verdicts verdicts_of(const invariants::Invariant& row, const Scene& scene) {
+    const auto rows = invariants::evaluate(scene.facts(), {&row, 1});
+    if (rows.empty()) return {};
+    return {rows.front().verdicts.begin(), rows.front().verdicts.end()};
+}
+
 /// What the catalog's row says of a scene now; for an invariant of a node, of that node.
 inline invariants::Verdict judged(const Scene& scene, Tier tier, std::string_view name,
                                   const std::string& node = {}) {
     const auto* row = invariants::find({tier, name});
     REQUIRE(row);
-    for (auto& verdict : row->evaluate(scene.view(), scene.now())) {
+    for (auto& verdict : verdicts_of(*row, scene)) {
         if (verdict.hold && *verdict.hold != row->hold) {
             // The rule of Prometheus learns of other holds only from the row.
             const bool is_known = row->shortest_hold || row->longest_hold ||

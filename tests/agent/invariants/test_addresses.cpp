@@ -39,7 +39,7 @@ TEST_CASE("masters that announce localhost violate nothing else") {
 
     std::vector<std::string> violated;
     for (const auto& row : invariants::catalog()) {
-        for (const auto& verdict : row.evaluate(scene.view(), scene.now())) {
+        for (const auto& verdict : verdicts_of(row, scene)) {
             if (verdict.state == State::violated) violated.emplace_back(row.id.name);
         }
     }
@@ -56,7 +56,7 @@ TEST_CASE("on a single host localhost is right") {
     CHECK(state(scene, Tier::master, "HostIsLocalhost") == State::holds);
 }
 
-TEST_CASE("localhost in the announcements of another host's ZooKeeper is told, too") {
+TEST_CASE("localhost in the announcements of another host's ZooKeeper is reported, too") {
     auto scene = healthy();
     scene.view().druid->masters.clear();
     scene.view().druid->brokers.clear();
@@ -67,7 +67,7 @@ TEST_CASE("localhost in the announcements of another host's ZooKeeper is told, t
               .text.contains("reach localhost:8081: druid.host"));
 }
 
-TEST_CASE("an address that leads to several nodes is told as that") {
+TEST_CASE("an address that leads to several nodes is reported as that") {
     auto scene = healthy();
     auto& aliases = scene.view().druid->aliases;
     aliases.push_back({{.node = "service:80", .url = "http://service:80"}, Tier::master, {}, {}});
@@ -91,7 +91,7 @@ TEST_CASE("whether an address leads to other nodes is unknown only while names a
     auto scene = healthy();
     scene.view().druid->brokers.front().may_be_another = true;
     const auto* row = invariants::find({Tier::agent, "AddressOfOthers"});
-    CHECK(row->evaluate(scene.view(), scene.now()).empty());
+    CHECK(verdicts_of(*row, scene).empty());
     scene.view().druid->names_compared = false;
     CHECK(state(scene, Tier::agent, "AddressOfOthers") == State::unknown);
 }

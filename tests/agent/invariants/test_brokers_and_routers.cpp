@@ -1,5 +1,5 @@
+#include "analysis/node_status.hpp"
 #include "cluster/record_answer.hpp"
-#include "invariants/liveness.hpp"
 #include "invariants/queries/broker.hpp"
 #include "judged.hpp"
 
@@ -64,7 +64,7 @@ TEST_CASE("each service of Brokers is judged by itself") {
     CHECK(verdict.text.contains("druid/broker-cold"));
 }
 
-TEST_CASE("a dead Broker that never told its service may be the last one of it") {
+TEST_CASE("a dead Broker that never reported its service may be the last one of it") {
     auto scene = healthy();
     auto& third = scene.view().druid->brokers.emplace_back(scene.broker("b1"));
     third.node = "b3:8082";
@@ -114,7 +114,7 @@ TEST_CASE("a Router tells of a service whose Brokers all died before the agent s
     CHECK(verdict.text ==
           "Router r1:8888 has no Broker for druid/cold, so Druid does not answer the queries for "
           "it.");
-    CHECK(invariants::broker::fewest_serving(scene.view(), scene.now()) == 0);
+    CHECK(invariants::broker::fewest_serving(scene.facts()) == 0);
 }
 
 TEST_CASE("without ZooKeeper, a process that replaces another is known up to 30 s later") {
@@ -150,7 +150,7 @@ TEST_CASE("all Brokers may have died before the agent started") {
         } else {
             scene.master("m1").cluster.record(scene.answer(all));
         }
-        return row.evaluate(scene.view(), scene.now());
+        return verdicts_of(row, scene);
     };
     if (GENERATE(false, true)) scene.view().zookeeper.reset();
     CHECK(hear({"COORDINATOR"}).at(0).state == State::unknown);  // there is nothing to query
@@ -160,7 +160,7 @@ TEST_CASE("all Brokers may have died before the agent started") {
     CHECK(verdicts.front().state == State::violated);
     CHECK(verdicts.front().text == "Druid runs without a Broker, so it answers no queries.");
     scene.at(1h);
-    CHECK(row.evaluate(scene.view(), scene.now()).front().state == State::unknown);
+    CHECK(verdicts_of(row, scene).front().state == State::unknown);
 }
 
 TEST_CASE("a Broker of unknown service may serve for each of the others") {
@@ -183,7 +183,7 @@ TEST_CASE("an address that leads to several Brokers does not count as the only B
     CHECK(state(scene, Tier::broker, "NoRedundancy") == State::violated);
     see_brokers({"10.0.0.1:8082", "10.0.0.2:8082"});
     CHECK(state(scene, Tier::broker, "NoRedundancy") == State::unknown);
-    CHECK(!invariants::broker::fewest_serving(scene.view(), scene.now()));
+    CHECK(!invariants::broker::fewest_serving(scene.facts()));
     CHECK(judged(scene, Tier::agent, "TargetUnknown", "b1").text ==
           "b1:8082 can be watched only in part: Druid has the Brokers 10.0.0.1:8082 and "
           "10.0.0.2:8082. Write the address of each in `brokers`, or set `discovery`.");
@@ -242,7 +242,7 @@ TEST_CASE("Brokers that answer by names that nobody knows tell nothing about the
     auto& balancer = scene.view().druid->balancers.front();
     const auto is_judged = [&] {
         const auto* row = invariants::find({Tier::balancer, "Skewed"});
-        return !row->evaluate(scene.view(), scene.now()).empty();
+        return !verdicts_of(*row, scene).empty();
     };
     CHECK(is_judged());
     auto nameless = scene.failure<cluster::AnsweredBy>("lb", Reason::protocol);
@@ -271,9 +271,7 @@ TEST_CASE("of a Router that forwards nothing no route is judged, nor is it misse
     for (const auto role : cluster::both_roles) {
         scene.fails_route("r1", role, Reason::not_allowed);
     }
-    CHECK(invariants::find({Tier::router, "NoLeaderRoute"})
-              ->evaluate(scene.view(), scene.now())
-              .empty());
+    CHECK(verdicts_of(*invariants::find({Tier::router, "NoLeaderRoute"}), scene).empty());
     CHECK(state(scene, Tier::agent, "TargetUnknown", "r1") == State::holds);
 }
 

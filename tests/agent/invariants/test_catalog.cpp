@@ -26,7 +26,7 @@ TEST_CASE("a healthy cluster violates nothing and leaves nothing unknown") {
     scene.at(1s).all_is_well();
     scene.at(2s).again();
     for (const auto& row : invariants::catalog()) {
-        for (const auto& verdict : row.evaluate(scene.view(), scene.now())) {
+        for (const auto& verdict : verdicts_of(row, scene)) {
             CAPTURE(row.id.tier, row.id.name, verdict.node, verdict.text);
             CHECK(verdict.state == State::holds);
         }
@@ -34,7 +34,7 @@ TEST_CASE("a healthy cluster violates nothing and leaves nothing unknown") {
 }
 
 // Otherwise `druidwatch check`, which asks everything once, would always end with UNKNOWN.
-TEST_CASE("one answer to each question is enough, also without ZooKeeper") {
+TEST_CASE("one answer to each check is enough, also without ZooKeeper") {
     Scene scene;
     scene.at(1s).all_is_well();
     auto& balancer = scene.view().druid->balancers.front();
@@ -42,7 +42,7 @@ TEST_CASE("one answer to each question is enough, also without ZooKeeper") {
     scene.answers_through_balancer("b1");
     if (GENERATE(false, true)) scene.view().zookeeper.reset();
     for (const auto& row : invariants::catalog()) {
-        for (const auto& verdict : row.evaluate(scene.view(), scene.now())) {
+        for (const auto& verdict : verdicts_of(row, scene)) {
             CAPTURE(row.id.tier, row.id.name, verdict.node, verdict.text);
             CHECK(verdict.state == State::holds);
         }
@@ -52,7 +52,7 @@ TEST_CASE("one answer to each question is enough, also without ZooKeeper") {
 TEST_CASE("before anything was asked nothing is violated") {
     const Scene scene;
     for (const auto& row : invariants::catalog()) {
-        for (const auto& verdict : row.evaluate(scene.view(), scene.now())) {
+        for (const auto& verdict : verdicts_of(row, scene)) {
             CAPTURE(row.id.tier, row.id.name, verdict.node, verdict.text);
             CHECK(verdict.state != State::violated);
         }
@@ -78,8 +78,8 @@ TEST_CASE("no row holds or vanishes without an answer that the agent can use") {
                                                      {Tier::metadata, "NodeDown"}};
     for (const auto& row : invariants::catalog()) {
         CAPTURE(row.id.tier, row.id.name, reason ? name_of(*reason) : "not asked");
-        const auto verdicts = row.evaluate(scene.view(), scene.now());
-        CHECK(verdicts.size() >= row.evaluate(well.view(), well.now()).size());
+        const auto verdicts = verdicts_of(row, scene);
+        CHECK(verdicts.size() >= verdicts_of(row, well).size());
         if (!of_reach.contains(row.id))
             CHECK(std::ranges::count(verdicts, State::holds, &invariants::Verdict::state) == 0);
     }
@@ -90,7 +90,7 @@ TEST_CASE("what was true an hour ago is unknown, not violated") {
     scene.at(1s).all_is_well();
     scene.at(std::chrono::hours{1});
     for (const auto& row : invariants::catalog()) {
-        for (const auto& verdict : row.evaluate(scene.view(), scene.now())) {
+        for (const auto& verdict : verdicts_of(row, scene)) {
             CAPTURE(row.id.tier, row.id.name, verdict.node, verdict.text);
             CHECK(verdict.state != State::violated);
         }
@@ -108,7 +108,7 @@ TEST_CASE("of what a cluster does not have, nothing is said") {
         const bool absent = row.id.tier == Tier::broker || row.id.tier == Tier::master ||
                             row.id.tier == Tier::coordinator || row.id.tier == Tier::overlord ||
                             row.id.tier == Tier::zookeeper || row.id.name == "EndpointNotPrimary";
-        if (absent) CHECK(row.evaluate(scene.view(), scene.now()).empty());
+        if (absent) CHECK(verdicts_of(row, scene).empty());
     }
 }
 

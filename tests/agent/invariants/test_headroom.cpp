@@ -9,7 +9,7 @@ using namespace druidwatch::test;
 namespace {
 
 std::optional<int> of(const Scene& scene, Tier tier) {
-    for (const auto& entry : invariants::headroom(scene.view(), scene.now())) {
+    for (const auto& entry : invariants::headroom(scene.facts())) {
         if (entry.tier == tier) return entry.nodes;
     }
     FAIL("no tier " << name_of(tier));
@@ -27,10 +27,10 @@ TEST_CASE("a healthy cluster can lose one more of each doubled tier") {
         CHECK(of(scene, tier) == 1);
     }
     CHECK(of(scene, Tier::balancer) == 0);
-    CHECK(invariants::lowest(invariants::headroom(scene.view(), scene.now())) == 0);
+    CHECK(invariants::lowest(invariants::headroom(scene.facts())) == 0);
 }
 
-TEST_CASE("headroom is unknown until the agent was told which processes there are") {
+TEST_CASE("headroom is unknown until the agent knows which processes there are") {
     Scene scene;
     scene.at(1s).all_is_well();
     scene.view().druid->knows_all_masters = false;

@@ -1,5 +1,6 @@
 #include "agent/invariants/judged.hpp"
-#include "invariants/lost_hosts.hpp"
+#include "analysis/lost_hosts.hpp"
+#include "invariants/node_down.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 
@@ -7,8 +8,6 @@ namespace test_lost_hosts {
 
 using namespace druidwatch;
 using invariants::host_down;
-using invariants::note_lost_hosts;
-using invariants::proof_of_lost_host;
 using invariants::State;
 using test::Scene;
 
@@ -36,9 +35,7 @@ Scene host_2_is_lost() {
     return scene;
 }
 
-auto proof(Scene& scene) {
-    return proof_of_lost_host(scene.view(), "node2:5432", scene.instant().mono);
-}
+auto proof(Scene& scene) { return is_host_lost(scene.facts(), "node2:5432"); }
 
 using States = std::map<std::string, State>;
 
@@ -46,12 +43,7 @@ using States = std::map<std::string, State>;
 States states(Scene& scene) {
     const auto now = scene.instant().mono;
     auto& view = scene.view();
-    if (view.metadata) {
-        for (auto& node : view.metadata->nodes) {
-            node.witness_of_loss = proof_of_lost_host(view, node.node, now);
-        }
-    }
-    note_lost_hosts(view, now);
+    view.lost_hosts = analysis::lost_hosts(scene.facts());
     States all;
     for (const auto tier :
          {Tier::zookeeper, Tier::metadata, Tier::master, Tier::broker, Tier::router}) {
@@ -68,15 +60,6 @@ TEST_CASE("a database that is watched without Druid has no lost host") {
     scene.view().druid.reset();
     scene.view().zookeeper.reset();
     CHECK_FALSE(proof(scene));
-}
-
-TEST_CASE("where only a database is watched, nothing tells about its host") {
-    const SharedHosts shared;
-    auto scene = host_2_is_lost();
-    cluster::ClusterView view = scene.view();
-    view.druid.reset();
-    view.zookeeper.reset();
-    CHECK_FALSE(proof_of_lost_host(view, "node2:5432", scene.instant().mono));
 }
 
 TEST_CASE("a database that refuses does not prove that a silent member on its host is down") {
@@ -160,9 +143,7 @@ TEST_CASE("a cluster without Druid is judged, too") {
     const SharedHosts shared;
     auto scene = host_2_is_lost();
     scene.view().druid.reset();
-    const auto found = proof(scene);
-    REQUIRE(found);
-    CHECK(found->who == "node2:2181");
+    CHECK(proof(scene));
 }
 
 }  // namespace test_lost_hosts

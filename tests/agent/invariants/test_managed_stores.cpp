@@ -23,7 +23,7 @@ Complaints complaints(const Scene& scene) {
     for (const auto& row : invariants::catalog()) {
         const bool is_of_store = row.id.tier == Tier::metadata;
         if (!is_of_store && row.id.name != "TargetUnknown") continue;
-        for (const auto& verdict : row.evaluate(scene.view(), scene.now())) {
+        for (const auto& verdict : verdicts_of(row, scene)) {
             const bool complains =
                 verdict.state == State::violated || (is_of_store && verdict.state != State::holds);
             if (!complains) continue;

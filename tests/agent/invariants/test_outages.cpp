@@ -1,7 +1,7 @@
 // Who is blamed when users get no answer, and what shows that only the agent is blind.
 #include "agent/invariants/judged.hpp"
-#include "invariants/liveness.hpp"
-#include "invariants/standbys.hpp"
+#include "analysis/node_status.hpp"
+#include "analysis/standbys.hpp"
 
 namespace test_outages {
 
@@ -28,7 +28,7 @@ Scene on_kubernetes() {
     return scene;
 }
 
-void fail_leader_question(Scene& scene, const std::string& master, Reason reason) {
+void fail_leader_check(Scene& scene, const std::string& master, Reason reason) {
     scene.master(master)
         .role(Role::coordinator)
         ->leader.record(scene.failure<cluster::NamedLeader>(master, reason));
@@ -94,13 +94,11 @@ TEST_CASE("an empty tree in ZooKeeper is an outage only if Druid has used it") {
 
 TEST_CASE("a standby whose /leader fails is no spare") {
     auto scene = on_kubernetes();
-    const auto spare = [&] {
-        return invariants::standbys(scene.view(), Role::coordinator, scene.now());
-    };
+    const auto spare = [&] { return analysis::standbys(scene.facts(), Role::coordinator); };
     CHECK(spare() == 1);
-    SECTION("with an error") { fail_leader_question(scene.at(1s), "m2", Reason::unavailable); }
+    SECTION("with an error") { fail_leader_check(scene.at(1s), "m2", Reason::unavailable); }
     SECTION("for longer than one timeout") {
-        fail_leader_question(scene.at(1s), "m2", Reason::timed_out);
+        fail_leader_check(scene.at(1s), "m2", Reason::timed_out);
         CHECK(!spare().has_value());
         scene.at(12s).again();
     }
@@ -108,7 +106,7 @@ TEST_CASE("a standby whose /leader fails is no spare") {
     CHECK(state(scene, Tier::coordinator, "NoStandby") == State::violated);
     CHECK(state(scene, Tier::coordinator, "StandbyNotCandidate", "m2") == State::violated);
 
-    fail_leader_question(scene.denies("m1"), "m1", Reason::unavailable);
+    fail_leader_check(scene.denies("m1"), "m1", Reason::unavailable);
     CHECK(judged(scene, Tier::coordinator, "NoLeader").text ==
           "No Coordinator has led since m1:8081 stopped leading. The masters can't reach the API "
           "server of Kubernetes, where they elect it.");
@@ -160,7 +158,7 @@ TEST_CASE("a silent leader is an outage if its standby waits for the election") 
     auto scene = on_kubernetes();
     scene.at(1s).fails_master("m1", Reason::timed_out).denies_both("m2");
     CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
-    fail_leader_question(scene.at(2s), "m2", Reason::timed_out);
+    fail_leader_check(scene.at(2s), "m2", Reason::timed_out);
     CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
     scene.master("m1").peer_observation =
         cluster::PeerObservation{"watch2:19105", scene.instant(), scene.now()};

@@ -53,8 +53,7 @@ TEST_CASE("a cluster that only a peer reaches is not out of reach, and one warni
     const auto verdict = judged(scene, Tier::cluster, "Unreachable");
     CHECK(verdict.state == State::unknown);
     CHECK(verdict.text.contains("watch2:19105 reaches it"));
-    const auto paths =
-        invariants::find({Tier::agent, "TargetUnknown"})->evaluate(scene.view(), scene.now());
+    const auto paths = verdicts_of(*invariants::find({Tier::agent, "TargetUnknown"}), scene);
     CHECK(std::ranges::count(paths, State::violated, &invariants::Verdict::state) == 1);
     CHECK(paths.front().text == verdict.text);
     // The peer's word counts for 15 s.

@@ -1,7 +1,7 @@
+#include "analysis/lost_hosts.hpp"
+#include "analysis/standbys.hpp"
 #include "cluster/kubernetes/pod_nodes.hpp"
 #include "invariants/headroom.hpp"
-#include "invariants/lost_hosts.hpp"
-#include "invariants/standbys.hpp"
 #include "judged.hpp"
 
 namespace test_pods {
@@ -24,8 +24,7 @@ void add_pod(Scene& scene, const std::string& name, Tier tier, PodState state) {
                                .worker = "n2",
                                .state = state,
                                .status = "is not ready"});
-    invariants::note_witnesses(scene.view(), scene.now());
-    invariants::note_lost_hosts(scene.view(), scene.now());
+    scene.view().lost_hosts = analysis::lost_hosts(scene.facts());
 }
 
 }  // namespace
@@ -97,14 +96,14 @@ TEST_CASE("a Service is no single point of failure") {
     scene.view().druid->balancers.front().url = "http://brokers.druid.svc:8082";
     scene.view().druid->balancers.front().addresses = 1;
     CHECK(state(scene, Tier::balancer, "SinglePoint") == State::holds);
-    CHECK(lowest(invariants::headroom(scene.view(), scene.now())) == 1);
+    CHECK(lowest(invariants::headroom(scene.facts())) == 1);
 }
 
 TEST_CASE("a standby in a pod that ends is no spare, although it still answers") {
     auto scene = healthy();
-    CHECK(invariants::standbys(*scene.view().metadata, scene.now()) == 1);
+    CHECK(analysis::standbys(scene.facts()) == 1);
     add_pod(scene, "pg2", Tier::metadata, PodState::ending);
-    CHECK(invariants::standbys(*scene.view().metadata, scene.now()) == 0);
+    CHECK(analysis::standbys(scene.facts()) == 0);
 }
 
 }  // namespace test_pods

@@ -79,8 +79,8 @@ TEST_CASE(
 TEST_CASE("what can't be read from an ensemble that has a quorum is told") {
     Scene scene;
     const auto look = [&] {
-        for (auto& verdict : invariants::find({Tier::agent, "TargetUnknown"})
-                                 ->evaluate(scene.view(), scene.now())) {
+        for (auto& verdict :
+             verdicts_of(*invariants::find({Tier::agent, "TargetUnknown"}), scene)) {
             if (verdict.node == cluster::whole_ensemble) return verdict.state;
         }
         return State::unknown;

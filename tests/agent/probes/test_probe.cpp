@@ -45,7 +45,7 @@ struct Stage {
                                                      .meter =
                                                          [this](const ProbeReport& report) {
                                                              CHECK(report.tier == Tier::broker);
-                                                             CHECK(report.question == "readiness");
+                                                             CHECK(report.check == "readiness");
                                                              CHECK(report.target == "b1:8082");
                                                              measured.push_back(report.failure);
                                                          }},
@@ -80,7 +80,7 @@ TEST_CASE("the sink and the meter get each answer") {
     CHECK(stage.measured == std::vector<std::optional<Reason>>{std::nullopt});
 }
 
-TEST_CASE("a failure gets the question and the target if it does not have them") {
+TEST_CASE("a failure gets the check and the target if it does not have them") {
     Stage stage;
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = stage.start();
@@ -94,7 +94,7 @@ TEST_CASE("a failure gets the question and the target if it does not have them")
 }
 
 TEST_CASE(
-    "if the agent could not listen, a time-out is a missed round, and the question is repeated") {
+    "if the agent could not listen, a time-out is a missed round, and the check is repeated") {
     Stage stage;
     net::run(stage.loop, [&]() -> net::Task<void> {
         const auto probe = stage.start();
@@ -111,11 +111,10 @@ TEST_CASE(
 
 namespace {
 
-/// Two questions at the same time; the answer to the first is missed.
-class TwoQuestions final : public Probe {
+/// Two checks at the same time; the answer to the first is missed.
+class TwoChecks final : public Probe {
   public:
-    explicit TwoQuestions(ProbeContext context)
-        : Probe(std::move(context), Tier::broker, "b1:8082") {
+    explicit TwoChecks(ProbeContext context) : Probe(std::move(context), Tier::broker, "b1:8082") {
         ask_every(on_demand, 0ms, [this](Round& round) { return ask(0, round); });
         ask_every(on_demand, 0ms, [this](Round& round) { return ask(1, round); });
     }
@@ -124,18 +123,18 @@ class TwoQuestions final : public Probe {
     net::Waiter again;
 
   private:
-    net::Task<void> ask(std::size_t question, Round& round) {
-        if (++asked[question] > 1) again.wake();
-        co_await loop().wheel().sleep_until(loop().in(question == 0 ? 10ms : 50ms));
-        round.missed = question == 0 && asked[question] == 1;
+    net::Task<void> ask(std::size_t check, Round& round) {
+        if (++asked[check] > 1) again.wake();
+        co_await loop().wheel().sleep_until(loop().in(check == 0 ? 10ms : 50ms));
+        round.missed = check == 0 && asked[check] == 1;
     }
 };
 
 }  // namespace
 
-TEST_CASE("after a missed round, only its own question is repeated") {
+TEST_CASE("after a missed round, only its own check is repeated") {
     net::Loop loop;
-    const auto probe = make_probe<TwoQuestions>(ProbeContext{.loop = loop});
+    const auto probe = make_probe<TwoChecks>(ProbeContext{.loop = loop});
     net::run(loop, [&]() -> net::Task<void> {
         probe->start();
         co_await probe->again.wait();
@@ -172,7 +171,7 @@ TEST_CASE(
 
 namespace {
 
-/// Its question needs what its start makes.
+/// Its check needs what its start makes.
 class Prepared final : public Probe {
   public:
     explicit Prepared(ProbeContext context) : Probe(std::move(context), Tier::broker, "b1:8082") {
@@ -193,7 +192,7 @@ class Prepared final : public Probe {
 
 }  // namespace
 
-TEST_CASE("a question that is due at once is asked after `start` has returned") {
+TEST_CASE("a check that is due at once is asked after `start` has returned") {
     net::Loop loop;
     auto probe = make_probe<Prepared>(ProbeContext{.loop = loop});
     net::run(loop, [&]() -> net::Task<void> {
@@ -210,7 +209,7 @@ class Growing final : public Probe {
   public:
     explicit Growing(ProbeContext context) : Probe(std::move(context), Tier::broker, "b1:8082") {}
 
-    void add_question() {
+    void add_check() {
         ask_every({.interval = 1h, .fast = 5ms}, 0ms, [this](Round&) { return ask(); });
     }
 
@@ -225,14 +224,14 @@ class Growing final : public Probe {
 
 }  // namespace
 
-TEST_CASE("a question that is added to a suspicious probe is asked in its short interval") {
+TEST_CASE("a check that is added to a suspicious probe is asked in its short interval") {
     net::Loop loop;
     const auto probe = make_probe<Growing>(ProbeContext{.loop = loop});
     int rounds = 0;
     net::run(loop, [&]() -> net::Task<void> {
         probe->start();
         probe->set_fast(true);
-        probe->add_question();
+        probe->add_check();
         for (; rounds < 3; ++rounds) co_await probe->asked.wait();
     });
     CHECK(rounds == 3);

@@ -83,7 +83,7 @@ std::string label_of(const std::string& name) {
     return name[0] == 'h' || name[0] == 'w' ? name + ":1" : Scene::node(name);
 }
 
-/// What the agent is told about a model.
+/// What the agent learns about a model.
 struct Seen {
     explicit Seen(Model its) : model(std::move(its)) {
         auto config = test::small_cluster();
@@ -183,8 +183,8 @@ struct Seen {
                         scene.now());
     }
     Answer ask(const std::string& query) const {
-        const auto question = parse_question(query).value();
-        return judge(scene.view(), details, chosen(nodes(), question, details), question,
+        const auto request = parse_request(query).value();
+        return judge(scene.view(), details, chosen(nodes(), request, details), request,
                      scene.now());
     }
 
@@ -331,11 +331,11 @@ TEST_CASE("a list of segments counts only if it is whole") {
     CHECK(sources == Names{"A_Z_\"b", "c"});
 }
 
-TEST_CASE("a question with a mistake is refused") {
+TEST_CASE("a request with a mistake is refused") {
     for (const auto* query :
          {"", "node=", "node=a,,b", "node=a&hots=b", "node=a&accept=all", "plan=true&host=a"})
-        CHECK(!parse_question(query));
-    CHECK(parse_question("node=a&node=b%2Cc")->nodes == Names{"a", "b", "c"});
+        CHECK(!parse_request(query));
+    CHECK(parse_request("node=a&node=b%2Cc")->nodes == Names{"a", "b", "c"});
 }
 
 TEST_CASE("long lists take 0.7 % of the Coordinator's time, after an advance of an hour") {

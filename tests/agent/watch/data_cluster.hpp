@@ -106,7 +106,7 @@ struct DataCluster {
         return all;
     }
     std::optional<int> headroom() const {
-        return invariants::data::data_headroom(state->view(), now().mono);
+        return invariants::data::data_headroom({state->view(), now().mono});
     }
     std::string part() const {
         return std::string(name_of(state->snapshot(now()).health.parts.back().state));

@@ -12,10 +12,10 @@ using alerting::AlertState;
 TEST_CASE("a verdict is logged when its state changes, and only then") {
     test::Scene scene;
     scene.all_is_well();
-    const alerting::Evaluation before = alerting::evaluate(scene.view(), scene.now());
+    const invariants::Evaluation before = invariants::evaluate(scene.facts());
     CHECK(changes_of_verdicts(before, before).empty());
     scene.at(1s).fails_broker("b1", Reason::refused);
-    const alerting::Evaluation now = alerting::evaluate(scene.view(), scene.now());
+    const invariants::Evaluation now = invariants::evaluate(scene.facts());
     const auto changes = changes_of_verdicts(before, now);
     const auto down = std::ranges::find(changes, "broker NodeDown b1:8082", &Change::what);
     REQUIRE(down != changes.end());

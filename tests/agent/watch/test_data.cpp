@@ -248,7 +248,7 @@ TEST_CASE("without a permission the data is unknown, with the age of the count")
     druid.pass(2min);
     CHECK(druid.part() == "unknown");
     CHECK(!druid.headroom());
-    CHECK(invariants::data::segments_lost(druid.state->view(), druid.now().mono)
+    CHECK(invariants::data::segments_lost({druid.state->view(), druid.now().mono})
               .text.contains("HTTP 403. The last count is 2 min"));
 }
 

@@ -20,8 +20,8 @@ Scene healthy() {
 }
 
 Health health(const Scene& scene, const std::vector<Alert>& alerts = {}) {
-    return health_of(scene.view(), alerting::evaluate(scene.view(), scene.now()),
-                     invariants::headroom(scene.view(), scene.now()), alerts, scene.instant());
+    return health_of(scene.view(), invariants::evaluate(scene.facts()),
+                     invariants::headroom(scene.facts()), alerts, scene.instant());
 }
 
 std::string_view state(const Health& health, std::string_view part) {

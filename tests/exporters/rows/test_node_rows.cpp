@@ -15,7 +15,7 @@ using test::Scene;
 namespace {
 
 NodeRow row(const Scene& scene, Tier tier, const std::string& name) {
-    for (const auto& [each, rows] : node_rows(scene.view(), scene.now())) {
+    for (const auto& [each, rows] : node_rows(scene.facts())) {
         if (each != tier) continue;
         const auto found = std::ranges::find(rows, Scene::node(name), &NodeRow::node);
         REQUIRE(found != rows.end());
@@ -38,7 +38,7 @@ std::string said(const NodeRow& row) { return std::string(name_of(row.state)) + 
 
 TEST_CASE("tiers stand in the order of dependence") {
     std::vector<Tier> tiers;
-    for (const auto& tier : node_rows(well().view(), well().now())) tiers.push_back(tier.tier);
+    for (const auto& tier : node_rows(well().facts())) tiers.push_back(tier.tier);
     CHECK(tiers == std::vector<Tier>{Tier::zookeeper, Tier::metadata, Tier::coordinator,
                                      Tier::overlord, Tier::broker, Tier::balancer, Tier::router});
 }
@@ -47,7 +47,7 @@ TEST_CASE("a tier that is not watched has no rows") {
     auto scene = well();
     scene.view().zookeeper.reset();
     scene.view().druid.reset();
-    const auto tiers = node_rows(scene.view(), scene.now());
+    const auto tiers = node_rows(scene.facts());
     REQUIRE(tiers.size() == 1);
     CHECK(tiers.front().tier == Tier::metadata);
 }
@@ -150,7 +150,7 @@ TEST_CASE("a ready Broker is degraded if a query fails, but not if queries are n
 TEST_CASE(
     "leaders are counted by their own answers, and two are two even if other nodes are silent") {
     const auto leading = [](const Scene& scene) {
-        return leaders(node_rows(scene.view(), scene.now()).front());
+        return leaders(node_rows(scene.facts()).front());
     };
     const auto silent = [](Scene& scene, const std::string& member, Reason reason) {
         scene.fails_session(member, reason).fails_state(member, reason).fails_ruok(member, reason);
@@ -170,7 +170,7 @@ TEST_CASE(
 TEST_CASE("a ZooKeeper member that refuses is down, whatever it answered before") {
     test::Scene scene;
     scene.all_is_well().at(1s).fails_session("zk1", Reason::refused);
-    CHECK(node_rows(scene.view(), scene.now()).front().nodes.front().state == NodeState::down);
+    CHECK(node_rows(scene.facts()).front().nodes.front().state == NodeState::down);
 }
 
 }  // namespace test_node_rows

@@ -2,7 +2,7 @@
 
 #include <ranges>
 
-#include "alerting/rules/inhibitions.hpp"
+#include "alerting/rule_files/inhibitions.hpp"
 
 namespace druidwatch::simulation {
 namespace {

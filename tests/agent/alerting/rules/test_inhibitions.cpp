@@ -1,5 +1,5 @@
-#include "alerting/rules/alertmanager_config.hpp"
-#include "alerting/rules/inhibitions.hpp"
+#include "alerting/rule_files/alertmanager_config.hpp"
+#include "alerting/rule_files/inhibitions.hpp"
 #include "support/catch.hpp"
 
 namespace test_inhibitions {

@@ -1,5 +1,5 @@
-#include "alerting/rules/prometheus_rules.hpp"
-#include "alerting/rules/rule_text.hpp"
+#include "alerting/rule_files/prometheus_rules.hpp"
+#include "alerting/rule_files/rule_text.hpp"
 #include "support/catch.hpp"
 
 namespace test_prometheus_rules {

@@ -1,4 +1,4 @@
-#include "alerting/rules/rule_cases.hpp"
+#include "alerting/rule_files/rule_cases.hpp"
 #include "support/catch.hpp"
 
 namespace test_rule_cases {

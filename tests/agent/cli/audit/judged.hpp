@@ -1,13 +1,13 @@
 #pragma once
 
-#include "alerting/evaluation.hpp"
+#include "alerting/alert_inputs.hpp"
 #include "cli/audit/processes.hpp"
 #include "cli/audit/requirements.hpp"
 #include "support/scene.hpp"
 
 namespace druidwatch::test {
 
-/// What every process of the scene tells beyond the agent's questions, as in good health.
+/// What every process of the scene tells beyond the agent's checks, as in good health.
 inline cli::auditing::AuditAnswers answers_of(const Scene& scene) {
     cli::auditing::AuditAnswers answers;
     auto listed = scene.answer(cluster::Announcements{});
@@ -32,8 +32,8 @@ inline cli::auditing::AuditAnswers answers_of(const Scene& scene) {
 
 inline cli::auditing::ClusterAudit audit(const Scene& scene,
                                          const cli::auditing::AuditAnswers& answers) {
-    const watch::ClusterSnapshot snapshot{
-        .view = scene.view(), .evaluated = alerting::evaluate(scene.view(), scene.now())};
+    const watch::ClusterSnapshot snapshot{.view = scene.view(),
+                                          .evaluated = invariants::evaluate(scene.facts())};
     return cli::auditing::audit_cluster(snapshot, answers, scene.now());
 }
 

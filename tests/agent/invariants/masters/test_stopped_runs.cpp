@@ -21,8 +21,8 @@ struct OldLeader {
             say(cluster::checks::coordinator_servers, servers);
             if (queues) say(cluster::checks::load_queues, *queues);
         }
-        const auto verdicts = invariants::find({Tier::coordinator, "DutiesStale"})
-                                  ->evaluate(scene.view(), scene.now());
+        const auto verdicts =
+            verdicts_of(*invariants::find({Tier::coordinator, "DutiesStale"}), scene);
         return verdicts.empty() ? std::nullopt : std::optional(verdicts.front().state);
     }
 

@@ -1,10 +1,10 @@
 #include <fstream>
 
 #include "../judged.hpp"
+#include "analysis/failover_manager.hpp"
+#include "analysis/standbys.hpp"
 #include "cluster/record_answer.hpp"
-#include "invariants/metadata/failover_manager.hpp"
 #include "invariants/metadata/metadata.hpp"
-#include "invariants/standbys.hpp"
 
 namespace test_failover_manager {
 
@@ -36,7 +36,7 @@ struct Store {
             say(checks::database_endpoint, "pg-vip", endpoint->database);
             answer("pg1", pg1);
             answer("pg2", pg2);
-            invariants::metadata::note_end_of_outage(view(), scene.now());
+            invariants::metadata::note_end_of_outage(view(), scene.facts());
         }
     }
 
@@ -87,7 +87,7 @@ struct Store {
     }
 
     cluster::MetadataView& view() { return *scene.view().metadata; }
-    std::optional<int> spare() { return invariants::standbys(view(), scene.now()); }
+    std::optional<int> spare() { return analysis::standbys(scene.facts()); }
     invariants::Verdict verdict(std::string_view name, const std::string& node = {}) const {
         return judged(scene, Tier::metadata, name, node);
     }
@@ -186,8 +186,7 @@ TEST_CASE("without a usable answer of its own Patroni, a standby is unknown") {
 TEST_CASE("a standby is a spare only if repmgrd would promote it") {
     Store store;
     store.pass(1s);
-    CHECK(invariants::metadata::unwatched_failover(store.view()) ==
-          "the failover of the metadata store");
+    CHECK(analysis::unwatched_failover(store.view()) == "the failover of the metadata store");
     store.pg1.database->repmgr_database = "repmgr";
     store.pass(1s);
     CHECK(store.spare() == 1);
@@ -289,7 +288,7 @@ TEST_CASE("sessions that stay on the old primary are a fault, unless a proxy was
           (has_proxy ? State::holds : State::violated));
 }
 
-TEST_CASE("a primary that came back read-only is told as that") {
+TEST_CASE("a primary that came back read-only is reported as that") {
     Store store;
     store.use_mariadb();
     store.pg1.database->writable = false;

@@ -1,10 +1,10 @@
-#include "invariants/zookeeper/quorum_system.hpp"
+#include "analysis/zookeeper/quorum_system.hpp"
 #include "support/catch.hpp"
 
 namespace test_quorum_system {
 
 using namespace druidwatch;
-using druidwatch::invariants::QuorumSystem;
+using druidwatch::analysis::QuorumSystem;
 
 namespace {
 
@@ -32,7 +32,7 @@ TEST_CASE("four voters survive no more losses than three") {
 TEST_CASE("equal weights change nothing") {
     for (int voters = 1; voters <= 5; ++voters) {
         std::vector<cluster::ListedServer> servers;
-        invariants::ServerIds all;
+        analysis::ServerIds all;
         for (int id = 1; id <= voters; ++id) {
             servers.push_back({.id = id, .weight = 2});
             all.insert(id);
@@ -65,7 +65,7 @@ TEST_CASE("with groups, most groups must have most of their weight") {
 
 TEST_CASE("an observer is no voter") {
     const QuorumSystem system(weighted({{.id = 1}, {.id = 2}, {.id = 3, .participant = false}}));
-    CHECK(system.voters() == invariants::ServerIds{1, 2});
+    CHECK(system.voters() == analysis::ServerIds{1, 2});
     CHECK(!system.has_quorum({1, 3}));
 }
 

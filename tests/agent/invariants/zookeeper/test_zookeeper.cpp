@@ -1,8 +1,8 @@
 #include <functional>
 
 #include "../judged.hpp"
+#include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/all_checks.hpp"
-#include "invariants/zookeeper/ensemble.hpp"
 
 namespace test_zookeeper {
 
@@ -50,8 +50,7 @@ cluster::Membership list_of_others(const char* member) {
 
 /// The verdict that is about no single member; nullopt if there is none.
 std::optional<invariants::Verdict> of_the_ensemble(const Scene& scene, std::string_view name) {
-    const auto verdicts =
-        invariants::find({Tier::zookeeper, name})->evaluate(scene.view(), scene.now());
+    const auto verdicts = verdicts_of(*invariants::find({Tier::zookeeper, name}), scene);
     const auto found =
         std::ranges::find(verdicts, cluster::whole_ensemble, &invariants::Verdict::node);
     return found == verdicts.end() ? std::nullopt : std::optional(*found);
@@ -400,8 +399,8 @@ TEST_CASE("voters that are not configured here are alive if the leader counts th
 TEST_CASE("TargetUnknown names voters that are not configured here, and the remedy") {
     auto scene = healthy();
     const auto reported = [&] {
-        for (const auto& verdict : invariants::find({Tier::agent, "TargetUnknown"})
-                                       ->evaluate(scene.view(), scene.now())) {
+        for (const auto& verdict :
+             verdicts_of(*invariants::find({Tier::agent, "TargetUnknown"}), scene)) {
             if (verdict.node == "ensemble" && verdict.state == State::violated) return verdict.text;
         }
         return std::string{};
@@ -630,10 +629,10 @@ TEST_CASE("with weights, a leader must count all voters to prove that one votes"
             answers_nothing(scene, "zk3", Reason::refused);
         }
         const auto& view = *scene.view().zookeeper;
-        return invariants::assess(view, scene.now()).alive();
+        return analysis::assess(view, scene.now()).alive();
     };
-    CHECK(look(4) == invariants::ServerIds{1, 2, 3, 4, 5});
-    CHECK(look(3) == invariants::ServerIds{1, 4, 5});
+    CHECK(look(4) == analysis::ServerIds{1, 2, 3, 4, 5});
+    CHECK(look(3) == analysis::ServerIds{1, 4, 5});
 }
 
 TEST_CASE("what the leader said before a member was killed does not count") {

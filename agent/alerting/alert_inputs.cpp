@@ -1,0 +1,104 @@
+#include "alerting/alert_inputs.hpp"
+
+#include <algorithm>
+
+#include "alerting/maintenance.hpp"
+
+namespace druidwatch::alerting {
+namespace {
+
+using invariants::EvaluatedInvariant;
+using invariants::Invariant;
+using invariants::InvariantId;
+using invariants::State;
+using invariants::Verdict;
+
+/// Whether any verdict is violated; if `node` is given, only the verdict of that node counts.
+bool is_violated(const EvaluatedInvariant& evaluated, std::string_view node = {}) {
+    return std::ranges::any_of(evaluated.verdicts, [&](const Verdict& verdict) {
+        return verdict.state == State::violated && (node.empty() || verdict.node == node);
+    });
+}
+
+/// Finds the first of the row's causes that is violated now, and those that hold.
+void find_causes(AlertInput& input, const Invariant& invariant,
+                 const std::vector<EvaluatedInvariant>& evaluated) {
+    for (const auto& id : invariant.because_of) {
+        const auto row = std::ranges::find_if(
+            evaluated, [&](const auto& other) { return other.invariant->id == id; });
+        if (row == evaluated.end()) continue;
+        const bool same_node = invariants::on_the_same_node(invariant, *row->invariant);
+        if (input.cause.empty() && is_violated(*row, same_node ? input.key.node : "")) {
+            input.cause = to_string(id);
+        }
+        const auto is_holding = [](const Verdict& one) { return one.state == State::holds; };
+        if (std::ranges::all_of(row->verdicts, is_holding)) input.absent_causes.push_back(id);
+    }
+}
+
+/// `shipped`: the severity in the catalog.
+bool matches(const config::Override& over, const AlertKey& key, invariants::Severity shipped) {
+    if (over.alert != invariants::alert_name(key.name)) return false;
+    return has_labels(labels_of({.key = key, .severity = shipped}), over.match);
+}
+
+void apply_overrides(AlertInput& input, const std::vector<config::Override>& overrides) {
+    const auto shipped = input.severity;
+    for (const auto& over : overrides) {
+        if (!matches(over, input.key, shipped)) continue;
+        if (over.hold) input.hold = *over.hold;
+        if (over.severity) {
+            input.severity = invariants::parse_severity(*over.severity).value_or(input.severity);
+        }
+    }
+}
+
+}  // namespace
+
+std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
+                                          const std::vector<EvaluatedInvariant>& evaluated,
+                                          const std::vector<config::Override>& overrides,
+                                          const Lifecycle* alerts) {
+    const auto open = alerts ? alerts->open_rows() : std::vector<InvariantId>{};
+    std::vector<AlertInput> all;
+    all.reserve(evaluated.size() / 2);  // an estimate: most rows hold, and are left out
+    for (const auto& [invariant, verdicts] : evaluated) {
+        const bool may_end_an_alert = !alerts || std::ranges::count(open, invariant->id) > 0;
+        for (const auto& verdict : verdicts) {
+            if (verdict.state == State::holds && !may_end_an_alert) continue;
+            const bool is_wrong = verdict.state == State::violated;
+            auto& input = all.emplace_back();
+            input.key.cluster = cluster;
+            input.key.tier = invariant->id.tier;
+            input.key.name = invariant->id.name;
+            input.key.node = verdict.node;
+            input.severity = invariant->severity;
+            input.hold = verdict.hold.value_or(invariant->hold);
+            input.keep_firing = invariant->keep_firing;
+            input.looks_back = invariant->looks_back;
+            input.state = alerts && verdict.ends_alert ? State::holds : verdict.state;
+            input.summary = invariant->summary;
+            input.possible_causes = invariant->because_of;
+            input.since = verdict.since;
+            input.last_proof = verdict.last_proof;
+            if (is_wrong) find_causes(input, *invariant, evaluated);
+            if (is_wrong || !alerts) {
+                input.text = verdict.text;
+                input.evidence = verdict.evidence;
+            }
+            apply_overrides(input, overrides);
+        }
+    }
+    return all;
+}
+
+void add_peer_verdicts(std::vector<AlertInput>& inputs, const PeerVerdicts& peers, Monotonic now) {
+    for (auto& input : inputs) input.peers = peers.of(input.key, now);
+}
+
+void apply_overrides(std::vector<AlertInput>& inputs,
+                     const std::vector<config::Override>& overrides) {
+    for (auto& input : inputs) apply_overrides(input, overrides);
+}
+
+}  // namespace druidwatch::alerting

@@ -1,0 +1,112 @@
+#include "alerting/rule_files/rule_text.hpp"
+
+#include <fmt/format.h>
+
+#include "alerting/delivery/alertmanager_payload.hpp"
+#include "config/values.hpp"
+#include "invariants/catalog.hpp"
+
+namespace druidwatch::alerting {
+namespace {
+
+std::string indented(std::string_view text, std::string_view by) {
+    std::string all(by);
+    for (const char letter : text) {
+        all += letter;
+        if (letter == '\n') all += by;
+    }
+    return all;
+}
+
+// Every agent tells its external URL, and serves the runbooks there. Any agent that answers now
+// will do, or one that has missed a scrape. If no agent has answered for three minutes, perhaps
+// none runs, and the link leads to Prometheus's list of targets: it shows the error of each agent.
+constexpr std::string_view runbooks_of_an_agent =
+    R"re({{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }})re"
+    R"re({{ . | first | label "external_url" }}/runbooks/*{{ else }}{{ $externalURL }}/targets{{ end }})re";
+
+std::string duration_line(std::string_view key, milliseconds duration) {
+    if (duration == milliseconds{0}) return {};
+    return fmt::format("        {}: {}\n", key, config::print_duration(duration));
+}
+
+/// One rule is for all clusters, so a template chooses the value. Prometheus drops an empty label.
+///
+///     team: '{{ if eq $labels.druid_cluster "eu" }}data{{ else }}platform{{ end }}'
+std::string lines_of_labels(const config::OwnLabels& labels) {
+    auto values = labels.of({});
+    std::map<std::string, std::string> cases;
+    for (const auto& [cluster, its] : labels.by_cluster()) {
+        for (const auto& [name, value] : its) {
+            if (value != values[name])
+                cases[name] += fmt::format("if eq $labels.druid_cluster {} }}}}{}{{{{ else ",
+                                           promql_quoted(cluster), value);
+        }
+    }
+    std::string lines;
+    for (const auto& [name, value] : values) {
+        lines += fmt::format(
+            "          {}: {}\n", name,
+            yaml_quoted(cases.contains(name) ? "{{ " + cases[name] + "}}" + value + "{{ end }}"
+                                             : value));
+    }
+    return lines;
+}
+
+}  // namespace
+
+std::string yaml_quoted(std::string_view text) {
+    std::string quoted = "'";
+    for (const char letter : text) {
+        quoted += letter;
+        if (letter == '\'') quoted += letter;
+    }
+    return quoted + "'";
+}
+
+std::string promql_quoted(std::string_view text) {
+    std::string quoted = "\"";
+    for (const char letter : text) {
+        if (letter == '"' || letter == '\\') quoted += '\\';
+        if (letter == '\n') {
+            quoted += "\\n";
+        } else {
+            quoted += letter;
+        }
+    }
+    return quoted + "\"";
+}
+
+std::string group_head(std::string_view name, milliseconds interval) {
+    auto head = fmt::format("  - name: {}\n", name);
+    if (interval != milliseconds{0}) {
+        head += fmt::format("    interval: {}\n", config::print_duration(interval));
+    }
+    return head + "    rules:\n";
+}
+
+std::string text_of(const AlertingRule& rule, std::string_view runbooks,
+                    const config::OwnLabels& labels) {
+    auto text = fmt::format("      - alert: {}\n        expr: |-\n{}\n",
+                            invariants::alert_name(rule.alert), indented(rule.expr, "          "));
+    text += duration_line("for", rule.hold);
+    text += fmt::format("        labels:\n          severity: {}\n          tier: {}\n",
+                        rule.severity, rule.tier);
+    text += lines_of_labels(labels);
+    text += fmt::format(
+        "        annotations:\n"
+        "          summary: {}\n"
+        "          description: {}\n"
+        "          runbook_url: {}\n",
+        yaml_quoted(rule.summary), yaml_quoted(rule.description),
+        yaml_quoted(
+            link_to_runbook(runbooks.empty() ? runbooks_of_an_agent : runbooks, rule.runbook)));
+    return text;
+}
+
+std::string text_of(const RecordingRule& rule) {
+    return fmt::format("      - record: {}\n        expr: |-\n{}\n", rule.record,
+                       indented(rule.expr, "          "));
+}
+
+}  // namespace druidwatch::alerting

@@ -1,0 +1,88 @@
+#include "analysis/brokers.hpp"
+
+#include <fmt/format.h>
+
+#include "analysis/entry_points.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/reported_processes.hpp"
+
+namespace druidwatch::analysis {
+
+using cluster::Broker;
+using cluster::ClusterView;
+using cluster::EvidenceList;
+using cluster::ProbeStatus;
+
+bool fails_query(const Broker& broker, Monotonic now) {
+    const auto reached = cluster::probe_status(broker.query, now);
+    return reached == ProbeStatus::rejected || reached == ProbeStatus::no_response;
+}
+
+EvidenceList evidence_of(const Broker& broker) {
+    EvidenceList list;
+    add_evidence(list, broker.node, broker.ready,
+                 [](bool ready) { return ready ? "readiness: 200" : "readiness: 503"; });
+    add_query(list, broker.node, broker.query);
+    return list;
+}
+
+std::optional<bool> serves(const Facts& facts, const Broker& broker) {
+    const auto now = facts.now;
+    const auto* ready = broker.ready.current(now);
+    if (!ready) return facts.is_down(broker) ? std::optional(false) : std::nullopt;
+    if (!*ready) return false;
+    if (broker.query.current(now)) return true;
+    // A Broker that runs as many queries as it may (druid.query.scheduler.numThreads) denies
+    // further ones with 429. So it answers queries.
+    const auto* failure = broker.query.failure(now);
+    if (failure && failure->reason == Reason::exhausted) return true;
+    // If the last query could not connect (`ProbeStatus::down`), it was sent before the Broker came
+    // back. So it does not tell whether queries work now.
+    if (!fails_query(broker, now)) return {};
+    // A Broker that is silent to both checks, or was until a moment ago, may have been cut off
+    // from the agent.
+    const bool was_cut_off = !broker.ready.was_in_sight_during(*broker.query.newest());
+    const bool is_silent = cluster::probe_status(broker.query, now) == ProbeStatus::no_response;
+    return is_silent && was_cut_off ? std::nullopt : std::optional(false);
+}
+
+bool is_sql_off(const Broker& broker) {
+    const auto* seen = broker.query.last_answer();
+    return seen && *seen->answer != cluster::QueryResult::answered;
+}
+
+const Broker* may_have_failed_query(const ClusterView& view, Monotonic asked, Monotonic now) {
+    // A Router sends queries to a dead Broker until the Broker's session has ended.
+    const auto in_rotation_for = failover_budget(view);
+    for (const auto& broker : view.druid->brokers) {
+        if (broker.unannounced_since && *broker.unannounced_since + in_rotation_for < asked)
+            continue;
+        const auto in_sight =
+            broker.ready.timeline().since_silence() & broker.query.timeline().since_silence();
+        const bool has_just_died = broker.ready.failing_since() > asked - in_rotation_for;
+        if (!in_sight.contains(asked) || has_just_died || fails_query(broker, now)) return &broker;
+    }
+    return nullptr;
+}
+
+bool are_brokers_missing(const ClusterView& view) {
+    const auto* reported = last_reported_processes(view);
+    return view.druid->brokers.empty() && reported && reported->answer->unreadable.empty() &&
+           !names_of_kind(*reported->answer, "HISTORICAL").empty() &&
+           names_of_kind(*reported->answer, "BROKER").empty();
+}
+
+std::optional<cluster::Evidence> unwatched_brokers(const ClusterView& view, Monotonic now) {
+    const auto& brokers = view.druid->brokers;
+    for (const auto& broker : brokers) {
+        const auto* seen = broker.servers.current(now);
+        if (!seen || seen->brokers.size() <= brokers.size()) continue;
+        return said(broker.node, *broker.servers.newest(),
+                    fmt::format("Druid has the Brokers {}. Write the address of each in `brokers`, "
+                                "or set `discovery`",
+                                enumerate(seen->brokers.items())));
+    }
+    return {};
+}
+
+}  // namespace druidwatch::analysis

@@ -1,0 +1,84 @@
+#include "analysis/historicals.hpp"
+
+#include "analysis/reported_processes.hpp"
+#include "cluster/discovery/announced_names.hpp"
+
+namespace druidwatch::analysis {
+
+using cluster::ClusterView;
+using cluster::Historical;
+using cluster::ProbeStatus;
+
+bool watches_historicals(const cluster::DruidView& druid) {
+    return std::ranges::any_of(druid.historicals, [](const Historical& node) {
+        return node.configured || node.is_pod || node.ready.last_answer();
+    });
+}
+
+bool has_ended_normally(const ClusterView& view, const Historical& node) {
+    if (const auto* pod = view.pod_of(node.node)) return pod->state == cluster::PodState::ending;
+    const auto failing = node.ready.answered_until();
+    if (!failing || !node.ready.last_answer() || node.ready.newest()->answer.error().was_accepted)
+        return false;
+    if (ended_normally(*view.druid, node) == true) return true;
+    // Not every kind of discovery reads announcements. After a crash, the Coordinator lists it for
+    // two thirds of the session timeout at least.
+    const auto* server = view.druid->server_of(node);
+    return server && !server->second.is_listed &&
+           server->second.listing_changed_at - *failing <= session_timeout(view) / 3 &&
+           *failing - server->second.listing_changed_at <= 2min;
+}
+
+std::set<std::string> failing_servers(const Facts& facts, milliseconds at_least) {
+    const auto& view = facts.view;
+    std::set<std::string> failing;
+    if (!watches_historicals(*view.druid)) return failing;
+    for (const auto& node : view.druid->historicals) {
+        const auto since = node.ready.failing_since();
+        if (!since || facts.now - *since < at_least) continue;
+        const auto* server = view.druid->server_of(node);
+        if (!server || server->second.bytes == 0 || !facts.is_down(node)) continue;
+        // If its session with ZooKeeper goes on, the process runs, and a firewall refuses the
+        // agent.
+        const bool is_refused_by_firewall = !node.ready.timeline().was_accepted_while_silent() &&
+                                            view.druid->discovery_type() != "k8s" &&
+                                            facts.now - *since >= failover_budget(view);
+        if (!is_refused_by_firewall) failing.insert(server->first);
+    }
+    return failing;
+}
+
+std::set<std::string> unproved_servers(const Facts& facts) {
+    auto servers = failing_servers(facts);
+    if (!watches_historicals(facts.druid())) return servers;
+    for (const auto& node : facts.druid().historicals) {
+        const auto* is_ready = node.ready.current(facts.now);
+        // A firewall may hide some for ever. One that has died is not listed for long.
+        const auto status = facts.status_of(node);
+        const bool is_silent =
+            (status.check == ProbeStatus::no_response || status.check == ProbeStatus::down) &&
+            status.status != Status::reached_by_peer &&
+            (node.ready.last_answer() ||
+             facts.now - *node.ready.failing_since() < failover_budget(facts.view));
+        if (is_ready ? *is_ready && !node.unannounced_since : !is_silent) continue;
+        const auto* server = facts.druid().server_of(node);
+        if (server && server->second.bytes != 0) servers.insert(server->first);
+    }
+    return servers;
+}
+
+bool has_served_since(const ClusterView& view, const Historical& node, Monotonic since,
+                      Monotonic now) {
+    const auto* ready = node.ready.current(now);
+    if (!ready || !*ready || !node.ready.timeline().since_restart().contains(since)) return false;
+    const auto* listed = reported_processes(view, now);
+    // DNS and Kubernetes also list one that has lost ZooKeeper. But Druid may have another name for
+    // it.
+    const bool is_name_known = node.configured || view.druid->server_of(node);
+    return listed && !node.unannounced_since &&
+           (!is_name_known || std::ranges::any_of(listed->processes, [&](const auto& one) {
+               return is_announced_as(node, one);
+           }));
+}
+
+}  // namespace druidwatch::analysis

@@ -1,0 +1,28 @@
+#pragma once
+
+#include "analysis/facts.hpp"
+
+namespace druidwatch::analysis {
+
+/// Whether the file names a Historical, or one has ever answered. Many networks let the agent reach
+/// only masters and Brokers. That must raise no alert: the Coordinator reports lost data anyway.
+bool watches_historicals(const cluster::DruidView& druid);
+
+/// Whether it has left the cluster by itself before it stopped answering.
+bool has_ended_normally(const cluster::ClusterView& view, const cluster::Historical& node);
+
+/// The servers with segments that have been down for `at_least`, and that the Coordinator still
+/// lists. Its counts include their copies, but queries for these fail.
+std::set<std::string> failing_servers(const Facts& facts, milliseconds at_least = {});
+
+/// The failing servers, and the listed ones that are silent, not ready or not announced. Nothing
+/// proves that they serve.
+std::set<std::string> unproved_servers(const Facts& facts);
+
+/// Whether the Historical is ready and announced, and has not started again since then. If the
+/// Coordinator lacks its segments, Brokers still have them: a Coordinator that has just started
+/// needs time to read them all.
+bool has_served_since(const cluster::ClusterView& view, const cluster::Historical& node,
+                      Monotonic since, Monotonic now);
+
+}  // namespace druidwatch::analysis

@@ -1,0 +1,109 @@
+#include "invariants/evaluation.hpp"
+
+#include <array>
+
+#include <boost/container/small_vector.hpp>
+
+#include "invariants/pods.hpp"
+#include "invariants/unreachable.hpp"
+
+namespace druidwatch::invariants {
+namespace {
+
+/// One row of the catalog, while its verdicts may still change.
+struct Draft {
+    const Invariant* row;
+    Verdicts verdicts;
+};
+using Drafts = std::vector<Draft>;
+
+void replace_if_tier_has_no_pod(Drafts& drafts, const Facts& facts) {
+    if (!facts.view.kubernetes) return;
+    for (auto& [row, verdicts] : drafts) {
+        if (auto others = verdicts_without_pods(*row, facts.view, facts.now))
+            verdicts = *std::move(others);
+    }
+}
+
+void add_pods_to_violations(Drafts& drafts, const Facts& facts) {
+    if (!facts.view.kubernetes) return;
+    for (auto& [row, verdicts] : drafts) {
+        for (auto& verdict : verdicts) add_pods(verdict, *row, facts.view, facts.now);
+    }
+}
+
+void wait_until_names_are_compared(Drafts& drafts, const Facts& facts) {
+    if (!facts.view.druid || facts.druid().names_compared) return;
+    for (auto& [row, verdicts] : drafts) {
+        for (auto& verdict : verdicts) {
+            if (!row->compares_nodes || verdict.state != State::violated) continue;
+            verdict = unknown("It is not known yet which names belong to the same process.")
+                          .of(std::move(verdict.node));
+        }
+    }
+}
+
+/// While no node answers, only Unreachable is violated. If another agent reaches the cluster,
+/// TargetUnknown is violated instead.
+void forget_if_no_node_answers(Drafts& drafts, const Facts& facts) {
+    if (drafts.empty() || drafts.front().row->id.name != "Unreachable") return;
+    const auto& of_cluster = drafts.front().verdicts.front();
+    const bool is_out_of_reach = of_cluster.by_peer || of_cluster.state == State::violated;
+    const auto heard = last_heard(facts);
+    for (auto& [row, verdicts] : drafts | std::views::drop(1)) {
+        if (of_cluster.by_peer && row->id.name == "TargetUnknown") continue;
+        for (auto& verdict : verdicts) {
+            // If a violation began after the last answer of any node, perhaps only the agent's
+            // network is broken. Then Unreachable will fire, but it needs more time.
+            if (is_out_of_reach || (verdict.since && (!heard || verdict.since->mono > *heard)))
+                verdict = unknown("No node of this cluster answers.").of(verdict.node);
+        }
+    }
+}
+
+/// Every stage that may change a verdict after its rule, in their order.
+constexpr std::array stages{
+    replace_if_tier_has_no_pod,
+    add_pods_to_violations,
+    wait_until_names_are_compared,
+    forget_if_no_node_answers,
+};
+
+/// Lets rows share their verdicts, if all of these hold and are about the same nodes.
+class VerdictPool {
+  public:
+    SharedVerdicts share(Verdicts verdicts) {
+        const auto is_holding = [](const Verdict& one) { return one.state == State::holds; };
+        if (!std::ranges::all_of(verdicts, is_holding)) return verdicts;
+        const auto same = std::ranges::find_if(holding_, [&](const SharedVerdicts& earlier) {
+            return std::ranges::equal(earlier, verdicts);
+        });
+        if (same != holding_.end()) return *same;
+        holding_.push_back(SharedVerdicts(std::move(verdicts)));
+        return holding_.back();
+    }
+
+  private:
+    boost::container::small_vector<SharedVerdicts, 16> holding_;
+};
+
+}  // namespace
+
+std::vector<EvaluatedInvariant> evaluate(const Facts& facts, std::span<const Invariant> rows) {
+    Drafts drafts;
+    drafts.reserve(rows.size());
+    for (const auto& row : rows) {
+        if (!row.applies_to || row.applies_to(facts.view))
+            drafts.push_back({&row, row.rule(facts)});
+    }
+    for (const auto stage : stages) stage(drafts, facts);
+    std::erase_if(drafts, [](const Draft& draft) { return draft.verdicts.empty(); });
+
+    std::vector<EvaluatedInvariant> all;
+    all.reserve(drafts.size());
+    VerdictPool pool;
+    for (auto& [row, verdicts] : drafts) all.push_back({row, pool.share(std::move(verdicts))});
+    return all;
+}
+
+}  // namespace druidwatch::invariants

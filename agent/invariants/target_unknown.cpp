@@ -1,0 +1,284 @@
+#include "invariants/target_unknown.hpp"
+
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "analysis/databases.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/failover_manager.hpp"
+#include "analysis/historicals.hpp"
+#include "analysis/leader_routes.hpp"
+#include "analysis/reported_processes.hpp"
+#include "analysis/standbys.hpp"
+#include "analysis/zookeeper/ensemble.hpp"
+#include "cluster/all_checks.hpp"
+#include "cluster/peer_reach.hpp"
+#include "invariants/masters/master.hpp"
+#include "invariants/metadata/metadata.hpp"
+#include "invariants/node_down.hpp"
+#include "invariants/pods.hpp"
+#include "invariants/queries/broker.hpp"
+#include "invariants/unreachable.hpp"
+#include "invariants/zookeeper/zookeeper.hpp"
+
+namespace druidwatch::invariants {
+
+using cluster::ClusterView;
+using cluster::EvidenceList;
+using cluster::ProbeStatus;
+
+namespace {
+
+constexpr std::size_t usual_number_of_nodes = 16;
+
+bool quorum_is_lost(const Facts& facts) {
+    return facts.ensemble && !facts.ensemble->proven &&
+           zookeeper::quorum_lost(*facts.ensemble, facts.now).state == State::violated;
+}
+
+bool primary_is_lost(const Facts& facts) {
+    return !facts.store().primary(facts.now) &&
+           metadata::no_primary(facts).state == State::violated;
+}
+
+bool do_all_members_grant_sessions(const Ensemble& ensemble, Monotonic now) {
+    return std::ranges::all_of(ensemble.members, [&](const Ensemble::Member& member) {
+        const auto* session = member.asked->new_session.current(now);
+        return member.ours && member.status == Status::answers && session && !session->read_only;
+    });
+}
+
+/// The verdicts of NodeDown for nodes that give no usable answer, but are not proven to be down.
+/// NodeDown is unknown for them, so no other alert would report them. Also the verdicts of
+/// MemberNotServing for ZooKeeper members that run and may not serve. While the quorum or the
+/// primary is lost, the nodes that depend on it are left out, because there is an alert for that.
+std::map<std::string, Verdict, std::less<>> unclear_nodes(const Facts& facts, bool lacks_quorum) {
+    const auto& view = facts.view;
+    const auto now = facts.now;
+    std::map<std::string, Verdict, std::less<>> unclear;
+    const auto add = [&](Verdicts verdicts, auto counts) {
+        for (auto& verdict : verdicts) {
+            if (verdict.state != State::unknown) continue;
+            const auto result = facts.newest_results().find(verdict.node);
+            if (result == facts.newest_results().end() || !counts(result->second.reach)) continue;
+            unclear.emplace(verdict.node, std::move(verdict));
+        }
+    };
+    const auto no_usable_answer = [](ProbeStatus reached) {
+        return reached != ProbeStatus::answers;
+    };
+
+    if (facts.ensemble && !lacks_quorum && !do_all_members_grant_sessions(*facts.ensemble, now)) {
+        const auto down = zookeeper::member_down(facts);
+        add(down, no_usable_answer);
+        auto not_serving = zookeeper::member_not_serving(*facts.ensemble, now);
+        std::erase_if(not_serving, [&](const Verdict& one) {
+            return std::ranges::find(down, one.node, &Verdict::node)->state != State::holds;
+        });
+        add(std::move(not_serving), [](ProbeStatus reached) {
+            return reached == ProbeStatus::answers || reached == ProbeStatus::rejected;
+        });
+    }
+    const bool all_answer = std::ranges::none_of(facts.newest_results(), [&](const auto& one) {
+        return no_usable_answer(one.second.reach);
+    });
+    if (all_answer) return unclear;
+    if (view.metadata && !primary_is_lost(facts)) {
+        add(metadata::node_down(facts), no_usable_answer);
+    }
+    if (view.druid && !lacks_quorum) {
+        for (const auto tier : {Tier::master, Tier::historical, Tier::broker, Tier::router})
+            add(processes_down(facts, tier), no_usable_answer);
+    }
+    return unclear;
+}
+
+/// What each node does not tell, although a person could change that. Nodes that tell everything
+/// are left out.
+using Gaps = std::map<std::string, EvidenceList, std::less<>>;
+
+/// All nodes that are asked or have a gap, sorted. The result refers to `view` and `gaps`.
+std::vector<std::string_view> nodes_to_evaluate(const ClusterView& view, const Gaps& gaps) {
+    std::vector<std::string_view> nodes;
+    nodes.reserve(usual_number_of_nodes);
+    for_each_node(view, [&](const auto& node) { nodes.push_back(node.node); });
+    if (view.zookeeper) nodes.push_back(cluster::whole_ensemble);
+    if (view.kubernetes) nodes.push_back(cluster::KubernetesView::node);
+    if (view.metadata && view.metadata->endpoint) {
+        for (const auto& host : view.metadata->endpoint->hosts) nodes.push_back(host.node);
+    }
+    for (const auto& [node, list] : gaps) nodes.push_back(node);
+    std::ranges::sort(nodes);
+    nodes.erase(std::ranges::unique(nodes).begin(), nodes.end());
+    return nodes;
+}
+
+/// For this time, the agent may find no latches and announcements without an alert.
+constexpr milliseconds znodes_found_within = 30s;
+
+Gaps refused_checks(const ClusterView& view, bool lacks_quorum, Monotonic now) {
+    Gaps gaps;
+    const bool has_historicals = view.druid && watches_historicals(*view.druid);
+    for_each_history(view, [&](const cluster::CheckId& asked, const auto& history) {
+        if (!history.failing_since()) return;
+        if (asked.check.tier == Tier::historical && !has_historicals) return;
+        if (asked.check.tier == Tier::router && is_switched_off(history.failure(now))) return;
+        // They matter only to ViewDiverges, which says then that they are not known.
+        if (&asked.check == &cluster::checks::broker_properties) return;
+        const auto reached = probe_status(history, now);
+        // With a quorum, latches and announcements can be read through any member. After its start,
+        // and after a lost session, the agent needs some seconds for that.
+        const bool is_unread = asked.node == cluster::whole_ensemble && !lacks_quorum &&
+                               now - *history.failing_since() >= znodes_found_within;
+        if (reached == ProbeStatus::not_allowed || is_unread) {
+            gaps[asked.node].push_back(said(asked.node, *history.newest(), {}));
+        }
+    });
+    return gaps;
+}
+
+void add_gaps(const Ensemble& ensemble, Monotonic now, Gaps& gaps) {
+    const auto voters = unwatched_voters(ensemble);
+    if (voters) gaps[cluster::whole_ensemble].push_back(*voters);
+    const auto& announcements = ensemble.view->announcements;
+    if (const auto* all = announcements.current(now); all && !all->unreadable.empty()) {
+        gaps[cluster::whole_ensemble].push_back(
+            said(cluster::whole_ensemble, *announcements.newest(), all->unreadable));
+    }
+    for (const auto& member : ensemble.view->members) {
+        const auto* session = member.new_session.current(now);
+        if (session && session->wants_authentication) {
+            gaps[member.node].push_back(
+                {member.node,
+                 "it answers only in sessions that log in: set `digest` in the zookeeper section, "
+                 "and include digest in enforce.auth.schemes of this member. If it accepts only "
+                 "SASL (sessionRequireClientSASLAuth), druidwatch can't log in, and finds no "
+                 "master and no Broker there: list them under `druid`",
+                 member.new_session.newest()->answered.wall});
+        }
+        if (member.refuses_mntr) {
+            gaps[member.node].push_back(
+                {member.node,
+                 "it answers srvr, but not mntr, so its synced followers and its latency are not "
+                 "checked: set 4lw.commands.whitelist=srvr,mntr,conf,ruok, or `admin` in the "
+                 "zookeeper section",
+                 member.state.last_answer()->answered.wall});
+        }
+    }
+}
+
+void add_gaps_of_store(const Facts& facts, Gaps& gaps) {
+    const auto& metadata = facts.store();
+    const auto now = facts.now;
+    if (const auto others = unwatched_standbys(metadata, now)) gaps[others->who].push_back(*others);
+    for (const auto& node : metadata.nodes) {
+        if (auto doubt = metadata::unknown_druid_user(metadata, node, now))
+            gaps[node.node].push_back(*std::move(doubt));
+        const auto* state = node.state.current(now);
+        if (state && state->standby && metadata.primary(now)) {
+            const auto objections = objections_of_manager(facts, node);
+            if (!objections)
+                gaps[node.node].push_back(
+                    {node.node, objections.error(), node.state.newest()->answered.wall});
+        }
+        if (!state || state->hidden.empty()) continue;
+        gaps[node.node].push_back({node.node, "replication can't be seen: " + state->hidden,
+                                   node.state.newest()->answered.wall});
+    }
+}
+
+void add_gaps(const ClusterView& view, Monotonic now, Gaps& gaps) {
+    if (!view.druid) return;
+    const auto add = [&](std::optional<cluster::Evidence> others) {
+        if (others) gaps[others->who].push_back(*std::move(others));
+    };
+    if (now - view.started.mono >= znodes_found_within) add(master::wrong_base_path(view, now));
+    for (const auto& name : view.druid->unresolved) {
+        if (!name.error.empty() && !gaps.contains(name.node))
+            add(evidence_of(name, wall_time(view, now)));
+    }
+    if (!view.druid->names_compared) return;  // discovery may be about to add the others
+    // With a single watched master or Broker, the agent can't tell whether another one could take
+    // over.
+    if (view.druid->brokers.size() == 1) add(unwatched_brokers(view, now));
+    for (const auto role : cluster::both_roles) {
+        const auto masters = std::ranges::count_if(
+            view.druid->masters, [&](const auto& master) { return master.role(role) != nullptr; });
+        if (masters == 1) add(unwatched_masters(view, role, now));
+    }
+}
+
+/// Violated if the agent has looked for masters in vain, and no other alert tells of that.
+std::optional<Verdict> no_master_is_watched(const ClusterView& view, bool lacks_quorum,
+                                            Monotonic now) {
+    const auto& druid = view.druid;
+    if (!druid || !druid->looks_for_masters || !druid->masters.empty() ||
+        now - view.started.mono < znodes_found_within)
+        return {};
+    const bool has_other_alert =
+        lacks_quorum || !druid->unresolved.empty() || reported_processes(view, now);
+    if (has_other_alert) return {};
+    return violated(why_none_is_watched(view, Tier::coordinator, "master", now), {}).of("cluster");
+}
+
+/// One verdict for all nodes, if only a peer reaches the cluster. `unreachable` says so. What else
+/// the nodes do not tell is not known then.
+Verdicts one_for_all(Verdict all, const std::vector<std::string_view>& nodes) {
+    Verdicts verdicts{violated(std::move(all.text), std::move(all.evidence)).of("cluster")};
+    for (const auto node : nodes) {
+        verdicts.push_back(unknown("No node of this cluster answers.").of(std::string(node)));
+    }
+    return verdicts;
+}
+
+}  // namespace
+
+Verdicts target_unknown(const Facts& facts) {
+    const auto& view = facts.view;
+    const auto now = facts.now;
+    const bool lacks_quorum = quorum_is_lost(facts);
+    auto gaps = refused_checks(view, lacks_quorum, now);
+    if (facts.ensemble) add_gaps(*facts.ensemble, now, gaps);
+    if (view.metadata) add_gaps_of_store(facts, gaps);
+    if (view.kubernetes) {
+        for (auto& gap : gaps_of_kubernetes(view, now)) gaps[gap.who].push_back(gap);
+    }
+    add_gaps(view, now, gaps);
+    const auto nodes = nodes_to_evaluate(view, gaps);
+    Verdicts verdicts;
+    verdicts.reserve(nodes.size());
+    std::set<std::string_view> reached_only_by_peers;
+    for_each_node(view, [&](const auto& node) {
+        const auto* by_peer = node.reached_by(now);
+        if (!by_peer || !reached_only_by_peers.insert(node.node).second) return;
+        verdicts.push_back(violated(fmt::format("{} can be reached by {}, but not by this agent. "
+                                                "The network is broken, not the node.",
+                                                node.node, by_peer->peer),
+                                    {said_by(*by_peer, node.node)})
+                               .of(node.node));
+    });
+    if (!reached_only_by_peers.empty()) {
+        auto all = unreachable(facts);
+        if (all.by_peer) return one_for_all(std::move(all), nodes);
+    }
+    const auto unclear = unclear_nodes(facts, lacks_quorum);
+    for (const auto node : nodes) {
+        if (reached_only_by_peers.contains(node)) continue;
+        auto& verdict = verdicts.emplace_back(holds());
+        if (const auto gap = gaps.find(node); gap != gaps.end()) {
+            auto& list = gap->second;
+            auto text = fmt::format("{} can be watched only in part: {}.", node, list.front().said);
+            verdict = violated(std::move(text), std::move(list));
+        } else if (const auto reported = unclear.find(node); reported != unclear.end()) {
+            verdict = violated(reported->second.text, reported->second.evidence);
+        }
+        verdict.node = node;
+    }
+    if (auto masters = no_master_is_watched(view, lacks_quorum, now))
+        verdicts.push_back(*std::move(masters));
+    return verdicts;
+}
+
+}  // namespace druidwatch::invariants

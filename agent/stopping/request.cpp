@@ -1,0 +1,68 @@
+#include "stopping/request.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include <boost/url/parse_query.hpp>
+#include <fmt/ranges.h>
+
+namespace druidwatch::stopping {
+
+namespace {
+
+constexpr auto risk_names = std::to_array<std::string_view>(
+    {"single-copy", "single-node", "failover", "commit-wait", "tasks", "sticky-balancer"});
+
+/// Returns what is wrong with the parameter; else an empty text.
+std::string add_parameter(Request& request, const std::string& key, const std::string& value) {
+    if (key == "node") {
+        request.nodes.push_back(value);
+    } else if (key == "host") {
+        request.hosts.push_back(value);
+    } else if (key == "zone") {
+        request.zones.push_back(value);
+    } else if (key == "cluster") {
+        request.cluster = value;
+    } else if (key == "remove" || key == "plan") {
+        if (value != "true" && value != "false") return key + ": write true or false";
+        (key == "plan" ? request.plan : request.remove) = value == "true";
+    } else if (key == "accept") {
+        const auto index = std::ranges::find(risk_names, value) - risk_names.begin();
+        if (index == std::ssize(risk_names))
+            return fmt::format("accept: write one of {}", fmt::join(risk_names, ", "));
+        request.accepted.insert(static_cast<Risk>(index));
+    } else {
+        return fmt::format("unknown parameter `{}`", key);
+    }
+    return {};
+}
+
+}  // namespace
+
+std::string_view name_of(Risk risk) { return risk_names.at(static_cast<std::size_t>(risk)); }
+
+std::expected<Request, std::string> parse_request(std::string_view query) {
+    const auto parameters = boost::urls::parse_query(query);
+    if (!parameters) return std::unexpected("the query can't be read");
+    Request request;
+    for (const auto& parameter : *parameters) {
+        const auto key = parameter.key.decode();
+        const auto list = parameter.value.decode();
+        if (list.empty() && !key.empty()) return std::unexpected(key + " has no value");
+        for (const auto item : std::views::split(list, ',')) {
+            const auto wrong = item.empty()
+                                   ? key + " has an empty item"
+                                   : add_parameter(request, key, {item.begin(), item.end()});
+            if (!wrong.empty()) return std::unexpected(wrong);
+        }
+    }
+    const bool names_any =
+        !request.nodes.empty() || !request.hosts.empty() || !request.zones.empty();
+    if (request.plan && (names_any || request.remove))
+        return std::unexpected("a plan restarts all nodes: name none, and remove none");
+    if (!request.plan && !names_any)
+        return std::unexpected("name a node, a host or a zone, or ask for the plan");
+    return request;
+}
+
+}  // namespace druidwatch::stopping
