@@ -80,6 +80,7 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
             input.summary = invariant->summary;
             input.possible_causes = invariant->because_of;
             input.since = verdict.since;
+            input.is_explained = verdict.explained_by != nullptr;
             input.last_proof = verdict.last_proof;
             if (is_wrong) find_causes(input, *invariant, evaluated);
             if (is_wrong || !alerts) {

@@ -36,6 +36,7 @@ struct AlertInput {
     std::optional<Instant> since;           ///< since when it is violated, if the evidence tells it
     std::optional<Monotonic> last_proof{};  ///< see `Verdict::last_proof`
     PeerVerdict peers{};                    ///< what other agents prove about it
+    bool is_explained = false;              ///< see `Verdict::explained_by`
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.

@@ -28,9 +28,9 @@ EvidenceList evidence_of(const Broker& broker) {
 
 std::optional<bool> serves(const Facts& facts, const Broker& broker) {
     const auto now = facts.now;
-    const auto* ready = broker.ready.current(now);
-    if (!ready) return facts.is_down(broker) ? std::optional(false) : std::nullopt;
-    if (!*ready) return false;
+    const auto status = facts.status_of(broker).status;
+    if (is_unclear(status)) return {};
+    if (status == Status::down || !*broker.ready.current(facts.now)) return false;
     if (broker.query.current(now)) return true;
     // A Broker that runs as many queries as it may (druid.query.scheduler.numThreads) denies
     // further ones with 429. So it answers queries.

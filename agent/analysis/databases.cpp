@@ -317,4 +317,12 @@ std::optional<std::vector<std::string>> obstacles_to_promotion(const Facts& fact
     return obstacles;
 }
 
+bool follows_a_standby(const MetadataView& view, const DatabaseNode& standby, Monotonic now) {
+    return std::ranges::any_of(view.nodes, [&](const DatabaseNode& source) {
+        const auto* state = source.state.current(now);
+        return &source != &standby && state && state->standby &&
+               find_client(*state, *standby.state.current(now));
+    });
+}
+
 }  // namespace druidwatch::analysis

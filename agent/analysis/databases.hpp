@@ -62,4 +62,8 @@ std::string expected_lineage(const cluster::MetadataView& view, Monotonic now);
 std::optional<std::vector<std::string>> obstacles_to_promotion(const Facts& facts,
                                                                const cluster::DatabaseNode& node);
 
+/// Whether a standby receives from another standby, as in a cascade.
+bool follows_a_standby(const cluster::MetadataView& view, const cluster::DatabaseNode& standby,
+                       Monotonic now);
+
 }  // namespace druidwatch::analysis

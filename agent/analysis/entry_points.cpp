@@ -9,6 +9,9 @@ using cluster::ObservationHistory;
 using cluster::QueryResult;
 using Outcome = EntryPoint::Outcome;
 
+/// After a query that hangs, the next one is sent 10 s later, and times out after 2 s.
+constexpr milliseconds second_query_within = 15s;
+
 /// What the last query shows of an entry point that answers `liveness` now.
 Outcome outcome_of_query(const ObservationHistory<QueryResult>& query,
                          const ObservationHistory<bool>& liveness, Monotonic now) {
@@ -34,6 +37,8 @@ EntryPoint shown_by(const cluster::Process& process, Outcome outcome,
 template <class Node>
 EntryPoint by_query(const Node& node, const ObservationHistory<bool>& liveness, Monotonic now) {
     auto entry = shown_by(node, outcome_of_query(node.query, liveness, now), node.query, now);
+    entry.is_single_hang = entry.hangs && node.query.failing_since() == entry.asked &&
+                           now - entry.asked > second_query_within;
     add_query(entry.evidence, node.node, node.query);
     return entry;
 }
@@ -72,6 +77,7 @@ EntryPoint entry_point(const Facts& facts, const cluster::Router& router) {
     // (QueryHostFinder.java). So the list counts only if no query was answered.
     if (entry.outcome != Outcome::answers && router.knows_no_broker(facts.now)) {
         entry.outcome = Outcome::fails;
+        entry.is_single_hang = false;
         add_evidence(entry.evidence, router.node, router.brokers,
                      [](const auto& known) { return describe(known); });
     }

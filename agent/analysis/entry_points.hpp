@@ -24,6 +24,9 @@ struct EntryPoint {
     Outcome outcome = Outcome::unknown;
     Monotonic asked{};   ///< when the request was sent that shows the outcome
     bool hangs = false;  ///< that request got no answer
+    /// One query hangs, and no second one has followed it. So it may only have gone to a Broker
+    /// that is lost. Both places of `QueryLimiter` may wait for that Broker for minutes.
+    bool is_single_hang = false;
     cluster::EvidenceList evidence{};
 };
 

@@ -17,15 +17,6 @@ using cluster::MetadataView;
 /// archive, is delayed, or was broken already.
 constexpr milliseconds received_before{90s};
 
-/// Whether a standby receives from another standby, as in a cascade.
-bool follows_a_standby(const MetadataView& view, const DatabaseNode& standby, Monotonic now) {
-    return std::ranges::any_of(view.nodes, [&](const DatabaseNode& source) {
-        const auto* state = source.state.current(now);
-        return &source != &standby && state && state->standby &&
-               find_client(*state, *standby.state.current(now));
-    });
-}
-
 /// Whether standbys that received from this primary answer and do not receive any more.
 bool standbys_lost_their_primary(const MetadataView& view, const DatabaseNode& primary,
                                  Monotonic now) {

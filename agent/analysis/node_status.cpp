@@ -70,13 +70,32 @@ std::optional<Subject> subject_of(const Facts& facts, const cluster::DatabaseNod
     return subject;
 }
 
+bool is_pod_ready(const ClusterView& view, std::string_view node) {
+    const auto* pod = view.pod_of(node);
+    return pod && pod->state == cluster::PodState::ready && view.kubernetes->is_current();
+}
+
+/// A proxy in the pod answers every request with 503, and for the readiness this means "not ready".
+/// A Broker that is not ready would answer the request for its properties.
+bool does_only_a_proxy_answer(const Facts& facts, const cluster::Broker& broker) {
+    const auto* failure = broker.settings.failure(facts.now);
+    return !*broker.ready.current(facts.now) && failure && is_server_error(*failure) &&
+           !broker.settings.last_answer() && is_pod_ready(facts.view, broker.node);
+}
+
 /// A master has a liveness check for each role. The result counts that tells most.
 template <class Node>
 std::optional<Subject> subject_of(const Facts& facts, const Node& node) {
     const auto checks = liveness_checks(node);
     const auto& check = **std::ranges::min_element(
         checks, {}, [&](const auto* one) { return probe_status(*one, facts.now); });
-    if (check.current(facts.now)) return {};
+    if (check.current(facts.now)) {
+        if constexpr (std::same_as<Node, cluster::Broker>) {
+            if (does_only_a_proxy_answer(facts, node))
+                return subject_of(node, node.settings, facts.now);
+        }
+        return {};
+    }
     auto subject = subject_of(node, check, facts.now);
     subject.process = &node;
     if constexpr (std::same_as<Node, Master>) subject.master = &node;
@@ -158,6 +177,12 @@ constexpr Witness witnesses[] = {
      [](auto&, auto& node) { return node.check == ProbeStatus::unknown; }},
     {Status::not_checked, "",  // the agent's login, rights, CA or limits
      [](auto&, auto& node) { return node.check == ProbeStatus::not_allowed; }},
+    // A service mesh may let only its own members in, and answer all others with an error.
+    {Status::not_checked, "is in a pod that is ready, but has never answered this agent",
+     [](auto& facts, auto& node) {
+         return !node.has_ever_answered && node.check != ProbeStatus::down &&
+                node.failure->reason != Reason::expired && is_pod_ready(facts.view, node.node);
+     }},
     // Druid keeps its sessions, and by default its driver checks no certificate.
     {Status::not_checked, "runs, but gives this agent no session",
      [](auto&, auto& node) {

@@ -27,7 +27,7 @@ struct Findings {
     int warning = 0;
     std::vector<ProvedText> faults;
     std::vector<ProvedText> unknown;  ///< what could not be checked, each reason once
-    bool lacks_proof = false;         ///< it is not known whether a cluster is healthy
+    bool lacks_proof = false;         ///< a verdict or the health of a cluster is not known
 };
 
 void add_unknown(Findings& findings, const alerting::AlertInput& input) {
@@ -52,7 +52,8 @@ void add(Findings& findings, const alerting::AlertInput& input, bool in_maintena
     // the network of this machine.
     const bool is_unreachable = input.key.tier == Tier::cluster && input.key.name == "Unreachable";
     if (input.state == State::unknown || is_unreachable) {
-        add_unknown(findings, input);
+        findings.lacks_proof = true;
+        if (!input.is_explained) add_unknown(findings, input);
         return;
     }
     if (severity == Severity::critical) ++findings.critical;
@@ -122,8 +123,10 @@ std::string perfdata(const watch::Snapshot& snapshot) {
 
 NagiosResult nagios_result(const watch::Snapshot& snapshot) {
     const auto findings = find(snapshot);
-    const bool is_unknown = findings.lacks_proof || !findings.unknown.empty();
-    const int status = findings.critical > 0 ? 2 : findings.warning > 0 ? 1 : is_unknown ? 3 : 0;
+    const int status = findings.critical > 0  ? 2
+                       : findings.warning > 0 ? 1
+                       : findings.lacks_proof ? 3
+                                              : 0;
     constexpr std::string_view description[] = {"OK", "WARNING", "CRITICAL", "UNKNOWN"};
     std::vector<std::string> sentences;
     if (status == 3 && !findings.unknown.empty()) {

@@ -1,6 +1,7 @@
 #include "invariants/evaluation.hpp"
 
 #include <array>
+#include <set>
 
 #include <boost/container/small_vector.hpp>
 
@@ -61,12 +62,65 @@ void forget_if_no_node_answers(Drafts& drafts, const Facts& facts) {
     }
 }
 
+/// While the first row is violated, the second one can't be checked. An empty name stands for the
+/// whole tier.
+constexpr std::pair<InvariantId, InvariantId> hidden_by_faults[] = {
+    {{Tier::zookeeper, "QuorumLost"}, {Tier::zookeeper, ""}},
+    {{Tier::zookeeper, "QuorumLost"}, {Tier::coordinator, ""}},
+    {{Tier::zookeeper, "QuorumLost"}, {Tier::overlord, ""}},
+    {{Tier::zookeeper, "QuorumLost"}, {Tier::historical, ""}},
+    {{Tier::metadata, "NoPrimary"}, {Tier::metadata, ""}},
+    {{Tier::master, "NoneServing"}, {Tier::master, ""}},
+    {{Tier::master, "NoneServing"}, {Tier::coordinator, ""}},
+    {{Tier::master, "NoneServing"}, {Tier::overlord, ""}},
+    {{Tier::master, "NodeDown"}, {Tier::master, "ConfigurationDiverges"}},
+    {{Tier::coordinator, "NoLeader"}, {Tier::coordinator, ""}},
+    {{Tier::coordinator, "NoLeader"}, {Tier::historical, ""}},
+    {{Tier::coordinator, "NoLeader"}, {Tier::broker, "ViewDiverges"}},
+    {{Tier::overlord, "NoLeader"}, {Tier::overlord, ""}},
+    {{Tier::broker, "NoneServing"}, {Tier::broker, ""}},
+    {{Tier::broker, "NoneServing"}, {Tier::balancer, ""}},
+    {{Tier::broker, "NoneServing"}, {Tier::router, "NoneServing"}},
+    {{Tier::broker, "NoneServing"}, {Tier::router, "NoBrokerRoute"}},
+    {{Tier::balancer, "Down"}, {Tier::balancer, ""}},
+    {{Tier::router, "NoneServing"}, {Tier::router, ""}},
+};
+
+/// Whether a fault of the row `cause` is why `row` can't be checked at all.
+bool hides(const Invariant& cause, const Invariant& row) {
+    return (!cause.of_a_node && std::ranges::count(row.because_of, cause.id) > 0) ||
+           std::ranges::any_of(hidden_by_faults, [&](const auto& pair) {
+               const auto& [fault, hidden] = pair;
+               return fault == cause.id && hidden.tier == row.id.tier &&
+                      (hidden.name.empty() || hidden.name == row.id.name);
+           });
+}
+
+/// Sets `explained_by`, so that `check` and the page name a fault once.
+void note_what_faults_explain(Drafts& drafts, const Facts&) {
+    for (const auto& [cause, findings] : drafts) {
+        std::set<std::string_view> nodes;
+        for (const auto& one : findings) {
+            if (one.state == State::violated || one.lacks_witness) nodes.insert(one.node);
+        }
+        if (nodes.empty()) continue;
+        const bool are_down = cause->id.name.ends_with("Down");
+        for (auto& [row, verdicts] : drafts) {
+            const bool hides_row = row != cause && hides(*cause, *row);
+            for (auto& verdict : verdicts) {
+                if (verdict.state != State::unknown || verdict.explained_by || row == cause)
+                    continue;
+                if (hides_row || (are_down && nodes.contains(verdict.node)))
+                    verdict.explained_by = cause;
+            }
+        }
+    }
+}
+
 /// Every stage that may change a verdict after its rule, in their order.
 constexpr std::array stages{
-    replace_if_tier_has_no_pod,
-    add_pods_to_violations,
-    wait_until_names_are_compared,
-    forget_if_no_node_answers,
+    replace_if_tier_has_no_pod, add_pods_to_violations,   wait_until_names_are_compared,
+    forget_if_no_node_answers,  note_what_faults_explain,
 };
 
 /// Lets rows share their verdicts, if all of these hold and are about the same nodes.

@@ -57,7 +57,9 @@ std::optional<int> of_brokers(const Facts& facts) {
 std::optional<int> of_balancers(const Facts& facts) {
     int passing = 0;
     for (const auto& verdict : balancer::down(facts)) {
-        if (verdict.state == State::unknown) return {};
+        const bool may_be_our_network =
+            verdict.lacks_witness && broker::is_any_serving(facts) != true;
+        if (verdict.state == State::unknown || may_be_our_network) return {};
         passing += verdict.state == State::holds ? 1 : 0;
     }
     // A Service works as long as a Broker does.

@@ -20,6 +20,7 @@
 #include "invariants/node_down.hpp"
 #include "invariants/pods.hpp"
 #include "invariants/queries/broker.hpp"
+#include "invariants/queries/router.hpp"
 #include "invariants/unreachable.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 
@@ -38,9 +39,8 @@ bool quorum_is_lost(const Facts& facts) {
            zookeeper::quorum_lost(*facts.ensemble, facts.now).state == State::violated;
 }
 
-bool primary_is_lost(const Facts& facts) {
-    return !facts.store().primary(facts.now) &&
-           metadata::no_primary(facts).state == State::violated;
+bool tells_of_silence(const Verdict& outage) {
+    return outage.state == State::violated || outage.lacks_witness;
 }
 
 bool do_all_members_grant_sessions(const Ensemble& ensemble, Monotonic now) {
@@ -52,8 +52,8 @@ bool do_all_members_grant_sessions(const Ensemble& ensemble, Monotonic now) {
 
 /// The verdicts of NodeDown for nodes that give no usable answer, but are not proven to be down.
 /// NodeDown is unknown for them, so no other alert would report them. Also the verdicts of
-/// MemberNotServing for ZooKeeper members that run and may not serve. While the quorum or the
-/// primary is lost, the nodes that depend on it are left out, because there is an alert for that.
+/// MemberNotServing for ZooKeeper members that run and may not serve. The nodes of a tier that has
+/// an outage are left out, because there is an alert for that.
 std::map<std::string, Verdict, std::less<>> unclear_nodes(const Facts& facts, bool lacks_quorum) {
     const auto& view = facts.view;
     const auto now = facts.now;
@@ -85,13 +85,18 @@ std::map<std::string, Verdict, std::less<>> unclear_nodes(const Facts& facts, bo
         return no_usable_answer(one.second.reach);
     });
     if (all_answer) return unclear;
-    if (view.metadata && !primary_is_lost(facts)) {
+    if (view.metadata && !tells_of_silence(metadata::no_primary(facts)))
         add(metadata::node_down(facts), no_usable_answer);
-    }
-    if (view.druid && !lacks_quorum) {
-        for (const auto tier : {Tier::master, Tier::historical, Tier::broker, Tier::router})
-            add(processes_down(facts, tier), no_usable_answer);
-    }
+    if (!view.druid || lacks_quorum) return unclear;
+    const auto add_tier = [&](Tier tier, Verdict (*outage)(const Facts&)) {
+        auto verdicts = processes_down(facts, tier);
+        if (std::ranges::count(verdicts, State::unknown, &Verdict::state) == 0) return;
+        if (!outage || !tells_of_silence(outage(facts))) add(std::move(verdicts), no_usable_answer);
+    };
+    add_tier(Tier::master, master::none_serving);
+    add_tier(Tier::historical, nullptr);
+    add_tier(Tier::broker, broker::none_serving);
+    add_tier(Tier::router, view.druid->balancers.empty() ? router::none_serving : nullptr);
     return unclear;
 }
 

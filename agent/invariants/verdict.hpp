@@ -41,7 +41,7 @@ struct Verdict {
     /// For `unknown`: the node that was down runs again, but does not let the agent check the rest.
     /// Its alert ends, because no other proof will come.
     bool ends_alert = false;
-    /// For `violated`: the nodes are silent, and nothing shows why.
+    /// All nodes of a service are silent, and nothing shows why.
     bool lacks_witness = false;
     /// For `unknown`: the row whose violation is the reason; nullptr if there is none.
     const Invariant* explained_by = nullptr;

@@ -141,11 +141,14 @@ struct HealthInput {
     const std::vector<Alert>& alerts;
     Instant now;
 
-    /// Of a row that has one verdict; nullptr if it has none.
-    const invariants::Verdict* verdict_of(invariants::InvariantId id) const {
+    /// nullptr if the row has no verdict about this node, or about the whole tier.
+    const invariants::Verdict* verdict_of(invariants::InvariantId id,
+                                          std::string_view node = {}) const {
         const auto row = std::ranges::find_if(
             evaluated, [&](const auto& one) { return one.invariant->id == id; });
-        return row == evaluated.end() ? nullptr : row->verdicts.begin();
+        if (row == evaluated.end()) return nullptr;
+        const auto found = std::ranges::find(row->verdicts, node, &invariants::Verdict::node);
+        return found == row->verdicts.end() ? nullptr : found;
     }
 };
 
@@ -203,15 +206,39 @@ std::string why_not_proved(const PartRule& part, const HealthInput& input) {
                                    : fmt::format(" The agent could not check {}.", part.title);
 }
 
-/// The alert to name: the worst fault that lasts, or else a critical alert that still fires.
-std::optional<std::string> what_is_wrong(const HealthInput& input) {
+/// The first service whose nodes are all silent, without a witness; else nullptr.
+const invariants::Verdict* silent_service(const HealthInput& input) {
+    for (const auto& row : input.evaluated) {
+        const auto found = std::ranges::find_if(row.verdicts, &invariants::Verdict::lacks_witness);
+        if (found != row.verdicts.end()) return found;
+    }
+    return nullptr;
+}
+
+bool lacks_witness(const Alert& alert, const HealthInput& input) {
+    const auto* verdict = input.verdict_of({alert.key.tier, alert.key.name}, alert.key.node);
+    return verdict && verdict->lacks_witness;
+}
+
+/// Names the worst thing that may be true: a critical fault, a silent service, a warning, or a
+/// critical alert that still fires. `doubt` is empty, or says which proof is missing.
+std::optional<std::string> what_is_wrong(const HealthInput& input, const std::string& doubt) {
     const auto& alerts = input.alerts;
+    const auto& name = input.view.name;
     const auto worst = std::ranges::find_if(alerts, [&](const Alert& alert) {
         return is_open_fault(alert) && !is_reported_by_its_cause(alert, alerts);
     });
+    const bool is_outage_proved = worst != alerts.end() && worst->severity == Severity::critical &&
+                                  !lacks_witness(*worst, input);
+    if (const auto* silence = is_outage_proved ? nullptr : silent_service(input))
+        return fmt::format("{} may have an outage. {}", name, silence->text);
     if (worst != alerts.end()) {
-        return fmt::format("{} {}, for {}.", input.view.name, phrase_of(*worst),
-                           human(input.now.wall - worst->violated_since));
+        const auto fault = fmt::format("{} {}, for {}.", name, phrase_of(*worst),
+                                       human(input.now.wall - worst->violated_since));
+        // A missing proof may hide an outage. That is worse than a gap in what the agent sees.
+        if (worst->key.tier == Tier::agent && !doubt.empty())
+            return fmt::format("It is not known whether {} is healthy.{} {}", name, doubt, fault);
+        return fault + doubt;
     }
     const auto firing = std::ranges::find_if(alerts, is_critical_now);
     if (firing == alerts.end()) return {};
@@ -294,8 +321,8 @@ Health health_of(const cluster::ClusterView& view,
     }
     if (is_broken || is_proved) health.is_healthy = !is_broken;
 
-    if (const auto wrong = what_is_wrong(input)) {
-        health.sentence = *wrong + (is_broken ? "" : why);
+    if (const auto wrong = what_is_wrong(input, is_broken ? "" : why)) {
+        health.sentence = *wrong;
     } else if (is_proved) {
         health.sentence = all_is_well(view) + spare_nodes(headroom);
     } else {

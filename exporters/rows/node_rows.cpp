@@ -3,10 +3,30 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "exporters/rows/tier_rows.hpp"
 #include "invariants/data/segments.hpp"
 
 namespace druidwatch::exporters {
+
+namespace {
+
+/// The row has the node's own answers. Its status decides whether it is down.
+void add_status(NodeRow& row, Tier tier, const analysis::Facts& facts) {
+    if (!row.of_tier) return;
+    const bool is_role = tier == Tier::coordinator || tier == Tier::overlord;
+    const auto status = facts.status_of(is_role ? Tier::master : tier, row.node);
+    if (status.status == analysis::Status::down) {
+        row.state = NodeState::down;
+    } else if (row.state == NodeState::down) {
+        row.state = NodeState::silent;
+    }
+    if ((status.peer || row.state == NodeState::down) && !status.witness.empty())
+        row.note += fmt::format(" · {}", status.witness);
+}
+
+}  // namespace
 
 std::string_view name_of(NodeState state) {
     switch (state) {
@@ -35,6 +55,7 @@ std::vector<TierRows> node_rows(const analysis::Facts& facts) {
     const auto now = facts.now;
     std::vector<TierRows> tiers;
     const auto add = [&](Tier tier, std::vector<NodeRow> rows) {
+        for (auto& row : rows) add_status(row, tier, facts);
         if (view.druid) add_unresolved_names(*view.druid, tier, rows);
         rows.shrink_to_fit();  // a scrape keeps the rows of all clusters
         if (!rows.empty() || (tier == Tier::historical && invariants::data::has_data(*view.druid)))

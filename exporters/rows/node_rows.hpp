@@ -15,7 +15,7 @@ enum class NodeState {
     up,
     leading,
     degraded,     ///< it answers, but does not serve as it should
-    down,         ///< its host refuses the connection
+    down,         ///< it refuses the connection, or it is silent and a witness has lost it
     rejected,     ///< it is alive, but gave no usable answer
     silent,       ///< no answer at all; it may be down or out of reach
     not_allowed,  ///< it would answer another user

@@ -56,6 +56,8 @@ NodeRow NodeStatusSummary::row(std::string node) const {
     if (failure_) {
         row.note = readable_name(failure_->reason);
         row.said = to_string(*failure_);
+        if (failure_->reason == Reason::too_large)
+            row.state = NodeState::rejected;  // access is not denied
     } else if (!answers()) {
         row.note = last_answer_ ? "no recent answer" : "not asked yet";
     }

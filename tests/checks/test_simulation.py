@@ -7,8 +7,8 @@ from pathlib import Path
 SIMULATION = Path(__file__).resolve().parents[1] / "simulation"
 
 # Lower these numbers when an allowance goes. Never raise them: mend the agent instead.
-MOST_ALLOWANCES = 22
-MOST_PLACES_THAT_ALLOW = 30
+MOST_ALLOWANCES = 21
+MOST_PLACES_THAT_ALLOW = 27
 
 
 class Simulation(unittest.TestCase):

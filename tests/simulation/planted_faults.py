@@ -29,33 +29,33 @@ class Fault:
 
 
 FAULTS = {
-    "hung Brokers page nobody": Fault("agent/invariants/queries/broker.cpp", "!all_fail && !outage", "true"),
-    "hung masters are not known to hang": Fault(
-        "agent/invariants/masters/master.cpp", "(!witness && !is_lost) || master.reached_by(now)", "true"),
-    "a name without an address proves nothing": Fault("agent/invariants/reported_processes.cpp", "!name.is_certain", "true"),
+    "nodes that hang are only silent": Fault("agent/invariants/outage.cpp", "best == Status::failing", "false"),
+    "silence pages nobody": Fault("agent/invariants/outage.cpp", "best == Status::not_checked", "true"),
+    "a name without an address proves nothing": Fault("agent/analysis/reported_processes.cpp", "!name.is_certain", "true"),
     "a paused Patroni would promote": Fault("agent/cluster/metadata/manager_answers.cpp", 'fields["pause"] == true', "false"),
     "nobody notices that Patroni has lost its store": Fault(
-        "agent/invariants/metadata/failover_manager.cpp", "!any_has(StoreAccess::lost)", "true"),
+        "agent/invariants/metadata/no_primary.cpp", "!any_has(StoreAccess::lost)", "true"),
     "lost segments page only without any Historical": Fault(
         "agent/invariants/data/segments.cpp", "none_is_left || !holders.empty()", "none_is_left"),
     "a silent Historical counts as healthy": Fault(
-        "agent/invariants/data/segments.cpp", "unproved_servers(view, now)", "failing_servers(view, now)"),
-    "silent databases page nobody": Fault(
-        "agent/invariants/metadata/metadata.cpp", "is_silent_without_sign_of_primary(view, now)", "false"),
-    "a dead Router pages nobody": Fault("agent/invariants/queries/router.cpp", "!all_fail || brokers_serve == false", "true"),
-    "two leaders are never proved": Fault("agent/invariants/masters/role.cpp", "claims_still(overlap->other)", "false"),
+        "agent/invariants/data/segments.cpp", "unproved_servers(facts)", "failing_servers(facts)"),
+    "a standby that streams is no sign of its primary": Fault(
+        "agent/invariants/metadata/no_primary.cpp", "is_there_sign_of_primary(view, now)", "false"),
+    "a dead Router pages nobody": Fault(
+        "agent/invariants/queries/router.cpp", "do_brokers_serve != true && broker::explains_entry_point(facts, service.best_status())", "true"),
+    "two leaders are never proved": Fault("agent/invariants/masters/leaders.cpp", "claims_still(overlap->other)", "false"),
     "ok-to-stop forgets the quorum": Fault("agent/stopping/stop_leaders.cpp", "!before.quorum.has_quorum(serving)", "false"),
     "a lost quorum counts from a member's earlier restart": Fault(
-        "agent/invariants/zookeeper/ensemble.cpp", "!since || failing->mono > since->mono", "!since || failing->mono < since->mono"),
+        "agent/analysis/zookeeper/ensemble.cpp", "!since || failing->mono > since->mono", "!since || failing->mono < since->mono"),
     "a frozen leader is blamed for its work": Fault(
-        "agent/invariants/masters/role_work.cpp", "answers.term() & undisturbed", "cluster::Epoch()",
-        Fault("agent/invariants/masters/role_work.cpp", "hangs_at.value_or(seen->answered.mono)", "now")),
+        "agent/invariants/masters/leader_work.cpp", "answers.term() & undisturbed", "cluster::Epoch()",
+        Fault("agent/invariants/masters/leader_work.cpp", "hangs_at.value_or(seen->answered.mono)", "now")),
     "while ZooKeeper can't write, a restarted master holds the latch": Fault(
-        "agent/invariants/masters/role_work.cpp", "!assess(*view.zookeeper, now).proven", "false"),
+        "agent/invariants/masters/leader_work.cpp", "!facts.ensemble->proven", "false"),
     "a process that only the agent can't reach is down": Fault(
-        "agent/invariants/liveness.cpp", "announced(view, process, now) == false", "true"),
+        "agent/analysis/node_status.cpp", "announced(facts, *node.process) == false", "true"),
     "a lost host pages for its database after the consequences": Fault(
-        "agent/invariants/lost_hosts.cpp", "proof_of_lost_host(view, node.node, now)", "std::optional<cluster::Evidence>{}"),
+        "agent/analysis/node_status.cpp", "is_host_lost(facts, node.database->node)", "false"),
 }
 
 

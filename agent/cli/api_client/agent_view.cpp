@@ -86,7 +86,9 @@ ApiCluster read_cluster(const json::object& object) {
     }
     for (const auto& element : object.at("invariants").as_array()) {
         const auto& verdict = element.as_object();
-        if (text_of(verdict, "state") != "unknown") continue;
+        const bool is_explained =
+            verdict.contains("explained_by") && !text_of(verdict, "explained_by").empty();
+        if (text_of(verdict, "state") != "unknown" || is_explained) continue;
         cluster.unknowns.push_back({text_of(verdict, "tier"), text_of(verdict, "name"),
                                     text_of(verdict, "node"), text_of(verdict, "text")});
     }

@@ -97,6 +97,8 @@ NodeList with_pods(NodeList list, const KubernetesView& kubernetes, const Announ
     std::erase_if(list.processes, [](const ListedNode& node) { return !node.configured; });
     for (const auto& pod : kubernetes.pods) {
         if (std::ranges::count(druid_tiers, pod.tier) == 0) continue;
+        // The file may call it as the agent calls the pod. Two nodes can't have one label.
+        if (list.find(pod.tier, pod.node())) continue;
         const auto* known = before.find(pod.tier, pod.node());
         auto& node = list.processes.emplace_back(known ? *known : new_node(pod, kubernetes));
         follow_address(node, pod);

@@ -11,6 +11,7 @@
 #include "cluster/all_checks.hpp"
 #include "cluster/metadata/connect_uri.hpp"
 #include "cluster/zookeeper/connect_string.hpp"
+#include "invariants/outage.hpp"
 
 namespace druidwatch::invariants::master {
 namespace {
@@ -107,34 +108,53 @@ bool differ(const std::vector<Reported>& all, const Property& property) {
     return values.size() > 1;
 }
 
-/// The verdict of NoneServing if the agent knows no master.
-Verdict none_is_known(const Facts& facts) {
-    EvidenceList evidence;
-    for (const auto role : cluster::both_roles) {
-        const auto proof = proof_of_no_master(facts.view, role, facts.now);
-        if (proof.empty())
-            return unknown(why_none_is_watched(facts.view, Tier::coordinator, "master", facts.now));
-        if (proof != evidence) append(evidence, proof);
-    }
-    auto text = fmt::format("No Coordinator and no Overlord runs. {}: {}.", evidence.front().who,
-                            evidence.front().said);
-    return violated(std::move(text), std::move(evidence));
-}
-
-/// Whether only load balancers answer for Druid, so that no witness of a silent master will come.
-/// An agent that starts without masters can't discover the Brokers and Routers.
-bool has_only_balancers(const ClusterView& view, Monotonic now) {
-    const auto& druid = *view.druid;
-    return !view.zookeeper && !view.kubernetes && druid.brokers.empty() && druid.routers.empty() &&
-           std::ranges::any_of(druid.balancers,
-                               [&](const auto& one) { return one.query.current(now); });
-}
-
 std::string base_path_advice(const ClusterView& view) {
     return fmt::format(
         "ZooKeeper has no Druid process below {}. If druid.zk.service.host ends with a path (a "
         "chroot), `base_path` must begin with that path",
         view.zookeeper->base_path);
+}
+
+Service masters(const Facts& facts) {
+    const auto& view = facts.view;
+    Service service;
+    cluster::Epoch all_fail;
+    for (const auto& master : facts.druid().masters) {
+        const auto status = facts.status_of(master);
+        if (status.status == Status::answers) return {holds()};
+        service.candidates.push_back(status);
+        all_fail = all_fail & cluster::Epoch(status.since);
+    }
+    // A Router keeps its connections after the certificates have expired, but no task can connect.
+    const bool have_expired =
+        service.best_status() == Status::failing &&
+        std::ranges::all_of(service.candidates, [](const NodeStatus& one) {
+            return one.status == Status::down || one.failure->reason == Reason::expired;
+        });
+    for (const auto role : cluster::both_roles) {
+        if (auto witness = reached_leader_since(view, role, all_fail, facts.now);
+            witness && !have_expired)
+            return {holds_by_witness("This agent reaches no master, but a Router does.",
+                                     {*std::move(witness)})};
+    }
+    service.says = {
+        .down = "Every master is down: no Coordinator, no Overlord.",
+        .failing = "Every master hangs, fails or is down: no Coordinator and no Overlord answers.",
+        .silent = "No master has answered",
+        .unclear = "No master answers this agent, but one may work."};
+    if (!service.candidates.empty()) return service;
+
+    auto& proof = service.evidence =
+        proof_of_no_master(view, cluster::Role::coordinator, facts.now);
+    const auto of_overlords = proof_of_no_master(view, cluster::Role::overlord, facts.now);
+    const bool does_none_run = !proof.empty() && !of_overlords.empty();
+    service.candidates = {unknown_nodes(does_none_run)};
+    if (proof != of_overlords) append(proof, of_overlords);
+    if (does_none_run)
+        service.says.down = fmt::format("No Coordinator and no Overlord runs. {}: {}.",
+                                        proof.front().who, proof.front().said);
+    service.says.unclear = why_none_is_watched(view, Tier::coordinator, "master", facts.now);
+    return service;
 }
 
 }  // namespace
@@ -149,50 +169,7 @@ std::optional<cluster::Evidence> wrong_base_path(const ClusterView& view, Monoto
                              view.zookeeper->announcements.newest()->answered.wall};
 }
 
-Verdict none_serving(const Facts& facts) {
-    const auto& masters = facts.druid().masters;
-    cluster::Epoch all_fail;
-    for (const auto& master : masters) {
-        if (facts.status_of(master).status == Status::answers) return holds();
-        all_fail =
-            all_fail &
-            cluster::Epoch(liveness_checks(master).front()->failing_since().value_or(facts.now));
-    }
-    EvidenceList of_routers;
-    for (const auto role : cluster::both_roles) {
-        if (auto witness = reached_leader_since(facts.view, role, all_fail, facts.now)) {
-            return holds_by_witness("This agent reaches no master, but a Router does.",
-                                    {*std::move(witness)});
-        }
-        append(of_routers, none_reaches_leader(facts.view, role, facts.now));
-    }
-    if (masters.empty()) return none_is_known(facts);
-
-    EvidenceList evidence;
-    std::vector<std::string> unclear;
-    bool are_all_down = true;
-    for (const auto& master : masters) {
-        const auto status = facts.status_of(master);
-        append(evidence, status.evidence());
-        if (status.status == Status::down) continue;
-        are_all_down = false;
-        const bool is_lost = status.status == Status::silent &&
-                             status.check == cluster::ProbeStatus::no_response &&
-                             has_only_balancers(facts.view, facts.now);
-        if (status.status != Status::failing && !is_lost) unclear.push_back(master.node);
-    }
-    if (are_all_down)
-        return violated("Every master is down: no Coordinator, no Overlord.", std::move(evidence));
-    if (!unclear.empty()) {
-        return unknown(fmt::format("No answer from {}: this may be a fault of the network.",
-                                   enumerate(unclear)),
-                       std::move(evidence));
-    }
-    append(evidence, of_routers);
-    return violated("Every master hangs, fails or is down: no Coordinator and no Overlord answers.",
-                    std::move(evidence))
-        .after(hang_hold);
-}
+Verdict none_serving(const Facts& facts) { return outage(masters(facts), facts.now); }
 
 Verdict none_found(const ClusterView& view, Monotonic now) {
     const auto& announcements = view.zookeeper->announcements;

@@ -19,6 +19,8 @@ inline constexpr milliseconds no_duties_hold = 35s;
 
 // Each function is the row of the same name in the catalog's coordinator and overlord tiers.
 Verdict no_leader(const Facts& facts, Role role);
+
+// In leaders.cpp: whether exactly one master leads, answers and has a standby.
 Verdict multiple_leaders(const Facts& facts, Role role);
 Verdicts leader_unhealthy(const Facts& facts, Role role);
 Verdict no_standby(const Facts& facts, Role role);
@@ -33,6 +35,10 @@ Verdicts standby_not_candidate(const cluster::ClusterView& view, Role role, Mono
 Verdicts leader_not_initialized(const Facts& facts, Role role);
 Verdicts duties_stale(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdicts no_workers(const cluster::ClusterView& view, Monotonic now);
+
+/// The URL of a leader that the masters or the latch name, and that the agent does not watch; else
+/// empty.
+std::string unknown_leader(const cluster::ClusterView& view, Role role, Monotonic now);
 
 /// Whether a master leads, and no recent answer shows that it does a leader's work. The agent does
 /// not ask for that while blocking requests must wait.

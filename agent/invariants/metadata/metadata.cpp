@@ -44,20 +44,6 @@ std::string why_no_primary(const DatabaseState& state) {
     return state.hidden.empty() ? "it does not tell its system identifier" : state.hidden;
 }
 
-/// Whether a writable node that hides its replication may be a replica of a node that does not
-/// answer now. It is no replica if it began to accept writes only after that node was gone.
-bool may_follow_a_lost_primary(const MetadataView& view, const DatabaseNode& node, Monotonic now) {
-    const auto& state = *node.state.current(now);
-    const bool reports_its_role = state.product == cluster::Product::postgresql;
-    if (reports_its_role || state.hidden.empty()) return false;
-    return std::ranges::any_of(view.nodes, [&](const DatabaseNode& other) {
-        if (&other == &node || other.state.current(now)) return false;
-        const auto* reported = other.state.last_answer();
-        return !reported ||
-               (reported->answer->writable && view.wrote_beside_another.contains(node.node));
-    });
-}
-
 /// The claims to be writable of `node`, and of the nodes that would be a second primary beside it.
 Claims claims_beside(const MetadataView& view, const DatabaseNode& node,
                      const DatabaseState& state) {
@@ -105,66 +91,6 @@ std::optional<Verdict> commits_wait_at(const DatabaseNode& primary, const Databa
         evidence_from(primary, fact));
 }
 
-/// Whether the server itself says that nobody writes there now: it is starting up, shutting down,
-/// or closed to sessions.
-bool in_transition(const DatabaseNode& node, Monotonic now) {
-    const auto* failure = node.state.failure(now);
-    return failure && failure->reason == Reason::starting_up;
-}
-
-/// Whether Druid writes to a server that looks like a replica. After a failover of MySQL or
-/// MariaDB, the new primary may still be configured as a replica of the old one, which does not
-/// answer any more. So the agent takes it for a replica. But Druid's endpoint leads to it, and it
-/// takes writes there, which proves that it is a primary. The endpoint must have been asked after
-/// every node that fails now had begun to fail. Otherwise its answer may come from the old primary.
-bool druid_writes_to_a_replica(const MetadataView& view, Monotonic now) {
-    if (!view.endpoint) return false;
-    const auto is_a_replica = [&](const DatabaseState& led_to) {
-        return std::ranges::any_of(view.nodes, [&](const DatabaseNode& node) {
-            const auto* state = node.state.current(now);
-            return state && state->standby && !state->group &&
-                   state->product != cluster::Product::postgresql && is_same_server(led_to, *state);
-        });
-    };
-    return std::ranges::any_of(view.endpoint->hosts, [&](const DatabaseNode& host) {
-        const auto* led_to = host.state.current(now);
-        if (!led_to || !led_to->writable || !is_a_replica(*led_to)) return false;
-
-        return std::ranges::all_of(view.nodes, [&](const DatabaseNode& node) {
-            return host.state.current(now, node.state.since_failing()) != nullptr;
-        });
-    });
-}
-
-/// Whether all nodes that may be the primary are silent, and nothing shows that one of them works:
-/// no standby streams, no other agent reaches them, and Druid's address does not answer. Druid
-/// itself does not show the loss of its database, so no better proof will come.
-bool is_silent_without_sign_of_primary(const MetadataView& view, Monotonic now) {
-    using cluster::ProbeStatus;
-    const auto shows_nothing = [&](const DatabaseNode& node) {
-        if (const auto* state = node.state.current(now))
-            return !state->writable && !is_streaming(*state) && state->hidden.empty() &&
-                   !needs_no_receiver(*state);
-        const auto status = probe_status(node.state, now);
-        return (status == ProbeStatus::no_response || status == ProbeStatus::down) &&
-               !node.reached_by(now);
-    };
-    const auto has_just_led = [&](const DatabaseNode& node) {
-        const auto* last = node.state.last_answer();
-        return last && last->answer->writable && now - last->answered.mono < longest_silence;
-    };
-    const auto has_failed_for_long = [&](const DatabaseNode& node) {
-        return now - node.state.failing_since().value_or(now) >= longest_silence;
-    };
-    const auto answers = [&](const DatabaseNode& host) {
-        return host.state.current(now) && host.state.current(now)->writable;
-    };
-    return std::ranges::all_of(view.nodes, shows_nothing) &&
-           std::ranges::none_of(view.nodes, has_just_led) &&
-           std::ranges::any_of(view.nodes, has_failed_for_long) &&
-           !(view.endpoint && std::ranges::any_of(view.endpoint->hosts, answers));
-}
-
 /// Whether the node does not answer now, and was neither a standby nor a member of a group before.
 bool was_no_standby(const DatabaseNode& node, Monotonic now) {
     const auto* before = node.state.last_answer();
@@ -180,40 +106,6 @@ bool may_follow_unseen(const Facts& facts, const DatabaseNode& node) {
 }
 
 }  // namespace
-
-Verdict no_primary(const Facts& facts) {
-    const auto& view = facts.store();
-    const auto now = facts.now;
-    if (druid_writes_to_a_replica(view, now)) return holds();
-    std::vector<std::string> unclear;
-    for (const auto& node : view.nodes) {
-        const auto* state = node.state.current(now);
-        const bool accepts_writes = state && state->writable;
-        if (accepts_writes && !may_follow_a_lost_primary(view, node, now)) return holds();
-        const bool is_known = state ? !accepts_writes && !may_be_promoted(*state)
-                                    : in_transition(node, now) || facts.is_down(node);
-        if (!is_known) unclear.push_back(node.node);
-    }
-    if (!unclear.empty() && is_silent_without_sign_of_primary(view, now)) {
-        return violated(
-            fmt::format("No node of the metadata store is writable for this agent: no answer from "
-                        "{} for {}. It is not known whether Druid can write.",
-                        enumerate(unclear), human(longest_silence)),
-            evidence_from_all(view));
-    }
-    if (!unclear.empty()) {
-        return unknown(fmt::format("The role of {} is not known.", enumerate(unclear)),
-                       evidence_from_all(view));
-    }
-    std::string text = "No node of the metadata store is writable.";
-    if (const auto* primary = read_only_primary(view, now)) {
-        text += fmt::format(
-            " The primary {} has read_only=ON. Unless somebody switches over now, run there: `SET "
-            "GLOBAL read_only = OFF`.",
-            primary->node);
-    }
-    return unless_switching_over(violated(std::move(text), evidence_from_all(view)), view, now);
-}
 
 Verdict split_brain(const Facts& facts) {
     const auto& view = facts.store();
@@ -393,32 +285,6 @@ Verdict failed_over(const MetadataView& view, Monotonic now) {
                     {{last.from, "writable, for the last time", last.last_proof_of_old.wall},
                      {last.to, "writable, for the first time", last.first_proof_of_new.wall}})
         .from(last.first_proof_of_new);
-}
-
-Verdict unless_switching_over(Verdict verdict, const MetadataView& view, Monotonic now) {
-    if (verdict.state != State::violated || !is_switching_over(view, now)) return verdict;
-    return unknown(
-        verdict.text + " The failover manager runs, so this may be a switchover or a restart.",
-        std::move(verdict.evidence));
-}
-
-Verdicts manager_store_lost(const Facts& facts) {
-    const auto& view = facts.store();
-    if (view.manager != config::ManagerKind::patroni) return {};
-    if (view.primary(facts.now)) return {holds()};
-    const auto any_has = [&](StoreAccess access) {
-        return std::ranges::any_of(view.nodes, [&](const DatabaseNode& node) {
-            return store_access(node.manager, facts.now) == access;
-        });
-    };
-    if (any_has(StoreAccess::works)) return {holds()};
-    if (!any_has(StoreAccess::lost) || no_primary(facts).state != State::violated)
-        return {
-            unknown("It is not known whether the primary is missing because of Patroni's store.")};
-    return {
-        violated("Patroni does not reach its store (etcd, Consul, ZooKeeper or Kubernetes). "
-                 "Without it, Patroni lets no node of the metadata store be writable.",
-                 evidence_from_all(view))};
 }
 
 }  // namespace druidwatch::invariants::metadata

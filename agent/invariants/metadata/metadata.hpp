@@ -8,6 +8,7 @@ namespace druidwatch::invariants::metadata {
 /// quorum, and its members learn of it one after the other.
 inline constexpr milliseconds longest_disagreement{5s};
 
+inline constexpr milliseconds no_primary_hold{5s};
 /// For so long, a silent primary without any witness is unknown. A standby waits as long for it.
 inline constexpr milliseconds longest_silence{1min};
 

@@ -7,6 +7,7 @@
 #include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "invariants/node_down.hpp"
+#include "invariants/outage.hpp"
 #include "invariants/queries/broker.hpp"
 
 namespace druidwatch::invariants::balancer {
@@ -120,48 +121,65 @@ bool had_no_broker(const Balancer& balancer, Monotonic at) {
     return failed > 0;
 }
 
-/// Evaluates a balancer through which a ready Broker answers. Queries may fail all the same.
-Verdict passes_queries(const Facts& facts, const Balancer& balancer) {
-    auto entry = entry_point(facts, balancer);
-    if (entry.outcome == EntryPoint::Outcome::untested && balancer.query.failure(facts.now)) {
-        return unknown(
-                   fmt::format("It is not known whether queries pass through {}.{}", balancer.node,
-                               last_error(balancer.node, balancer.query, facts.now)),
-                   std::move(entry.evidence))
-            .ending_alert();
-    }
-    if (entry.outcome != EntryPoint::Outcome::fails) return holds();
-    if (had_no_broker(balancer, entry.asked) || broker::is_any_serving(facts) != true ||
-        may_have_failed_query(facts.view, entry.asked, facts.now)) {
-        return unknown(
-                   fmt::format("A query through {} failed, perhaps at a Broker.", balancer.node),
-                   std::move(entry.evidence))
-            .ending_alert();
-    }
-    return violated(fmt::format("No query passes through {}, but Brokers serve.", balancer.node),
-                    std::move(entry.evidence))
-        .after(hang_hold)
-        .proved_by(balancer.query);
+/// For a balancer through which a ready Broker answers. Queries may fail all the same.
+Service by_queries(const Facts& facts, const Balancer& balancer, const EntryPoint& entry) {
+    const bool fails = entry.outcome == EntryPoint::Outcome::fails;
+    if (entry.outcome == EntryPoint::Outcome::answers || !balancer.query.failure(facts.now))
+        return {holds()};
+    const bool is_its_fault = fails && !had_no_broker(balancer, entry.asked) &&
+                              broker::is_any_serving(facts) == true &&
+                              !may_have_failed_query(facts.view, entry.asked, facts.now);
+    return {.candidates = {{.status = is_its_fault ? Status::failing : Status::answers}},
+            .evidence = entry.evidence,
+            .says = {.failing = fmt::format("No query passes through {}, but Brokers serve.",
+                                            balancer.node),
+                     .unclear =
+                         fails ? fmt::format("A query through {} failed, perhaps at a Broker.",
+                                             balancer.node)
+                               : fmt::format("It is not known whether queries pass through {}.{}",
+                                             balancer.node,
+                                             last_error(balancer.node, balancer.query, facts.now))},
+            .ends_alert_if_unclear = true};
 }
 
-/// Evaluates a balancer that passes no request, while no Broker behind it serves the agent. If the
-/// Brokers' NoneServing does not tell of that, this rule must: users get no answer.
-Verdict without_serving_broker(const Facts& facts, const Balancer& balancer) {
-    auto entry = entry_point(facts, balancer);
-    const bool fails =
-        entry.outcome == EntryPoint::Outcome::fails || entry.outcome == EntryPoint::Outcome::down;
-    if (!fails || broker::none_serving(facts).state == State::violated) {
-        return unknown("No Broker is known to serve, so the load balancer can't be checked.",
-                       std::move(entry.evidence));
+/// For a balancer that passes no request for the readiness.
+Service by_readiness(const Facts& facts, const Balancer& balancer, const EntryPoint& entry) {
+    auto status = facts.status_of(balancer);
+    if (status.peer) return {reached_by_peer(status)};
+    if (entry.outcome == EntryPoint::Outcome::answers && status.status != Status::not_checked)
+        return {holds()};
+    if (entry.outcome == EntryPoint::Outcome::fails)
+        status.status = Status::down;  // it says so itself
+    const bool do_brokers_serve = has_a_serving_broker(facts, balancer);
+    const auto fails =
+        fmt::format("No request passes through {}{}.", balancer.node,
+                    do_brokers_serve ? ", but Brokers serve"
+                                     : ". It is not known whether the Brokers behind it serve");
+    Service service{
+        .candidates = {status},
+        .evidence = entry.evidence,
+        .says = {.down = fails,
+                 .failing = fails,
+                 .silent = fmt::format("The load balancer {} has not answered", balancer.node),
+                 .unclear =
+                     fmt::format("The agent can't ask for readiness through {}.", balancer.node)}};
+    if (!do_brokers_serve && broker::explains_entry_point(facts, status.status)) {
+        service.candidates = {unknown_nodes()};
+        service.says.unclear = "No Broker serves, so the load balancer can't be checked.";
+    } else if (!do_brokers_serve) {
+        // If the Brokers have just failed, their alert needs this time.
+        if (!facts.druid().brokers.empty()) service.hold = hang_hold;
+    } else if (may_keep_us_on_a_dead_broker(facts, balancer)) {
+        service.candidates = {unknown_nodes()};
+        service.says.unclear =
+            fmt::format("{} may only send the agent to {}, which does not serve.", balancer.node,
+                        balancer.recent_backends.front());
+    } else {
+        // A balancer has no garbage collection, and no other witness will come.
+        service.hold_without_proof = down_hold;
+        service.patience_if_silent = 0s;
     }
-    auto verdict = violated(
-        fmt::format(
-            "No request passes through {}. It is not known whether the Brokers behind it serve.",
-            balancer.node),
-        std::move(entry.evidence));
-    // If the Brokers have just failed, their alert needs this time.
-    const bool may_wait = entry.hangs || !facts.druid().brokers.empty();
-    return may_wait ? std::move(verdict).after(hang_hold) : verdict;
+    return service;
 }
 
 /// For how long no answer may come from a ready Broker although the balancer uses it. A balancer
@@ -192,30 +210,12 @@ bool may_be_behind(const cluster::Broker& broker, const std::list<cluster::Broke
 Verdicts down(const Facts& facts) {
     if (!facts.view.druid) return {};
     return evaluate_each(facts.druid().balancers, [&](const Balancer& balancer) {
-        const auto reached = cluster::probe_status(balancer.ready, facts.now);
-        if (reached == ProbeStatus::answers && *balancer.ready.current(facts.now))
-            return passes_queries(facts, balancer);
-        EvidenceList evidence;
-        add_evidence(evidence, balancer.node, balancer.ready, [](bool ready) {
-            return ready ? "readiness through it: 200" : "readiness through it: 503";
-        });
-        if (const auto status = facts.status_of(balancer); status.peer)
-            return reached_by_peer(status);
-        if (reached == ProbeStatus::not_allowed) {
-            return unknown(balancer.node + " does not let the agent ask for readiness.",
-                           std::move(evidence));
-        }
-        if (!has_a_serving_broker(facts, balancer) || reached == ProbeStatus::unknown) {
-            return without_serving_broker(facts, balancer);
-        }
-        if (may_keep_us_on_a_dead_broker(facts, balancer)) {
-            return unknown(fmt::format("{} may only send the agent to {}, which does not serve.",
-                                       balancer.node, balancer.recent_backends.front()),
-                           std::move(evidence));
-        }
-        return violated(
-            fmt::format("No request passes through {}, but Brokers serve.", balancer.node),
-            std::move(evidence));
+        const auto entry = entry_point(facts, balancer);
+        if (const auto* ready = balancer.ready.current(facts.now); !ready || !*ready)
+            return outage(by_readiness(facts, balancer, entry), facts.now);
+        auto verdict = outage(by_queries(facts, balancer, entry), facts.now);
+        return verdict.state == State::violated ? std::move(verdict).proved_by(balancer.query)
+                                                : verdict;
     });
 }
 

@@ -4,6 +4,7 @@
 
 namespace druidwatch::invariants::balancer {
 
+inline constexpr milliseconds down_hold = 5s;
 /// The holds of `skewed` with few Brokers, and with many.
 inline constexpr milliseconds shortest_skewed_hold = 5min;
 inline constexpr milliseconds longest_skewed_hold = 1h;

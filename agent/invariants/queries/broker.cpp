@@ -6,6 +6,7 @@
 #include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/reported_processes.hpp"
+#include "invariants/outage.hpp"
 
 namespace druidwatch::invariants::broker {
 namespace {
@@ -15,11 +16,6 @@ using cluster::ClusterView;
 using cluster::EvidenceList;
 using cluster::ProbeStatus;
 
-bool is_silent_to_queries(const Broker& broker, Monotonic now) {
-    const auto* ready = broker.ready.current(now);
-    return ready && *ready && cluster::probe_status(broker.query, now) == ProbeStatus::no_response;
-}
-
 /// The druid.service of all Brokers in the configuration that Druid ships.
 constexpr std::string_view usual_service = "druid/broker";
 
@@ -27,8 +23,7 @@ constexpr std::string_view usual_service = "druid/broker";
 struct Group {
     std::string service;  ///< empty if its only Broker does not tell it
     int serving = 0;
-    bool is_down = false;      ///< it is certain that no Broker of it serves
-    bool may_be_busy = false;  ///< a Broker is ready, but silent to queries
+    bool is_down = false;  ///< it is certain that no Broker of it serves
     std::vector<std::string> unclear;
     std::vector<const Broker*> brokers;
 
@@ -59,7 +54,6 @@ std::vector<Group> groups_of(const Facts& facts) {
         const auto serving = serves(facts, broker);
         if (serving == true) ++group->serving;
         group->is_down = group->is_down && serving == false;
-        if (is_silent_to_queries(broker, facts.now)) group->may_be_busy = true;
         if (!serving || service.empty()) group->unclear.push_back(broker.node);
         if (serving != false && service.empty()) of_any_group.push_back(broker.node);
     }
@@ -75,16 +69,12 @@ std::string display_name(const Group& group, const std::vector<Group>& groups) {
     return groups.size() == 1 || group.service.empty() ? "Broker" : "Broker of " + group.service;
 }
 
-std::string_view what_users_lose(bool others_serve) {
-    return others_serve ? "the queries for this service fail" : "Druid answers no queries";
-}
-
 /// Applies `rule` to each group and returns the worst verdict.
 template <class Rule>
 Verdict worst_of(const std::vector<Group>& groups, const Rule& rule) {
     auto worst = holds();
     for (const auto& group : groups) {
-        auto verdict = rule(group, display_name(group, groups));
+        auto verdict = rule(group);
         const bool is_worse = verdict.state == State::violated
                                   ? worst.state != State::violated
                                   : verdict.state == State::unknown && worst.state == State::holds;
@@ -93,13 +83,10 @@ Verdict worst_of(const std::vector<Group>& groups, const Rule& rule) {
     return worst;
 }
 
-Verdict unclear(const Group& group) {
-    if (group.service.empty()) {
-        return unknown(fmt::format("{} does not tell its druid.service.", group.unclear.front()),
-                       group.evidence());
-    }
-    return unknown(fmt::format("It is not known whether {} can serve.", enumerate(group.unclear)),
-                   group.evidence());
+std::string why_unclear(const Group& group) {
+    return group.service.empty()
+               ? fmt::format("{} does not tell its druid.service.", group.unclear.front())
+               : fmt::format("It is not known whether {} can serve.", enumerate(group.unclear));
 }
 
 bool does_any_serve(const std::vector<Group>& groups) {
@@ -125,82 +112,6 @@ bool is_any_ready_behind_balancer(const Facts& facts) {
         const auto entry = entry_point(facts, balancer);
         return entry.outcome == EntryPoint::Outcome::untested && !entry.hangs;
     });
-}
-
-/// What users get, if the agent gets no answer from any Broker itself.
-std::optional<Verdict> outage_at_entry_points(const Facts& facts) {
-    std::vector<std::string> failing;
-    EvidenceList evidence;
-    bool hangs = false;
-    for (const auto& entry : entry_points(facts)) {
-        if (entry.outcome != EntryPoint::Outcome::fails) continue;
-        failing.push_back(entry.process->node);
-        append(evidence, entry.evidence);
-        hangs = hangs || entry.hangs;
-    }
-    if (failing.empty() || is_any_ready_behind_balancer(facts)) return {};
-    auto verdict = violated(
-        fmt::format("Druid answers no queries through {}, and no Broker answers this agent.",
-                    enumerate(failing)),
-        std::move(evidence));
-    return hangs ? std::move(verdict).after(hang_hold) : verdict;
-}
-
-/// The verdict of NoneServing if the agent knows no Broker.
-Verdict none_is_known(const Facts& facts) {
-    const auto& view = facts.view;
-    if (auto names = names_without_address(view, Tier::broker, facts.now); !names.empty()) {
-        auto text =
-            names.front().who == cluster::KubernetesView::node
-                ? fmt::format("No Broker runs: {}.", names.front().said)
-                : fmt::format("{} has no address. No Broker is ready, or the name is wrong.",
-                              names.front().who);
-        return violated(std::move(text), std::move(names));
-    }
-    if (are_brokers_missing(view) && reported_processes(view, facts.now)) {
-        const auto& reported = *last_reported_processes(view);
-        const auto who = view.zookeeper ? "announcements" : "the leading Coordinator";
-        const auto historicals = enumerate_some(names_of_kind(*reported.answer, "HISTORICAL"));
-        return violated(
-            "Druid runs without a Broker, so it answers no queries.",
-            {said(who, reported, fmt::format("Historicals: {}; no Broker", historicals))});
-    }
-    if (auto outage = outage_at_entry_points(facts)) return *std::move(outage);
-    EvidenceList evidence;
-    for (const auto& entry : entry_points(facts)) append(evidence, entry.evidence);
-    return unknown(why_none_is_watched(view, Tier::broker, "Broker", facts.now),
-                   std::move(evidence))
-        .ending_alert(is_any_ready_behind_balancer(facts));
-}
-
-/// Evaluates a group without a Broker that is known to serve, if some of them are not proved to be
-/// down. `others_serve`: Brokers of another group do, so the entry points say nothing of this one.
-Verdict by_witnesses(const Facts& facts, const Group& group, const std::string& title,
-                     bool others_serve) {
-    auto evidence = group.evidence();
-    std::size_t failing = 0;
-    for (const auto* broker : group.brokers) {
-        if (serves(facts, *broker) == false) continue;
-        if (broker->ready.current(facts.now)) {
-            return unclear(group).ending_alert(probe_status(broker->query, facts.now) ==
-                                               ProbeStatus::not_allowed);
-        }
-        const auto status = facts.status_of(*broker);
-        if (status.status == Status::reached_by_peer) return unclear(group);
-        if (status.status != Status::failing) continue;
-        evidence.push_back(status.evidence().back());
-        ++failing;
-    }
-    if (others_serve ? group.service.empty() : is_any_ready_behind_balancer(facts))
-        return unclear(group);
-    const auto outage = others_serve ? std::nullopt : outage_at_entry_points(facts);
-    const bool all_fail = failing == group.unclear.size();
-    if (!all_fail && !outage) return unclear(group);
-    if (outage) append(evidence, outage->evidence);
-    auto text = all_fail ? fmt::format("Every {} hangs, fails or is down: {}.", title,
-                                       what_users_lose(others_serve))
-                         : outage->text;
-    return violated(std::move(text), std::move(evidence)).after(hang_hold);
 }
 
 /// A service to which a Router sends queries, and of which nobody knows a Broker. Only Routers tell
@@ -246,6 +157,86 @@ bool may_unwatched_broker_serve(const Facts& facts) {
     return false;
 }
 
+/// Adds what users get, if no Broker serves the agent.
+void add_entry_points(Service& service, const Facts& facts) {
+    std::vector<std::string> failing;
+    for (const auto& entry : entry_points(facts)) {
+        if (entry.outcome != EntryPoint::Outcome::fails || entry.is_single_hang) continue;
+        failing.push_back(entry.process->node);
+        append(service.users_fail, entry.evidence);
+        if (entry.hangs) service.hold_without_proof = hang_hold;
+    }
+    service.says.users_fail =
+        fmt::format("Druid answers no queries through {}, and no Broker answers this agent.",
+                    enumerate(failing));
+    if (!is_any_ready_behind_balancer(facts)) return;
+    for (auto& one : service.candidates) {
+        if (is_unclear(one.status)) one.status = Status::answers;
+    }
+}
+
+/// The service if the agent knows no Broker.
+Service unknown_brokers(const Facts& facts) {
+    const auto& view = facts.view;
+    // Without Brokers of its own, the agent has no other answer to wait for.
+    Service service{.evidence = names_without_address(view, Tier::broker, facts.now),
+                    .hold_without_proof = none_serving_hold};
+    auto& says = service.says;
+    if (!service.evidence.empty()) {
+        const auto& name = service.evidence.front();
+        says.down =
+            name.who == cluster::KubernetesView::node
+                ? fmt::format("No Broker runs: {}.", name.said)
+                : fmt::format("{} has no address. No Broker is ready, or the name is wrong.",
+                              name.who);
+    } else if (are_brokers_missing(view) && reported_processes(view, facts.now)) {
+        const auto& reported = *last_reported_processes(view);
+        const auto historicals = enumerate_some(names_of_kind(*reported.answer, "HISTORICAL"));
+        says.down = "Druid runs without a Broker, so it answers no queries.";
+        service.evidence = {said(view.zookeeper ? "announcements" : "the leading Coordinator",
+                                 reported, fmt::format("Historicals: {}; no Broker", historicals))};
+    }
+    service.candidates = {unknown_nodes(!says.down.empty())};
+    says.unclear = why_none_is_watched(view, Tier::broker, "Broker", facts.now);
+    service.ends_alert_if_unclear = is_any_ready_behind_balancer(facts);
+    add_entry_points(service, facts);
+    return service;
+}
+
+/// The service of one group. The entry points say nothing about it while another group serves.
+Service brokers(const Facts& facts, const Group& group, const std::vector<Group>& groups) {
+    const bool is_spare = group.is_down && group.service.empty() &&
+                          does_a_router_have_all_brokers(facts.view, facts.now);
+    if (group.serving > 0 || is_spare) return {holds()};
+    const bool others_serve = does_any_serve(groups);
+    const auto title = display_name(group, groups);
+    const auto loss =
+        others_serve ? "the queries for this service fail" : "Druid answers no queries";
+    Service service{
+        .evidence = group.evidence(),
+        .says = {.down = fmt::format("No {} is ready and answers SELECT 1: {}.", title, loss),
+                 .failing = fmt::format("Every {} hangs, fails or is down: {}.", title, loss),
+                 .silent = fmt::format("No {} has answered", title),
+                 .unclear = why_unclear(group)}};
+    if (may_unwatched_broker_serve(facts)) service.hold = hang_hold;
+    for (const auto& broker : facts.druid().brokers) {
+        // A Broker that does not tell its service may belong to any group.
+        const bool is_member = std::ranges::count(group.brokers, &broker) > 0;
+        if (!is_member && !broker.service_name().empty() && !group.service.empty()) continue;
+        auto& status = service.candidates.emplace_back(facts.status_of(broker));
+        if (status.status != Status::answers) continue;
+        const auto query = probe_status(broker.query, facts.now);
+        if (serves(facts, broker) == false) status.status = Status::down;
+        // It may only be busy.
+        if (query == ProbeStatus::no_response && *broker.ready.current(facts.now))
+            service.hold = hang_hold;
+        service.ends_alert_if_unclear |=
+            query == ProbeStatus::not_allowed && status.status != Status::down;
+    }
+    if (!others_serve) add_entry_points(service, facts);
+    return service;
+}
+
 }  // namespace
 
 bool is_fault_of_router(const Facts& facts, const cluster::Router& router,
@@ -271,8 +262,14 @@ std::optional<bool> is_any_serving(const Facts& facts) {
     return state == State::unknown ? std::nullopt : std::optional(state == State::holds);
 }
 
+bool explains_entry_point(const Facts& facts, Status status) {
+    const auto verdict = none_serving(facts);
+    return verdict.state == State::violated && (!verdict.lacks_witness || status < Status::failing);
+}
+
 std::optional<int> fewest_serving(const Facts& facts) {
-    if (none_serving(facts).state == State::violated) return 0;
+    if (const auto all = none_serving(facts); all.state == State::violated && !all.lacks_witness)
+        return 0;
     const auto groups = groups_of(facts);
     if (!does_any_serve(groups)) return {};
     const bool is_known =
@@ -290,21 +287,9 @@ Verdict none_serving(const Facts& facts) {
         return service_without_broker(facts).value_or(
             holds_by_witness(std::move(text), std::move(entry->evidence)));
     }
-    if (groups.empty()) return none_is_known(facts);
-    const bool others_serve = does_any_serve(groups);
-    auto verdict = worst_of(groups, [&](const Group& group, const auto& title) {
-        if (group.serving > 0) return holds();
-        if (group.is_down && group.service.empty() &&
-            does_a_router_have_all_brokers(facts.view, facts.now))
-            return holds();
-        const bool are_all_down = std::ranges::all_of(groups, &Group::is_down);
-        if (!group.unclear.empty() && !are_all_down)
-            return by_witnesses(facts, group, title, others_serve);
-        auto none_serves = violated(fmt::format("No {} is ready and answers SELECT 1: {}.", title,
-                                                what_users_lose(others_serve)),
-                                    group.evidence());
-        const bool may_serve = group.may_be_busy || may_unwatched_broker_serve(facts);
-        return may_serve ? std::move(none_serves).after(hang_hold) : none_serves;
+    if (groups.empty()) return outage(unknown_brokers(facts), facts.now);
+    auto verdict = worst_of(groups, [&](const Group& group) {
+        return outage(brokers(facts, group, groups), facts.now);
     });
     if (verdict.state == State::violated) return verdict;
     return service_without_broker(facts).value_or(std::move(verdict));
@@ -326,9 +311,10 @@ Verdict no_redundancy(const Facts& facts) {
         return violated(works + ", but every watched Broker fails this agent's requests.",
                         std::move(entry->evidence));
     }
-    return worst_of(groups, [&](const Group& group, const std::string& title) {
+    return worst_of(groups, [&](const Group& group) {
         if (group.serving > 1) return holds();
-        if (!group.unclear.empty()) return unclear(group);
+        const auto title = display_name(group, groups);
+        if (!group.unclear.empty()) return unknown(why_unclear(group), group.evidence());
         if (replaced != brokers.end())
             return unknown(fmt::format("A new Broker may have replaced {}.", replaced->node),
                            group.evidence());

@@ -5,6 +5,7 @@
 
 namespace druidwatch::invariants::broker {
 
+inline constexpr milliseconds none_serving_hold = 5s;
 /// The hold of ViewDiverges if the Broker only lacks the segments of a server.
 inline constexpr milliseconds lacks_segments_hold = 5min;
 
@@ -18,6 +19,11 @@ Verdicts view_diverges(const cluster::ClusterView& view, Monotonic now);
 /// Whether any Broker serves, by its own answers or by witnesses; nullopt if that is not known. The
 /// rules of balancers and Routers ask this before they blame their node. It never asks them back.
 std::optional<bool> is_any_serving(const Facts& facts);
+
+/// Whether the Brokers' NoneServing is the one page for the queries, if entry points with this
+/// status fail, too. Brokers that are only silent do not explain an entry point that is proved to
+/// fail.
+bool explains_entry_point(const Facts& facts, Status status);
 
 /// Whether it is the Router's own fault that it has no Broker for `service`.
 bool is_fault_of_router(const Facts& facts, const cluster::Router& router,

@@ -8,6 +8,7 @@
 #include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/discovery/announced_names.hpp"
 #include "invariants/masters/role_evidence.hpp"
+#include "invariants/outage.hpp"
 #include "invariants/queries/broker.hpp"
 
 namespace druidwatch::invariants::router {
@@ -107,6 +108,47 @@ std::optional<Verdict> broker_route_of(const Facts& facts, const Router& router)
                    std::move(entry.evidence));
 }
 
+Service routers(const Facts& facts) {
+    using enum EntryPoint::Outcome;
+    const auto now = facts.now;
+    Service service{.evidence = names_without_address(facts.view, Tier::router, now)};
+    for (const auto& router : facts.druid().routers) {
+        const auto entry = entry_point(facts, router);
+        // Without SQL, it counts that the Router runs and has Brokers.
+        if (entry.outcome == answers || (entry.outcome == untested && router.query.current(now)))
+            return {holds()};
+        append(service.evidence, entry.evidence);
+        auto& status = service.candidates.emplace_back(facts.status_of(router));
+        // A Router takes its Brokers in turn, so one broken Broker does not fail each query.
+        const bool fails_again =
+            !entry.hangs && router.query.failing_since().value_or(now) < entry.asked;
+        if (entry.outcome == fails && !entry.is_single_hang &&
+            (router.knows_no_broker(now) || fails_again ||
+             !may_have_failed_query(facts.view, entry.asked, now)))
+            status.status = Status::failing;
+        if (entry.outcome == down && !entry.hangs)
+            status.status = Status::down;  // it says so itself
+        // A Router that has just started may know no Broker. The next query shows that.
+        const bool waits = entry.hangs || probe_status(router.query, now) == ProbeStatus::down;
+        service.ends_alert_if_unclear |= entry.outcome == untested && !waits;
+    }
+    auto& says = service.says;
+    const auto do_brokers_serve = broker::is_any_serving(facts);
+    says.down = says.failing =
+        do_brokers_serve == true
+            ? "No Router answers queries, although Brokers serve."
+            : "No Router answers queries. It is not known whether Brokers serve.";
+    says.silent = "No Router has answered";
+    says.unclear = "It is not known whether a Router can pass queries to a Broker.";
+    if (service.candidates.empty()) {
+        service.candidates = {unknown_nodes(!service.evidence.empty())};
+        says.unclear = why_none_is_watched(facts.view, Tier::router, "Router", now);
+    }
+    if (do_brokers_serve != true && broker::explains_entry_point(facts, service.best_status()))
+        service.candidates.push_back(unknown_nodes());
+    return service;
+}
+
 }  // namespace
 
 Verdicts no_leader_route(const ClusterView& view, Monotonic now) {
@@ -153,55 +195,6 @@ Verdicts no_broker_route(const Facts& facts) {
     return verdicts;
 }
 
-Verdict none_serving(const Facts& facts) {
-    const auto& view = facts.view;
-    const auto now = facts.now;
-    using Outcome = EntryPoint::Outcome;
-    const auto& routers = view.druid->routers;
-    auto evidence = names_without_address(view, Tier::router, now);
-    if (routers.empty() && evidence.empty())
-        return unknown(why_none_is_watched(view, Tier::router, "Router", now));
-    // An address in the file may be a Service, which no list has. Then only this is a witness.
-    const auto* listed = reported_processes(view, now);
-    const bool is_none_listed =
-        listed && !listed->processes.empty() && names_of_kind(*listed, "ROUTER").empty();
-    // Nothing of Druid answers, so no witness will come.
-    const bool is_alone = !listed && view.druid->masters.empty() && view.druid->brokers.empty();
-    bool all_fail = true;
-    bool all_refuse = true;
-    bool is_any_untested = false;
-    for (const auto& router : routers) {
-        const auto entry = entry_point(facts, router);
-        // Without SQL, it counts that the Router runs and has Brokers.
-        if (entry.outcome == Outcome::answers ||
-            (entry.outcome == Outcome::untested && router.query.current(now)))
-            return holds();
-        append(evidence, entry.evidence);
-        // A Router takes its Brokers in turn, so one broken Broker does not fail each query.
-        const bool fails_again =
-            !entry.hangs && router.query.failing_since().value_or(now) < entry.asked;
-        const bool is_its_fault =
-            entry.outcome == Outcome::fails && (router.knows_no_broker(now) || fails_again ||
-                                                !may_have_failed_query(view, entry.asked, now));
-        const bool is_lost = entry.outcome == Outcome::unknown && entry.hangs &&
-                             !router.reached_by(now) && (is_none_listed || is_alone);
-        all_fail = all_fail && (entry.outcome == Outcome::down || is_its_fault || is_lost);
-        all_refuse = all_refuse && entry.outcome == Outcome::down && !entry.hangs;
-        // A Router that has just started may know no Broker. The next query shows that.
-        const bool waits = entry.hangs || probe_status(router.query, now) == ProbeStatus::down;
-        is_any_untested = is_any_untested || (entry.outcome == Outcome::untested && !waits);
-    }
-    const auto brokers_serve = broker::is_any_serving(facts);
-    if (!all_fail || brokers_serve == false) {
-        return unknown("It is not known whether a Router can pass queries to a Broker.",
-                       std::move(evidence))
-            .ending_alert(is_any_untested);
-    }
-    auto verdict = violated(
-        brokers_serve ? "No Router answers queries, although Brokers serve."
-                      : "No Router answers queries. It is not known whether Brokers serve.",
-        std::move(evidence));
-    return all_refuse ? verdict : std::move(verdict).after(hang_hold);
-}
+Verdict none_serving(const Facts& facts) { return outage(routers(facts), facts.now); }
 
 }  // namespace druidwatch::invariants::router

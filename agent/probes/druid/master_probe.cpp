@@ -96,6 +96,13 @@ net::Task<void> MasterProbe::ask_work(RoleState& state, Round& round) {
     auto went = co_await send(
         needs_count ? checks::loaded_shares.request : state.work.request,
         is_settled ? timeout() : std::max<milliseconds>(timeout(), cluster::first_work_within));
+    // While another request to the leader hangs, its work can't be asked for. Then that request
+    // shows the work.
+    if (!went && term) {
+        if (auto hanging =
+                gate().hanging_poll(by_role(state.role, "/druid/coordinator/", "/druid/indexer/")))
+            went = *std::move(hanging);
+    }
     if (!went) {
         if (term == state.own_term()) wait_for_proof(went.error(), *blocking_round_, round);
         co_return;

@@ -212,6 +212,17 @@ Passage Gate::hanging_or(Refusal refusal, const CheckRequest& what) const {
     return hanging ? Passage(*std::move(hanging)) : std::unexpected(refusal);
 }
 
+std::optional<HttpExchange> Gate::hanging_poll(std::string_view path) const {
+    if (!blocking_) return {};
+    const auto longer_than_a_slow_answer = gates_.loop().in(-5s);
+    for (const auto& one : blocking_->open()) {
+        if (one->sender == Sender::poll && one->asked < longer_than_a_slow_answer &&
+            !one->is_count && one->what.contains(path) && !one->what.ends_with("/leader"))
+            return blocking_->hanging(one->what);
+    }
+    return {};
+}
+
 bool Gate::is_any_open() {
     return (blocking_ && !blocking_->open().empty()) || (queries_ && queries_->is_any_open());
 }

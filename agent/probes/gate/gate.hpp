@@ -47,6 +47,9 @@ class Gate {
 
     /// Why no request that may block can be sent now; nullopt if one can.
     std::optional<Refusal> refusal_of_blocking(const Caller& caller);
+    /// A poll below `path` that hangs, and so keeps all other blocking requests from being sent.
+    /// Counts are left out because they may be slow, and `/leader` because it waits for ZooKeeper.
+    std::optional<HttpExchange> hanging_poll(std::string_view path) const;
     /// Whether a query would only report an earlier one that hangs.
     bool are_queries_held_back() { return queries_ && queries_->is_held_back(); }
     /// Call it when the node begins or ends to lead. Druid 33 and older never answer a count of a

@@ -138,6 +138,7 @@ json::array invariants_json(const watch::ClusterSnapshot& cluster) {
                 {"state", invariants::name_of(verdict.state)},
                 {"text", verdict.text},
                 {"by_peer", verdict.by_peer},
+                {"explained_by", verdict.explained_by ? to_string(verdict.explained_by->id) : ""},
                 {"kept", kept.contains({cluster.view.name, invariant->id.tier,
                                         std::string(invariant->id.name), verdict.node})},
                 {"evidence", evidence_json(verdict.evidence)}});

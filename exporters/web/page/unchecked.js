@@ -28,7 +28,7 @@ function drawRefused(cluster) {
 function drawUnchecked(cluster) {
   const reasons = new Map();
   for (const each of cluster.invariants) {
-    if (each.state !== "unknown") continue;
+    if (each.state !== "unknown" || each.explained_by) continue;
     const reason = each.text || "No evidence yet.";
     if (!reasons.has(reason)) reasons.set(reason, new Set());
     reasons.get(reason).add(`${each.name} of ${each.node || TIERS[each.tier] || each.tier}`);

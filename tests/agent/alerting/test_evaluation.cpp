@@ -8,6 +8,7 @@ namespace test_evaluation {
 using namespace druidwatch;
 using namespace druidwatch::alerting;
 using druidwatch::test::Scene;
+using invariants::EvaluatedInvariant;
 using invariants::State;
 
 namespace {

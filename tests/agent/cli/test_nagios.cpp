@@ -99,4 +99,18 @@ TEST_CASE("if something could not be checked, the status is UNKNOWN") {
     CHECK(result.text.ends_with("unknown: What is so.\n"));
 }
 
+TEST_CASE("what a fault explains is not listed as unknown") {
+    auto snapshot = with(Tier::master, "NoneServing", State::violated);
+    auto cluster = snapshot.clusters.front();
+    auto rows = cluster.evaluated.rows();
+    rows.push_back({invariants::find({Tier::overlord, "NoStandby"}),
+                    {{.text = "Explained.", .explained_by = rows.front().invariant}}});
+    rows.push_back({invariants::find({Tier::broker, "QueryFails"}), {{.text = "Another reason."}}});
+    cluster.evaluated = rows;
+    snapshot.clusters = {cluster};
+    const auto text = cli::nagios_result(snapshot).text;
+    CHECK(text.contains("unknown: Another reason."));
+    CHECK_FALSE(text.contains("Explained."));
+}
+
 }  // namespace test_nagios

@@ -73,10 +73,12 @@ TEST_CASE(
     for (auto& routed : scene.router("r1").routed_leader) routed = {};
     CHECK(state(scene, Tier::master, "NoneServing") == State::unknown);
     CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
-    scene.fails_route("r1", Role::overlord, Reason::timed_out);
-    CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
+    scene.at(12s).again().fails_route("r1", Role::overlord, Reason::timed_out);
+    CHECK_FALSE(judged(scene, Tier::overlord, "NoLeader").lacks_witness);
+    CHECK(judged(scene, Tier::master, "NoneServing").lacks_witness);
     scene.view().same_hosts = {{"b1", "m1"}, {"b2", "m2"}};
-    CHECK(state(scene, Tier::master, "NoneServing") == State::violated);
+    CHECK(judged(scene, Tier::master, "NoneServing")
+              .text.ends_with("another process on its host does."));
 }
 
 TEST_CASE("an empty tree in ZooKeeper is an outage only if Druid has used it") {
@@ -154,17 +156,6 @@ TEST_CASE("databases that are all silent for a minute are an outage") {
     CHECK(state(scene, Tier::metadata, "NoPrimary") == State::unknown);
 }
 
-TEST_CASE("a silent leader is an outage if its standby waits for the election") {
-    auto scene = on_kubernetes();
-    scene.at(1s).fails_master("m1", Reason::timed_out).denies_both("m2");
-    CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
-    fail_leader_check(scene.at(2s), "m2", Reason::timed_out);
-    CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
-    scene.master("m1").peer_observation =
-        cluster::PeerObservation{"watch2:19105", scene.instant(), scene.now()};
-    CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
-}
-
 TEST_CASE("a query that failed before the balancer took a Broker back is not its fault") {
     auto scene = healthy();
     for (const auto at : {500ms, 750ms, 1000ms}) scene.at(at).fails_balancer(Reason::unavailable);
@@ -203,6 +194,80 @@ TEST_CASE("only a request from after a failover shows that a Router reaches no l
     CHECK(state(scene, Tier::coordinator, "NoLeader") == State::unknown);
     scene.at(2s).fails_route("r1", Role::coordinator, Reason::timed_out);
     CHECK(state(scene, Tier::coordinator, "NoLeader") == State::violated);
+}
+
+TEST_CASE("a silent leader is an outage, unless a peer reaches it") {
+    auto scene = on_kubernetes();
+    scene.at(1s).fails_master("m1", Reason::timed_out).denies_both("m2");
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
+    scene.at(12s).fails_master("m1", Reason::timed_out).denies_both("m2");
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::violated);
+    scene.master("m1").peer_observation =
+        cluster::PeerObservation{"watch2:19105", scene.instant(), scene.now()};
+    CHECK(state(scene, Tier::overlord, "NoLeader") == State::unknown);
+}
+
+TEST_CASE("an expired certificate is the server's fault, and other refusals are the agent's") {
+    const auto after = [](Reason reason) {
+        auto scene = without_entry_points();
+        for (const auto at : {1s, 60s}) {
+            scene.at(at).again().fails_master("m1", reason).fails_master("m2", reason);
+            scene.fails_broker("b1", reason).fails_broker("b2", reason);
+        }
+        return scene;
+    };
+    for (const auto tier : {Tier::master, Tier::broker}) {
+        const auto expired = judged(after(Reason::expired), tier, "NoneServing");
+        CHECK(expired.state == State::violated);
+        CHECK(expired.text.ends_with("has an expired certificate."));
+        for (const auto reason :
+             {Reason::authentication, Reason::not_allowed, Reason::tls, Reason::too_large}) {
+            CHECK(state(after(reason), tier, "NoneServing") == State::unknown);
+            CHECK(state(after(reason), Tier::agent, "TargetUnknown", "m1") == State::violated);
+        }
+    }
+}
+
+TEST_CASE("a Router's old connection is no proof that masters with expired certificates work") {
+    auto scene = healthy();
+    const auto reason = GENERATE(Reason::expired, Reason::reset);
+    scene.at(1s).fails_master("m1", reason).fails_master("m2", reason);
+    scene.at(2s).routes_to_leader("r1", Role::coordinator, true);
+    CHECK(state(scene, Tier::master, "NoneServing") ==
+          (reason == Reason::expired ? State::violated : State::holds));
+}
+
+TEST_CASE("a list of workers above the agent's limit is no fault of the leader") {
+    auto scene = healthy();
+    scene.at(1s).fails_work("m1", Role::overlord, Reason::too_large);
+    CHECK(state(scene, Tier::overlord, "LeaderNotInitialized", "m1") == State::unknown);
+}
+
+TEST_CASE("a fault explains why the rows behind it are unknown") {
+    auto scene = without_entry_points();
+    const auto unexplained = [&] {
+        std::set<std::string> rows;
+        for (const auto& [row, verdicts] : invariants::evaluate(scene.facts())) {
+            for (const auto& one : verdicts) {
+                if (one.state == State::unknown && !one.explained_by)
+                    rows.insert(to_string(row->id));
+            }
+        }
+        return rows;
+    };
+    SECTION("all masters are down") {
+        scene.at(1s).fails_master("m1", Reason::refused).fails_master("m2", Reason::refused);
+        CHECK(unexplained().empty());
+    }
+    SECTION("all masters are silent") {
+        scene.at(1s).fails_master("m1", Reason::timed_out).fails_master("m2", Reason::timed_out);
+        CHECK(unexplained() == std::set<std::string>{"master NoneServing"});
+    }
+    SECTION("one Broker is down, and the other one refuses the agent's queries") {
+        scene.at(1s).fails_broker("b1", Reason::refused).fails_query("b2", Reason::not_allowed);
+        CHECK(unexplained() == std::set<std::string>{"broker NoneServing", "broker NoRedundancy",
+                                                     "broker QueryFails"});
+    }
 }
 
 }  // namespace test_outages

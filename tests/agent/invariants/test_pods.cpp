@@ -106,4 +106,32 @@ TEST_CASE("a standby in a pod that ends is no spare, although it still answers")
     CHECK(analysis::standbys(scene.facts()) == 0);
 }
 
+TEST_CASE("ready pods that have never answered the agent may be behind a service mesh") {
+    const auto reason = GENERATE(Reason::closed, Reason::unavailable, Reason::timed_out);
+    const auto masters_after = [&](Scene scene, PodState pods) {
+        add_pod(scene, "m1", Tier::master, pods);
+        add_pod(scene, "m2", Tier::master, pods);
+        scene.view().druid->routers.clear();
+        for (const auto at : {1s, 60s})
+            scene.at(at).fails_master("m1", reason).fails_master("m2", reason);
+        return state(scene, Tier::master, "NoneServing");
+    };
+    CHECK(masters_after(Scene(), PodState::ready) == State::unknown);
+    CHECK(masters_after(Scene(), PodState::failing) == State::violated);
+    CHECK(masters_after(healthy(), PodState::ready) == State::violated);
+}
+
+TEST_CASE("the 503 of a service mesh does not say that a Broker is not ready") {
+    Scene scene;
+    for (const auto* name : {"b1", "b2"}) {
+        add_pod(scene, name, Tier::broker, PodState::ready);
+        scene.broker_not_ready(name);
+    }
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::violated);
+    for (const auto* name : {"b1", "b2"})
+        scene.broker(name).settings.record(
+            scene.failure<cluster::BrokerSettings>(name, Reason::unavailable));
+    CHECK(state(scene, Tier::broker, "NoneServing") == State::unknown);
+}
+
 }  // namespace test_pods

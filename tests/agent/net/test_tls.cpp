@@ -58,6 +58,27 @@ class TlsServer {
     ScriptedServer server_;
 };
 
+/// Gives the server its usual certificate with another end, signed by itself. Returns it as PEM.
+std::string use_certificate_that_ends_in(ssl::context& context, seconds time) {
+    context.use_certificate_chain_file(file("server.pem"));
+    context.use_private_key_file(file("server.key"), ssl::context::pem);
+    auto* native = context.native_handle();
+    const std::unique_ptr<X509, decltype(&X509_free)> own(
+        X509_dup(SSL_CTX_get0_certificate(native)), X509_free);
+    X509_set_issuer_name(own.get(), X509_get_subject_name(own.get()));
+    X509_EXTENSION_free(X509_delete_ext(
+        own.get(), X509_get_ext_by_NID(own.get(), NID_authority_key_identifier, -1)));
+    X509_gmtime_adj(X509_getm_notAfter(own.get()), time.count());
+    X509_sign(own.get(), SSL_CTX_get0_privatekey(native), EVP_sha256());
+    const std::unique_ptr<BIO, decltype(&BIO_free)> text(BIO_new(BIO_s_mem()), BIO_free);
+    PEM_write_bio_X509(text.get(), own.get());
+    char* bytes = nullptr;
+    const auto size = static_cast<std::size_t>(BIO_get_mem_data(text.get(), &bytes));
+    std::string pem(bytes, size);
+    context.use_certificate_chain(boost::asio::buffer(pem));
+    return pem;
+}
+
 Task<Result<std::string>> ask(Loop& loop, Endpoint endpoint, TlsFiles files) {
     auto stream = co_await Stream::connect(loop, endpoint, &files, loop.in(10s), "ruok");
     if (!stream) co_return std::unexpected(stream.error());
@@ -126,6 +147,35 @@ TEST_CASE("an unknown CA or a wrong name is a failure of TLS") {
         CHECK(co_await reason_of_http(server.by_address(), trusting) == Reason::tls);
         CHECK(co_await reason_of_stream(server.by_name(), missing) == Reason::tls);
         CHECK(co_await reason_of_http(server.by_name(), missing) == Reason::tls);
+    });
+}
+
+TEST_CASE("an expired certificate is noticed, although a connection was kept") {
+    Loop loop;
+    EachClient client(loop);
+    ssl::context context(ssl::context::tls_server);
+    const TlsFiles files{.ca_text = use_certificate_that_ends_in(context, 3s)};
+    const ScriptedServer server(loop, [&](Socket& socket, int) -> Task<void> {
+        ssl::stream<Socket&> stream(socket, context);
+        co_await stream.async_handshake(ssl::stream_base::server, boost::asio::use_awaitable);
+        const std::string answer = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+        for (char request[1024];;) {
+            co_await stream.async_read_some(boost::asio::buffer(request),
+                                            boost::asio::use_awaitable);
+            co_await boost::asio::async_write(stream, boost::asio::buffer(answer),
+                                              boost::asio::use_awaitable);
+        }
+    });
+    run(loop, [&]() -> Task<void> {
+        const auto url = fmt::format("https://localhost:{}/", server.endpoint().port);
+        REQUIRE(co_await get(client, url, files));
+        CHECK((co_await get(client, url, files)).value().reused_connection);
+        co_await loop.wheel().sleep_until(loop.in(3100ms));
+        const auto late = co_await get(client, url, files);
+        REQUIRE(!late);
+        CHECK(late.error().reason == Reason::expired);
+        // With an unknown CA, the date does not count.
+        CHECK((co_await get(client, url, trusting)).error().reason == Reason::tls);
     });
 }
 

@@ -173,4 +173,16 @@ TEST_CASE("a ZooKeeper member that refuses is down, whatever it answered before"
     CHECK(node_rows(scene.facts()).front().nodes.front().state == NodeState::down);
 }
 
+TEST_CASE("a node is down by its status, and not by its own answers alone") {
+    auto scene = well();
+    scene.at(1s).announces({"m1", "m2", "b1", "b2"}).at(2s).fails_broker("b1", Reason::timed_out);
+    CHECK(said(row(scene, Tier::broker, "b1")) == "silent: timed out");
+    scene.at(3s).announces({"m1", "m2", "b2"});
+    CHECK(said(row(scene, Tier::broker, "b1")) == "down: timed out · is not announced any more");
+    scene.at(4s).fails_broker("b2", Reason::refused).at(5s);
+    scene.broker("b2").peer_observation =
+        cluster::PeerObservation{"watch2:19105", scene.instant(), scene.now()};
+    CHECK(said(row(scene, Tier::broker, "b2")) == "silent: refused · answers another agent");
+}
+
 }  // namespace test_node_rows

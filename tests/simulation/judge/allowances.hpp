@@ -11,9 +11,8 @@ namespace druidwatch::simulation {
 /// Every way in which an alert may differ from the truth. The judge accepts no other.
 BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_session, no_witness,
                         like_normal_end, second_fault, blocking_request, pod_starts, changing_cause,
-                        old_answer, old_proof, early_beginning, own_network, long_silence,
-                        some_queries_fail, event, kept, unseen_node, unwatched_cause,
-                        outlasts_cause, replay_timing)
+                        old_answer, old_proof, early_beginning, own_network, long_silence, event,
+                        kept, unseen_node, unwatched_cause, outlasts_cause, replay_timing)
 
 struct AllowanceRow {
     double percent;  ///< of the seeds whose story uses it. Lower it when the agent needs it less
@@ -60,8 +59,6 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     {0.1, "no other node tells whether it is down", "health.md",
      "A silent MySQL replica counts as down after three minutes, and a silent member with only "
      "`srvr` after one."},
-    {0.1, "the agent's queries may be among those that fail", "health.md",
-     "A load balancer or a Router that fails only some queries may page, too."},
     {6.8, "it tells of the last quarter of an hour", "health.md",
      "Alerts about failovers and about the choice of Brokers tell of the past."},
     {0.4, "a fault that returns must not page again and again", "health.md",

@@ -8,7 +8,9 @@ bool has_other_base_path(const Server* master) { return master->has(Defect::othe
 /// Whether a Router that the agent asks can find out who leads.
 bool has_informed_router(const World& world) {
     return world.setup.watches(Kind::router) && world.setup.has_management_proxy &&
-           any_of(world.druid.all(Kind::router), &Process::can_read);
+           any_of(world.druid.all(Kind::router), [&](const Process& router) {
+               return router.can_read() && !world.is_out_of_sight(router.server);
+           });
 }
 
 void expect_of_master(Expectations& alerts, const Election& election,
@@ -90,10 +92,11 @@ void expect_of_role(Expectations& alerts, const Election& election) {
                  [&, all_reply, silence = Duration()]() mutable {
                      const auto* leader = election.leader();
                      // The Router is no witness while the agent's only request waits for the old
-                     // leader.
+                     // leader, or while the agent sends none because it sees no quorum.
                      const auto silent_for = silence.of(!all_reply(), world.now);
-                     const bool router_waits =
-                         silent_for > 0s && silent_for <= 3min && !world.setup.watches_zookeeper();
+                     const bool router_waits = world.setup.watches_zookeeper()
+                                                   ? !past.has_quorum_in_sight()
+                                                   : silent_for > 0s && silent_for <= 3min;
                      return leader && world.is_out_of_sight(leader->server()) &&
                             (leader != election.holder() || !has_informed_router(world) ||
                              router_waits || any_of(masters, [](const auto& one) {
@@ -180,16 +183,19 @@ void expect_of_masters(Expectations& alerts) {
     const auto& past = alerts.past;
     const auto servers = world.watched(Kind::master) + world.watched(Kind::overlord);
     for (const auto& election : world.druid.elections()) expect_of_role(alerts, election);
+    const auto is_none_announced = [&, all = world.all(Kind::master) + world.all(Kind::overlord)] {
+        return none_of(
+            all, [&](const Server* its) { return world.druid.process_of(*its).is_announced; });
+    };
+    alerts.may("master NoneFound", is_none_announced);
     if (servers.empty()) return;
     const Proof by_masters{.about = world.all(Kind::master) + world.all(Kind::overlord),
                            .needs_past = world.setup.discovery != Discovery::fixed};
 
     alerts.must("master NoneServing", 14s, by_masters,
                 [=] { return all_of(servers, &Server::is_stopped); });
-    alerts.must("master NoneServing", 30s, by_masters, [=, &world] {
-        return none_of(servers, &Server::works) && none_of(servers, &Server::is_host_gone) &&
-               !is_all_silent(world);
-    });
+    alerts.must("master NoneServing", 30s, by_masters,
+                [=, &world] { return none_of(servers, &Server::works) && !is_all_silent(world); });
     alerts.may("master NoneServing", [=] { return none_of(servers, &Server::works); });
     alerts.allow("master NoneServing", Allowance::own_network, [&, servers] {
         return all_of(servers, [&](const Server* its) {
@@ -215,16 +221,11 @@ void expect_of_masters(Expectations& alerts) {
     // Until a Coordinator answers, the agent takes those in the file for the Overlords, too.
     for (const auto* alert : {"master NoneServing", "overlord NoLeader", "overlord NoStandby"}) {
         alerts.allow(alert, Allowance::no_past, [&, coordinators = world.all(Kind::master)] {
-            return world.setup.discovery == Discovery::coordinator && !past.has_seen_whole() &&
-                   none_of(coordinators, &Server::works);
+            return !world.setup.lists(Kind::overlord) && world.setup.lists(Kind::master) &&
+                   !past.has_seen_whole() && none_of(coordinators, &Server::works);
         });
     }
 
-    const auto is_none_announced = [&, servers] {
-        return none_of(
-            servers, [&](const Server* its) { return world.druid.process_of(*its).is_announced; });
-    };
-    alerts.may("master NoneFound", is_none_announced);
     if (world.setup.discovery == Discovery::zookeeper) {
         alerts.must("master NoneFound", 70s,
                     {.witnesses = world.all(Kind::member) + world.all(Kind::broker)},

@@ -11,17 +11,11 @@ std::string alert_about(const Server& server, std::string_view alert) {
                        server.name);
 }
 
-/// Beside the pods, the Routers in the file are addresses such as a Service, and no nodes.
-bool is_node(const Setup& setup, Kind kind) {
-    return setup.watches(kind) &&
-           !(kind == Kind::router && setup.lists(kind) && setup.watches_pods());
-}
-
 void expect_of_process(Expectations& alerts, Server& server) {
     const auto& setup = alerts.world.setup;
     const auto alert = alert_about(server, "NodeDown");
     alerts.may(alert, [&] { return !server.works(); });
-    if (!is_node(setup, server.kind)) return;
+    if (!setup.watches(server.kind)) return;
     alerts.must(alert, 20s,
                 {.about = {&server},
                  .needs_past = setup.discovery != Discovery::fixed,
@@ -45,7 +39,7 @@ void expect_of_host(Expectations& alerts, const Server& server) {
     const auto& setup = world.setup;
     auto neighbours = world.servers;
     std::erase_if(neighbours, [&](const Server* its) {
-        return its->machine != server.machine || !is_node(setup, its->kind);
+        return its->machine != server.machine || !setup.watches(its->kind);
     });
     if (neighbours.size() < 2 || std::ranges::count(neighbours, &server) == 0) return;
     auto other_members = world.all(Kind::member);

@@ -8,11 +8,6 @@ bool has_broken_broker(const Druid& druid, const Process& router) {
     return (router.brokers & ~druid.those_that(Kind::broker, &Process::serves)).any();
 }
 
-bool has_any_router_broken_broker(const Druid& druid) {
-    return any_of(druid.all(Kind::router),
-                  [&](const Process& router) { return has_broken_broker(druid, router); });
-}
-
 bool does_any_router_answer(const World& world) {
     return any_of(world.druid.all(Kind::router),
                   [&](const Process& router) { return answers_queries(world, router.server); });
@@ -30,33 +25,27 @@ void expect_of_brokers(Expectations& alerts) {
         "broker NoneServing", 10s,
         {.about = servers, .needs_past = needs_past && world.setup.discovery != Discovery::dns},
         [=] { return stopped() == std::ssize(servers); });
-    // On lost hosts, only a query through a load balancer or a Router is a quick witness.
-    const bool has_proxy = world.setup.entry_point() != Kind::broker;
-    alerts.must("broker NoneServing", 30s,
-                {.about = servers,
-                 .witnesses = world.watched(Kind::balancer) + world.watched(Kind::router),
-                 .needs_past = needs_past},
-                [=, &world] {
-                    return serving() == 0 && !is_all_silent(world) &&
-                           (has_proxy || none_of(servers, &Server::is_host_gone));
-                });
-    alerts.allow("broker NoneServing", Allowance::own_network, [&] {
-        return all_of(druid.all(Kind::broker), [&](const Process& broker) {
-            return !broker.serves() || world.is_out_of_sight(broker.server);
-        });
-    });
+    alerts.must("broker NoneServing", 30s, {.about = servers, .needs_past = needs_past},
+                [=, &world] { return serving() == 0 && !is_all_silent(world); });
+    alerts.allow("broker NoneServing", Allowance::own_network,
+                 [&, &past = alerts.past,
+                  proxies = world.watched(Kind::balancer) + world.watched(Kind::router)] {
+                     const auto is_witness = [&](const Server* its) {
+                         return its->is_sound() && !world.is_out_of_sight(*its) &&
+                                !past.may_not_know(*its);
+                     };
+                     const bool do_all_serve = all_of(druid.all(Kind::broker), &Process::serves);
+                     return !(do_all_serve && any_of(proxies, is_witness)) &&
+                            all_of(druid.all(Kind::broker), [&](const Process& broker) {
+                                return !broker.serves() || world.is_out_of_sight(broker.server);
+                            });
+                 });
     alerts.allow("broker NoneServing", Allowance::no_past, [&, &past = alerts.past] {
         return all_of(druid.all(Kind::broker), [&](const Process& broker) {
             return !broker.serves() || ((!broker.is_announced || !does_any_router_answer(world)) &&
                                         past.may_not_know(broker.server));
         });
     });
-    // Without a leader, nobody names the Brokers. Then a new agent has only the Router's answers.
-    alerts.allow("broker NoneServing", Allowance::some_queries_fail, [&, &past = alerts.past] {
-        return world.setup.discovery == Discovery::router && !past.has_seen_whole() &&
-               !druid.election(Role::coordinator).leader() && has_any_router_broken_broker(druid);
-    });
-
     // Without ZooKeeper, the agent waits 30 s for a new Broker in the place of the old one.
     alerts.must("broker NoRedundancy", world.setup.watches_zookeeper() ? 30s : 1min,
                 {.about = servers, .needs_past = needs_past, .is_warning_about_pods = true}, [=] {
@@ -99,6 +88,8 @@ void expect_of_balancer(Expectations& alerts, Server& balancer) {
     alerts.must(down, 20s, {.about = {&balancer}, .witnesses = brokers, .needs_past = true}, [&] {
         return world.setup.watches(Kind::broker) ? !balancer.works() : balancer.is_stopped();
     });
+    alerts.must(down, 30s, {.about = {&balancer}, .witnesses = brokers},
+                [&] { return !balancer.works() && !is_all_silent(world); });
     alerts.may(down, fails);
     alerts.allow(down, Allowance::own_network, [&] { return world.is_out_of_sight(balancer); });
     // If it stands still now and then, requests through it fail now and then, too.
@@ -110,9 +101,6 @@ void expect_of_balancer(Expectations& alerts, Server& balancer) {
                               .has_witness = brokers.size() > 1};
         alerts.must(routes_to_dead, 45s, by_others,
                     [&] { return broker.is_in_rotation && !broker.is_ready(); });
-        alerts.allow(down, Allowance::some_queries_fail, [&] {
-            return broker.is_in_rotation && !broker.serves() && server.defect != Defect::none;
-        });
         alerts.must("balancer Skewed " + server.name, 11min, by_others,
                     [&] { return server.has(Defect::not_in_balancer); });
         alerts.allow(
@@ -155,14 +143,20 @@ void expect_of_routers(Expectations& alerts) {
                     return all_of(servers, &Server::is_stopped) &&
                            any_of(druid.all(Kind::broker), &Process::serves);
                 });
+    alerts.must("router NoneServing", 30s,
+                {.about = servers,
+                 .witnesses = world.all(Kind::broker),
+                 .needs_past = world.setup.discovers()},
+                [&, servers] {
+                    return none_of(servers, &Server::works) && !is_all_silent(world) &&
+                           any_of(druid.all(Kind::broker), &Process::serves);
+                });
     alerts.may("router NoneServing", [&] { return !does_any_router_answer(world); });
     alerts.allow("router NoneServing", Allowance::own_network, [&, servers] {
         return all_of(servers, [&](const Server* its) {
             return world.is_out_of_sight(*its) || !answers_queries(world, *its);
         });
     });
-    alerts.allow("router NoneServing", Allowance::some_queries_fail,
-                 [&] { return has_any_router_broken_broker(druid); });
 }
 
 }  // namespace

@@ -74,6 +74,7 @@ class Past {
     }
     /// Whether the agent may still hold back its blocking requests.
     bool was_blocked() const { return is_recent(blocked_at_, 1min); }
+    bool has_quorum_in_sight() const;
     /// Whether the API server has not answered since the first agent started.
     bool may_lack_pods() const { return !has_read_pods_; }
 
@@ -87,7 +88,6 @@ class Past {
     void follow(Succession& succession, const Server* leader, Kind kind);
     bool is_paused() const;
     void follow_sessions();
-    bool has_quorum_in_sight() const;
     bool may_block_requests() const;
     bool is_beyond_discovery(const Server& server) const;
 

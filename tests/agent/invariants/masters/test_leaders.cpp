@@ -20,15 +20,6 @@ void hangs_leader_word(Scene& scene, const std::string& master) {
     word.record(scene.failure<cluster::NamedLeader>(master, Reason::timed_out));
 }
 
-/// No ZooKeeper is configured, or the agent may not read the latches.
-void hide_latches(Scene& scene, bool has_zookeeper) {
-    if (has_zookeeper) {
-        scene.hides_latches(Reason::not_allowed);
-    } else {
-        scene.view().zookeeper.reset();
-    }
-}
-
 }  // namespace
 
 TEST_CASE("a silent leader may have led while the latch could not be read") {
@@ -38,8 +29,8 @@ TEST_CASE("a silent leader may have led while the latch could not be read") {
     }
     scene.at(10s).denies_both("m1").denies_both("m2");
     const auto verdict = judged(scene, Tier::coordinator, "NoLeader");
-    REQUIRE(verdict.since);
-    CHECK(verdict.since->mono == scene.now() - 1s);
+    CHECK(verdict.state == State::violated);
+    CHECK_FALSE(verdict.since);  // so the outage begins now, and not at the last claim
 }
 
 TEST_CASE("while ZooKeeper can't write, a silent process without an announcement may run") {
@@ -180,39 +171,11 @@ TEST_CASE(
     CHECK(state(scene, Tier::coordinator, "NoLeader") == State::violated);
 }
 
-TEST_CASE("without a latch, a leader that vanished and that nobody names does not lead") {
-    auto scene = healthy();
-    hide_latches(scene, GENERATE(false, true));
-    scene.view().druid->routers.clear();
-    const auto look = [&](milliseconds at, const char* named) {
-        scene.at(at).fails_master("m1", Reason::timed_out).denies("m2");
-        scene.master("m2")
-            .role(Role::coordinator)
-            ->leader.record(scene.answer(cluster::NamedLeader{named}));
-        return state(scene, Tier::coordinator, "NoLeader");
-    };
-    CHECK(look(1s, "") == State::unknown);
-    CHECK(look(30s, "") == State::unknown);
-    CHECK(look(60s, "http://m1:8081") == State::unknown);
-    CHECK(look(61s, "") == State::violated);
-}
-
 TEST_CASE("a latch that was read through a member that stands alone was not read") {
     auto scene = healthy();
     scene.at(1s).says_state("zk1", state_of(cluster::ServerMode::standalone));
     scene.shows_latch(Role::coordinator, {});
     CHECK(coordinator(scene, "NoStandby") == State::unknown);
-}
-
-TEST_CASE("a silent standby may have led while the latch named it") {
-    auto scene = healthy();
-    scene.at(1s).fails_master("m1", Reason::refused).fails_master("m2", Reason::timed_out);
-    scene.at(2s).shows_latch(Role::coordinator, {"m2"});
-    scene.at(20s).fails_master("m2", Reason::timed_out).shows_latch(Role::coordinator, {});
-    scene.at(21s).fails_master("m1", Reason::refused).denies_both("m2");
-    const auto verdict = judged(scene, Tier::coordinator, "NoLeader");
-    REQUIRE(verdict.since);
-    CHECK(verdict.since->mono == scene.now() - 1s);
 }
 
 }  // namespace test_leaders
