@@ -1,7 +1,5 @@
 #include "analysis/node_status.hpp"
 
-#include <boost/describe/enum_to_string.hpp>
-
 #include "analysis/evidence_lines.hpp"
 #include "analysis/facts.hpp"
 #include "analysis/lost_databases.hpp"
@@ -287,7 +285,5 @@ cluster::EvidenceList NodeStatus::evidence() const {
     }
     return lines;
 }
-
-std::string_view name_of(Status status) { return boost::describe::enum_to_string(status, ""); }
 
 }  // namespace druidwatch::analysis

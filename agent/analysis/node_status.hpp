@@ -18,9 +18,6 @@ enum class Status {
     failing,
     down,  ///< it refuses connections, or it is silent and others have lost it, too
 };
-BOOST_DESCRIBE_ENUM(Status, answers, reached_by_peer, not_checked, silent, failing, down)
-
-std::string_view name_of(Status status);
 
 /// Whether the node may be up or down.
 inline bool is_unclear(Status status) {

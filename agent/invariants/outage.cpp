@@ -23,7 +23,7 @@ cluster::EvidenceList evidence_of_service(const Service& service) {
             if (std::ranges::count(service.evidence, line) == 0) lines.push_back(std::move(line));
         }
     }
-    append(lines, service.users_fail);
+    if (service.best_status() != Status::down) append(lines, service.users_fail);
     return lines;
 }
 

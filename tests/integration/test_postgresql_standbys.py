@@ -53,8 +53,14 @@ class Standbys(PostgreSQLStage):
 
     @on("only-archived", OnlyArchived, nodes=lambda store: store.watched, max_lag={"time": "5m"})
     def test_a_standby_that_never_streamed_does_not_say_that_the_primary_is_gone(self):
-        self.provoke("cut the agent off from the primary", self.store.way.black_hole, {silent(self.primary): ""},
-                     healing=self.store.way.heal)
+        journal = Journal(self.agent, self.identity)
+        self.store.way.black_hole()
+        try:
+            journal.watch(LONGEST_HOLD + POLL + TIMEOUT)
+            self.assertEqual(self.row(self.primary)["state"], "silent")
+            self.assertLessEqual(set(journal.fired), self.standing)  # NoPrimary waits for a minute
+        finally:
+            self.store.way.heal()
 
     @on("managed", Managed)
     def test_a_service_that_hides_replication_tells_who_is_the_primary(self):

@@ -42,7 +42,8 @@ FAULTS = {
     "a standby that streams is no sign of its primary": Fault(
         "agent/invariants/metadata/no_primary.cpp", "is_there_sign_of_primary(view, now)", "false"),
     "a dead Router pages nobody": Fault(
-        "agent/invariants/queries/router.cpp", "do_brokers_serve != true && broker::explains_entry_point(facts, service.best_status())", "true"),
+        "agent/invariants/queries/router.cpp",
+        "do_brokers_serve != true && broker::explains_entry_point(facts, service.best_status())", "true"),
     "two leaders are never proved": Fault("agent/invariants/masters/leaders.cpp", "claims_still(overlap->other)", "false"),
     "ok-to-stop forgets the quorum": Fault("agent/stopping/stop_leaders.cpp", "!before.quorum.has_quorum(serving)", "false"),
     "a lost quorum counts from a member's earlier restart": Fault(

@@ -79,6 +79,8 @@ std::optional<NodeStatus> as_candidate(const Facts& facts, Role role, const Mast
     if (!answers || answers->leads.current(facts.now)) return {};
     auto status = facts.status_of(master);
     const auto check = probe_status(answers->leads, facts.now);
+    status.failure = answers->leads.failure(facts.now);
+    if (status.failure) status.failed_at = answers->leads.newest()->answered.wall;
     // It answers only about its other role.
     if (status.status == Status::answers) {
         status.status = check >= ProbeStatus::not_allowed ? Status::not_checked : Status::failing;

@@ -48,23 +48,16 @@ Users::Users(const World& world, const Past& past, const Alertmanager& alertmana
 
 /// Each load balancer has its own users. Of the Routers or the Brokers, users take any that works.
 void Users::need_queries(Kind entry_point) {
-    const auto& setup = world_.setup;
     const auto servers = world_.all(entry_point);
     const auto answers = [this](const Server* its) { return answers_queries(world_, *its); };
-    const Proof proof{.about = servers,
-                      .needs_past = !setup.lists(entry_point) && !setup.watches_pods()};
-    if (entry_point == Kind::balancer)
-        return needs_.push_back(
-            {"users queries", [=] { return all_of(servers, answers); }, 15s, 30s, proof});
-    needs_.push_back(
-        {"users queries",
-         [=] { return any_of(servers, answers) || any_of(servers, &Server::is_host_gone); }, 15s,
-         30s, proof});
-    // On a lost host, the announcement or the pod must end first.
-    needs_.push_back(
-        {"users host",
-         [=] { return any_of(servers, answers) || none_of(servers, &Server::is_host_gone); }, 15s,
-         std::max<milliseconds>(setup.session_timeout, 40s) + 30s, proof});
+    const auto is_met = [=] {
+        return entry_point == Kind::balancer ? all_of(servers, answers) : any_of(servers, answers);
+    };
+    needs_.push_back({"users queries",
+                      is_met,
+                      15s,
+                      30s,
+                      {.about = servers, .needs_past = !world_.setup.lists(entry_point)}});
 }
 
 /// If the file leaves out the Historicals, only the Coordinator tells of them.
