@@ -129,13 +129,13 @@ NagiosResult nagios_result(const watch::Snapshot& snapshot) {
                                               : 0;
     constexpr std::string_view description[] = {"OK", "WARNING", "CRITICAL", "UNKNOWN"};
     std::vector<std::string> sentences;
-    if (status == 3 && !findings.unknown.empty()) {
-        // Nagios shows only the first line.
-        sentences.push_back("Not everything could be checked: " +
-                            one_line(findings.unknown.front().text));
-    }
     for (const auto& cluster : snapshot.clusters)
         sentences.push_back(one_line(cluster.health.sentence));
+    // Nagios shows only the first line, so that line must say what is unknown.
+    const auto reason = findings.unknown.empty() ? "" : one_line(findings.unknown.front().text);
+    if (status == 3 &&
+        std::ranges::none_of(sentences, [&](const auto& one) { return one.contains(reason); }))
+        sentences.insert(sentences.begin(), "Not everything could be checked: " + reason);
     auto text = fmt::format("DRUID {} - {} | {}\n", description[status], fmt::join(sentences, " "),
                             perfdata(snapshot));
     text += text_of_findings(findings);

@@ -99,6 +99,15 @@ TEST_CASE("if something could not be checked, the status is UNKNOWN") {
     CHECK(result.text.ends_with("unknown: What is so.\n"));
 }
 
+TEST_CASE("the first line does not repeat what the sentence says") {
+    auto snapshot = with(Tier::master, "NoneServing", State::unknown);
+    auto cluster = snapshot.clusters.front();
+    cluster.health = {.sentence = "production may have an outage. What is so."};
+    snapshot.clusters = {cluster};
+    CHECK(cli::nagios_result(snapshot).text.starts_with(
+        "DRUID UNKNOWN - production may have an outage. What is so. |"));
+}
+
 TEST_CASE("what a fault explains is not listed as unknown") {
     auto snapshot = with(Tier::master, "NoneServing", State::violated);
     auto cluster = snapshot.clusters.front();
