@@ -207,7 +207,8 @@ Verdict no_standby(const Facts& facts, Role role) {
         if (!master.role(role)) continue;
         const auto readiness = readiness_of(facts, role, master);
         if (readiness == Readiness::ready) return holds();
-        if (readiness == Readiness::next || readiness == Readiness::unclear) {
+        if (readiness == Readiness::next || readiness == Readiness::unclear ||
+            may_lack_role(facts, role, master)) {
             unclear.push_back(master.node);
         }
         if (may_be_replaced(view, master, master.role(role)->leads, facts.now)) {

@@ -86,12 +86,7 @@ std::optional<NodeStatus> as_candidate(const Facts& facts, Role role, const Mast
         status.status = check >= ProbeStatus::not_allowed ? Status::not_checked : Status::failing;
         status.since = answers->leads.failing_since().value_or(facts.now);
     }
-    // Until a Coordinator answers about the Overlord's role, the agent only assumes that it has it.
-    const bool is_assumed = role == Role::overlord && master.role(Role::coordinator) &&
-                            facts.druid().history_of(role).claims.empty();
-    if (is_assumed && (status.status != Status::down ||
-                       !facts.druid().history_of(Role::coordinator).claims.empty()))
-        status.status = Status::not_checked;
+    if (may_lack_role(facts, role, master)) status.status = Status::not_checked;
     if (check == ProbeStatus::unknown || status.status == Status::down) return status;
     const auto place = place_in_latch(facts.view, role, master, facts.now);
     const bool has_no_entry =
@@ -188,6 +183,14 @@ Service leader(const Facts& facts, Role role) {
 }
 
 }  // namespace
+
+bool may_lack_role(const Facts& facts, Role role, const Master& master) {
+    const auto has_answers = [&](Role which) {
+        return !facts.druid().history_of(which).claims.empty();
+    };
+    return role == Role::overlord && master.role(Role::coordinator) && !has_answers(role) &&
+           (has_answers(Role::coordinator) || !facts.is_down(master));
+}
 
 std::string unknown_leader(const ClusterView& view, Role role, Monotonic now) {
     // A lock goes on naming a pod that is gone, until another master takes it.

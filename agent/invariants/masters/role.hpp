@@ -36,6 +36,11 @@ Verdicts leader_not_initialized(const Facts& facts, Role role);
 Verdicts duties_stale(const cluster::ClusterView& view, Role role, Monotonic now);
 Verdicts no_workers(const cluster::ClusterView& view, Monotonic now);
 
+/// Without `overlords` in the file, the agent assumes that the Coordinators have both roles.
+/// Returns whether no answer has confirmed that. Masters that were down from the start count as
+/// Overlords.
+bool may_lack_role(const Facts& facts, Role role, const cluster::Master& master);
+
 /// The URL of a leader that the masters or the latch name, and that the agent does not watch; else
 /// empty.
 std::string unknown_leader(const cluster::ClusterView& view, Role role, Monotonic now);
