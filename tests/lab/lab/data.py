@@ -1,4 +1,7 @@
 """Gives a cluster of the lab real segments: an Indexer ingests them, and Historicals serve them."""
+import socket
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -45,11 +48,24 @@ class Data:
     def ingest(self, name: str, day: int = 1) -> None:
         """Starts a task that writes, or replaces, the rows of one day."""
         rows = "\n".join(f"2024-01-{day:02}T{row % SEGMENTS:02}:00:00Z,{row}" for row in range(ROWS))
+        self._start_task(name, {"inputSource": {"type": "inline", "data": rows}})
+
+    def _start_task(self, name: str, io_config: dict[str, Any]) -> None:
         self.post("/druid/indexer/v1/task", {"type": "index", "spec": {
             "dataSchema": {"dataSource": name, "timestampSpec": {"column": "time"}, "dimensionsSpec": {"dimensions": ["id"]},
                            "granularitySpec": {"segmentGranularity": "hour", "rollup": False}},
-            "ioConfig": {"type": "index", "inputSource": {"type": "inline", "data": rows},
-                         "inputFormat": {"type": "csv", "columns": ["time", "id"]}}}}, "overlord")
+            "ioConfig": {"type": "index", "inputFormat": {"type": "csv", "columns": ["time", "id"]}, **io_config}}}, "overlord")
+
+    @contextmanager
+    def ingesting_slowly(self, name: str) -> Iterator[None]:
+        """Meanwhile a task has read some rows and waits for more. So the data source has a pending segment, as a new stream has."""
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            server.settimeout(wait.SERVER_SECONDS)
+            source = {"type": "http", "uris": [f"http://127.0.0.1:{server.getsockname()[1]}/rows.csv"]}
+            self._start_task(name, {"inputSource": source, "appendToExisting": True})
+            with server.accept()[0] as connection:
+                connection.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n" + b"2024-01-01T00:00:00Z,1\n" * 1000)
+                yield
 
     def load(self) -> None:
         for name, copies in COPIES.items():

@@ -11,6 +11,8 @@ QUESTIONS = {
         "SELECT 1", "SELECT server, server_type, curr_size FROM sys.servers WHERE server_type IN ('historical', 'broker')"))],
     "router": [("GET", "/status/health", None), *LEADS],
 }
+TABLES = [("GET", "/druid/v2/datasources", None), ("POST", "/druid/v2/sql", json.dumps(
+    {"query": "SELECT TABLE_NAME FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = 'druid'"}))]  # of a Broker that has segments
 PROPERTIES = ("GET", "/status/properties", None)  # asked of every process, every five minutes
 COMPILERS = ("C1 Compiler", "C2 Compiler")  # threads of the JVM that compile; they are not part of an answer's cost
 OF_ITSELF = (*COMPILERS, "DruidSchema")  # a Broker's thread for its schema: its CPU time varies by more than our questions cost

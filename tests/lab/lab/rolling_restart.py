@@ -14,10 +14,10 @@ from .ok_to_stop import YES, document, expect
 WAIT = f"--wait={wait.SERVER_SECONDS}s"
 
 
-def redundant_cluster(**shape: Any) -> Any:
+def redundant_cluster(historicals: int = 2, **shape: Any) -> Any:
     """It has three ZooKeeper members, and two of each other process. The session timeout is Druid's default."""
     cluster = DruidCluster(data=True, session_timeout_ms=30_000, **shape)
-    del cluster.historicals[2:]
+    del cluster.historicals[historicals:]
     cluster.routers.append(Router(cluster.lab, "router2", cluster.routers[0].properties))
     cluster.indexers.append(Indexer(cluster.lab, "indexer2", cluster.indexers[0].properties))
     return cluster
@@ -27,8 +27,8 @@ def servers_of(cluster: Any) -> dict[str, Any]:
     return {server.address: server for server in (*cluster.zookeepers, *cluster.replication.nodes, *cluster.druids)}
 
 
-def load_rows(cluster: Any) -> None:
-    cluster.data.set_copies(SOURCE, 2)
+def load_rows(cluster: Any, copies: int = 2) -> None:
+    cluster.data.set_copies(SOURCE, copies)
     cluster.data.ingest(SOURCE)
     wait.for_server(lambda: all(count_rows(broker.url) == ROWS for broker in cluster.brokers), "the Brokers have all rows", poll=1)
 

@@ -1,0 +1,95 @@
+"""A cluster that works as in production: it reads streams from Kafka, hands segments over, runs batch jobs, and compacts."""
+import itertools
+from concurrent.futures import ThreadPoolExecutor
+from threading import Event
+from typing import Any, Self
+
+from . import ask, kafka, wait
+from .data import API, Data
+from .rolling_restart import load_rows, redundant_cluster
+
+STREAMS = {"clicks": "PT60S", "views": "PT3M"}  # how long each task reads, before it hands its segments over
+BATCH = "nightly"
+BATCH_PAUSE_SECONDS = 170  # no multiple of the Coordinator's period, so that the jobs end at all moments of that period
+SOURCES = [*STREAMS, BATCH]
+
+
+def supervisor_of(stream: str, server: kafka.Kafka) -> dict[str, Any]:
+    return {"type": "kafka", "spec": {
+        "dataSchema": {"dataSource": stream, "timestampSpec": {"column": "time", "format": "millis"},
+                       "dimensionsSpec": {"dimensions": ["id"]}, "granularitySpec": {"segmentGranularity": "five_minute", "rollup": False}},
+        "ioConfig": {"topic": stream, "consumerProperties": {"bootstrap.servers": server.address}, "taskDuration": STREAMS[stream],
+                     "inputFormat": {"type": "csv", "columns": ["time", "id"]}, "useEarliestOffset": True}}}
+
+
+class WorkingCluster:
+    """Within a `with` statement, `cluster` works. Each of its segments has so many `copies`.
+
+    The Coordinator runs once a minute, as by default. So a hand-off and a new batch segment stay in its counts for up to a minute.
+    """
+
+    def __init__(self, copies: int, **shape: Any) -> None:
+        self.copies = copies
+        self.cluster = cluster = redundant_cluster(historicals=3, **shape)
+        self.data: Data = cluster.data
+        self.kafka = kafka.Kafka(cluster.lab)
+        self.producer = kafka.Producer(cluster.lab, self.kafka, STREAMS)
+        for process in cluster.masters + cluster.indexers:
+            process.properties |= {"druid.extensions.loadList": f'["{kafka.druid_extension(cluster.release)}"]',
+                                   "druid.segment.handoff.pollDuration": "PT10S", "druid.worker.capacity": 6,
+                                   "druid.coordinator.period": "PT1M", "druid.coordinator.period.indexingPeriod": "PT2M"}
+        self._ended = Event()
+        self._thread = ThreadPoolExecutor(1)
+
+    def __enter__(self) -> Self:
+        self.cluster.__enter__()
+        try:
+            self._begin_work()
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._ended.set()
+        self._thread.shutdown()
+        self.cluster.down()
+
+    def _begin_work(self) -> None:
+        self.kafka.start().await_ready()
+        self.producer.start().await_ready()
+        for name in SOURCES:
+            self.data.set_copies(name, self.copies)
+        for stream in STREAMS:
+            self.data.post("/druid/indexer/v1/supervisor", supervisor_of(stream, self.kafka), "overlord")
+            self.data.post(API + "config/compaction", {"dataSource": stream, "skipOffsetFromLatest": "PT5M"})
+        self._thread.submit(self._run_batch_jobs)
+        load_rows(self.cluster, self.copies)
+        wait.for_server(lambda: all(self.data.get("loadstatus").get(name) == 100 for name in ("clicks", BATCH)),
+                        "the first segments are loaded", poll=2)
+
+    def _run_batch_jobs(self) -> None:
+        """From the fourth job on, each job replaces the segments of an earlier one."""
+        for day in itertools.cycle((1, 2, 3)):
+            self.data.ingest(BATCH, day)
+            if self._ended.wait(BATCH_PAUSE_SECONDS):
+                return
+
+    def is_handing_over(self) -> bool:
+        """Whether a task of a stream has stopped reading, and waits for a Historical to take its segments."""
+        url = self.cluster.leader("overlord").url + "/druid/indexer/v1/supervisor/clicks/status"
+        return bool(ask.get(url, timeout=30).json["payload"]["publishingTasks"])
+
+    def does_batch_segment_wait(self) -> bool:
+        return bool(self.data.get("loadstatus").get(BATCH, 100) < 100)
+
+    def drain(self, nodes: list[str]) -> None:
+        """Gives no new task to the Indexers among these nodes. A restart enables them again."""
+        for indexer in self.cluster.indexers:
+            if indexer.address in nodes:
+                ask.post_nothing(indexer.url + "/druid/worker/v1/disable")
+
+    def finished_tasks(self) -> list[str]:
+        """The type of each task that has ended well."""
+        tasks = ask.get(self.cluster.leader("overlord").url + "/druid/indexer/v1/completeTasks", timeout=30).json
+        return [task["type"] for task in tasks if task["statusCode"] == "SUCCESS"]
