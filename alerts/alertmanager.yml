@@ -9,9 +9,9 @@ route:
   receiver: warning
   group_by: [druid_cluster, tier]
   # An alert is inhibited only if its cause fires already when the notification is sent. Some alerts fire
-  # earlier than their cause: up to 45s earlier, and critical alerts up to 10s. So Alertmanager must
+  # earlier than their cause: up to 1m earlier, and critical alerts up to 10s. So Alertmanager must
   # wait that long, plus 5s, because the agent may see the cause later.
-  group_wait: 50s
+  group_wait: 1m5s
   # Only a minute, because this also delays new alerts in a group that fires already. It also delays an
   # alert whose cause has ended.
   group_interval: 1m
@@ -506,6 +506,14 @@ inhibit_rules:
       - tier = "historical"
     equal: [druid_cluster]
   - source_matchers:
+      - alertname = "DruidHaSegmentsUnavailable"
+      - tier = "historical"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataSourceDown"
+      - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
       - alertname = "DruidHaHostDown"
       - tier = "historical"
       - severity !~ "info|none"
@@ -528,8 +536,32 @@ inhibit_rules:
       - tier = "broker"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoRedundancy|NodeDown|NotReady|QueryFails)"
+      - alertname =~ "DruidHa(DataSourceDown|NoRedundancy|NodeDown|NotReady|QueryFails)"
       - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataSourceDown"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataSourceDown"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "balancer"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataSourceDown"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "router"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaHostDown"
@@ -549,6 +581,24 @@ inhibit_rules:
       - tier = "broker"
       - severity != "critical"
     equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "broker"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "balancer"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "broker"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "router"
+      - severity != "critical"
+    equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaNoneServing"
       - tier = "router"

@@ -2236,6 +2236,39 @@ groups:
           summary: 'No Broker serves.'
           description: '{{ $labels.druid_cluster }} has no serving Broker.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NoneServing{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataSourceDown
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="DataSourceDown",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="DataSourceDown",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataSourceDown",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="DataSourceDown",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="DataSourceDown",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaDataSourceDown",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="DataSourceDown",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataSourceDown",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5m
+        labels:
+          severity: critical
+          tier: broker
+        annotations:
+          summary: 'A data source can''t be queried through any Broker.'
+          description: '{{ $labels.druid_cluster }} has a data source that can''t be queried.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceDown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
           (
@@ -2401,6 +2434,39 @@ groups:
           summary: 'A Broker says that it is ready, but fails a query.'
           description: '{{ $labels.druid_cluster }} has a Broker that fails queries: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/QueryFails{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataSourceFails
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="DataSourceFails",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="DataSourceFails",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataSourceFails",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="DataSourceFails",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="DataSourceFails",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaDataSourceFails",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="DataSourceFails",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataSourceFails",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5m
+        labels:
+          severity: warning
+          tier: broker
+        annotations:
+          summary: 'A data source can''t be queried through a Broker.'
+          description: '{{ $labels.druid_cluster }} has a Broker that fails queries of a data source: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceFails{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaViewDiverges
         expr: |-
           (
@@ -2502,6 +2568,39 @@ groups:
           summary: 'The load balancer sends requests to a dead Broker.'
           description: '{{ $labels.druid_cluster }} has a load balancer that routes to a dead Broker: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/balancer/RoutesToDead{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataSourceFails
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="DataSourceFails",state="violated",tier="balancer"}
+              or last_over_time(druid_ha_invariant{invariant="DataSourceFails",state="violated",tier="balancer"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataSourceFails",tier="balancer"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="DataSourceFails",state="unknown",tier="balancer"}
+                or last_over_time(druid_ha_invariant{invariant="DataSourceFails",state="unknown",tier="balancer"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaDataSourceFails",alertstate="firing",tier="balancer"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="DataSourceFails",tier="balancer"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataSourceFails",tier="balancer"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5m
+        labels:
+          severity: warning
+          tier: balancer
+        annotations:
+          summary: 'A data source can''t be queried through a load balancer.'
+          description: '{{ $labels.druid_cluster }} has a load balancer that fails queries of a data source: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceFails{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSkewed
         expr: |-
           (
@@ -2735,6 +2834,39 @@ groups:
           summary: 'A Router does not pass queries to the Brokers.'
           description: '{{ $labels.druid_cluster }} has a Router that does not pass queries to the Brokers: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/router/NoBrokerRoute{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataSourceFails
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="DataSourceFails",state="violated",tier="router"}
+              or last_over_time(druid_ha_invariant{invariant="DataSourceFails",state="violated",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataSourceFails",tier="router"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="DataSourceFails",state="unknown",tier="router"}
+                or last_over_time(druid_ha_invariant{invariant="DataSourceFails",state="unknown",tier="router"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaDataSourceFails",alertstate="firing",tier="router"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="DataSourceFails",tier="router"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataSourceFails",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5m
+        labels:
+          severity: warning
+          tier: router
+        annotations:
+          summary: 'A data source can''t be queried through a Router.'
+          description: '{{ $labels.druid_cluster }} has a Router that fails queries of a data source: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceFails{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-agent
     rules:
       - alert: DruidHaTargetUnknown

@@ -81,4 +81,16 @@ bool has_served_since(const ClusterView& view, const Historical& node, Monotonic
            }));
 }
 
+std::set<std::string> really_gone(std::set<std::string> servers, const ClusterView& view,
+                                  Monotonic now) {
+    if (servers.empty()) return servers;
+    for (const auto& node : view.druid->historicals) {
+        const auto* server = view.druid->server_of(node);
+        if (server && server->second.absence &&
+            has_served_since(view, node, server->second.absence->last_seen, now))
+            servers.erase(server->first);
+    }
+    return servers;
+}
+
 }  // namespace druidwatch::analysis

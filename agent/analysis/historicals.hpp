@@ -25,4 +25,8 @@ std::set<std::string> unproved_servers(const Facts& facts);
 bool has_served_since(const cluster::ClusterView& view, const cluster::Historical& node,
                       Monotonic since, Monotonic now);
 
+/// Leaves out the Historicals that go on serving, although the Coordinator does not list them.
+std::set<std::string> really_gone(std::set<std::string> servers, const cluster::ClusterView& view,
+                                  Monotonic now);
+
 }  // namespace druidwatch::analysis

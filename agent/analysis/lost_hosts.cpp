@@ -46,9 +46,14 @@ void add_processes(std::vector<Resident>& all, const Facts& facts) {
                                 facts.is_down(node) && has_ended_normally(facts.view, node));
     };
     for (const auto& master : facts.druid().masters) {
-        add(master).is_in_service = std::ranges::all_of(
-            master.role_list(),
-            [&](cluster::Role role) { return is_fit(readiness_of(facts, role, master)); });
+        add(master).is_in_service =
+            std::ranges::all_of(master.role_list(), [&](cluster::Role role) {
+                // Without `overlords` in the file, a Coordinator may not have that role at all.
+                return is_fit(readiness_of(facts, role, master)) ||
+                       (role == cluster::Role::overlord &&
+                        master.role(cluster::Role::coordinator) &&
+                        !master.role(role)->leads.last_answer());
+            });
     }
     if (watches_historicals(facts.druid())) {
         // One that was stopped normally has no fault, but it does not show that its host is up.

@@ -12,11 +12,19 @@ bool were_balancers_queried(const cluster::ClusterView& view) {
     });
 }
 
+bool were_tables_asked(const cluster::ClusterView& view) {
+    return !view.druid || std::ranges::all_of(view.druid->brokers, [](const auto& broker) {
+        return broker.tables.newest() != nullptr;
+    });
+}
+
 }  // namespace
 
 bool nothing_is_unclear(const watch::Snapshot& snapshot) {
     for (const auto& cluster : snapshot.clusters) {
-        if (!cluster.complete || !were_balancers_queried(cluster.view)) return false;
+        if (!cluster.complete || !were_balancers_queried(cluster.view) ||
+            !were_tables_asked(cluster.view))
+            return false;
         if (std::ranges::count(cluster.health.parts, watch::PartState::unknown,
                                &watch::Part::state) > 0)
             return false;

@@ -18,6 +18,9 @@ enum class Cost : std::uint8_t {
     /// Druid may wait for ZooKeeper, the leader or the metadata store before it answers.
     may_block,
     grows_with_data,  ///< it may block, too, and the Coordinator goes over all segments
+    /// It may wait for data servers, but not for ZooKeeper or a leader. So it has a limit of its
+    /// own.
+    query_of_data,
 };
 
 /// What `probes::Gate` proves right before it sends a request.
@@ -30,11 +33,12 @@ enum class Precondition : std::uint8_t {
     polls_segments,
 };
 
-/// What is sent over HTTP: a GET of `path`, or else the query `sql`. The defaults are the careful
-/// ones.
+/// What is sent over HTTP: a GET of `path`, the query `sql`, or the query of `data_source`. The
+/// defaults are the careful ones.
 struct CheckRequest {
     std::string_view path{};
     std::string_view sql{};           ///< must need no escapes in JSON
+    std::string_view data_source{};   ///< see `data_query_of`
     std::size_t max_body = 64 << 10;  ///< bytes of the answer
     Cost cost = Cost::may_block;
     Precondition precondition = Precondition::none;

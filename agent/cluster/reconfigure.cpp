@@ -88,6 +88,7 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
     const bool keeps_discovered = was && was->discovery == druid.discovery;
     view.looks_for_masters = druid.finds_all_kinds() || !druid.coordinators.empty();
     view.looks_for_brokers = druid.finds_all_kinds() || !druid.brokers.empty();
+    view.data_sources = druid.data_sources;
     auto list = configured_nodes(druid);
     auto before = node_list(view);
     std::set<std::string> old_masters;

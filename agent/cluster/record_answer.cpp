@@ -1,6 +1,7 @@
 #include "cluster/record_answer.hpp"
 
 #include "cluster/all_checks.hpp"
+#include "cluster/data/count_schedule.hpp"
 #include "cluster/metadata/druid_sessions.hpp"
 
 namespace druidwatch::cluster {
@@ -45,6 +46,19 @@ struct AnswerRecorder {
                        const Observation<ServersSeen>& seen) {
         const bool is_next_list = seen.answer && broker.servers.current(seen.answered.mono);
         return broker.servers.record(seen) && !is_next_list;
+    }
+
+    /// These answers are about the data, so they are no reason to ask the nodes more often.
+    bool record(Broker& broker, const Check<Broker, Tables>&,
+                const Observation<Tables>& seen) const {
+        effects.suspect.reset();
+        return view.druid->record_tables(broker, seen);
+    }
+    template <class Node>
+    bool record(Node& node, const Check<Node, DataQueries>& check,
+                const Observation<DataQueries>& seen) const {
+        effects.suspect.reset();
+        return check.of(node)->record(seen);
     }
 
     static bool record(Balancer& balancer, const Check<Balancer, bool>& check,
@@ -119,6 +133,9 @@ struct AnswerRecorder {
         if (!seen.answer || std::ranges::any_of(leaders, is_another)) return;
         auto& data = view.druid->data.edit();
         data.follow_leader(master.node, seen.asked.mono);
+        if (const auto* properties = master.properties.last_answer())
+            data.follow_default_rule(properties->answer->default_rule);
+        data.is_last_run_current = is_last_run_current(master, seen.answered);
         data.take(*seen.answer, seen.asked);
         if (!std::same_as<T, Duties>) effects.suspect.reset();  // the master itself is well
     }

@@ -36,6 +36,7 @@ struct Poll {
     PollInterval broker{1s, 250ms};
     PollInterval broker_query{10s, 1s};
     PollInterval broker_view{30s, 30s};
+    PollInterval data_sources{1min, 1min};
     PollInterval balancer{1s, 250ms};
     PollInterval router{1s, 250ms};
     PollInterval router_slow{10s, 2s};
@@ -247,6 +248,7 @@ struct Druid {
     std::vector<std::string> load_balancers;
     Client client{.follow_redirects = false};
     std::string selector{};
+    std::vector<std::string> data_sources{};  ///< the agent queries each of them
 
     /// Whether discovery also finds the kinds of processes that are not listed here.
     bool finds_all_kinds() const {

@@ -16,6 +16,7 @@
 #include "invariants/pods.hpp"
 #include "invariants/queries/balancer.hpp"
 #include "invariants/queries/broker.hpp"
+#include "invariants/queries/data_sources.hpp"
 #include "invariants/queries/router.hpp"
 #include "invariants/target_unknown.hpp"
 #include "invariants/unreachable.hpp"
@@ -41,6 +42,7 @@ constexpr InvariantId endpoint_not_primary{Tier::metadata, "EndpointNotPrimary"}
 constexpr InvariantId no_master{Tier::master, "NoneServing"};
 constexpr InvariantId master_down{Tier::master, "NodeDown"};
 constexpr InvariantId no_broker{Tier::broker, "NoneServing"};
+constexpr InvariantId data_source_down{Tier::broker, "DataSourceDown"};
 constexpr InvariantId no_router{Tier::router, "NoneServing"};
 constexpr InvariantId host_of_member{Tier::zookeeper, "HostDown"};
 constexpr InvariantId host_of_database{Tier::metadata, "HostDown"};
@@ -103,6 +105,9 @@ bool has_brokers(const ClusterView& view) { return view.druid && !view.druid->br
 
 bool has_balancers(const ClusterView& view) { return view.druid && !view.druid->balancers.empty(); }
 bool has_routers(const ClusterView& view) { return view.druid && !view.druid->routers.empty(); }
+bool names_data_sources(const ClusterView& view) {
+    return view.druid && !view.druid->data_sources.empty();
+}
 
 bool needs_brokers(const ClusterView& view) {
     return has_brokers(view) || has_balancers(view) || has_routers(view) ||
@@ -126,6 +131,24 @@ Invariant host_down_row() {
             .summary = "All watched nodes on a host are down.",
             .phrase = "has a host on which all watched nodes are down",
             .rule = rule<host_down, Id.tier>};
+}
+
+/// A tier's row for nodes through which a data source can't be queried. The hold outlasts the crash
+/// of a data server, and the minute in which a Broker learns of a new data source.
+template <Tier Which>
+Invariant data_source_fails_row(std::string_view node) {
+    return {.id = {Which, "DataSourceFails"},
+            .severity = warning,
+            .hold = 2min,
+            .longest_hold = data_sources::timeout_hold,
+            .of_a_node = true,
+            .because_of = Which == Tier::broker
+                              ? std::vector{data_source_down}
+                              : std::vector{data_source_down, {Tier::broker, "DataSourceFails"}},
+            .summary = fmt::format("A data source can't be queried through a {}.", node),
+            .phrase = fmt::format("has a {} that fails queries of a data source", node),
+            .applies_to = Which == Tier::broker ? has_brokers : names_data_sources,
+            .rule = rule<data_sources::fails, Which>};
 }
 
 std::vector<Invariant> of_cluster() {
@@ -594,6 +617,16 @@ std::vector<Invariant> of_broker() {
          .applies_to = needs_brokers,
          .compares_nodes = true,
          .rule = rule<broker::none_serving>},
+        {.id = data_source_down,
+         .severity = critical,
+         .hold = cluster::default_session_timeout + 5s + data_sources::after_failover,
+         .shortest_hold = data_sources::lost_tables_hold,
+         .longest_hold = data_sources::timeout_hold,
+         .because_of = {no_broker, segments_lost},
+         .summary = "A data source can't be queried through any Broker.",
+         .phrase = "has a data source that can't be queried",
+         .applies_to = needs_brokers,
+         .rule = rule<data_sources::down>},
         host_down_row<host_of_broker>(),
         {.id = {Tier::broker, "NoRedundancy"},
          .severity = warning,
@@ -632,6 +665,7 @@ std::vector<Invariant> of_broker() {
          .phrase = "has a Broker that fails queries",
          .applies_to = has_brokers,
          .rule = rule<broker::query_fails>},
+        data_source_fails_row<Tier::broker>("Broker"),
         {.id = {Tier::broker, "ViewDiverges"},
          .severity = warning,
          .hold = 1min,
@@ -662,6 +696,7 @@ std::vector<Invariant> of_balancer() {
          .summary = "The load balancer sends requests to a dead Broker.",
          .phrase = "has a load balancer that routes to a dead Broker",
          .rule = rule<balancer::routes_to_dead>},
+        data_source_fails_row<Tier::balancer>("load balancer"),
         {.id = {Tier::balancer, "Skewed"},
          .severity = warning,
          .hold = balancer::shortest_skewed_hold,
@@ -722,6 +757,7 @@ std::vector<Invariant> of_router() {
          .phrase = "has a Router that does not pass queries to the Brokers",
          .applies_to = has_routers,
          .rule = rule<router::no_broker_route>},
+        data_source_fails_row<Tier::router>("Router"),
     };
 }
 
@@ -866,6 +902,7 @@ const AgentAlert& agent_alert(std::string_view name) {
 
 std::string runbook_of(InvariantId id) {
     if (id.name == host_of_member.name) return "cluster/HostDown";
+    if (id.name == "DataSourceFails") return "broker/DataSourceFails";
     const bool of_a_role = id.tier == Tier::coordinator || id.tier == Tier::overlord;
     return fmt::format("{}/{}", of_a_role ? "role" : name_of(id.tier), id.name);
 }

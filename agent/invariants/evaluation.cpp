@@ -82,6 +82,7 @@ constexpr std::pair<InvariantId, InvariantId> hidden_by_faults[] = {
     {{Tier::broker, "NoneServing"}, {Tier::balancer, ""}},
     {{Tier::broker, "NoneServing"}, {Tier::router, "NoneServing"}},
     {{Tier::broker, "NoneServing"}, {Tier::router, "NoBrokerRoute"}},
+    {{Tier::broker, "NoneServing"}, {Tier::router, "DataSourceFails"}},
     {{Tier::balancer, "Down"}, {Tier::balancer, ""}},
     {{Tier::router, "NoneServing"}, {Tier::router, ""}},
 };

@@ -54,9 +54,11 @@ Result<std::vector<SegmentServer>> parse_segment_servers(int status, std::string
         std::vector<SegmentServer> servers;
         for (const auto& one : list.as_array()) {
             if (one.at("type") != "historical") continue;
-            servers.push_back({excerpt(one.at("host").as_string(), 300),
-                               druidwatch::text_of(one.as_object(), "tier"),
-                               one.at("currSize").as_int64(), one.at("maxSize").as_int64()});
+            servers.push_back({.name = excerpt(one.at("host").as_string(), 300),
+                               .tier = druidwatch::text_of(one.as_object(), "tier"),
+                               .bytes = one.at("currSize").as_int64(),
+                               .max_bytes = one.at("maxSize").as_int64(),
+                               .priority = cluster::priority_of(one.as_object())});
         }
         return servers;
     });

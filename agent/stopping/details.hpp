@@ -38,11 +38,12 @@ struct SegmentServer {
     std::int64_t max_bytes = 0;
     std::optional<bool> is_ready{};           ///< nullopt: it is silent
     CopyOnWrite<std::vector<Copy>> copies{};  ///< empty: they have changed while they were read
+    int priority = 0;
 };
 
 /// Reads the Coordinator's `servers?simple`:
 ///
-///     [{"host":"h1:8083","type":"historical","tier":"hot","currSize":10,"maxSize":100}]
+///     [{"host":"h1:8083","type":"historical","tier":"hot","priority":0,"currSize":10,"maxSize":100}]
 Result<std::vector<SegmentServer>> parse_segment_servers(int status, std::string_view body);
 
 /// By server: the ids of the segments that it is told to drop.

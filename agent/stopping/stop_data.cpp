@@ -1,7 +1,7 @@
 #include <algorithm>
-#include <span>
 
 #include "analysis/evidence_lines.hpp"
+#include "analysis/limited_brokers.hpp"
 #include "invariants/data/segments.hpp"
 #include "stopping/stop.hpp"
 
@@ -16,6 +16,12 @@ using analysis::enumerate_some;
 constexpr auto less_data = "Queries would return less data, without an error.";
 
 enum class Standing { stops, serves, not_yet, silent, clone };
+
+std::vector<cluster::Rule> rules_of(const Stop& stop, const std::string& source) {
+    const auto& segments = *stop.details.segments;
+    return segments.rules.of(source, stop.before.druid().data->default_rule,
+                             segments.config.aliases);
+}
 
 std::int64_t bytes_known(const cluster::ServersSeen& seen, const std::string& server) {
     const auto found = std::ranges::lower_bound(seen.historicals, server);
@@ -32,8 +38,10 @@ bool do_brokers_know(const Stop& stop, const SegmentServer& server) {
         if (seen == stop.details.segments->of_brokers.end() || stop.has(broker.node)) return true;
         const auto bytes = bytes_known(seen->second, server.name);
         const auto* settings = broker.settings.current(stop.now);
-        if (!settings || settings->watches_all) return bytes == server.bytes;
-        // It ignores some tiers or data sources on purpose.
+        if (settings && !settings->usable.watches_tier(server.tier)) return true;
+        if (!settings || settings->usable.watched_data_sources.empty())
+            return bytes == server.bytes;
+        // It ignores some data sources on purpose.
         return bytes > 0 || std::ranges::none_of(seen->second.historicals, [&](const auto& one) {
                    return stop.has(one) && bytes_known(seen->second, one) > 0;
                });
@@ -57,11 +65,19 @@ Standing standing_of(const Stop& stop, const SegmentServer& server) {
 
 /// The copies that a segment of this data source should have. If its rules differ, the lowest
 /// number counts only while no copy is missing.
-int copies_wanted(const Segments& segments, const std::string& source) {
+int copies_wanted(const Stop& stop, const std::string& source,
+                  const cluster::UsableCopies& usable) {
+    const auto& segments = *stop.details.segments;
+    const auto is_usable = [&](const std::string& tier) {
+        const auto server = std::ranges::find(stop.details.servers, tier, &SegmentServer::tier);
+        const bool has_server = server != stop.details.servers.end();
+        return usable.allows(source, tier,
+                             has_server ? std::optional(server->priority) : std::nullopt);
+    };
     std::set<int> numbers;
-    for (const auto& rule : segments.rules.of(source)) {
+    for (const auto& rule : rules_of(stop, source)) {
         int copies = rule.action == cluster::Rule::Action::broadcast ? 2 : 0;
-        for (const auto& [tier, in_tier] : rule.copies) copies += in_tier;
+        for (const auto& [tier, in_tier] : rule.copies) copies += is_usable(tier) ? in_tier : 0;
         if (copies > 0) numbers.insert(copies);
     }
     const bool lacks_copies = std::ranges::any_of(
@@ -76,7 +92,7 @@ int copies_wanted(const Segments& segments, const std::string& source) {
 enum class Fate { stays, last_copy_stays, single_copy, all_copies_stop, copy_missing, copy_silent };
 using Counts = std::map<std::string, int>;  ///< segments by data source
 
-Fate fate_of(std::span<const Copy> copies, const std::vector<Standing>& servers, int wanted) {
+Fate fate_of(std::ranges::range auto copies, const std::vector<Standing>& servers, int wanted) {
     const auto count = [&](Standing standing) {
         return std::ranges::count(copies, standing,
                                   [&](const Copy& copy) { return servers[copy.server]; });
@@ -88,16 +104,28 @@ Fate fate_of(std::span<const Copy> copies, const std::vector<Standing>& servers,
     return wanted == 1 ? Fate::single_copy : Fate::all_copies_stop;
 }
 
-std::map<Fate, Counts> fates_of(const Details& details, const std::vector<Standing>& servers) {
+/// What becomes of the segments for the Brokers that use these copies.
+std::map<Fate, Counts> fates_of(const Stop& stop, const std::vector<Standing>& servers,
+                                const cluster::UsableCopies& usable) {
+    const auto& details = stop.details;
     const auto& segments = *details.segments;
     std::vector<int> wanted;
     wanted.reserve(segments.sources.size());
-    for (const auto& source : segments.sources) wanted.push_back(copies_wanted(segments, source));
+    for (const auto& source : segments.sources)
+        wanted.push_back(copies_wanted(stop, source, usable));
+    const auto is_usable = [&](const Copy& copy) {
+        const auto& server = details.servers[copy.server];
+        return usable.allows(segments.sources[copy.source], server.tier, server.priority);
+    };
     std::map<Fate, Counts> fates;
     for (std::size_t i = 0; i < servers.size(); ++i) {
         if (servers[i] != Standing::stops) continue;
         for (const auto& copy : *details.servers[i].copies) {
-            const auto copies = std::ranges::equal_range(segments.lasting, copy.id, {}, &Copy::id);
+            if (!usable.allows(segments.sources[copy.source], details.servers[i].tier,
+                               details.servers[i].priority))
+                continue;
+            auto copies = std::ranges::equal_range(segments.lasting, copy.id, {}, &Copy::id) |
+                          std::views::filter(is_usable);
             const bool is_counted = std::ranges::any_of(copies, [&](const Copy& one) {
                 return one.server < i && servers[one.server] == Standing::stops;
             });
@@ -152,19 +180,23 @@ std::vector<std::string> absent_servers(const Stop& stop, const std::vector<Stan
     return absent;
 }
 
-void judge_fates(Stop& stop, const std::vector<Standing>& servers) {
+/// `broker` is empty for the Brokers that use all copies.
+void judge_fates(Stop& stop, const std::vector<Standing>& servers,
+                 const cluster::UsableCopies& usable, const std::string& broker) {
+    const auto for_whom = broker.empty() ? "" : " in the tiers that Broker " + broker + " uses";
     const auto absent = absent_servers(stop, servers);
     const auto remedy =
         absent.empty()
             ? "Wait until the Coordinator has loaded the missing copies."
             : fmt::format("Wait until the Brokers use the segments of {}.", enumerate_some(absent));
-    for (const auto& [fate, counts] : fates_of(stop.details, servers)) {
-        const auto lost = describe_counts(counts) + " would be unavailable";
+    for (const auto& [fate, counts] : fates_of(stop, servers, usable)) {
+        const auto lost = describe_counts(counts) + " would be unavailable" + for_whom;
         switch (fate) {
             case Fate::stays:
                 break;
             case Fate::last_copy_stays:
-                stop.note(fmt::format("Then one copy is left of {}.", describe_counts(counts)));
+                stop.note(fmt::format("Then one copy is left of {}{}.", describe_counts(counts),
+                                      for_whom));
                 break;
             case Fate::single_copy:
                 stop.object({Outcome::no, lost + ": the rules want only one copy.", less_data,
@@ -226,7 +258,7 @@ void judge_removal(Stop& stop, const std::vector<Standing>& servers) {
         room.free_bytes += (stays ? server.max_bytes : 0) - server.bytes;
     }
     for (const auto& source : segments.sources) {
-        for (const auto& rule : segments.rules.of(source)) {
+        for (const auto& rule : rules_of(stop, source)) {
             for (const auto& [tier, copies] : rule.copies)
                 tiers[tier].wanted = std::max(tiers[tier].wanted, copies);
         }
@@ -269,6 +301,10 @@ void judge_historicals(Stop& stop) {
         return stop.object(
             {Outcome::unknown, fmt::format("druidwatch does not understand the rules of {}.",
                                            enumerate_some(names))});
+    const auto brokers = analysis::limited_brokers(stop.before.druid());
+    if (auto why = analysis::why_copies_are_unclear(*stop.before.druid().data, brokers);
+        !why.empty())
+        return stop.object({Outcome::unknown, std::move(why)});
     if (!are_own_segments_known(stop))
         return stop.object({Outcome::unknown,
                             "The Coordinator does not know which segments these nodes have now.",
@@ -277,7 +313,8 @@ void judge_historicals(Stop& stop) {
     std::vector<Standing> servers;
     servers.reserve(stop.details.servers.size());
     for (const auto& server : stop.details.servers) servers.push_back(standing_of(stop, server));
-    judge_fates(stop, servers);
+    judge_fates(stop, servers, {}, {});
+    for (const auto& [broker, usable] : brokers) judge_fates(stop, servers, usable, broker);
     if (stop.request.remove) judge_removal(stop, servers);
 }
 

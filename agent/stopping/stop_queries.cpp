@@ -4,6 +4,7 @@
 #include "analysis/entry_points.hpp"
 #include "cluster/discovery/node_list.hpp"
 #include "invariants/queries/balancer.hpp"
+#include "invariants/queries/data_sources.hpp"
 #include "stopping/stop.hpp"
 
 namespace druidwatch::stopping {
@@ -91,6 +92,14 @@ void judge_brokers(Stop& stop) {
     const auto more = analysis::unwatched_brokers(stop.before.view, stop.now);
     if (more && std::ranges::all_of(brokers, [&](const auto& one) { return stop.has(one.node); }))
         return stop.object({Outcome::unknown, more->said + "."});
+    const auto lacks_data = [&](const cluster::Broker& broker) {
+        return invariants::data_sources::fails_at(stop.before, broker).state ==
+               invariants::State::violated;
+    };
+    // A Broker that fails a data source replaces only one that does the same.
+    const bool is_data_needed = std::ranges::any_of(
+        stop.before.druid().brokers,
+        [&](const auto& one) { return stop.has(one.node) && !lacks_data(one); });
     for (const auto& service : services) {
         // A Broker that is down may not have reported its service.
         const auto may_have_it = [&](const auto& one) {
@@ -98,6 +107,7 @@ void judge_brokers(Stop& stop) {
         };
         const auto serves = [&](const auto& one) {
             return analysis::serves(stop.after, one) == true &&
+                   !(is_data_needed && lacks_data(one)) &&
                    (service.empty() || one.service_name() == service);
         };
         if (!judge_alike(stop,

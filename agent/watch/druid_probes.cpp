@@ -18,6 +18,8 @@ constexpr std::type_identity<probes::druid::HttpProbe> probe_for;
 template <>
 constexpr std::type_identity<probes::druid::MasterProbe> probe_for<cluster::Master>;
 template <>
+constexpr std::type_identity<probes::druid::BrokerProbe> probe_for<cluster::Broker>;
+template <>
 constexpr std::type_identity<probes::druid::BalancerProbe> probe_for<cluster::Balancer>;
 template <>
 constexpr std::type_identity<probes::druid::RouterProbe> probe_for<cluster::Router>;
@@ -75,6 +77,7 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
         .lists_processes = !cluster.zookeeper || by_router ||
                            cluster.druid->discovery == config::Discovery::coordinator,
         .lists_through_routers = by_router,
+        .data_sources = is_probe ? std::vector<std::string>() : cluster.druid->data_sources,
         .counts_once = settings.purpose == Purpose::check,
         .is_last_run_current =
             [&loop, leader_called](const std::string& node) {

@@ -10,6 +10,7 @@
 #include "analysis/historicals.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/metadata.hpp"
+#include "invariants/queries/data_sources.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -181,6 +182,10 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
     const auto* routers =
         part.has(Tier::router) ? input.verdict_of({Tier::router, "NoneServing"}) : nullptr;
     if (routers && routers->state != State::holds) is_proved = false;
+    if (part.has(Tier::broker) && !input.view.druid->data_sources.empty()) {
+        const auto* named = input.verdict_of({Tier::broker, "DataSourceDown"});
+        is_proved = is_proved && named && named->state == State::holds;
+    }
     if (part.has(Tier::metadata) && is_druid_user_unknown(input)) is_proved = false;
     for (const auto role : cluster::both_roles) {
         if (part.has(tier_of(role)) &&
@@ -276,6 +281,8 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
             titles.emplace_back("single Historicals");
         if (std::ranges::any_of(view.druid->brokers, analysis::is_sql_off))
             titles.emplace_back("queries (SQL is switched off)");
+        std::ranges::move(invariants::data_sources::not_watched(*view.druid, input.now.mono),
+                          std::back_inserter(titles));
         if (invariants::role::lists_no_duties(view, input.now.mono))
             titles.emplace_back("single runs of the Coordinator's duties (before Druid 32)");
     }

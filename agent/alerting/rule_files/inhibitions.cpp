@@ -51,8 +51,11 @@ milliseconds longest_hold(const Invariant& cause, const config::Config& config) 
 /// The shortest time that `part` waits while `cause` is violated, too. Within one tier that is its
 /// longest hold: NoLeader has its short hold only if no master can take over, and then there is no
 /// unhealthy leader that could be its cause.
+/// The same if both share their longest hold: the same symptom, such as timeouts, gives it to both.
 milliseconds earliest(const RuleCase& part, const Invariant& row, const Invariant& cause) {
-    return row.id.tier == cause.id.tier ? part.holds.longest : part.holds.shortest;
+    const bool wait_together = row.id.tier == cause.id.tier ||
+                               (row.longest_hold && row.longest_hold == cause.longest_hold);
+    return wait_together ? part.holds.longest : part.holds.shortest;
 }
 
 }  // namespace

@@ -80,15 +80,21 @@ bool is_list_due(const DruidView& view, const Master& leader, Monotonic now) {
 Duration count_interval(const DataState& data, const Master& leader) {
     const auto cost =
         cost_of(leader.loaded) + cost_of(leader.unavailable) + cost_of(leader.missing_copies);
-    const bool has_fault =
-        std::ranges::any_of(data.sources | std::views::values, [](const DataSource& source) {
-            return source.loss || source.suspected_loss || source.unloaded_segments.suspect_since ||
-                   source.unloaded_copies.suspect_since ||
-                   (source.unloaded_share.suspect_since && !source.may_have_cold_segments());
-        });
+    const auto sources = data.sources | std::views::values;
+    const bool has_fault = std::ranges::any_of(sources, [](const DataSource& source) {
+        return source.loss.has_cause() || source.is_share_outdated ||
+               source.unloaded_segments.suspect_since || source.unloaded_copies.is_stalled ||
+               (source.unloaded_share.suspect_since && !source.may_have_cold_segments());
+    });
+    // Only the next runs tell a hand-off from copies that stay missing.
+    const bool are_copies_in_doubt = std::ranges::any_of(sources, [](const DataSource& source) {
+        return source.unloaded_copies.suspect_since ||
+               (source.missing_copies > 0 && !source.replicated_at);
+    });
     // The first count is slow, because the JVM has not compiled its code yet.
     const bool is_first = leader.loaded.observations().size() < 2;
-    return std::clamp<Duration>((has_fault || is_first ? pause_per_cost : pause_while_well) * cost,
+    const bool is_well = !has_fault && !are_copies_in_doubt && !is_first;
+    return std::clamp<Duration>((is_well ? pause_while_well : pause_per_cost) * cost,
                                 has_fault ? 5s : 60s, config::Poll{}.segments.interval);
 }
 

@@ -63,6 +63,8 @@ std::optional<std::vector<Rule>> read_chain(const json::value& list) {
         if (!value.is_object()) return {};
         const auto type = text_of(value.get_object(), "type");
         auto& rule = chain.emplace_back(Rule{.is_forever = type.ends_with("Forever")});
+        // It may pass a segment on to the later rules (PartialLoadRule.java).
+        if (type.starts_with("loadPartial")) rule.is_forever = false;
         if (type.starts_with("drop")) rule.action = Rule::Action::drop;
         if (type.starts_with("broadcast")) rule.action = Rule::Action::broadcast;
         if (rule.action != Rule::Action::load) continue;
@@ -127,7 +129,25 @@ std::optional<DynamicConfig> read_dynamic_config(json::value value) {
     if (const auto* clones = fields["cloneServers"].if_object()) {
         for (const auto& clone : *clones) config.clones.push_back(excerpt(clone.key()));
     }
+    if (const auto& aliases = fields["historicalTierAliases"]; !aliases.is_null()) {
+        const auto tiers = json::try_value_to<TierAliases>(aliases);
+        if (!tiers) return {};
+        config.aliases = *tiers;
+    }
     return config;
+}
+
+/// If a rule also names a tier of an alias directly, that number counts
+/// (StrategicSegmentAssigner.java).
+Rule with_real_tiers(Rule rule, const TierAliases& aliases) {
+    for (const auto& [name, copies] : std::exchange(rule.copies, {})) {
+        if (!aliases.contains(name)) {
+            rule.copies[name] = copies;
+            continue;
+        }
+        for (const auto& tier : aliases.at(name)) rule.copies.try_emplace(tier, copies);
+    }
+    return rule;
 }
 
 std::int64_t sum_of(const ByDataSource<std::int64_t>& counts) {
@@ -158,14 +178,15 @@ Result<DynamicConfig> parse_dynamic_config(int status, std::string_view body) {
     return parse_with(status, body, read_dynamic_config, Permission::config_read);
 }
 
-std::vector<Rule> Rules::of(const std::string& data_source) const {
+std::vector<Rule> Rules::of(const std::string& data_source, const std::string& default_rule,
+                            const TierAliases& aliases) const {
     std::vector<Rule> used;
-    for (const auto& name : {data_source, std::string("_default")}) {
+    for (const auto& name : {data_source, default_rule}) {
         if (std::ranges::count(unreadable, name) > 0) return {};
         const auto chain = chains.find(name);
         if (chain == chains.end()) continue;
         for (const auto& rule : chain->second) {
-            used.push_back(rule);
+            used.push_back(with_real_tiers(rule, aliases));
             if (rule.is_forever) return used;
         }
     }

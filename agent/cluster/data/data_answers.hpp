@@ -35,6 +35,7 @@ std::string describe(const LoadedShares& shares);
 Result<LoadedShares> parse_loaded_shares(int status, std::string_view body);
 
 /// How many segments should have a copy and had none, in the last run of the Coordinator's duties.
+/// Segments that are newer than that run count, too.
 struct UnavailableSegments {
     ByDataSource<std::int64_t> segments;
 
@@ -72,6 +73,12 @@ struct Rule {
 BOOST_DESCRIBE_ENUM(Rule::Action, load, broadcast, drop)
 BOOST_DESCRIBE_STRUCT(Rule, (), (action, is_forever, copies))
 
+/// The real tiers for which each alias stands (`historicalTierAliases`, since Druid 38).
+using TierAliases = std::map<std::string, std::vector<std::string>>;
+
+/// The default of druid.manager.rules.defaultRule.
+inline constexpr std::string_view usual_default_rule = "_default";
+
 struct Rules {
     ByDataSource<std::vector<Rule>> chains;
     std::vector<std::string> unreadable{};
@@ -79,8 +86,9 @@ struct Rules {
     /// Whether the Coordinator has not read its rules. Druid always has a default rule.
     bool is_empty() const { return chains.empty() && unreadable.empty(); }
     /// The rules that may match a segment: those of its data source, and then the default ones.
-    /// Empty if they are not known.
-    std::vector<Rule> of(const std::string& data_source) const;
+    /// Empty if they are not known. Each tier of an alias gets all copies of that alias.
+    std::vector<Rule> of(const std::string& data_source, const std::string& default_rule,
+                         const TierAliases& aliases) const;
     bool operator==(const Rules&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Rules, (), (chains, unreadable))
@@ -96,16 +104,17 @@ struct DynamicConfig {
     bool is_paused = false;
     std::vector<std::string> decommissioning{};
     std::vector<std::string> clones{};  ///< Brokers may skip them
+    TierAliases aliases{};
 
     bool operator==(const DynamicConfig&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(DynamicConfig, (), (is_paused, decommissioning, clones))
+BOOST_DESCRIBE_STRUCT(DynamicConfig, (), (is_paused, decommissioning, clones, aliases))
 std::string describe(const DynamicConfig& config);
 
 /// Reads `config`. The keys of `cloneServers` are the clones:
 ///
 ///     {"pauseCoordination":true,"decommissioningNodes":["h1:8083"],
-///      "cloneServers":{"h3:8083":"h2:8083"}}
+///      "cloneServers":{"h3:8083":"h2:8083"},"historicalTierAliases":{"hot":["hot_a","hot_b"]}}
 Result<DynamicConfig> parse_dynamic_config(int status, std::string_view body);
 
 }  // namespace druidwatch::cluster

@@ -2,72 +2,60 @@
 
 namespace druidwatch::cluster {
 
+using Event = Loss::Event;
+using State = Loss::State;
+
 namespace {
 
-bool keeps_no_copy(const Rule& rule) {
-    return rule.action == Rule::Action::load && rule.copies.empty();
+/// A stream may hand segments over in each run, so that the same number of copies is missing in
+/// each count.
+constexpr milliseconds patience_with_hand_offs = 1h;
+
+bool has_rule_without_copy(const DataSource& source, const ByDruidTier<TierSize>& tiers) {
+    return std::ranges::any_of(source.rules,
+                               [&](const Rule& rule) { return has_no_copy_left(rule, tiers); });
 }
 
-int most_copies_in(const std::string& tier, const DataSource& source) {
-    int most = 0;
-    for (const auto& rule : source.rules) {
-        if (rule.copies.contains(tier)) most = std::max(most, rule.copies.at(tier));
+/// Call it if the last run of the duties found no segment without a copy.
+void end_loss_by_run(DataSource& source) {
+    // The agent may have counted the share during this loss. If that low share became the baseline,
+    // the next loss would show no fall.
+    const auto& before = source.loss.cause().percent_before;
+    if (source.loss.is(State::lost) && before > source.percent) {
+        source.baseline = *before;
+        source.is_share_outdated = true;
+        source.unloaded_share = {};
     }
-    return most;
+    source.loss.take(Event::nothing_unavailable);
+}
+
+/// nullopt if the answer has nothing that is understood about this data source.
+std::optional<ByDruidTier<std::int64_t>> copies_of(const std::string& source,
+                                                   const MissingCopies& missing) {
+    ByDruidTier<std::int64_t> tiers;
+    for (const auto& [tier, counts] : missing.copies) {
+        if (counts.contains(source)) tiers[tier] = counts.at(source);
+    }
+    if (tiers.empty() || std::ranges::count(missing.unreadable, source) > 0) return {};
+    return tiers;
 }
 
 }  // namespace
 
-void Backlog::update(double missing, Monotonic now, bool is_no_new_work) {
-    const auto before = std::exchange(amount, missing);
-    if (missing == 0 || missing < before || (before == 0 && !is_no_new_work)) {
-        *this = {.amount = missing};
-        return;
-    }
-    suspect_since = suspect_since.value_or(now);
-    is_stalled = is_stalled || is_no_new_work || now - *suspect_since >= 3min;
-}
-
-bool DataSource::may_have_cold_segments() const {
-    return rules.empty() || std::ranges::any_of(rules, keeps_no_copy);
-}
-
-bool DataSource::has_only_cold_segments() const {
-    return !rules.empty() && std::ranges::all_of(rules, [](const Rule& rule) {
-        return keeps_no_copy(rule) || rule.action == Rule::Action::drop;
-    });
-}
-
-bool DataSource::is_stalled() const {
-    if (percent == 100 || has_only_cold_segments()) return false;
-    // The number is better than the share, which also rises when new segments are loaded.
-    if (unloaded_segments.amount > 0) return unloaded_segments.is_stalled;
-    return !may_have_cold_segments() && unloaded_share.is_stalled;
-}
-
 int copies_left(const Rule& rule, const ByDruidTier<TierSize>& tiers) {
-    TierSize all;
-    for (const auto& [name, size] : tiers) {
-        all.serving += size.serving;
-        all.absent += size.absent;
-    }
-    if (rule.action == Rule::Action::broadcast) return all.serving;
-    // Since Druid 38, a rule may name an alias that no server has. It may stand for any tier.
-    const bool has_only_aliases = std::ranges::none_of(
-        rule.copies, [&](const auto& one) { return tiers.contains(one.first); });
     int left = 0;
-    for (const auto& [tier, wanted] : rule.copies) {
-        if (!has_only_aliases && !tiers.contains(tier)) continue;
-        const auto size = has_only_aliases ? all : tiers.at(tier);
-        left += std::max(0, std::min(wanted - size.absent, size.serving));
+    for (const auto& [tier, size] : tiers) {
+        if (rule.action == Rule::Action::broadcast) {
+            left += size.serving;
+        } else if (rule.copies.contains(tier)) {
+            left += std::clamp(rule.copies.at(tier) - size.absent, 0, size.serving);
+        }
     }
     return left;
 }
 
-bool has_rule_without_copy(const DataSource& source, const ByDruidTier<TierSize>& tiers) {
-    return std::ranges::any_of(source.rules, [&](const Rule& rule) {
-        return !rule.copies.empty() && copies_left(rule, tiers) == 0;
-    });
+bool has_no_copy_left(const Rule& rule, const ByDruidTier<TierSize>& tiers) {
+    return !rule.copies.empty() && copies_left(rule, tiers) == 0;
 }
 
 ByDruidTier<TierSize> DataState::tier_sizes(Monotonic since,
@@ -82,15 +70,15 @@ ByDruidTier<TierSize> DataState::tier_sizes(Monotonic since,
     return tiers;
 }
 
-bool DataState::is_exposed(const DataSource& source, const std::set<std::string>& failing) const {
+bool DataState::is_exposed(const DataSource& source) const {
     if (source.has_only_cold_segments()) return false;
     if (source.rules.empty() || !source.replicated_at) return true;
-    return has_rule_without_copy(source, tier_sizes(*source.replicated_at, failing));
+    return has_rule_without_copy(source, tier_sizes(*source.replicated_at));
 }
 
 bool DataState::has_loss() const {
     return std::ranges::any_of(sources,
-                               [](const auto& one) { return one.second.loss.has_value(); });
+                               [](const auto& one) { return one.second.loss.is(State::lost); });
 }
 
 std::set<std::string> DataState::absent_since(Monotonic since) const {
@@ -105,7 +93,10 @@ void DataState::note_change(Monotonic now) {
     changed_at = now;
     last_run_end_.reset();
     runs_ended_ = 0;
-    for (auto& [name, source] : sources) source.unavailable = source.missing_copies = std::nullopt;
+    for (auto& [name, source] : sources) {
+        source.unavailable = source.missing_copies = std::nullopt;
+        source.missing_by_tier.reset();
+    }
 }
 
 void DataState::follow_leader(const std::string& node, Monotonic now) {
@@ -126,7 +117,7 @@ void DataState::note_size(const std::string& tier, int serving) {
     if (serving <= most) return;
     // The tier was too small for these sources, so their further copies are not there yet.
     for (auto& [name, source] : sources) {
-        if (most_copies_in(tier, source) > most) source.replicated_at.reset();
+        if (source.most_copies_in(tier) > most) source.replicated_at.reset();
     }
     most = serving;
 }
@@ -154,8 +145,10 @@ void DataState::take(const ServersSeen& list, Instant asked) {
         if (bytes == 0 && server.bytes != 0 &&
             std::ranges::count(config.decommissioning, name) == 0)
             note_departure(name, server, now);
+        if (listed_at && bytes > server.bytes) grown_at_ = now;
         if (std::exchange(server.bytes, bytes) != bytes) server.resized_at = now;
         if (i < list.tiers.size()) server.tier = list.tiers[i];
+        if (i < list.priorities.size()) server.priority = list.priorities[i];
         if (server.absence && bytes >= server.absence->bytes) {
             server.absence.reset();
             note_change(now);
@@ -168,42 +161,21 @@ void DataState::take(const ServersSeen& list, Instant asked) {
                now - server.listing_changed_at > (server.absence ? 24h * 7 : 24h);
     });
     for (const auto& [tier, size] : tier_sizes()) note_size(tier, size.serving);
+    priorities.clear();
+    for (const auto& [name, server] : servers) {
+        if (server.priority && (server.is_listed || server.absence))
+            priorities[server.tier].insert(*server.priority);
+    }
+    has_tasks_ = !list.others.empty();
     listed_at = now;
     // A count may show a loss before a list shows the departure. So only now is it a baseline.
     if (!uncounted.empty()) return;
-    for (auto& [name, source] : sources) source.baseline = source.percent;
+    for (auto& [name, source] : sources) {
+        if (!source.is_share_outdated) source.baseline = source.percent;
+    }
 }
 
-void DataState::follow_loss(DataSource& source) const {
-    const auto blame_departures = [&](std::optional<DataSource::Loss>& loss, double before) {
-        if (uncounted.empty()) return;
-        if (!loss) loss = {{}, before};
-        loss->servers.insert(uncounted.begin(), uncounted.end());
-    };
-    if (source.loss || source.percent < source.baseline) {
-        // New segments lower the share, too. So the servers must have been able to cause it.
-        blame_departures(is_exposed(source) ? source.loss : source.suspected_loss, source.baseline);
-    } else if (source.percent < source.enough && !source.unloaded_share.is_stalled &&
-               is_exposed(source)) {
-        // Segments that were loaded since the last count may hide the fall.
-        blame_departures(source.suspected_loss, source.enough);
-    }
-    source.baseline = std::max(source.baseline, source.percent);  // no departure causes a rise
-
-    const auto is_back = [&](const std::string& name) {
-        return servers.contains(name) && !servers.at(name).absence;
-    };
-    const auto is_over = [&](const DataSource::Loss& loss) {
-        return (loss.percent_before && source.percent >= *loss.percent_before) ||
-               std::ranges::all_of(loss.servers, is_back);
-    };
-    if (source.loss && is_over(*source.loss)) {
-        // The share may be low because a server has left again. Only the next list shows that.
-        source.baseline = std::max(source.baseline, source.loss->percent_before.value_or(0));
-        source.loss.reset();
-    }
-    if (source.suspected_loss && is_over(*source.suspected_loss)) source.suspected_loss.reset();
-}
+// The share of loaded segments
 
 void DataState::take(const LoadedShares& shares, Instant asked) {
     std::erase_if(sources, [&](const auto& one) {
@@ -214,8 +186,8 @@ void DataState::take(const LoadedShares& shares, Instant asked) {
         const auto [entry, is_new] = sources.try_emplace(name);
         auto& source = entry->second;
         if (is_new) {
-            source.rules = rules.of(name);
-            source.is_short_since_start = !counted_at;
+            source.rules = rules.of(name, default_rule, config.aliases);
+            if (!counted_at && percent < 100) source.loss.take(Event::first_count_is_short);
             // A new source may not be loaded yet. Only the rules can show that it has lost
             // segments.
             const bool may_be_lost = !uncounted.empty() && percent > 0 &&
@@ -223,108 +195,230 @@ void DataState::take(const LoadedShares& shares, Instant asked) {
                                      has_rule_without_copy(source, tier_sizes());
             source.baseline = may_be_lost ? 100 : percent;
         }
-        if (percent == 100 || percent > source.percent) source.is_short_since_start = false;
-        if (percent != source.percent) source.unavailable.reset();
-        // The number changes only with each run, so it may miss that segments are being loaded.
-        if (percent > source.percent && !source.unloaded_segments.is_stalled)
-            source.unloaded_segments.suspect_since.reset();
-        if (percent > source.percent) source.suspected_loss.reset();
-        source.percent = percent;
-        source.unloaded_share.update(100 - percent, asked.mono, !counted_at);
-        if (percent == 100 || !has_run_since_change()) source.unloaded_segments = {};
-
-        follow_loss(source);
+        follow_share(source, percent, asked.mono);
+        if (!uncounted.empty()) blame_departures(source);
+        source.baseline = std::max(source.baseline, percent);  // no departure causes a rise
+        if (source.loss.has_cause()) end_loss_if_back(source);
+    }
+    if (std::ranges::none_of(shares.percent, [](const auto& one) { return one.second > 0; })) {
+        loaded_since.reset();
+    } else if (!loaded_since) {
+        loaded_since = counted_at ? asked.mono : Monotonic{};
     }
     uncounted.clear();
     counted_at = asked;
 }
 
+void DataState::follow_share(DataSource& source, double percent, Monotonic asked) const {
+    const auto before = std::exchange(source.percent, percent);
+    source.is_share_outdated = false;
+    if (percent != before) source.unavailable.reset();
+    if (percent == 100 || percent > before) source.loss.take(Event::share_rose);
+    // The number changes only with each run, so it may miss that segments are being loaded.
+    if (percent > before && !source.unloaded_segments.is_stalled)
+        source.unloaded_segments.suspect_since.reset();
+    source.unloaded_share.update(100 - percent, asked, counted_at ? patience() : 0s);
+    if (percent == 100 || !has_run_since_change()) source.unloaded_segments = {};
+}
+
+void DataState::blame_departures(DataSource& source) const {
+    if (source.loss.is(State::lost) || source.percent < source.baseline) {
+        // The baseline may be low because new segments wait. Their loading must not end the loss.
+        const auto whole = source.unloaded_share.is_stalled
+                               ? source.baseline
+                               : std::max(source.baseline, source.enough);
+        // New segments lower the share, too. So the servers must have been able to cause it.
+        source.loss.take(is_exposed(source) ? Event::last_copies_left : Event::copies_left,
+                         {uncounted, whole});
+    } else if (source.baseline > 0 && source.percent < source.enough &&
+               !source.unloaded_share.is_stalled && is_exposed(source)) {
+        // Segments that were loaded since the last count may hide the fall.
+        source.loss.take(Event::copies_left, {uncounted, source.enough});
+    }
+}
+
+void DataState::end_loss_if_back(DataSource& source) const {
+    const auto& [gone, percent_before] = source.loss.cause();
+    const bool are_servers_back = std::ranges::all_of(gone, [&](const std::string& name) {
+        return servers.contains(name) && !servers.at(name).absence;
+    });
+    if (!are_servers_back && !(percent_before && source.percent >= *percent_before)) return;
+    // The share may be low because a server has left again. Only the next list shows that.
+    if (source.loss.is(State::lost))
+        source.baseline = std::max(source.baseline, percent_before.value_or(0));
+    source.loss.take(Event::segments_returned);
+}
+
+// The numbers of the last run
+
 void DataState::take(const UnavailableSegments& unavailable, Instant asked) {
+    reported_unavailable_ = {};
     if (!has_run_since_change()) return;
     for (auto& [name, source] : sources) {
         if (!unavailable.segments.contains(name)) continue;
         const auto count = unavailable.segments.at(name);
-        source.unavailable = count;
-        source.unloaded_segments.update(
-            static_cast<double>(count), asked.mono,
-            source.is_short_since_start ||
-                (source.unloaded_share.is_stalled && !source.may_have_cold_segments()));
-        if (count == 0) {
-            if (source.may_have_cold_segments()) source.enough = source.percent;
-            // The agent may have counted the share during this loss. If it kept that low share,
-            // the next loss would show no fall.
-            if (source.loss && source.loss->percent_before > source.percent)
-                source.percent = source.baseline = *source.loss->percent_before;
-            source.loss = source.suspected_loss = std::nullopt;
-            source.is_short_since_start = false;
-        } else if (source.suspected_loss && !source.loss && source.unloaded_segments.is_stalled) {
-            source.loss = source.suspected_loss;
-        } else if (!config.clones.empty() && source.percent >= source.enough && !source.loss &&
-                   is_exposed(source)) {
-            // The share counts the copies on clones, and this answer does not.
-            auto absent = absent_since(source.replicated_at.value_or(Monotonic{}));
-            if (!absent.empty()) source.loss = {std::move(absent), {}};
+        if (count > 0 && may_count_cold_segments(source)) {
+            reported_unavailable_.segments[name] = count;
+        } else {
+            follow_unavailable(source, count, asked.mono);
         }
     }
 }
 
-void DataState::count_copies(const std::string& name, DataSource& source,
-                             const MissingCopies& missing, Monotonic asked) const {
-    source.missing_copies.reset();
-    if (!source.unavailable || source.rules.empty()) return;
-    if (std::ranges::count(missing.unreadable, name) > 0) return;
-    for (const auto& [tier, counts] : missing.copies) {
-        if (!counts.contains(name)) continue;
-        const auto wanted = most_copies_in(tier, source);
-        // Without a load rule, these are broadcast segments for a new server. And a tier that was
-        // always too small, such as one Historical with the default rule, lacks copies for ever.
-        const bool can_be_loaded =
-            wanted > 0 && (!most_servers.contains(tier) || most_servers.at(tier) >= wanted);
-        const auto of_available =
-            std::max<std::int64_t>(0, counts.at(name) - *source.unavailable * wanted);
-        source.missing_copies =
-            source.missing_copies.value_or(0) + (can_be_loaded ? of_available : 0);
+void DataState::follow_unavailable(DataSource& source, std::int64_t count, Monotonic asked) const {
+    auto& loss = source.loss;
+    const bool is_no_new_work =
+        loss.is(State::short_since_start) ||
+        (source.unloaded_share.is_stalled && !source.may_have_cold_segments());
+    source.unavailable = count;
+    source.unloaded_segments.update(static_cast<double>(count), asked,
+                                    is_no_new_work ? 0s : patience());
+    if (count == 0) {
+        end_loss_by_run(source);
+        if (source.may_have_cold_segments())
+            source.enough = source.is_share_outdated ? source.baseline : source.percent;
+        return;
     }
-    if (!source.missing_copies) return;
+    if (source.unloaded_segments.is_stalled) loss.take(Event::loading_stalled);
+    // The share counts the copies on clones, and this answer does not.
+    if (!config.clones.empty() && source.percent >= source.enough && is_exposed(source)) {
+        const auto absent = absent_since(source.replicated_at.value_or(Monotonic{}));
+        if (!absent.empty()) loss.take(Event::last_copies_left, {absent});
+    }
+}
+
+bool DataState::may_count_cold_segments(const DataSource& source) const {
+    return release_.may_count_cold_segments && !source.rules.empty() &&
+           source.may_have_cold_segments();
+}
+
+/// While no wanted copy is missing, all reported segments are cold ones. Otherwise, those that the
+/// report has in addition are unavailable.
+std::optional<std::int64_t> DataState::without_cold_segments(DataSource& source,
+                                                             std::int64_t reported) const {
+    if (!source.missing_by_tier) return {};
+    const bool is_server_absent = !absent_since({}).empty();
+    std::int64_t missing = 0;
+    for (const auto& [tier, count] : *source.missing_by_tier) {
+        if (is_server_absent || can_hold_all_copies(tier, source)) missing += count;
+    }
+    if (missing == 0) source.cold_segments = reported;
+    if (!source.cold_segments) return {};
+    const auto count = std::clamp<std::int64_t>(reported - *source.cold_segments, 0, missing);
+    // New segments may have been taken for cold ones, so this is too weak to end a loss.
+    if (count == 0 && missing > 0 && source.loss.is(State::lost)) return {};
+    return count;
+}
+
+/// Without a load rule, the missing copies are broadcast segments for a new server. And a tier that
+/// was always too small, such as one Historical with the default rule, lacks copies for ever.
+bool DataState::can_hold_all_copies(const std::string& tier, const DataSource& source) const {
+    const auto wanted = source.most_copies_in(tier);
+    return wanted > 0 && (!most_servers.contains(tier) || most_servers.at(tier) >= wanted);
+}
+
+/// In a hand-off, only a task has the segment. Druid then reports the segment as available, and
+/// its other copies as missing (SegmentReplicaCountMap.java).
+bool DataState::may_hand_over(Monotonic now) const {
+    return has_tasks_ && grown_at_ && now - *grown_at_ < patience();
+}
+
+/// For `check`, which has no past. A segment that is newer than the last run counts in `?simple`,
+/// but not in `?full` (DruidCoordinator.java). A lost segment lacks all its copies there.
+bool DataState::lacks_only_new_segments(const DataSource& source) const {
+    const auto missing = source.all_missing_copies();
+    if (!is_last_run_current || !source.unavailable || !missing) return false;
+    const auto wanted = source.fewest_copies();
+    // The missing copies may be those of hand-offs. If Historicals took several copies of some
+    // segments, they also took single copies of others. Then more would be missing.
+    const bool may_be_hand_offs =
+        has_tasks_ && wanted > 1 && missing <= wanted * *source.unavailable;
+    return missing < wanted || may_be_hand_offs;
+}
+
+void DataState::follow_copies(DataSource& source, Monotonic asked) const {
+    source.missing_copies.reset();
+    if (!source.unavailable || !source.missing_by_tier || source.rules.empty()) return;
+    std::int64_t reported = 0;
+    std::int64_t missing = 0;
+    for (const auto& [tier, count] : *source.missing_by_tier) {
+        if (!can_hold_all_copies(tier, source)) continue;
+        reported += count;
+        missing +=
+            std::max<std::int64_t>(0, count - *source.unavailable * source.most_copies_in(tier));
+    }
+    source.missing_copies = missing;
     const bool is_server_absent = !absent_since(source.replicated_at.value_or(Monotonic{})).empty();
-    source.unloaded_copies.update(static_cast<double>(*source.missing_copies), asked,
-                                  is_server_absent || (!copies_counted_at && !changed_at));
-    if (source.missing_copies == 0) {
+    const auto usual = may_hand_over(asked) ? patience_with_hand_offs : patience();
+    source.unloaded_copies.update(static_cast<double>(missing), asked,
+                                  is_server_absent ? 0s : usual);
+    // A new segment is reported as unavailable before a run counts its copies. So the difference
+    // may hide the copies that went with a server.
+    if (missing == 0 && !(is_server_absent && reported > 0)) {
         source.replicated_at = asked;
-    } else if (!is_server_absent) {
+    } else if (source.unloaded_copies.is_stalled && !is_server_absent) {
         source.replicated_at.reset();
     }
 }
 
 void DataState::take(const MissingCopies& missing, Instant asked) {
+    const auto reported = std::exchange(reported_unavailable_, {}).segments;
     if (!has_run_since_change()) return;
     bool is_whole = true;
     for (auto& [name, source] : sources) {
-        count_copies(name, source, missing, asked.mono);
-        is_whole = is_whole && !source.loss && !source.suspected_loss &&
-                   (source.missing_copies == 0 || source.has_only_cold_segments());
+        source.missing_by_tier = copies_of(name, missing);
+        if (reported.contains(name)) {
+            source.unavailable = without_cold_segments(source, reported.at(name));
+            if (source.unavailable) follow_unavailable(source, *source.unavailable, asked.mono);
+        }
+        // With steady batch jobs, `?simple` may never be 0.
+        if (source.loss.has_cause() && source.all_missing_copies() == 0) end_loss_by_run(source);
+        if (source.is_stalled() && !source.loss.has_cause() && lacks_only_new_segments(source)) {
+            source.loss.take(Event::nothing_unavailable);
+            source.unloaded_share = source.unloaded_segments = {};
+        }
+        follow_copies(source, asked.mono);
+        is_whole = is_whole && !source.loss.has_cause() &&
+                   (source.replicated_at == asked.mono || source.has_only_cold_segments());
     }
     if (!missing.copies.empty()) copies_counted_at = asked;
     if (!is_whole) return;
     for (auto& [name, server] : servers) server.absence.reset();
 }
 
+// Rules, configuration and duties
+
+void DataState::apply_rules() {
+    for (auto& [name, source] : sources) {
+        const auto before =
+            std::exchange(source.rules, rules.of(name, default_rule, config.aliases));
+        if (before == source.rules) continue;
+        source.replicated_at.reset();
+        source.cold_segments.reset();
+        source.enough = 100;
+        if (source.has_only_cold_segments()) source.loss.take(Event::nothing_unavailable);
+    }
+}
+
 void DataState::take(const Rules& new_rules, Instant asked) {
     if (rules == new_rules) return;
     if (!rules.is_empty()) note_change(asked.mono);
     rules = new_rules;
-    for (auto& [name, source] : sources) {
-        const auto before = std::exchange(source.rules, rules.of(name));
-        if (before == source.rules) continue;
-        source.replicated_at.reset();
-        source.enough = 100;
-        if (source.has_only_cold_segments()) source.loss.reset();
-    }
+    apply_rules();
+}
+
+void DataState::follow_default_rule(const std::string& name) {
+    if (default_rule == name) return;
+    default_rule = name;
+    apply_rules();
 }
 
 void DataState::take(const DynamicConfig& new_config, Instant asked) {
-    if (config.is_paused != new_config.is_paused) note_change(asked.mono);
-    config = new_config;
+    const auto before = std::exchange(config, new_config);
+    const bool has_other_aliases = config.aliases != before.aliases;
+    if (config.is_paused != before.is_paused || (has_other_aliases && counted_at))
+        note_change(asked.mono);
+    if (has_other_aliases) apply_rules();
     // It may have been drained before the agent knew why.
     for (const auto& name : config.decommissioning) {
         if (servers.contains(name) && servers.at(name).is_listed) servers.at(name).absence.reset();
@@ -332,11 +426,13 @@ void DataState::take(const DynamicConfig& new_config, Instant asked) {
 }
 
 void DataState::take(const Duties& duties, Instant asked) {
-    if (!duties.are_listed) {  // before Druid 32: wait for the default start delay and two runs
+    release_ = release_of(duties);
+    if (!release_.shows_runs) {  // wait for the default start delay and two runs
         if (!changed_at || asked.mono - *changed_at >= 7min) runs_ended_ = 2;
         return;
     }
     const auto group = std::ranges::find(duties.groups, duties_of_historicals, &DutyGroup::name);
+    if (group != duties.groups.end()) period_ = group->period;
     const auto ended = group == duties.groups.end() ? "" : group->last_run_end;
     // The same master has started again, or was elected again.
     if (ended.empty() && runs_ended_ > 0) note_change(asked.mono);

@@ -130,18 +130,26 @@ Result<ServersSeen> read(int status, std::string_view body, Permission needed,
     std::vector<std::string> empty;
     std::vector<std::int64_t> bytes;
     std::vector<std::string> tiers;
+    std::vector<int> priorities;
     for (const auto& [name, row] : historicals) {
         const auto* size = row->if_contains(columns.size);
         names.push_back(name);
         bytes.push_back(size && size->is_int64() ? size->get_int64() : -1);
         if (bytes.back() == 0) empty.push_back(name);
-        if (is_of_coordinator) tiers.push_back(text_of(*row, columns.tier));
+        if (!is_of_coordinator) continue;
+        tiers.push_back(text_of(*row, columns.tier));
+        priorities.push_back(priority_of(*row));
     }
-    return ServersSeen{std::move(names), std::move(empty), std::move(brokers),
-                       std::move(bytes), std::move(tiers), std::move(others)};
+    return ServersSeen{std::move(names), std::move(empty),  std::move(brokers),   std::move(bytes),
+                       std::move(tiers), std::move(others), std::move(priorities)};
 }
 
 }  // namespace
+
+int priority_of(const json::object& server) {
+    const auto* priority = server.if_contains("priority");
+    return priority && priority->is_int64() ? static_cast<int>(priority->get_int64()) : 0;
+}
 
 Result<ServersSeen> parse_sys_servers(int status, std::string_view body) {
     return read(status, body, Permission::sys_servers,

@@ -3,6 +3,8 @@
 #include <string>
 #include <string_view>
 
+#include <boost/json/object.hpp>
+
 #include "base/result.hpp"
 #include "base/shared_list.hpp"
 #include "cluster/check.hpp"
@@ -52,13 +54,15 @@ struct ServersSeen {
     SharedList<std::string> tiers{};   ///< only the Coordinator reports them
     /// The servers in the Coordinator's list that are no Historicals, such as running tasks.
     SharedList<std::string> others{};
+    SharedList<int> priorities{};  ///< like `tiers`
 
     std::int64_t bytes_at(std::size_t index) const {
         return index < bytes.size() ? bytes[index] : -1;
     }
     bool operator==(const ServersSeen&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(ServersSeen, (), (historicals, empty, brokers, bytes, tiers, others))
+BOOST_DESCRIBE_STRUCT(ServersSeen, (),
+                      (historicals, empty, brokers, bytes, tiers, others, priorities))
 
 /// The sizes are left out, because they change with each new segment.
 inline bool same_meaning(const ServersSeen& a, const ServersSeen& b) {
@@ -88,8 +92,11 @@ Result<ServersSeen> parse_sys_servers(int status, std::string_view body);
 
 /// Reads the Historicals among the servers that the Coordinator lists:
 ///
-///     [{"host":"127.0.0.1:8083","type":"historical","tier":"hot","currSize":1000}]
+///     [{"host":"127.0.0.1:8083","type":"historical","tier":"hot","priority":0,"currSize":1000}]
 Result<ServersSeen> parse_coordinator_servers(int status, std::string_view body);
+
+/// Of one entry of that list.
+int priority_of(const boost::json::object& server);
 
 // Readiness and health
 

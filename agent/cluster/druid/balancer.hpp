@@ -3,6 +3,7 @@
 #include <deque>
 
 #include "cluster/druid/answers.hpp"
+#include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/process.hpp"
 #include "cluster/druid/properties.hpp"
 
@@ -40,6 +41,7 @@ struct Balancer : Process {
     ObservationHistory<bool> ready{};
     ObservationHistory<AnsweredBy> answered_by{};
     ObservationHistory<QueryResult> query{};
+    ObservationHistory<DataQueries> data_queries{};
     std::deque<BalancerRequest> recent_requests{};  ///< newest first
     std::deque<std::string> recent_backends{};  ///< the Brokers of the last answers, newest first
     Boxed<PeerObservation> peer_observation{};
@@ -83,11 +85,14 @@ inline constexpr Check<Balancer, QueryResult> balancer_query{
      .is_optional = true},
     stored_in<&Balancer::query>,
     parse_select_one};
+inline constexpr Check<Balancer, DataQueries> balancer_data_sources{
+    data_queries_in(Tier::balancer), stored_in<&Balancer::data_queries>};
 
 }  // namespace checks
 
 template <>
 inline constexpr auto checks_of<Balancer> =
-    std::tie(checks::balancer_readiness, checks::answered_by, checks::balancer_query);
+    std::tie(checks::balancer_readiness, checks::answered_by, checks::balancer_query,
+             checks::balancer_data_sources);
 
 }  // namespace druidwatch::cluster

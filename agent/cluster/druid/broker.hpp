@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/druid/answers.hpp"
+#include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/process.hpp"
 #include "cluster/druid/properties.hpp"
 
@@ -15,6 +16,8 @@ struct Broker : Process {
     ObservationHistory<QueryResult> query{};
     ObservationHistory<ServersSeen> servers{};
     ObservationHistory<BrokerSettings> settings{};
+    ObservationHistory<Tables> tables{};
+    ObservationHistory<DataQueries> data_queries{};
     Boxed<PeerObservation> peer_observation{};
 
     /// druid.service, as it announces it or as its properties have it; empty if not known.
@@ -60,12 +63,22 @@ inline constexpr Check<Broker, BrokerSettings> broker_properties{
      .request = properties_request},
     stored_in<&Broker::settings>,
     parse_broker_settings};
+inline constexpr Check<Broker, Tables> broker_tables{{.tier = Tier::broker,
+                                                      .id = "tables",
+                                                      .title = "tables",
+                                                      .interval = &config::Poll::broker_view,
+                                                      .request = tables_request,
+                                                      .schedule = Schedule::by_probe,
+                                                      .is_alike_on_all_nodes = true},
+                                                     stored_in<&Broker::tables>};
+inline constexpr Check<Broker, DataQueries> broker_data_sources{data_queries_in(Tier::broker),
+                                                                stored_in<&Broker::data_queries>};
 
 }  // namespace checks
 
 template <>
 inline constexpr auto checks_of<Broker> =
     std::tie(checks::broker_readiness, checks::broker_query, checks::broker_servers,
-             checks::broker_properties);
+             checks::broker_properties, checks::broker_tables, checks::broker_data_sources);
 
 }  // namespace druidwatch::cluster

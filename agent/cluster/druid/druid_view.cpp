@@ -126,6 +126,22 @@ Monotonic::duration DruidView::proved_gap(Role role, std::string_view old_leader
     return std::max({overlap(next->last), overlap(next->before_silence), Monotonic::duration{0}});
 }
 
+bool DruidView::record_tables(Broker& broker, Observation<Tables> observation) {
+    const bool changed = broker.tables.record(std::move(observation));
+    const auto& tables = broker.tables.newest()->answer;
+    if (!changed || !tables) return changed;
+    auto& seen = seen_tables.edit();
+    seen.insert(tables->known.begin(), tables->known.end());
+    std::erase_if(seen, [&](const std::string& name) {
+        return std::ranges::none_of(brokers, [&](const Broker& one) {
+            const auto* last = one.tables.last_answer();
+            return last && (std::ranges::binary_search(last->answer->known, name) ||
+                            std::ranges::binary_search(last->answer->missing, name));
+        });
+    });
+    return true;
+}
+
 bool DruidView::has(Role role) const {
     return std::ranges::any_of(masters, [&](const Master& m) { return m.role(role) != nullptr; });
 }

@@ -103,6 +103,9 @@ struct DruidView : DiscoveryState {
     std::list<Router> routers;
     std::list<Historical> historicals;
     CopyOnWrite<DataState> data{DataState()};
+    std::vector<std::string> data_sources;  ///< those that the file names
+    /// The tables that any Broker has had, of the data sources that still have segments.
+    CopyOnWrite<std::set<std::string>> seen_tables{std::set<std::string>()};
     bool had_workers = false;  ///< a leading Overlord has listed some
     /// How long the election keeps a master that has died. See `follow_session_timeout`.
     milliseconds session_timeout = default_session_timeout;
@@ -119,6 +122,9 @@ struct DruidView : DiscoveryState {
     /// Records what `master` answered to isLeader, and updates the history of the role. `master`
     /// must be a node of this view. True if the answer means something else than the one before.
     bool record_claim(Master& master, Role role, Observation<bool> observation);
+
+    /// Does the same for a Broker's tables, and updates `seen_tables`.
+    bool record_tables(Broker& broker, Observation<Tables> observation);
 
     /// Whether any master has the role.
     bool has(Role role) const;

@@ -166,7 +166,8 @@ Result<BrokerSettings> parse_broker_settings(int status, std::string_view body) 
                        ? std::string()
                        : excerpt(value_of(*properties, "druid.service", "druid/broker")),
         .watches_all = std::ranges::none_of(limits_of_watched_segments,
-                                            [&](auto key) { return properties->contains(key); })};
+                                            [&](auto key) { return properties->contains(key); }),
+        .usable = usable_copies_of(*properties)};
 }
 
 Result<DruidProperties> parse_properties(int status, std::string_view body) {
@@ -197,6 +198,7 @@ DruidProperties properties_of(const json::object& properties) {
         .time_zone = excerpt(value("user.timezone", "")),
         .host = host_of(value("druid.host", "")),
         .database_user = excerpt(value("druid.metadata.storage.connector.user", "")),
+        .default_rule = excerpt(value("druid.manager.rules.defaultRule", usual_default_rule)),
     };
     if (value("druid.zk.service.enabled", "true") == "false") reported.zookeeper.clear();
     const auto timeout = to_integer<std::uint32_t>(value("druid.zk.service.sessionTimeoutMs", ""));
@@ -249,7 +251,8 @@ std::string describe(const DruidProperties& properties) {
 }
 
 std::string describe(const BrokerSettings& settings) {
-    return settings.service + (settings.watches_all ? "" : ", ignores some tiers or data sources");
+    const bool uses_all = settings.watches_all && !settings.usable.is_limited();
+    return settings.service + (uses_all ? "" : ", ignores some tiers or data sources");
 }
 
 }  // namespace druidwatch::cluster

@@ -8,6 +8,8 @@
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "cluster/check.hpp"
+#include "cluster/data/data_answers.hpp"
+#include "cluster/data/usable_copies.hpp"
 
 namespace druidwatch::cluster {
 
@@ -34,15 +36,17 @@ struct DruidProperties {
     std::optional<int> plaintext_port;
     std::optional<int> tls_port;
     bool has_tls = false;
-    std::string database_user{};             ///< druid.metadata.storage.connector.user
-    milliseconds coordinator_period = 1min;  ///< of the duties that manage the Historicals
+    std::string database_user{};                   ///< druid.metadata.storage.connector.user
+    milliseconds coordinator_period = 1min;        ///< of the duties that manage the Historicals
+    std::string default_rule{usual_default_rule};  ///< druid.manager.rules.defaultRule
 
     bool operator==(const DruidProperties&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(DruidProperties, (),
                       (session_timeout, zookeeper, base_path, connect_uri, storage_type,
                        tables_base, discovery, time_zone, start_delay, coordinator_path, host,
-                       plaintext_port, tls_port, has_tls, database_user, coordinator_period))
+                       plaintext_port, tls_port, has_tls, database_user, coordinator_period,
+                       default_rule))
 std::string describe(const DruidProperties& properties);
 
 /// What a Broker's properties say about its place among the Brokers.
@@ -50,10 +54,11 @@ struct BrokerSettings {
     std::string service;  ///< druid.service
     /// Whether it knows the segments of all tiers and data sources.
     bool watches_all = true;
+    UsableCopies usable{};  ///< older recordings lack it
 
     bool operator==(const BrokerSettings&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(BrokerSettings, (), (service, watches_all))
+BOOST_DESCRIBE_STRUCT(BrokerSettings, (), (service, watches_all, usable))
 std::string describe(const BrokerSettings& settings);
 
 /// The most bytes of an answer. With a class path among the JVM properties it has about 15 KB.

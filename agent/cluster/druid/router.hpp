@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/master.hpp"
 
 namespace druidwatch::cluster {
@@ -39,6 +40,7 @@ struct Router : Process {
     std::array<ObservationHistory<bool>, 2>
         routed_leader{};  ///< by Role: isLeader, asked through this Router
     ObservationHistory<QueryResult> query{};
+    ObservationHistory<DataQueries> data_queries{};
     ObservationHistory<RouterBrokers> brokers{};
     /// The masters and Brokers, asked through this Router; only with `discovery: router`.
     ObservationHistory<Announcements> cluster{};
@@ -96,6 +98,8 @@ inline constexpr Check<Router, RouterBrokers> router_brokers{
 inline constexpr Check<Router, Announcements> router_processes{
     coordinator_processes.in_tier(Tier::router), stored_in<&Router::cluster>,
     parse_cluster_listing};
+inline constexpr Check<Router, DataQueries> router_data_sources{data_queries_in(Tier::router),
+                                                                stored_in<&Router::data_queries>};
 
 }  // namespace checks
 
@@ -103,6 +107,6 @@ template <>
 inline constexpr auto checks_of<Router> =
     std::tie(checks::router_health, checks::routed_leader<Role::coordinator>,
              checks::routed_leader<Role::overlord>, checks::router_query, checks::router_brokers,
-             checks::router_processes);
+             checks::router_processes, checks::router_data_sources);
 
 }  // namespace druidwatch::cluster

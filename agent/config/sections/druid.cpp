@@ -23,6 +23,10 @@ void check_druid(Druid& druid, const Value& map, Problems& problems) {
     } else if (druid.discovery != Discovery::zookeeper && lists_no_process(druid)) {
         problems.add(map.place, "no process of Druid is listed",
                      "add coordinators, brokers, routers or load_balancers");
+    } else if (!druid.data_sources.empty() && !druid.finds_all_kinds() && druid.brokers.empty() &&
+               druid.routers.empty() && druid.load_balancers.empty()) {
+        problems.add(map.place, "data_sources needs a node that takes queries",
+                     "add brokers, routers or load_balancers");
     }
 }
 
@@ -61,7 +65,10 @@ Codec<Druid> druid_section() {
          key("historicals", &Druid::historicals, urls(pages),
              "Each Historical. The Coordinator reports lost segments also without this list."),
          key("load_balancers", &Druid::load_balancers, urls(pages),
-             "The addresses in front of the Brokers.")},
+             "The addresses in front of the Brokers."),
+         key("data_sources", &Druid::data_sources, list_of(one_line(), std::identity()),
+             "The data sources that matter. The agent sends a cheap query of each one, and pages "
+             "if it fails everywhere. Its user needs READ on them.")},
         check_druid};
     return map_of(with_keys(std::move(section), &Druid::client, client_keys()));
 }

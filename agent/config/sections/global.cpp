@@ -47,9 +47,12 @@ Codec<Poll> poll_section() {
          interval_key("broker", &Poll::broker, "Whether each Broker is ready."),
          interval_key("broker_query", &Poll::broker_query,
                       "SELECT 1 at each Broker, and through each Router and load balancer."),
-         interval_key(
-             "broker_view", &Poll::broker_view,
-             "sys.servers at each Broker, and the list of servers at the leading Coordinator."),
+         interval_key("broker_view", &Poll::broker_view,
+                      "sys.servers and the tables at each Broker, and the list of servers at the "
+                      "leading Coordinator."),
+         interval_key("data_sources", &Poll::data_sources,
+                      "The queries of `druid.data_sources` at each Broker, and through each Router "
+                      "and load balancer."),
          interval_key("historical", &Poll::historical, "Whether each Historical is ready."),
          interval_key("balancer", &Poll::balancer,
                       "Whether a Broker answers through the load balancer that it is ready."),

@@ -4,6 +4,7 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
+#include "analysis/limited_brokers.hpp"
 #include "cluster/data/count_schedule.hpp"
 
 namespace druidwatch::invariants::data {
@@ -12,6 +13,7 @@ using cluster::ClusterView;
 using cluster::DataSource;
 using cluster::DataState;
 using cluster::Role;
+using Loss = cluster::Loss::State;
 
 namespace {
 
@@ -89,27 +91,57 @@ bool is_none_left(const ClusterView& view, Monotonic now) {
            });
 }
 
+/// The Historicals of the file or of Kubernetes that have been down since the agent's start.
+std::set<std::string> never_listed(const ClusterView& view, Monotonic now) {
+    std::set<std::string> nodes;
+    for (const auto& node : view.druid->historicals) {
+        const bool is_down =
+            view.is_pod_unready(node.node) ||
+            (node.configured && probe_status(node.ready, now) == cluster::ProbeStatus::down);
+        if (is_down && !view.druid->server_of(node)) nodes.insert(node.node);
+    }
+    return nodes;
+}
+
 /// The Historicals with which segments went.
 std::set<std::string> holders_of_lost_segments(const ClusterView& view, Monotonic now) {
     std::set<std::string> holders;
     bool is_short_since_start = false;
     for (const auto& [name, source] : view.druid->data->sources) {
-        if (source.loss) holders.insert(source.loss->servers.begin(), source.loss->servers.end());
-        is_short_since_start |= source.is_short_since_start && source.is_stalled();
+        const auto& servers = source.loss.cause().servers;
+        if (source.loss.is(Loss::lost)) holders.insert(servers.begin(), servers.end());
+        is_short_since_start |= source.loss.is(Loss::short_since_start) && source.is_stalled();
     }
-    if (holders.empty() && !is_short_since_start) return holders;
-    for (const auto& node : view.druid->historicals) {
-        if (const auto* server = view.druid->server_of(node)) {
-            const auto& absence = server->second.absence;
-            if (absence && has_served_since(view, node, absence->last_seen, now))
-                holders.erase(server->first);
-        } else if (is_short_since_start && (view.is_pod_unready(node.node) ||
-                                            (node.configured && probe_status(node.ready, now) ==
-                                                                    cluster::ProbeStatus::down))) {
-            holders.insert(node.node);
-        }
-    }
+    holders = really_gone(std::move(holders), view, now);
+    if (is_short_since_start) holders.merge(never_listed(view, now));
     return holders;
+}
+
+Verdict lost_for_limited_brokers(const ClusterView& view, Monotonic now) {
+    auto gaps = gaps_of_limited_brokers(view, now);
+    if (gaps.empty()) {
+        auto why = why_copies_are_unclear(*view.druid->data, limited_brokers(*view.druid));
+        return why.empty() ? holds() : unknown(std::move(why));
+    }
+    const bool is_proved = std::ranges::any_of(gaps, &Gap::is_proved);
+    std::erase_if(gaps, [&](const Gap& gap) { return gap.is_proved != is_proved; });
+    std::set<std::string> sources;
+    std::set<std::string> servers;
+    for (auto& gap : gaps) {
+        sources.insert(gap.source);
+        servers.merge(gap.servers);
+    }
+    const auto what = fmt::format("copy in the tiers that Broker {} uses", gaps.front().broker);
+    const auto names = enumerate_some({sources.begin(), sources.end()});
+    if (!is_proved)
+        return unknown(
+            fmt::format("It is not known whether each segment of {} has a {}.", names, what));
+    return violated(
+        fmt::format(
+            "Segments of {} have no {}.{} {}", names, what,
+            servers.empty() ? "" : fmt::format(" They were on {}.", name_servers(view, servers)),
+            short_results),
+        evidence_of_counts(view, now));
 }
 
 bool wants_several_copies(const DataSource& source) {
@@ -120,11 +152,16 @@ bool wants_several_copies(const DataSource& source) {
 }
 
 /// Until the copies are counted, the agent assumes that they are as the rules want.
-bool may_have_no_copy_without(const std::set<std::string>& servers, const DataSource& source,
-                              const DataState& data) {
-    if (source.replicated_at || source.missing_copies || !wants_several_copies(source))
-        return data.is_exposed(source, servers);
-    return has_rule_without_copy(source, data.tier_sizes({}, servers));
+bool may_have_no_copy_without(const std::set<std::string>& servers, const std::string& name,
+                              const cluster::DruidView& druid) {
+    const auto& data = *druid.data;
+    const auto& source = data.sources.at(name);
+    if (source.has_only_cold_segments()) return false;
+    if (!source.replicated_at && (source.missing_copies || !wants_several_copies(source)))
+        return true;
+    const auto sizes = data.tier_sizes(source.replicated_at.value_or(Monotonic{}), servers);
+    return std::ranges::any_of(usable_rules(name, data, limited_brokers(druid)),
+                               [&](const auto& one) { return has_no_copy_left(one.rule, sizes); });
 }
 
 /// How many servers may fail before a segment of this rule has no copy.
@@ -134,7 +171,7 @@ std::optional<int> headroom_of_rule(const cluster::Rule& rule, const DataSource&
     if (left <= 1) return 0;
     if (source.replicated_at || rule.action == cluster::Rule::Action::broadcast) return left - 1;
     // Druid sums the missing copies. Of three wanted ones, the worst segment may have one or two.
-    return source.missing_copies && left == 2 ? std::optional(0) : std::nullopt;
+    return source.unloaded_copies.is_stalled && left == 2 ? std::optional(0) : std::nullopt;
 }
 
 /// A headroom of 0 or less is the lowest, also if others are unknown.
@@ -175,10 +212,10 @@ Verdict segments_lost(const Facts& facts) {
     if (auto why = why_count_is_stale(*view.druid, now)) return unknown(*std::move(why));
     const auto& data = *view.druid->data;
     const auto is_old_gap = [](const DataSource& source) {
-        return source.is_short_since_start && source.percent < source.enough;
+        return source.loss.is(Loss::short_since_start) && source.percent < source.enough;
     };
     const auto is_lost = [&](const DataSource& source) {
-        return source.loss || (is_old_gap(source) && source.is_stalled());
+        return source.loss.is(Loss::lost) || (is_old_gap(source) && source.is_stalled());
     };
     const bool none_is_left = is_none_left(view, now);
     const auto lost = sources_where(data, [&](const DataSource& source) {
@@ -195,10 +232,13 @@ Verdict segments_lost(const Facts& facts) {
                         evidence_of_counts(view, now));
     }
 
+    auto for_brokers = lost_for_limited_brokers(view, now);
+    if (for_brokers.state == State::violated) return for_brokers;
+
     const auto exposed_by = [&](const std::set<std::string>& servers) {
         std::vector<std::string> names;
         for (const auto& [name, source] : data.sources) {
-            if (!servers.empty() && may_have_no_copy_without(servers, source, data))
+            if (!servers.empty() && may_have_no_copy_without(servers, name, *view.druid))
                 names.push_back(name);
         }
         return names.empty() ? ""
@@ -211,6 +251,7 @@ Verdict segments_lost(const Facts& facts) {
         return violated(std::move(text), evidence_of_counts(view, now));
     if (auto text = exposed_by(unproved_servers(facts)); !text.empty())
         return unknown(std::move(text));
+    if (for_brokers.state == State::unknown) return for_brokers;
 
     const auto& unreadable =
         view.druid->sole_leader(Role::coordinator, now)->loaded.current(now)->unreadable;
@@ -220,8 +261,10 @@ Verdict segments_lost(const Facts& facts) {
                         enumerate_some(unreadable)));
 
     // An alert from before the agent's start must go on.
-    const auto unexplained = sources_where(
-        data, [&](const DataSource& source) { return source.loss || is_old_gap(source); });
+    const auto unexplained = sources_where(data, [&](const DataSource& source) {
+        return source.loss.is(Loss::lost) || is_old_gap(source) ||
+               (source.loss.is(Loss::suspected) && source.is_stalled());
+    });
     if (unexplained.empty()) return holds();
     return unknown(
         fmt::format("It is not known whether segments of {} went with a Historical.", unexplained));
@@ -261,15 +304,21 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
     const auto& data = *view.druid->data;
     std::vector<std::string> stalled;
     bool is_known = true;
+    auto absent = never_listed(view, now);
     for (const auto& [name, source] : data.sources) {
         if (!wants_several_copies(source)) continue;
-        is_known = is_known && source.missing_copies;
-        if (source.missing_copies && source.unloaded_copies.is_stalled)
+        // One count may show a hand-off. If a second one has no fewer copies missing, an alert
+        // from before the agent's start must go on.
+        const bool was_never_whole = source.missing_copies > 0 && !source.replicated_at;
+        is_known = is_known && source.missing_copies &&
+                   !(was_never_whole && source.unloaded_copies.suspect_since);
+        if ((source.missing_copies && source.unloaded_copies.is_stalled) ||
+            (was_never_whole && !absent.empty()))
             stalled.push_back(fmt::format("{} ({} missing)", name, *source.missing_copies));
     }
     if (stalled.empty())
         return is_known ? holds() : waits_for_run("all segments have their copies", view, now);
-    const auto absent = data.absent_since({});
+    absent.merge(data.absent_since({}));
     return violated(
         fmt::format(
             "Segments of {} have fewer copies than the rules want, and the Coordinator "
@@ -283,8 +332,13 @@ std::vector<DataTier> data_tiers(const Facts& facts) {
     const auto& data = *facts.druid().data;
     const auto failing = failing_servers(facts);
     const auto sizes = data.tier_sizes({}, failing);
-    const auto holders = holders_of_lost_segments(facts.view, facts.now);
-    const bool is_stale = why_count_is_stale(facts.druid(), facts.now).has_value();
+    const auto brokers = limited_brokers(facts.druid());
+    auto holders = holders_of_lost_segments(facts.view, facts.now);
+    for (auto& gap : gaps_of_limited_brokers(facts.view, facts.now)) {
+        if (gap.is_proved) holders.merge(gap.servers);
+    }
+    const bool is_unknown = why_count_is_stale(facts.druid(), facts.now) ||
+                            !why_copies_are_unclear(data, brokers).empty();
     std::vector<DataTier> tiers;
     for (const auto& [name, size] : sizes) {
         auto& tier = tiers.emplace_back(DataTier{name, size.serving, false, size.serving});
@@ -292,9 +346,9 @@ std::vector<DataTier> data_tiers(const Facts& facts) {
             tier.is_used = true;
             tier.headroom = lower(tier.headroom, headroom);
         };
-        for (const auto& source : data.sources | std::views::values) {
+        for (const auto& [source_name, source] : data.sources) {
             if (source.rules.empty()) limit_to({});
-            for (const auto& rule : source.rules) {
+            for (const auto& [rule, broker] : usable_rules(source_name, data, brokers)) {
                 if (rule.copies.contains(name) || rule.action == cluster::Rule::Action::broadcast)
                     limit_to(source.is_stalled() ? std::nullopt
                                                  : headroom_of_rule(rule, source, sizes));
@@ -304,7 +358,7 @@ std::vector<DataTier> data_tiers(const Facts& facts) {
                 return data.servers.contains(holder) && data.servers.at(holder).tier == tier.name;
             }))
             limit_to(-1);
-        if (is_stale || !tier.is_used) tier.headroom.reset();
+        if (is_unknown || !tier.is_used) tier.headroom.reset();
     }
     return tiers;
 }

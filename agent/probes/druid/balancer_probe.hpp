@@ -1,13 +1,13 @@
 #pragma once
 
 #include "cluster/druid/balancer.hpp"
-#include "probes/druid/http_probe.hpp"
+#include "probes/druid/query_probe.hpp"
 
 namespace druidwatch::probes::druid {
 
 /// Asks through a load balancer. Routers have no readiness. If they are behind the balancer, a
 /// query takes its place, or their health if no query can be sent.
-class BalancerProbe final : public HttpProbe {
+class BalancerProbe final : public QueryProbe {
   public:
     BalancerProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                   const cluster::Balancer& node);

@@ -18,6 +18,7 @@ struct Dependencies {
     std::function<bool()> had_workers = [] { return false; };
     bool lists_processes = false;        ///< the leading Coordinator is asked for them
     bool lists_through_routers = false;  ///< so are the Routers, while the agent reaches no leader
+    std::vector<std::string> data_sources{};  ///< to be queried
     /// For `check`: the leading Coordinator counts its segments once, and that proves its work,
     /// too.
     bool counts_once = false;
@@ -67,7 +68,7 @@ class HttpProbe : public Probe {
     /// Closes the kept connections, so that the next request opens a new one.
     void reconnect();
     Gate& gate() const { return *gate_; }
-    const Dependencies& dependencies() const { return *dependencies_; }
+    Dependencies& dependencies() const { return *dependencies_; }
 
   private:
     HttpProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,

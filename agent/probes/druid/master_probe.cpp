@@ -238,8 +238,7 @@ net::Task<void> MasterProbe::count_once(Round& round) {
     has_counted_once_ = true;
     report_work(state, term, *went, round);
     if (!begins_with_copies) {
-        report(checks::loaded_shares, round,
-               observe(*std::move(went), checks::loaded_shares.parse));
+        co_await report_shares(observe(*std::move(went), checks::loaded_shares.parse), round);
         co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
         co_return co_await run_if_due(checks::missing_copies, round, cluster::count_timeout);
     }
@@ -250,10 +249,24 @@ net::Task<void> MasterProbe::count_once(Round& round) {
         report(checks::unavailable_segments, round,
                {.asked = copies.asked, .answered = copies.answered, .answer = implied->second});
     } else {
-        co_await run_if_due(checks::loaded_shares, round, cluster::count_timeout);
+        if (auto seen = co_await ask_if_leading(checks::loaded_shares, cluster::count_timeout))
+            co_await report_shares(*std::move(seen), round);
         co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
     }
     report(checks::missing_copies, round, copies);
+}
+
+/// While Historicals load segments, only a second count shows that the share rises.
+net::Task<void> MasterProbe::report_shares(cluster::Observation<cluster::LoadedShares> seen,
+                                           Round& round) {
+    constexpr milliseconds between_counts = 1500ms;
+    const auto is_short = [](const auto& source) { return source.second < 100; };
+    const bool may_rise = seen.answer && std::ranges::any_of(seen.answer->percent, is_short);
+    report(checks::loaded_shares, round, std::move(seen));
+    if (!may_rise) co_return;
+    co_await loop().wheel().sleep_until(loop().in(between_counts));
+    if (auto again = co_await ask_if_leading(checks::loaded_shares, cluster::count_timeout))
+        report(checks::loaded_shares, round, *std::move(again));
 }
 
 template <class T>

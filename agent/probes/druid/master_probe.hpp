@@ -87,6 +87,7 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> run_if_due(const Check<T>& check, Round& round, milliseconds at_least = {});
     /// For `Dependencies::counts_once`.
     net::Task<void> count_once(Round& round);
+    net::Task<void> report_shares(cluster::Observation<cluster::LoadedShares> seen, Round& round);
     bool is_leading_coordinator() const;
 
     std::vector<RoleState> roles_;

@@ -1,13 +1,13 @@
 #pragma once
 
 #include "cluster/druid/router.hpp"
-#include "probes/druid/http_probe.hpp"
+#include "probes/druid/query_probe.hpp"
 
 namespace druidwatch::probes::druid {
 
 /// Asks a Router. Its blocking requests run one after the other, because only one may run at a
 /// time.
-class RouterProbe final : public HttpProbe {
+class RouterProbe final : public QueryProbe {
   public:
     RouterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                 const cluster::Router& node);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/endpoint.hpp"
+#include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/master.hpp"
 #include "probes/gate/gates.hpp"
 #include "probes/http_login_pause.hpp"
@@ -20,7 +21,8 @@ constexpr std::string_view sql_path = "/druid/v2/sql";
 
 /// As in `attempted_by`.
 std::string name_of_request(const CheckRequest& what) {
-    return what.sql.empty() ? fmt::format("GET {}", what.path) : fmt::format("POST {}", sql_path);
+    if (!what.sql.empty()) return fmt::format("POST {}", sql_path);
+    return fmt::format("{} {}", what.data_source.empty() ? "GET" : "POST", what.path);
 }
 
 /// Whether Druid has answered a query of a system table with:
@@ -55,6 +57,8 @@ Gate::Gate(Gates& gates, std::string url)
     : gates_(gates), url_(std::move(url)), scheme_(gates.loop()) {}
 
 net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions options) {
+    if (what.cost == Cost::query_of_data)
+        co_return co_await send_query_of_data(caller, what, std::move(options));
     if (what.cost != Cost::from_memory)
         co_return co_await send_blocking(caller, what, std::move(options));
 
@@ -91,14 +95,18 @@ net::HttpRequest Gate::request_for(const Caller& caller, const CheckRequest& wha
                              .is_poll = is_poll,
                              .waits_for_token = caller.is_command,
                              .take_body = std::move(options.take_body)};
-    if (what.sql.empty()) return request;
+    if (what.sql.empty() && what.data_source.empty()) return request;
+    request.method = "POST";
+    request.content_type = "application/json";
+    if (what.sql.empty()) {
+        request.body = cluster::data_query_of(what.data_source, gates_.next_query_id());
+        return request;
+    }
     // Queries that wait in another engine say nothing about this one.
     if (caller.names_native_engine && !std::exchange(names_native_engine_, true) && queries_)
         queries_->forget_open();
     // With druid.auth.authorizeQueryContextParams, `engine` needs a permission. So it is sent only
     // where it is needed. `sqlQueryId` needs none (AuthConfig.java).
-    request.method = "POST";
-    request.content_type = "application/json";
     request.body =
         fmt::format(R"({{"query":"{}","context":{{"sqlQueryId":"{}"{}}}}})", what.sql,
                     gates_.next_query_id(), names_native_engine_ ? R"(,"engine":"native")" : "");
@@ -124,6 +132,7 @@ void Gate::note_liveness(Sender sender, bool answers) {
     has_answered_ |= answers;
     if (sender != Sender::poll || std::exchange(answers_polls_, answers) || !answers) return;
     if (blocking_) blocking_->note_interruption();
+    if (data_queries_) data_queries_->note_interruption();
     // Behind a load balancer, this answer and the open queries may be of different processes.
     if (queries_ && is_watched_) queries_->forget_open();
 }
@@ -159,6 +168,26 @@ void Gate::note_answer_to_login(const Caller& caller, const CheckRequest& what,
     if (!caller.credentials || !caller.credentials->has_login()) return;
     if (!is_unauthorized(went) && !caller.logins->is_any_failing()) return;
     for (const auto& name : login_names(caller, what)) note_login(*caller.logins, name, went);
+}
+
+// Queries of data
+
+net::Task<Passage> Gate::send_query_of_data(const Caller& caller, CheckRequest what,
+                                            SendOptions options) {
+    if (!data_queries_) data_queries_ = std::make_unique<BlockingRequestLimiter>(gates_.loop());
+    const auto turn =
+        co_await data_queries_->wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
+    if (!turn || !data_queries_->allows(caller.sender)) {
+        auto hanging = data_queries_->hanging(name_of_request(what));
+        co_return hanging ? Passage(*std::move(hanging)) : std::unexpected(Refusal::busy);
+    }
+    const auto interval = options.interval;
+    auto request = request_for(caller, what, std::move(options));
+    if (auto paused = pause_of_login(caller, what, request)) co_return *std::move(paused);
+    auto went = co_await data_queries_->send(caller.sender, client_for(caller.sender, what.cost),
+                                             std::move(request), false, interval);
+    note_answer_to_login(caller, what, went);
+    co_return went;
 }
 
 // Requests that may block
@@ -224,7 +253,9 @@ std::optional<HttpExchange> Gate::hanging_poll(std::string_view path) const {
 }
 
 bool Gate::is_any_open() {
-    return (blocking_ && !blocking_->open().empty()) || (queries_ && queries_->is_any_open());
+    return (blocking_ && !blocking_->open().empty()) ||
+           (data_queries_ && !data_queries_->open().empty()) ||
+           (queries_ && queries_->is_any_open());
 }
 
 /// A command may also end while a count is on its way.

@@ -81,6 +81,8 @@ class Gate {
     void note_answer_to_login(const Caller& caller, const cluster::CheckRequest& what,
                               const HttpExchange& went) const;
 
+    net::Task<Passage> send_query_of_data(const Caller& caller, cluster::CheckRequest what,
+                                          SendOptions options);
     net::Task<Passage> send_blocking(Caller& caller, cluster::CheckRequest what,
                                      SendOptions options);
     net::Task<Passage> send_in_turn(const Caller& caller, cluster::CheckRequest what,
@@ -98,6 +100,7 @@ class Gate {
     // Each is made for its first request.
     std::unique_ptr<BlockingRequestLimiter> blocking_;
     std::unique_ptr<QueryLimiter> queries_;
+    std::unique_ptr<BlockingRequestLimiter> data_queries_;
     bool has_answered_ = false;         ///< a liveness check, ever
     bool is_watched_ = false;           ///< the polls keep a connection, so it is no load balancer
     bool answers_polls_ = true;         ///< the last liveness check of the polls

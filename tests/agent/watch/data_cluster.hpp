@@ -117,6 +117,8 @@ struct DataCluster {
     std::map<std::string, Server> servers;
     std::vector<Segment> segments;
     std::vector<cluster::Rule> rules;
+    std::vector<cluster::Rule> written_rules;  ///< with aliases; empty: the same as `rules`
+    bool is_druid_28 = false;
     cluster::DynamicConfig config;
     std::optional<std::size_t> workers = 0;
     bool autoscales = false;
@@ -131,6 +133,10 @@ struct DataCluster {
     seconds time{};
 
   private:
+    cluster::Rules reported_rules() const {
+        return {{{"_default", written_rules.empty() ? rules : written_rules}}};
+    }
+
     int copies_of(const Segment& segment, bool with_clones, const std::string& tier = {}) const {
         return static_cast<int>(std::ranges::count_if(segment.servers, [&](const auto& node) {
             return servers.at(node).is_listed && (tier.empty() || servers.at(node).tier == tier) &&
@@ -149,7 +155,8 @@ struct DataCluster {
             if (rules.at(segment.rule).action == cluster::Rule::Action::broadcast) {
                 for (const auto& [node, server] : servers) wanted[server.tier] += server.is_listed;
             }
-            unavailable_.segments["events"] += !wanted.empty() && copies_of(segment, false) == 0;
+            unavailable_.segments["events"] +=
+                (is_druid_28 || !wanted.empty()) && copies_of(segment, false) == 0;
             for (const auto& [tier, copies] : wanted)
                 missing_.copies[tier]["events"] +=
                     std::max(0, copies - copies_of(segment, false, tier));
@@ -185,9 +192,10 @@ struct DataCluster {
         }
         say(checks::coordinator_processes, leader_, announced);
         say(checks::dynamic_config, leader_, config);
-        say(checks::rules, leader_, cluster::Rules{{{"_default", rules}}});
+        say(checks::rules, leader_, reported_rules());
         say(checks::duties, leader_,
-            cluster::Duties{{{"HistoricalManagementDuties", 1min, last_run_end_}}});
+            is_druid_28 ? cluster::Duties{.are_listed = false}
+                        : cluster::Duties{{{"HistoricalManagementDuties", 1min, last_run_end_}}});
         say(checks::leaders_work<overlord>, leader_, cluster::LeaderRequest{.workers = workers});
         say(checks::autoscaling, leader_, autoscales);
         auto nodes = node_list(druid());
@@ -224,8 +232,7 @@ struct DataCluster {
             return say(checks::coordinator_servers, leader_,
                        cluster::ServersSeen{.historicals = names, .bytes = bytes, .tiers = tiers});
         }
-        if (check == &checks::rules)
-            return say(checks::rules, leader_, cluster::Rules{{{"_default", rules}}});
+        if (check == &checks::rules) return say(checks::rules, leader_, reported_rules());
         ++counts;
         if (check == &checks::unavailable_segments)
             return say(checks::unavailable_segments, leader_, unavailable_, count_takes);

@@ -178,6 +178,8 @@ TEST_CASE("with missing copies, the headroom of three is unknown, and a loss pag
     CHECK(druid.headroom() == copies - 1);
     druid.segments.front().servers = {"h0:8083"};
     druid.pass(3min);
+    CHECK(druid.headroom() == copies - 1);  // it may still be a hand-off
+    druid.pass(4min);
     CHECK(druid.headroom() == (copies == 2 ? std::optional(0) : std::nullopt));
     druid.stop(0);
     druid.pass(30s);
@@ -234,11 +236,11 @@ TEST_CASE("a copy on a clone does not count") {
     CHECK(druid.firing().contains(lost));
 }
 
-TEST_CASE("the copies in several tiers add up, and an alias stands for any tier") {
+TEST_CASE("the copies in several tiers add up") {
     const cluster::ByDruidTier<cluster::TierSize> tiers{{"hot", {2, 1}}, {"cold", {5, 0}}};
     CHECK(copies_left(load({{"hot", 2}, {"cold", 1}}), tiers) == 2);
     CHECK(copies_left(load({{"cold", 1}}), tiers) == 1);
-    CHECK(copies_left(load({{"alias", 1}}), tiers) == 0);
+    CHECK(copies_left(load({{"without_servers", 1}}), tiers) == 0);
 }
 
 TEST_CASE("without a permission the data is unknown, with the age of the count") {
@@ -325,8 +327,8 @@ TEST_CASE("a new data source that is not loaded yet did not go with a Historical
     auto data = *druid.druid().data;
     data.take(cluster::ServersSeen{}, druid.now());
     data.take(cluster::LoadedShares{{{"events", 50}, {"new", 0}}}, druid.now());
-    CHECK(data.sources["events"].loss);
-    CHECK(!data.sources["new"].loss);
+    CHECK(data.sources["events"].loss.is(cluster::Loss::State::lost));
+    CHECK(data.sources["new"].loss.is(cluster::Loss::State::whole));
 }
 
 TEST_CASE("a smaller loss right after another one pages, too") {
@@ -438,6 +440,52 @@ TEST_CASE("a loss pages also if the last share is of the loss before") {
     druid.stop(1);
     druid.pass(30s);
     CHECK(druid.firing()[lost].contains("h1:8083"));
+}
+
+TEST_CASE("the end of a loss changes no share that was measured") {
+    cluster::DataState data;
+    const Instant now{Monotonic{1h}, WallTime{1h}};
+    const auto run = [&](const char* ended) {
+        data.take(cluster::Duties{{{"HistoricalManagementDuties", 1min, ended}}}, now);
+    };
+    data.take(cluster::ServersSeen{.historicals = {"h0", "h1"}, .bytes = {1, 1}}, now);
+    data.take(cluster::LoadedShares{{{"events", 100}}}, now);
+    data.take(cluster::ServersSeen{.historicals = {"h1"}, .bytes = {1}}, now);
+    data.take(cluster::LoadedShares{{{"events", 50}}}, now);
+    REQUIRE(data.has_loss());
+    for (const auto* ended : {"1", "2", "3"}) run(ended);
+    data.take(cluster::UnavailableSegments{{{"events", 0}}}, now);
+    CHECK(!data.has_loss());
+    CHECK(data.sources["events"].percent == 50);
+}
+
+TEST_CASE("each tier of an alias has all copies of the alias") {
+    DataCluster druid(4, 4);
+    druid.servers["h2:8083"].tier = druid.servers["h3:8083"].tier = "warm";
+    druid.rules = {load({{"hot", 2}, {"warm", 2}})};
+    druid.written_rules = {load({{"fast", 2}})};
+    druid.config.aliases = {{"fast", {"hot", "warm"}}};
+    druid.pass(1min);
+    CHECK(druid.headroom() == 2);  // a tier has only two Historicals
+    druid.crash(0, Reason::timed_out);
+    druid.pass(20min);
+    CHECK(druid.fired == Alerts{down, few_copies});
+}
+
+TEST_CASE("Druid 28 counts cold segments as unavailable, which is no fault and hides no loss") {
+    DataCluster druid(1);
+    druid.is_druid_28 = true;
+    druid.rules = {load({{"hot", 1}}, false), load({})};
+    druid.segments.resize(120, {.rule = 1});
+    druid.pass(10s);
+    CHECK(druid.part() == "proved");
+    druid.pass(20min);
+    CHECK(druid.fired.empty());
+    druid.stop(0);
+    druid.pass(30s);
+    CHECK(druid.fired == Alerts{lost});
+    druid.pass(10min);
+    CHECK(druid.firing()[lost].contains("events (10 unavailable"));
 }
 
 TEST_CASE("a loss pages also if more segments were loaded since the last count") {

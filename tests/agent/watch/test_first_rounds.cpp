@@ -44,7 +44,8 @@ struct TwoClusters {
                                                            .coordinators = {master.url()},
                                                            .brokers = {broker.url()},
                                                            .routers = {router.url()},
-                                                           .load_balancers = {balancer.url()}}};
+                                                           .load_balancers = {balancer.url()},
+                                                           .data_sources = {"events"}}};
         const config::Cluster stores{
             .name = "stores",
             .zookeeper = config::ZooKeeper{.ensemble = {deserted()}},

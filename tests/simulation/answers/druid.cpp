@@ -33,7 +33,7 @@ std::string druid_node(const Server& server) {
 
 std::string properties_of(const Setup& setup, const Server& server) {
     return fmt::format(
-        R"({{"druid.host":"{0}","druid.plaintextPort":"{1}","druid.discovery.type":"{2}",)"
+        R"({{{8}"druid.host":"{0}","druid.plaintextPort":"{1}","druid.discovery.type":"{2}",)"
         R"("druid.zk.service.sessionTimeoutMs":"{3}","druid.zk.paths.base":"{4}",)"
         R"("druid.coordinator.period":"PT{5}S","druid.coordinator.startDelay":"PT{5}S",)"
         R"("druid.metadata.storage.type":"{6}","druid.metadata.storage.connector.user":"druid",)"
@@ -41,7 +41,8 @@ std::string properties_of(const Setup& setup, const Server& server) {
         server.own_host, server.port, setup.has_zookeeper() ? "curator" : "k8s",
         setup.session_timeout.count(), server.has(Defect::other_base_path) ? "/other" : "/druid",
         Druid::period.count(), setup.store == Store::mysql ? "mysql" : "postgresql",
-        server.has(Defect::other_database) ? "other" : "druid");
+        server.has(Defect::other_database) ? "other" : "druid",
+        setup.has_cold_tier ? R"("druid.broker.segment.watchedTiers":"[\"hot\"]",)" : "");
 }
 
 std::string list_of_processes(const World& world) {
@@ -61,13 +62,31 @@ std::string list_of_processes(const World& world) {
 std::string segments_of_server(const World& world, std::string_view path) {
     std::vector<std::string> ids;
     for (const auto* server : world.all(Kind::historical)) {
-        for (std::size_t segment = 0; segment < world.druid.segments(); ++segment) {
-            if (path.contains(server->own_name()) && world.druid.holders_of(segment)[server->index])
+        const auto& all = world.druid.segments.all();
+        for (std::size_t segment = 0; segment < all.size(); ++segment) {
+            if (path.contains(server->own_name()) && all[segment].holders[server->index])
                 ids.push_back(fmt::format(
                     R"("events_2026-01-01T00:00:00.000Z_2026-01-02T00:00:00.000Z_v_{}")", segment));
         }
     }
     return json_list(ids);
+}
+
+/// Each segment has one byte.
+std::string servers_of_coordinator(const World& world, Indexes listed) {
+    const auto& segments = world.druid.segments;
+    std::vector<std::string> rows;
+    for (const auto* server : world.all(Kind::historical)) {
+        if (!listed[server->index]) continue;
+        rows.push_back(fmt::format(
+            R"({{"host":"{}","type":"historical","tier":"{}","currSize":{},"maxSize":{}}})",
+            server->own_name(), segments.hot()[server->index] ? "hot" : "cold",
+            segments.count_on(server->index),
+            world.setup.has_free_disks ? 1000 : segments.count_on(server->index)));
+    }
+    if (segments.is_streaming)
+        rows.emplace_back(R"({"host":"w1:8091","type":"indexer-executor","tier":"_default_tier"})");
+    return json_list(rows);
 }
 
 /// The share of loaded segments is of this moment. The numbers are those of the last run.
@@ -76,29 +95,29 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
     const auto& run = druid.last_run_of(master.server());
     const bool has_run = run.at > master.leads_since;
     const auto listed = master.process.historicals;
-    if (path == "servers?simple")
-        return json_list(each_of(
-            world, Kind::historical, listed,
-            R"({{"host":"{}","type":"historical","tier":"hot","currSize":9,"maxSize":9}})"));
+    const auto with_cold = [&](std::string text) { return world.setup.has_cold_tier ? text : ""; };
+    if (path == "servers?simple") return servers_of_coordinator(world, listed);
+    if (path == "loadqueue?simple" && has_run)
+        return fmt::format(
+            "{{{}}}",
+            fmt::join(each_of(world, Kind::historical, run.historicals, R"("{}":{{}})"), ","));
     if (path == "duties")
         return fmt::format(
             R"({{"dutyGroups":[{{"name":"HistoricalManagementDuties","period":"PT{}S","lastRunEnd":"{}"}}]}})",
             Druid::period.count(), has_run ? rfc3339(story_begins + run.at) : "");
     if (path == "rules" && !master.server().has(Defect::no_rules))
         return fmt::format(
-            R"({{"_default":[{{"type":"loadForever","tieredReplicants":{{"hot":{}}}}}]}})",
-            world.setup.copies);
+            R"({{"_default":[{{"type":"loadForever","tieredReplicants":{{"hot":{}{}}}}}]}})",
+            world.setup.copies, with_cold(R"(,"cold":1)"));
     if (path == "loadstatus")
-        return fmt::format(R"({{"events":{}}})",
-                           100 * (druid.segments() - druid.segments_without(listed)) /
-                               (druid.segments() + druid.unloaded_segments));
+        return fmt::format(R"({{"events":{}}})", druid.segments.loaded_share(listed));
     if (path == "loadstatus?simple" && has_run)
         return fmt::format(R"({{"events":{}}})",
-                           druid.segments_without(run.historicals) + druid.unloaded_segments);
+                           run.counts.unavailable + druid.segments.newer_than_run());
     if (path == "loadstatus?full" && has_run)
-        return fmt::format(R"({{"hot":{{"events":{}}}}})",
-                           (druid.segments() - run.historicals.count() + druid.unloaded_segments) *
-                               world.setup.copies);
+        return fmt::format(
+            R"({{"hot":{{"events":{}}}{}}})", run.counts.missing_hot,
+            with_cold(fmt::format(R"(,"cold":{{"events":{}}})", run.counts.missing_cold)));
 
     return path.ends_with("/segments") ? segments_of_server(world, path) : "{}";
 }
@@ -157,18 +176,49 @@ std::string rows_of_processes(const World& world) {
     return json_list(rows);
 }
 
-HttpAnswer answer_of_broker(const World& world, const Process& broker, std::string_view query) {
+/// The Broker asks one Historical that has the oldest segment.
+HttpAnswer answer_to_data_query(const World& world, const Process& broker) {
+    if (broker.server.has(Defect::failing_data_servers))
+        return http(500,
+                    R"({"error":"Unknown exception","errorMessage":"PKIX path building failed"})");
+    const auto& segments = world.druid.segments;
+    for (const auto& segment : segments.all()) {
+        for (const auto* server : world.all(Kind::historical)) {
+            if (!(segment.holders & broker.historicals & segments.hot())[server->index]) continue;
+            if (server->works()) return http(200, R"([{"result":{}}])");
+            return server->is_stopped() ? http(500, R"({"errorMessage":"Connection refused"})")
+                                        : http(504, R"({"errorMessage":"Query timed out"})");
+        }
+    }
+    return http(200, "[]");
+}
+
+HttpAnswer answer_of_broker(const World& world, const Process& broker, const Request& request) {
+    const auto& segments = world.druid.segments;
+    const auto& query = request.body;
+    const bool may_read = !broker.server.has(Defect::forbidden_data);
+    if (request.path == "/druid/v2/datasources")
+        return http(
+            200, may_read && (broker.historicals & segments.hot()).any() ? R"(["events"])" : "[]");
     if (broker.server.has(Defect::hanging_queries)) return {};
     if (!broker.serves()) return http(500);
+    if (request.path == "/druid/v2")
+        return may_read ? answer_to_data_query(world, broker) : http(403);
     if (query.contains("SELECT 1")) return http(200, R"([{"EXPR$0":1}])");
+    if (query.contains("INFORMATION_SCHEMA"))
+        return http(
+            200, broker.server.has(Defect::missing_tables) ? "[]" : R"([{"TABLE_NAME":"events"}])");
     // For sys.servers, a Broker first asks who leads.
     if (!broker.can_read() || world.druid.election(Role::coordinator).leaders() == 0) return {};
     if (query.contains("plaintext_port")) return http(200, rows_of_processes(world));
-    auto rows = each_of(world, Kind::historical, broker.historicals,
-                        R"({{"server":"{}","server_type":"historical","curr_size":9}})");
-    std::ranges::move(
-        each_of(world, Kind::broker, broker.brokers, R"({{"server":"{}","server_type":"broker"}})"),
-        std::back_inserter(rows));
+    auto rows =
+        each_of(world, Kind::broker, broker.brokers, R"({{"server":"{}","server_type":"broker"}})");
+    for (const auto* server : world.all(Kind::historical)) {
+        if (!broker.historicals[server->index]) continue;
+        rows.push_back(fmt::format(
+            R"({{"server":"{}","server_type":"historical","curr_size":{}}})", server->own_name(),
+            segments.hot()[server->index] ? segments.count_on(server->index) : 0));
+    }
     return http(200, json_list(rows));
 }
 
@@ -194,7 +244,7 @@ HttpAnswer answer_of_router(World& world, const Process& router, Request& reques
         return http(
             200, fmt::format(R"({{"druid/broker":{}}})",
                              json_list(each_of(world, Kind::broker, router.brokers, R"("{}")"))));
-    if (request.path == "/druid/v2/sql") {
+    if (request.path.starts_with("/druid/v2")) {
         if (router.server.has(Defect::hanging_queries)) return {};
         return router.fails_queries()
                    ? http(500)
@@ -248,7 +298,7 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
     if (request.path == "/status/health") return http(200, "true");
     if (request.path == "/status/properties") return http(200, properties_of(world.setup, server));
     if (request.path.ends_with("/readiness")) return http(process.is_ready() ? 200 : 503);
-    if (server.kind == Kind::broker) return answer_of_broker(world, process, request.body);
+    if (server.kind == Kind::broker) return answer_of_broker(world, process, request);
     if (server.kind == Kind::router) return answer_of_router(world, process, request);
     return answer_of_master(world, server, request.path);
 }

@@ -77,15 +77,14 @@ void expect_of_data(Expectations& alerts) {
 
     alerts.must("historical SegmentsUnavailable", world.setup.watches_zookeeper() ? 30s : 35s,
                 by_count, [&, listed] {
-                    return druid.segments_without(listed()) > 0 &&
+                    return druid.segments.is_any_lost(listed()) &&
                            druid.election(Role::coordinator).leader();
                 });
     alerts.may("historical SegmentsUnavailable", [&] { return !is_data_whole(world); });
-    alerts.must("historical SegmentsUnderReplicated", 18min, by_count, [&, listed] {
-        return world.setup.copies > 1 && listed().count() < druid.segments();
-    });
+    alerts.must("historical SegmentsUnderReplicated", 18min, by_count,
+                [&, listed] { return druid.segments.lack_copies(listed()); });
     alerts.must("coordinator SegmentsUnavailable", 21min, by_count,
-                [&] { return druid.unloaded_segments > 0; });
+                [&] { return druid.segments.is_any_corrupt(); });
 }
 
 bool says_nothing(const World& world, const Server& server) {

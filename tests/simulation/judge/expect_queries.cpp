@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include "simulation/judge/expectations.hpp"
 #include "simulation/judge/users.hpp"
 
@@ -27,6 +29,13 @@ void expect_of_brokers(Expectations& alerts) {
         [=] { return stopped() == std::ssize(servers); });
     alerts.must("broker NoneServing", 30s, {.about = servers, .needs_past = needs_past},
                 [=, &world] { return serving() == 0 && !is_all_silent(world); });
+    // If the file has no Brokers, this is the alert for queries that fail through all Routers.
+    alerts.may("broker NoneServing", [&] {
+        return !world.setup.watches(Kind::broker) && world.setup.entry_point() == Kind::router &&
+               all_of(druid.all(Kind::router), [&](const Process& router) {
+                   return !answers_queries(world, router.server);
+               });
+    });
     alerts.allow("broker NoneServing", Allowance::own_network,
                  [&, &past = alerts.past,
                   proxies = world.watched(Kind::balancer) + world.watched(Kind::router)] {
@@ -75,6 +84,53 @@ void expect_of_brokers(Expectations& alerts) {
         alerts.may("broker ViewDiverges " + server.name, [&] {
             return broker.historicals != druid.those_that(Kind::historical, &Process::is_announced);
         });
+    }
+}
+
+void expect_of_data_sources(Expectations& alerts) {
+    const auto& world = alerts.world;
+    const auto brokers = world.all(Kind::broker);
+    const auto historicals = world.all(Kind::historical);
+    const bool is_named = world.setup.names_data_source;
+    const auto have = [](Defect defect) {
+        return [=](const Server* its) { return its->has(defect); };
+    };
+    const auto fails_data = [=, &world](const Server* its) {
+        const auto& segments = world.druid.segments;
+        const bool finds_none = (world.druid.process_of(*its).historicals & segments.hot()).none();
+        return its->has(Defect::missing_tables) ||
+               (is_named && (its->has(Defect::failing_data_servers) || finds_none ||
+                             !all_of(historicals, &Server::works)));
+    };
+    const auto is_useless = [=, &world](const Server* its) {
+        return fails_data(its) || !answers_queries(world, *its);
+    };
+    const Proof by_all{.about = brokers, .witnesses = historicals, .needs_past = true};
+
+    alerts.must("broker DataSourceDown", 75s, by_all,
+                [=] { return all_of(brokers, have(Defect::missing_tables)); });
+    alerts.must("broker DataSourceDown", world.setup.session_timeout + 110s, by_all,
+                [=] { return all_of(brokers, have(Defect::failing_data_servers)); });
+    alerts.may("broker DataSourceDown",
+               [=] { return any_of(brokers, fails_data) && all_of(brokers, is_useless); });
+    for (auto* broker : brokers) {
+        const auto alert = "broker DataSourceFails " + broker->name;
+        const Proof itself{.about = {broker},
+                           .witnesses = historicals,
+                           .needs_past = true,
+                           .is_warning_about_pods = true};
+        alerts.must(alert, 170s, itself, [=] { return broker->has(Defect::missing_tables); });
+        alerts.must(alert, 200s, itself, [=] { return broker->has(Defect::failing_data_servers); });
+        alerts.may(alert, [=] { return fails_data(broker); });
+    }
+    for (auto* proxy : world.watched(Kind::balancer) + world.watched(Kind::router)) {
+        const auto alert =
+            fmt::format("{} DataSourceFails {}",
+                        proxy->kind == Kind::router ? "router" : "balancer", proxy->name);
+        alerts.must(alert, 200s,
+                    {.about = Servers{proxy} + brokers, .witnesses = {proxy}, .needs_past = true},
+                    [=] { return all_of(brokers, have(Defect::failing_data_servers)); });
+        alerts.may(alert, [=] { return any_of(brokers, fails_data); });
     }
 }
 
@@ -163,6 +219,7 @@ void expect_of_routers(Expectations& alerts) {
 
 void expect_of_queries(Expectations& alerts) {
     expect_of_brokers(alerts);
+    expect_of_data_sources(alerts);
     if (alerts.world.setup.watches(Kind::router)) expect_of_routers(alerts);
     for (auto* balancer : alerts.world.watched(Kind::balancer))
         expect_of_balancer(alerts, *balancer);

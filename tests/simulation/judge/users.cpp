@@ -18,7 +18,7 @@ bool is_data_whole(const World& world) {
     const auto is_queried = [](const Process& one) {
         return one.server.works() && one.is_announced;
     };
-    return world.druid.segments_without(world.druid.those_that(Kind::historical, is_queried)) == 0;
+    return !world.druid.segments.is_any_lost(world.druid.those_that(Kind::historical, is_queried));
 }
 
 Users::Users(const World& world, const Past& past, const Alertmanager& alertmanager, Report& report)
@@ -65,7 +65,7 @@ void Users::need_data() {
     const auto is_met = [&world = world_] {
         const auto listed = world.druid.those_that(Kind::historical, &Process::is_announced);
         return world.setup.watches(Kind::historical) ? is_data_whole(world)
-                                                     : world.druid.segments_without(listed) == 0;
+                                                     : !world.druid.segments.is_any_lost(listed);
     };
     needs_.push_back({"users data",
                       is_met,

@@ -6,7 +6,7 @@ namespace druidwatch::simulation {
 
 Druid::Druid(const Setup& setup, const Servers& servers, Ensemble& ensemble,
              const Databases& databases, Random& random)
-    : setup_(setup), ensemble_(ensemble) {
+    : segments(setup), setup_(setup), ensemble_(ensemble) {
     for (auto* server : servers) {
         if (!server->is_of_druid()) continue;
         auto& process =
@@ -26,8 +26,11 @@ void Druid::step(Time now) {
     for (const auto& master : election(Role::coordinator).masters()) {
         auto& run = runs_[master.server().index];
         if (master.does_its_work() && !master.server().has(Defect::hanging_duties) &&
-            now >= std::max(run.at, master.leads_since) + period)
-            run = {now, master.process.historicals};
+            now >= std::max(run.at, master.leads_since) + period) {
+            const auto listed = master.process.historicals;
+            run = {now, listed,
+                   segments.run_duties(listed, those_that(Kind::historical, &Process::is_ready))};
+        }
     }
 }
 
@@ -73,17 +76,6 @@ void Druid::announce(Process& process) {
         process.is_announced = is_due || (before && (!server.is_stopped() || server.has_crashed));
     }
     if (process.is_announced != before) ++announcement_changes_;
-}
-
-Indexes Druid::holders_of(std::size_t segment) const {
-    return Indexes().set(segment).set((segment + setup_.copies - 1) % segments());
-}
-
-std::size_t Druid::segments_without(Indexes historicals) const {
-    std::size_t missing = 0;
-    for (std::size_t segment = 0; segment < segments(); ++segment)
-        missing += (holders_of(segment) & historicals).none() ? 1U : 0U;
-    return missing;
 }
 
 std::uint64_t Druid::changes() const {

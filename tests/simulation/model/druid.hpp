@@ -1,13 +1,11 @@
 #pragma once
 
 #include "simulation/model/election.hpp"
+#include "simulation/model/segments.hpp"
 
 namespace druidwatch::simulation {
 
 /// All processes of Druid with their announcements, the segments, and the load balancer's checks.
-///
-/// Segment `n` is on Historical `n`, and its second copy on the next one. Their disks are full, so
-/// the Coordinator never makes a lost copy again.
 class Druid {
   public:
     /// druid.coordinator.period, and also its startDelay.
@@ -17,6 +15,7 @@ class Druid {
     struct Run {
         Time at{0};
         Indexes historicals;
+        Segments::Counts counts;
     };
 
     Druid(const Setup& setup, const Servers& servers, Ensemble& ensemble,
@@ -37,16 +36,12 @@ class Druid {
         return found;
     }
 
-    std::size_t segments() const { return setup_.count(Kind::historical); }
-    Indexes holders_of(std::size_t segment) const;
-    /// How many segments have no copy on these Historicals.
-    std::size_t segments_without(Indexes historicals) const;
     const Run& last_run_of(const Server& coordinator) const { return runs_[coordinator.index]; }
     /// How often a latch, a lock or an announcement has changed.
     std::uint64_t changes() const;
 
     bool has_workers = true;
-    std::size_t unloaded_segments = 0;  ///< new ones that no Historical has ever had
+    Segments segments;
 
   private:
     void announce(Process& process);

@@ -25,7 +25,7 @@ std::string druid_section(const Setup& setup, const Servers& servers) {
                             is_one_name ? fmt::format("['http://{}:{}']", key, port)
                                         : list_of(servers, kind, "'http://{}:{}'"));
     }
-    return text;
+    return setup.names_data_source ? text + "    data_sources: [events]\n" : text;
 }
 
 std::string metadata_section(const Setup& setup, const Servers& servers) {
@@ -52,7 +52,7 @@ bool Setup::can_be_healthy() const {
 
 Setup usual_beside(const Setup& given) {
     Setup usual{.session_timeout = given.has_zookeeper() ? 30s : 85s,
-                .copies = std::min<std::size_t>(2, given.count(Kind::historical)),
+                .copies = std::min<std::size_t>(2, given.hot_historicals()),
                 .is_on_kubernetes = given.discovery >= Discovery::dns || !given.has_zookeeper()};
     for (const auto& one : kinds_of_servers) {
         if (is_of_druid(one.kind)) usual.has_key[one.kind] = !given.discovers();

@@ -57,7 +57,10 @@ struct Setup {
     /// Druid's session timeout. With a lock, the longest time until another master has it.
     milliseconds session_timeout = 30s;
     Store store = Store::postgresql;
-    std::size_t copies = 2;        ///< of each segment
+    std::size_t copies = 2;  ///< of each segment, in the hot tier
+    /// The last Historical has one more copy of each segment, in a tier that the Brokers ignore.
+    bool has_cold_tier = false;
+    bool has_free_disks = false;   ///< only then does the Coordinator replace a lost copy
     bool shares_machines = false;  ///< zk1, db1, m1 and so on are on the machine node1
     bool is_on_kubernetes = false;
     bool has_management_proxy = true;  ///< in the Routers
@@ -66,9 +69,13 @@ struct Setup {
     /// Whether the file has the key of this kind, if the cluster has such servers.
     ByKind<bool> has_key{{true, true, true, true, true, true, true, true}};
     bool has_second_agent = false;
+    bool names_data_source = false;
 
     std::size_t count(Kind kind) const {
         return kind == Kind::api_server ? (watches_pods() ? 1 : 0) : counts[kind];
+    }
+    std::size_t hot_historicals() const {
+        return count(Kind::historical) - (has_cold_tier ? 1 : 0);
     }
     bool has_zookeeper() const { return count(Kind::member) > 0; }
     bool has_separate_overlords() const { return count(Kind::overlord) > 0; }

@@ -74,6 +74,9 @@ std::vector<Key> keys_of(Scenario& scenario) {
     keys.insert(
         keys.end(),
         {key("cluster copies", setup.copies, Choices(up_to_three).first(3)),
+         key("cluster cold_tier", setup.has_cold_tier, yes_no),
+         key("cluster free_disks", setup.has_free_disks, yes_no),
+         key("file data_sources", setup.names_data_source, yes_no),
          key("cluster store", setup.store, store_words),
          key("cluster session_timeout", setup.session_timeout),
          key("cluster only_srvr", setup.allows_only_srvr, yes_no),
@@ -118,8 +121,9 @@ void check(const Scenario& scenario) {
         if (setup.count(kind) == 0)
             throw std::runtime_error(fmt::format("a cluster needs {}", about(kind).plural));
     }
-    if (setup.copies == 0 || setup.copies > setup.count(Kind::historical))
-        throw std::runtime_error("`copies` must be at least 1, and at most `historicals`");
+    if (setup.copies == 0 || setup.copies > setup.hot_historicals())
+        throw std::runtime_error(
+            "`copies` must be at least 1, and at most the number of hot Historicals");
     if (!play.capture.empty() && (setup.count(Kind::master) != 2 || setup.has_separate_overlords()))
         throw std::runtime_error("a capture has two masters with both roles");
     for (const auto& step : steps) {

@@ -28,10 +28,14 @@ Setup draw_any_setup(Random& random, bool is_complete) {
     if (given.discovery >= dns && random.one_in(2)) given.counts[Kind::member] = 0;
     given.counts[Kind::overlord] = random.one_in(4) ? given.counts[Kind::master] : 0;
     if (random.one_in(3)) given.counts[Kind::balancer] = 0;
+    given.has_cold_tier = given.counts[Kind::historical] > 1 && random.one_in(6);
 
     auto setup = usual_beside(given);
     setup.counts = given.counts;
     setup.discovery = given.discovery;
+    setup.has_cold_tier = given.has_cold_tier;
+    setup.has_free_disks = random.one_in(3);
+    setup.names_data_source = random.one_in(4);
     setup.allows_only_srvr = setup.has_zookeeper() && random.one_in(4);
     if (setup.has_zookeeper() && random.one_in(2)) setup.session_timeout = 6s;
     setup.store = random.one_of(std::array{Store::postgresql, Store::patroni, Store::mysql});
@@ -54,6 +58,8 @@ Setup draw_setup(Random& random, bool is_complete, bool (*fits)(const Setup&)) {
     for (;;) {
         const auto setup = draw_any_setup(random, is_complete);
         auto storage = servers_of(setup);
+        // Only the Brokers tell which tiers they ignore.
+        if (setup.has_cold_tier && !setup.watches(Kind::broker)) continue;
         if (fits(setup) && read_config(file_of(setup, pointers_to(storage), 0))) return setup;
     }
 }
@@ -157,6 +163,11 @@ Steps slow_failover(World& world, milliseconds) {
             {{timeout + 20s}, "start", names_of(second)}};
 }
 
+Steps batch_jobs(World& world, milliseconds) {
+    const auto every = draw_time(world.random, 10s, 50s);
+    return {{{0s, every, 2 * every}, "publish-batch"}};
+}
+
 Steps leaders_restart(World&, milliseconds) {
     return {{{0s, 20s, 40s, 60s, 80s}, "restart", {"leaders"}}};
 }
@@ -202,7 +213,12 @@ bool lists_spare_broker(const Setup& setup) {
 }
 template <std::size_t Copies>
 bool has_copies(const Setup& setup) {
-    return setup.copies == Copies;
+    return setup.copies == Copies && !setup.has_free_disks && !setup.has_cold_tier;
+}
+bool has_cold_tier(const Setup& setup) { return setup.has_cold_tier && !setup.has_free_disks; }
+bool names_data_source(const Setup& setup) { return setup.names_data_source; }
+bool names_data_source_and_balancer(const Setup& setup) {
+    return setup.names_data_source && enters_by<Kind::balancer>(setup);
 }
 bool has_one_agent(const Setup& setup) { return !setup.has_second_agent; }
 bool finds_entry_by_dns(const Setup& setup) {
@@ -302,7 +318,14 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {0, 3min, happens("hang", one_of("historicals")), has_copies<1>},
         {0, 19min, happens("stop", one_of("historicals")), has_copies<2>},
         {0, 22min, happens("add-unloadable-segments")},
+        {1, 2min, happens("stop", these("h1")), has_cold_tier},
+        {4, 22min, at_least(2min, happens("stream"))},
+        {4, 0s, batch_jobs},
         // Of the queries.
+        {1, 3min, happens("lose-tables", broker)},
+        {1, 2min, happens("lose-tables", these("brokers"))},
+        {1, 4min, happens("fail-data-servers", broker), names_data_source},
+        {1, 4min, happens("fail-data-servers", these("brokers")), names_data_source_and_balancer},
         {3, 1min, happens("hang", these("brokers"))},
         {0, 90s, before_agent_starts(happens("kill", these("brokers"))),
          discovers_by<Discovery::dns>},

@@ -28,8 +28,9 @@ TEST_CASE("the default rules count unless an earlier rule matches every segment"
         parse_rules(200, R"({"_default":[{"type":"loadForever","tieredReplicants":{"hot":2}}],
         "a":[{"type":"loadByPeriod","tieredReplicants":{"hot":0}}],"b":[{"type":"dropForever"}]})")
             .value();
-    CHECK(rules.of("a") == std::vector<Rule>{{}, {.is_forever = true, .copies = {{"hot", 2}}}});
-    CHECK(rules.of("b") == std::vector<Rule>{{Rule::Action::drop, true}});
+    CHECK(rules.of("a", "_default", {}) ==
+          std::vector<Rule>{{}, {.is_forever = true, .copies = {{"hot", 2}}}});
+    CHECK(rules.of("b", "_default", {}) == std::vector<Rule>{{Rule::Action::drop, true}});
 }
 
 TEST_CASE("clones, decommissioning servers, workers and autoscalers are read") {
@@ -64,8 +65,25 @@ TEST_CASE("an entry about a data source that is not understood spoils only this 
     const auto rules = parse_rules(200, R"({"a":[{"type":"loadLater"}],
         "_default":[{"type":"loadForever","tieredReplicants":{"hot":2}}]})")
                            .value();
-    CHECK(rules.of("a").empty());  // not the default rule
-    CHECK(rules.of("b").size() == 1);
+    CHECK(rules.of("a", "_default", {}).empty());  // not the default rule
+    CHECK(rules.of("b", "_default", {}).size() == 1);
+}
+
+TEST_CASE("the default rules may have another name, and name aliases of tiers") {
+    const auto rules = parse_rules(200, R"({"base":[
+        {"type":"loadPartialForever","tieredReplicants":{"fast":2,"hot_b":1}},
+        {"type":"loadForever","tieredReplicants":{"cold":1}}]})")
+                           .value();
+    const auto aliases =
+        parse_dynamic_config(200, R"({"historicalTierAliases":{"fast":["hot_a","hot_b"]}})")
+            .value()
+            .aliases;
+    const auto name =
+        parse_properties(200, R"({"druid.manager.rules.defaultRule":"base"})").value().default_rule;
+    const auto used = rules.of("events", name, aliases);
+    REQUIRE(used.size() == 2);
+    CHECK(used.front().copies == ByDruidTier<int>{{"hot_a", 2}, {"hot_b", 1}});
+    CHECK(!parse_dynamic_config(200, R"({"historicalTierAliases":{"fast":7}})"));
 }
 
 TEST_CASE("an entry of another list that is not understood is left out") {

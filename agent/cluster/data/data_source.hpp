@@ -1,0 +1,62 @@
+#pragma once
+
+#include "base/time.hpp"
+#include "cluster/data/data_answers.hpp"
+#include "cluster/data/loss.hpp"
+
+namespace druidwatch::cluster {
+
+/// Follows an amount of work that the Coordinator should bring down to zero. New segments are
+/// always missing for a while, so only an amount that does not fall is a fault.
+struct Backlog {
+    double amount = 0;
+    std::optional<Monotonic> suspect_since{};  ///< the first count in a row that showed no fall;
+                                               ///< the agent then counts more often
+    bool is_stalled = false;                   ///< no fall for the whole patience
+
+    /// A patience of 0 means that the amount is known to be no new work.
+    void update(double missing, Monotonic now, milliseconds patience);
+};
+
+/// What the Coordinator has counted of one data source, and what the agent concludes from that.
+struct DataSource {
+    std::vector<Rule> rules;  ///< with real tiers in place of aliases; empty if they are not known
+
+    // The last counts. Only the next count changes a number.
+    double percent = 100;  ///< of its segments are loaded
+    // From a run of the duties after the last change; else nullopt.
+    std::optional<std::int64_t> unavailable;
+    std::optional<ByDruidTier<std::int64_t>> missing_by_tier;  ///< copies, as Druid reports them
+    std::optional<std::int64_t>
+        missing_copies;  ///< of available segments, in tiers that ever had enough servers
+
+    // What the next counts are compared with.
+    double baseline = 100;           ///< the last percent that no departure can have changed
+    double enough = 100;             ///< the percent at which nothing was unavailable by the rules
+    bool is_share_outdated = false;  ///< `percent` is from a loss that has ended since
+    /// How many segments without wanted copies an old release reports as unavailable.
+    std::optional<std::int64_t> cold_segments;
+    /// When its available segments last had all copies; nullopt if copies have stayed missing since
+    /// then although no server was absent.
+    std::optional<Monotonic> replicated_at;
+
+    Loss loss;
+    Backlog unloaded_share;
+    Backlog unloaded_segments;
+    Backlog unloaded_copies;
+
+    /// Whether a rule may keep segments only in deep storage. Then `percent` is below 100 on
+    /// purpose.
+    bool may_have_cold_segments() const;
+    bool has_only_cold_segments() const;
+    /// Whether segments are missing and their number does not fall.
+    bool is_stalled() const;
+    /// The sum of `missing_by_tier`.
+    std::optional<std::int64_t> all_missing_copies() const;
+    /// The most copies that any of its rules wants in this tier.
+    int most_copies_in(const std::string& tier) const;
+    /// The fewest copies that any of its rules wants in all tiers together; at least 1.
+    int fewest_copies() const;
+};
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,105 @@
+#include "cluster/druid/data_queries.hpp"
+
+#include <boost/json.hpp>
+#include <fmt/ranges.h>
+
+#include "base/answer_text.hpp"
+#include "base/json_fields.hpp"
+#include "base/text.hpp"
+#include "cluster/druid/permission.hpp"
+
+namespace druidwatch::cluster {
+
+namespace json = boost::json;
+using Outcome = DataQuery::Outcome;
+
+namespace {
+
+/// "HTTP 500: Connection refused (at h1:8083)"
+std::string error_of(int status, std::string_view body) {
+    const auto document = parse_json(body);
+    const auto* fields = document.if_object();
+    const auto* message = fields ? fields->if_contains("errorMessage") : nullptr;
+    if (!message || !message->is_string()) return failure_of_status(status, body).answer;
+    const auto host = text_of(*fields, "host");
+    return fmt::format("HTTP {}: {}{}", status, excerpt(message->get_string(), 240),
+                       host.empty() ? "" : fmt::format(" (at {})", host));
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> parse_names(int status, std::string_view body) {
+    if (status != 200) return std::unexpected(failure_of_answer(status, body, Permission::user));
+    const auto document = parse_json(body);
+    if (!document.is_array()) return std::unexpected(unreadable(body));
+    std::vector<std::string> names;
+    for (const auto& item : document.get_array()) {
+        const auto* name = item.is_object() ? item.get_object().if_contains("TABLE_NAME") : &item;
+        if (!name || !name->is_string()) return std::unexpected(unreadable(body));
+        auto& added = names.emplace_back(name->get_string());
+        std::ranges::replace_if(added, [](unsigned char c) { return c < ' '; }, '?');
+    }
+    sort_without_doubles(names);
+    return names;
+}
+
+Tables compare_tables(const std::vector<std::string>& with_segments,
+                      const std::vector<std::string>& tables) {
+    std::vector<std::string> known;
+    std::vector<std::string> missing;
+    for (const auto& name : with_segments)
+        (std::ranges::binary_search(tables, name) ? known : missing).push_back(name);
+    return {std::move(known), std::move(missing)};
+}
+
+std::string describe(const Tables& tables) {
+    return fmt::format("data sources with a table: {} of {}", tables.known.size(),
+                       tables.known.size() + tables.missing.size());
+}
+
+std::string data_query_of(std::string_view data_source, std::string_view query_id) {
+    const json::object context{{"queryId", query_id},
+                               {"timeout", data_query_timeout.count()},
+                               {"priority", -1},
+                               {"useCache", false},
+                               {"populateCache", false},
+                               {"useResultLevelCache", false},
+                               {"populateResultLevelCache", false}};
+    return json::serialize(json::object{
+        {"queryType", "timeBoundary"}, {"dataSource", data_source}, {"context", context}});
+}
+
+DataQuery parse_data_query(int status, std::string_view body) {
+    if (status == 429) return {Outcome::busy};
+    if (status == 504) return {Outcome::times_out, error_of(status, body)};
+    if (status >= 500) return {Outcome::fails, error_of(status, body)};
+    if (status == 403)
+        return {Outcome::not_allowed,
+                "HTTP 403; the user of druid.basic_auth needs READ on this DATASOURCE"};
+    if (status != 200) return {Outcome::not_allowed, error_of(status, body)};
+    // If a server fails late, Druid has sent 200 already, and breaks off the body.
+    const auto document = parse_json(body);
+    if (!document.is_array()) return {Outcome::fails, unreadable(body).answer};
+    return {document.get_array().empty() ? Outcome::no_segments : Outcome::answered};
+}
+
+std::string describe(const DataQuery& query) {
+    if (query.outcome == Outcome::answered) return "answered";
+    if (query.outcome == Outcome::busy) return "the Broker is busy";
+    if (query.outcome == Outcome::no_segments) return "no segment is loaded, or the name is wrong";
+    return query.error;
+}
+
+std::string describe(const DataQueries& queries) {
+    const auto& all = queries.by_data_source;
+    const auto is_answered = [](const auto& one) {
+        return one.second.outcome == Outcome::answered;
+    };
+    auto text =
+        fmt::format("answered: {} of {}", std::ranges::count_if(all, is_answered), all.size());
+    if (const auto other = std::ranges::find_if_not(all, is_answered); other != all.end())
+        text += fmt::format("; {}: {}", other->first, describe(other->second));
+    return text;
+}
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,103 @@
+#pragma once
+
+#include <map>
+
+#include "base/result.hpp"
+#include "base/shared_list.hpp"
+#include "cluster/check.hpp"
+
+// SELECT 1 needs no table and no Historical. These checks show whether queries of data work.
+
+namespace druidwatch::cluster {
+
+// The tables of a Broker
+
+/// The data sources of which a Broker has segments, in ascending order. Druid leaves out those that
+/// the agent may not read, so missing rights make no table look missing.
+struct Tables {
+    SharedList<std::string> known{};    ///< its SQL has a table of that name
+    SharedList<std::string> missing{};  ///< its SQL has none
+
+    bool is_empty() const { return known.empty() && missing.empty(); }
+    bool operator==(const Tables&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Tables, (), (known, missing))
+std::string describe(const Tables& tables);
+
+/// A data source has about 50 bytes in either answer.
+inline constexpr std::size_t names_limit = 4 << 20;
+
+inline constexpr CheckRequest data_sources_request{
+    .path = "/druid/v2/datasources", .max_body = names_limit, .cost = Cost::from_memory};
+inline constexpr CheckRequest tables_request{
+    .sql = "SELECT TABLE_NAME FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = 'druid'",
+    .max_body = names_limit,
+    .cost = Cost::query_of_data};
+
+/// Reads the answer to either request, and sorts the names:
+///
+///     ["events","users"]
+///     [{"TABLE_NAME":"events"},{"TABLE_NAME":"users"}]
+Result<std::vector<std::string>> parse_names(int status, std::string_view body);
+
+Tables compare_tables(const std::vector<std::string>& with_segments,
+                      const std::vector<std::string>& tables);
+
+// A query of a data source
+
+inline constexpr std::string_view native_query_path = "/druid/v2";
+/// After this time, Druid ends the query on all its servers.
+inline constexpr milliseconds data_query_timeout = 5s;
+
+/// A timeBoundary query. The Broker sends it only to the servers with the oldest and the newest
+/// segments (TimeBoundaryQueryQueryToolChest.java), and each of these reads one or two times. It
+/// needs no SQL, whose planning would cost the Broker ten times as much.
+std::string data_query_of(std::string_view data_source, std::string_view query_id);
+
+/// What became of the query of one data source.
+struct DataQuery {
+    enum class Outcome {
+        answered,
+        busy,         ///< the Broker runs as many queries as it may
+        no_segments,  ///< the Broker has none of this data source
+        fails,
+        times_out,
+        not_allowed,  ///< it concerns only the agent: its rights, or limits that its query exceeds
+    };
+
+    Outcome outcome = Outcome::answered;
+    std::string error{};
+
+    bool operator==(const DataQuery&) const = default;
+};
+BOOST_DESCRIBE_ENUM(DataQuery::Outcome, answered, busy, no_segments, fails, times_out, not_allowed)
+BOOST_DESCRIBE_STRUCT(DataQuery, (), (outcome, error))
+std::string describe(const DataQuery& query);
+
+/// Reads the answer, or Druid's error:
+///
+///     [{"timestamp":"2024-01-01T00:00:00.000Z",
+///       "result":{"minTime":"2024-01-01T00:00:00.000Z","maxTime":"2024-01-01T11:00:00.000Z"}}]
+///     {"error":"Unknown exception","errorMessage":"Connection refused","host":"h1:8083"}
+DataQuery parse_data_query(int status, std::string_view body);
+
+/// One round over `druid.data_sources`.
+struct DataQueries {
+    std::map<std::string, DataQuery> by_data_source{};
+
+    bool operator==(const DataQueries&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(DataQueries, (), (by_data_source))
+std::string describe(const DataQueries& queries);
+
+/// The check of each kind of node that takes queries.
+constexpr CheckInfo data_queries_in(Tier tier) {
+    return {.tier = tier,
+            .id = "data_sources",
+            .title = "queries of the data sources",
+            .interval = &config::Poll::data_sources,
+            .request = {.path = native_query_path, .cost = Cost::query_of_data},
+            .schedule = Schedule::by_probe};
+}
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,287 @@
+#include "invariants/queries/data_sources.hpp"
+
+#include <fmt/format.h>
+
+#include "analysis/brokers.hpp"
+#include "analysis/entry_points.hpp"
+#include "analysis/evidence_lines.hpp"
+#include "analysis/limited_brokers.hpp"
+
+namespace druidwatch::invariants::data_sources {
+namespace {
+
+using cluster::Broker;
+using cluster::DataQueries;
+using cluster::DataQuery;
+using cluster::DruidView;
+using cluster::ObservationHistory;
+using cluster::Tables;
+using Outcome = DataQuery::Outcome;
+
+/// A violation wins, then a doubt.
+Verdict worse(Verdict first, Verdict second) {
+    return first.state == State::violated || second.state == State::holds ? std::move(first)
+                                                                          : std::move(second);
+}
+
+// Tables
+
+/// An answer from before the Broker's last start says nothing about its tables.
+const Tables* tables_of(const Broker& broker, Monotonic now) {
+    return broker.tables.current(now, broker.ready.timeline().since_restart());
+}
+
+bool has(const auto& names, const std::string& name) { return std::ranges::count(names, name) > 0; }
+
+/// The missing tables that are a fault. A data source that has only tombstones has no table. So a
+/// single table counts only if a Broker has had it, or if the file names it.
+std::vector<std::string> lacked_by(const Tables& tables, const DruidView& druid) {
+    auto lacked = tables.missing.items();
+    std::erase_if(lacked, [&](const std::string& name) {
+        return !tables.known.empty() && !druid.seen_tables->contains(name) &&
+               !has(druid.data_sources, name);
+    });
+    return lacked;
+}
+
+cluster::Evidence evidence_of_tables(const Broker& broker) {
+    const auto& seen = *broker.tables.newest();
+    return said(broker.node, seen, describe(*seen.answer));
+}
+
+Verdict lacks_tables(const Facts& facts, const Broker& broker) {
+    if (!broker.ready.current(facts.now))
+        return unknown(fmt::format("It is not known which tables {} has.", broker.node));
+    const auto* tables = tables_of(broker, facts.now);
+    const auto lacked = tables ? lacked_by(*tables, facts.druid()) : std::vector<std::string>();
+    if (lacked.empty()) return holds();
+    return violated(fmt::format("Broker {} has segments of {}, but its SQL has no such table. "
+                                "Queries there fail with \"Object not found\".",
+                                broker.node, enumerate_some(lacked)),
+                    {evidence_of_tables(broker)})
+        .proved_by(broker.tables);
+}
+
+/// Violated if no Broker has any table, or a table that the file names.
+Verdict all_lack_tables(const Facts& facts) {
+    const auto& druid = facts.druid();
+    const auto lacks_any = [](const Broker& broker) {
+        const auto* seen = broker.tables.last_answer();
+        return seen && !seen->answer->missing.empty();
+    };
+    const auto answers = [&](const Broker& broker) {
+        return broker.ready.current(facts.now) != nullptr;
+    };
+    if (!druid.brokers.empty() && std::ranges::none_of(druid.brokers, answers) &&
+        druid.data_sources.empty())
+        return unknown("No Broker tells which tables it has.");
+    if (std::ranges::none_of(druid.brokers, lacks_any)) return holds();
+
+    std::set<std::string> known;
+    std::set<std::string> missing;
+    cluster::EvidenceList evidence;
+    Monotonic last_proof{};
+    const Broker* not_asked = nullptr;
+    for (const auto& broker : druid.brokers) {
+        if (serves(facts, broker) != true || is_sql_off(broker)) continue;
+        const auto* tables = tables_of(broker, facts.now);
+        if (!tables && !broker.tables.failure(facts.now)) not_asked = &broker;
+        if (!tables) continue;
+        known.insert(tables->known.begin(), tables->known.end());
+        missing.insert(tables->missing.begin(), tables->missing.end());
+        evidence.push_back(evidence_of_tables(broker));
+        last_proof = std::max(last_proof, broker.tables.newest()->answered.mono);
+    }
+    std::erase_if(missing, [&](const std::string& name) {
+        return known.contains(name) || (!known.empty() && !has(druid.data_sources, name));
+    });
+    if (missing.empty()) return holds();
+    const auto names = enumerate_some({missing.begin(), missing.end()});
+    if (not_asked)
+        return unknown(
+            fmt::format("It is not known whether {} has a table for {}.", not_asked->node, names));
+    const bool were_seen = std::ranges::any_of(
+        missing, [&](const std::string& name) { return druid.seen_tables->contains(name); });
+    return violated(
+               fmt::format("The Brokers have segments of {}, but the SQL of no Broker has such "
+                           "a table. Queries fail with \"Object not found\".",
+                           names),
+               std::move(evidence))
+        .after(were_seen ? lost_tables_hold : new_tables_hold)
+        .proved_at(last_proof);
+}
+
+// Queries
+
+/// A Broker, a Router or a load balancer, and its answers to the queries of data.
+struct QueriedNode {
+    const std::string& node;
+    const ObservationHistory<DataQueries>& queries;
+    bool takes_queries;      ///< else another alert tells why queries fail there
+    bool may_lack_segments;  ///< on purpose
+};
+
+QueriedNode queried(const Facts& facts, const Broker& broker) {
+    const auto* settings = broker.settings.last_answer();
+    return {broker.node, broker.data_queries, serves(facts, broker) == true,
+            settings && settings->answer->usable.is_limited()};
+}
+
+template <class Node>
+QueriedNode queried(const Facts& facts, const Node& node) {
+    const auto outcome = entry_point(facts, node).outcome;
+    return {node.node, node.data_queries,
+            outcome == EntryPoint::Outcome::answers || outcome == EntryPoint::Outcome::untested,
+            !limited_brokers(facts.druid()).empty()};
+}
+
+/// nullopt if the node has not answered this query lately.
+std::optional<DataQuery> last_query(const QueriedNode& at, const std::string& name, Monotonic now) {
+    if (!at.takes_queries) return {};
+    if (const auto* all = at.queries.current(now); all && all->by_data_source.contains(name))
+        return all->by_data_source.at(name);
+    const auto* failure = at.queries.failure(now);
+    if (!failure) return {};
+    switch (cluster::probe_status_of(failure->reason)) {
+        case cluster::ProbeStatus::no_response:
+            return DataQuery{Outcome::times_out, "no answer in time"};
+        case cluster::ProbeStatus::rejected:
+            return DataQuery{Outcome::fails, failure->answer};
+        case cluster::ProbeStatus::not_allowed:
+            return DataQuery{Outcome::not_allowed, failure->answer};
+        default:
+            return {};  // the node was down then
+    }
+}
+
+/// What the last queries of one data source show at some nodes.
+struct Findings {
+    bool is_answered = false;
+    bool is_hidden = false;  ///< from the agent, by its rights
+    bool do_all_time_out = true;
+    std::string error;  ///< the first one
+    cluster::EvidenceList failures;
+    Monotonic last_failure{};
+};
+
+Findings findings_about(const std::string& name, std::span<const QueriedNode> nodes,
+                        Monotonic now) {
+    Findings found;
+    for (const auto& at : nodes) {
+        const auto query = last_query(at, name, now);
+        if (!query) continue;
+        const auto outcome = query->outcome;
+        found.is_answered |= outcome == Outcome::answered || outcome == Outcome::busy;
+        found.is_hidden |= outcome == Outcome::not_allowed;
+        if (outcome == Outcome::answered || outcome == Outcome::busy ||
+            outcome == Outcome::not_allowed)
+            continue;
+        const auto& seen = *at.queries.newest();
+        if (found.error.empty()) found.error = describe(*query);
+        found.do_all_time_out &= outcome == Outcome::times_out;
+        found.failures.push_back(said(at.node, seen, name + ": " + describe(*query)));
+        found.last_failure = std::max(found.last_failure, seen.answered.mono);
+    }
+    return found;
+}
+
+/// Violated if one of the data sources is answered at none of the nodes, and fails at any of them.
+/// `hold` is that for errors; nullopt: that of the row.
+Verdict fail_at_all(const std::vector<std::string>& names, std::span<const QueriedNode> nodes,
+                    std::string_view where, std::optional<milliseconds> hold, Monotonic now) {
+    std::vector<std::string> failing;
+    std::vector<std::string> not_asked;
+    std::optional<Findings> worst;
+    for (const auto& name : names) {
+        auto found = findings_about(name, nodes, now);
+        if (found.is_answered) continue;
+        if (found.failures.empty()) {
+            if (!found.is_hidden) not_asked.push_back(name);
+            continue;
+        }
+        failing.push_back(name);
+        if (!worst || (worst->do_all_time_out && !found.do_all_time_out)) worst = std::move(found);
+    }
+    if (worst) {
+        auto verdict = violated(fmt::format("Queries of {} fail {}: {}.", enumerate_some(failing),
+                                            where, worst->error),
+                                std::move(worst->failures))
+                           .proved_at(worst->last_failure);
+        verdict.hold = worst->do_all_time_out ? timeout_hold : hold;
+        return verdict;
+    }
+    if (not_asked.empty()) return holds();
+    return unknown(fmt::format("It is not known whether queries of {} work {}.",
+                               enumerate_some(not_asked), where));
+}
+
+Verdict queries_fail_at(const Facts& facts, const auto& node) {
+    auto names = facts.druid().data_sources;
+    if (names.empty()) return holds();
+    const auto at = queried(facts, node);
+    std::erase_if(names, [&](const std::string& name) {
+        const auto query = last_query(at, name, facts.now);
+        return at.may_lack_segments && query && query->outcome == Outcome::no_segments;
+    });
+    return fail_at_all(names, {&at, 1}, "through " + node.node, {}, facts.now);
+}
+
+}  // namespace
+
+Verdict down(const Facts& facts) {
+    const auto& druid = facts.druid();
+    auto of_tables = all_lack_tables(facts);
+    if (druid.data_sources.empty()) return of_tables;
+    std::vector<QueriedNode> nodes;
+    for (const auto& one : druid.brokers) nodes.push_back(queried(facts, one));
+    for (const auto& one : druid.routers) nodes.push_back(queried(facts, one));
+    for (const auto& one : druid.balancers) nodes.push_back(queried(facts, one));
+    return worse(std::move(of_tables),
+                 fail_at_all(druid.data_sources, nodes, "through all Brokers",
+                             failover_budget(facts.view) + after_failover, facts.now));
+}
+
+Verdict fails_at(const Facts& facts, const Broker& broker) {
+    return worse(lacks_tables(facts, broker), queries_fail_at(facts, broker));
+}
+
+Verdicts fails(const Facts& facts, Tier tier) {
+    const auto& druid = facts.druid();
+    const auto of_entry_point = [&](const auto& node) { return queries_fail_at(facts, node); };
+    if (tier == Tier::router) return evaluate_each(druid.routers, of_entry_point);
+    if (tier == Tier::balancer) return evaluate_each(druid.balancers, of_entry_point);
+    return evaluate_each(druid.brokers, [&](const Broker& one) { return fails_at(facts, one); });
+}
+
+std::vector<std::string> not_watched(const DruidView& druid, Monotonic now) {
+    std::vector<std::string> titles;
+    const auto hides_tables = [&](const Broker& broker) {
+        const auto* tables = broker.tables.current(now, cluster::Epoch(druid.data->loaded_since));
+        return tables && tables->is_empty();
+    };
+    if (druid.data->loaded_since && !druid.brokers.empty() &&
+        std::ranges::all_of(druid.brokers, hides_tables))
+        titles.emplace_back("the tables of SQL (no READ on a data source)");
+
+    std::map<std::string, bool> is_hidden;  // at each node that has answered
+    for_each_kind(druid, [&](const auto& nodes) {
+        if constexpr (requires { nodes.front().data_queries; }) {
+            for (const auto& node : nodes) {
+                const auto* all = node.data_queries.current(now);
+                if (!all) continue;
+                for (const auto& [name, query] : all->by_data_source)
+                    is_hidden.try_emplace(name, true).first->second &=
+                        query.outcome == Outcome::not_allowed;
+            }
+        }
+    });
+    std::vector<std::string> hidden;
+    for (const auto& [name, is_so] : is_hidden) {
+        if (is_so && has(druid.data_sources, name)) hidden.push_back(name);
+    }
+    if (!hidden.empty())
+        titles.push_back(fmt::format("queries of {} (not allowed)", enumerate_some(hidden)));
+    return titles;
+}
+
+}  // namespace druidwatch::invariants::data_sources

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "cluster/druid/broker.hpp"
+#include "probes/druid/http_probe.hpp"
+
+namespace druidwatch::probes::druid {
+
+/// Asks a node that takes queries: a Broker, a Router or a load balancer. It queries each data
+/// source that the file names, one after the other.
+class QueryProbe : public HttpProbe {
+  public:
+    template <class Node>
+    QueryProbe(ProbeContext context, std::shared_ptr<Dependencies> shared, const Node& node,
+               const cluster::Check<Node, cluster::DataQueries>& check)
+        : HttpProbe(std::move(context), std::move(shared), node) {
+        if (dependencies().data_sources.empty()) return;
+        queries_ = &ask_every(check, [this, &check](Round& round) -> net::Task<void> {
+            if (auto seen = co_await query_data_sources(check.request))
+                report(check, round, *std::move(seen));
+        });
+    }
+
+  protected:
+    /// After a failure, the next answer comes within this time. It confirms or ends the alert.
+    static constexpr milliseconds after_failure = 10s;
+
+    /// Returns nullopt while an earlier query is slow. Then `poller` soon begins another round.
+    net::Task<std::optional<HttpExchange>> send_query(cluster::CheckRequest what, Poller& poller);
+
+  private:
+    net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> query_data_sources(
+        cluster::CheckRequest what);
+
+    Poller* queries_ = nullptr;
+};
+
+/// Also compares a Broker's tables with the data sources of its segments.
+class BrokerProbe final : public QueryProbe {
+  public:
+    BrokerProbe(ProbeContext context, std::shared_ptr<Dependencies> shared,
+                const cluster::Broker& node);
+
+  private:
+    net::Task<void> ask_tables(Round& round);
+
+    Poller* tables_ = nullptr;
+};
+
+}  // namespace druidwatch::probes::druid

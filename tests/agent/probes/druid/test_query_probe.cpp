@@ -1,0 +1,84 @@
+#include "agent/probes/heard.hpp"
+#include "agent/probes/http_stand_in.hpp"
+#include "probes/druid/query_probe.hpp"
+
+namespace test_query_probe {
+
+using namespace druidwatch;
+using namespace druidwatch::probes;
+using namespace druidwatch::probes::druid;
+using namespace cluster;
+using Outcome = DataQuery::Outcome;
+
+namespace {
+
+/// The agent sees no quorum, which these checks do not need.
+struct Stage {
+    template <class T>
+    Result<T> first_answer_to(const Check<Broker, T>& check) {
+        Heard<T> heard;
+        Result<T> answer;
+        net::run(loop, [&]() -> net::Task<void> {
+            const auto probe = make_probe<BrokerProbe>(
+                heard_by({.loop = loop, .first_rounds_within = 0s}, {heard.sink(check)}),
+                std::make_shared<Dependencies>(Dependencies{.gates = gates,
+                                                            .caller = {.sender = Sender::poll},
+                                                            .data_sources = data_sources}),
+                Broker{{.node = broker.node(), .url = broker.url()}});
+            probe->start();
+            answer = (co_await heard.next()).answer;
+        });
+        return answer;
+    }
+    auto requests_with(std::string_view text) const {
+        return std::ranges::count_if(broker.requests,
+                                     [&](const auto& request) { return request.contains(text); });
+    }
+
+    std::vector<std::string> data_sources;
+    net::Loop loop;
+    Gates gates{loop};
+    HttpStandIn broker{loop};
+};
+
+}  // namespace
+
+TEST_CASE("a Broker's tables are compared with the data sources of its segments") {
+    Stage stage;
+    stage.broker.answer("/druid/v2/datasources", 200, R"(["users","events"])");
+    stage.broker.answer("/druid/v2/sql", 200, R"([{"TABLE_NAME":"users"},{"TABLE_NAME":"x"}])");
+    CHECK(stage.first_answer_to(checks::broker_tables) == Tables{{"users"}, {"events"}});
+    CHECK(stage.requests_with("timeBoundary") == 0);
+}
+
+TEST_CASE("without the right to read a data source, no table is missing and none is asked for") {
+    Stage stage;
+    stage.broker.answer("/druid/v2/datasources", GENERATE(200, 403), "[]");
+    CHECK(stage.first_answer_to(checks::broker_tables) == Tables{});
+    CHECK(stage.requests_with("INFORMATION_SCHEMA") == 0);
+}
+
+TEST_CASE("the query of a data source has a timeout and a low priority, and uses no cache") {
+    Stage stage;
+    stage.data_sources = {"events", R"(a "b")"};
+    stage.broker.answer("/druid/v2", 200, R"([{"result":{}}])");
+    CHECK(describe(stage.first_answer_to(checks::broker_data_sources).value()) ==
+          "answered: 2 of 2");
+    CHECK(stage.requests_with(R"("dataSource":"a \"b\"")") == 1);
+    for (const auto* part : {R"("timeout":5000)", R"("priority":-1)", R"("useCache":false)",
+                             R"("useResultLevelCache":false)", R"("queryId":"druidwatch-)"})
+        CHECK(stage.requests_with(part) == 2);
+}
+
+TEST_CASE("only a fault of Druid fails the query of a data source") {
+    CHECK(parse_data_query(500, R"({"errorMessage":"Connection refused","host":"h1:8083"})") ==
+          DataQuery{Outcome::fails, "HTTP 500: Connection refused (at h1:8083)"});
+    CHECK(parse_data_query(200, R"([{"result":)").outcome == Outcome::fails);
+    CHECK(parse_data_query(200, "[]").outcome == Outcome::no_segments);
+    CHECK(parse_data_query(504, "").outcome == Outcome::times_out);
+    CHECK(parse_data_query(429, "").outcome == Outcome::busy);
+    for (const int status : {400, 401, 403, 404})
+        CHECK(parse_data_query(status, "").outcome == Outcome::not_allowed);
+}
+
+}  // namespace test_query_probe
