@@ -8,7 +8,7 @@ import unittest
 
 from druid_masters import node, of_a_slow_failover, of_both_roles
 from lab.artifacts import Unavailable, druid_classpath
-from lab.data import ROWS
+from lab.data import API, ROWS
 from lab.druid_releases import RELEASES
 from stage import FAULTS, TIMEOUT, WATCHDOG, Journal, Stage, ask, wait
 
@@ -52,11 +52,27 @@ class AnyRelease(Stage):
         not_watched = shown["sentence"].partition("Not watched:")[2]
         self.assertEqual("duties" in not_watched, self.release < 32, shown["sentence"])
         self.assertEqual("SQL" in not_watched, not RELEASES[self.release].has_sql, shown["sentence"])
-        check = subprocess.run([self.agent.binary, "check", f"--config.file={self.agent.config_file}"], capture_output=True, text=True)
-        self.assertEqual(check.returncode, 0, check.stdout + check.stderr)
+        self.assertEqual((check := self.check()).returncode, 0, check.stdout + check.stderr)
 
-    def test_2_a_lost_historical_with_only_copies_pages(self):
+    def check(self):
+        return subprocess.run([self.agent.binary, "check", f"--config.file={self.agent.config_file}"], capture_output=True, text=True)
+
+    def test_1_segments_that_stay_in_deep_storage_are_no_fault(self):
         data = self.cluster.data
+        data.post(f"{API}rules/archive", [{"type": "loadByInterval", "interval": "2024-01-01/PT3H",
+                                           "tieredReplicants": {"_default_tier": 1}},
+                                          {"type": "loadForever", "tieredReplicants": {"_default_tier": 0}}])
+        data.ingest("archive")
+        wait.for_server(lambda: data.get("loadstatus").get("archive") == 25, "the newer segments are loaded", poll=1)
+        wait.let_pass(12)  # two runs of the duties
+        print("loadstatus?simple:", data.get("loadstatus?simple"))
+        self.assertEqual((check := self.check()).returncode, 0, check.stdout)
+
+    def test_2_a_lost_historical_with_only_copies_pages_beside_a_new_data_source(self):
+        data = self.cluster.data
+        self.enterContext(data.ingesting_slowly("fresh"))
+        if self.release >= 37:
+            wait.for_server(lambda: data.get("loadstatus").get("fresh") == "NaN", "the Coordinator lists the new data source", poll=1)
         victim = data.holder_of_only_copies()
 
         def lose():
@@ -64,7 +80,7 @@ class AnyRelease(Stage):
             victim.kill()
             wait.for_server(lambda: data.rows() not in (None, ROWS), "a query counts less", poll=0.3)
             text = self.agent.await_alert("DruidHaSegmentsUnavailable", PAGED_WITHIN, tier="historical", severity="critical")["description"]
-            self.assertIn("Segments of single ", text)
+            self.assertIn("single (", text)
             self.assertIn(victim.address, text)
             self.assertNotIn("double", text)
             return [victim.name]

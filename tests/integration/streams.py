@@ -1,0 +1,144 @@
+"""Watches a Druid that works for an hour, and then loses segments in the middle of its work. The agent has its default settings.
+
+DRUIDWATCH_WORK_MINUTES shortens the hour.
+"""
+import collections
+import itertools
+import os
+import subprocess
+import time
+import unittest
+
+from lab.data import ROWS
+from lab.harm import SOURCE
+from lab.rolling_restart import ask_first, restart_all
+from lab.streams import SOURCES, WorkingCluster
+from stage import Journal, wait
+
+MINUTES = float(os.environ.get("DRUIDWATCH_WORK_MINUTES", "60"))
+PAGED_WITHIN = 30  # seconds after queries begin to count less
+CHECK_PAUSE = 11  # seconds; no part of the Coordinator's period
+FAULTS = ("critical", "warning")
+LOST = {"alert": "DruidHaSegmentsUnavailable", "tier": "historical", "severity": "critical"}
+# While a process is away, these warnings about it are true.
+OF_A_STOPPED_PROCESS = {"DruidHa" + name for name in (
+    "NodeDown", "MemberDown", "NoStandby", "NoRedundancy", "QuorumAtRisk", "NoFailoverCandidate", "ReplicationBroken")}
+
+
+class Streams(unittest.TestCase):
+    """The tests are numbered, because the losses need the data of the hour."""
+
+    copies: int
+
+    @classmethod
+    def setUpClass(cls):
+        cls.work = cls.enterClassContext(WorkingCluster(cls.copies))
+        cls.cluster = cluster = cls.work.cluster
+        file = cluster.druidwatch_config(cluster={"druid": {"data_sources": [*SOURCES, SOURCE]}},
+                                         storage={"path": str(cluster.lab.folder("history"))},
+                                         alerting={"flap_damping": {"calm": "0s"}})  # or the second loss would find the alert firing
+        cls.agent = cluster.agent(file).start().await_ready()
+
+    @classmethod
+    def tearDownClass(cls):
+        if folder := os.environ.get("DRUIDWATCH_RECORDINGS"):
+            wait.let_pass(12)  # the agent writes every 10 s
+            subprocess.run([cls.agent.binary, "record", f"--url={cls.agent.url}", "--from=2h", "--anonymous",
+                            f"--out={folder}/druid-streams-{cls.copies}.recording"], check=True)
+
+    def setUp(self):
+        self.await_calm()
+
+    def await_calm(self):
+        def is_calm():
+            alerts = [alert for alert in self.agent.alerts() if alert["state"] != "resolved" and alert["severity"] in FAULTS]
+            (shown,) = self.agent.clusters()
+            return not alerts and shown["stands"] and shown["headroom"]["historical"] == self.copies - 1
+        wait.for_server(is_calm, "the cluster is healthy, and its copies are counted", poll=1)
+
+    def check_until(self, moment):
+        """Runs `check` again and again. Notes what Druid was doing meanwhile."""
+        while time.monotonic() < moment:
+            doing = {"a hand-off": self.work.is_handing_over(), "a waiting segment": self.work.does_batch_segment_wait(), "all": True}
+            check = subprocess.run([self.agent.binary, "check", f"--config.file={self.agent.config_file}"], capture_output=True, text=True)
+            self.checks.update(name for name, is_so in doing.items() if is_so)
+            if check.returncode != 0:
+                self.wrong.append(f"{time.strftime('%X')} {doing}: {check.stdout}")
+                print(self.wrong[-1], flush=True)
+            self.calm.watch(CHECK_PAUSE)
+
+    def during(self, maintenance):
+        """Only warnings about the stopped processes may fire."""
+        before = {(alert["alert"], alert["since"]) for alert in self.agent.alerts()}
+        maintenance()
+        self.await_calm()
+        for alert in self.agent.alerts():
+            if (alert["alert"], alert["since"]) in before or alert["state"] == "pending" or alert["severity"] not in FAULTS:
+                continue
+            print(f"{alert['severity']} during {maintenance.__name__}: {alert['description']}", flush=True)
+            if alert["alert"] not in OF_A_STOPPED_PROCESS:
+                self.wrong.append(alert["description"])
+
+    def kill_leader(self):
+        leader = self.cluster.leader()
+        leader.kill().start().await_ready()
+        self.cluster.await_settled()
+
+    def restart_all(self):
+        ask = ask_first(f"--url={self.agent.url}")
+
+        def drain_and_ask(nodes):
+            self.work.drain(nodes)
+            ask(nodes)
+        self.wrong += restart_all(self.cluster, self.agent, drain_and_ask).found.values()
+
+    def test_1_an_hour_of_work_raises_nothing(self):
+        self.checks, self.wrong, self.calm = collections.Counter(), [], Journal(self.agent)
+        began = time.monotonic()
+        self.check_until(began + MINUTES * 15)
+        self.during(self.kill_leader)
+        if self.copies > 1:
+            self.check_until(began + MINUTES * 25)
+            self.during(self.restart_all)
+        self.check_until(began + MINUTES * 60)
+
+        tasks = collections.Counter(self.work.finished_tasks())
+        print(f"runs of check: {dict(self.checks)}; tasks: {dict(tasks)}", flush=True)
+        self.assertEqual(self.wrong, [])
+        self.assertEqual({name: alert["description"] for name, alert in self.calm.fired.items() if alert["severity"] != "info"}, {})
+        self.assertEqual(set(self.checks), {"all", "a hand-off", "a waiting segment"})
+        self.assertEqual(set(tasks), {"index_kafka", "index", "compact"})
+
+    def holders_of_most_segments(self):
+        """As many Historicals as a segment has copies."""
+        data, historicals = self.work.data, self.cluster.historicals
+        held = {one: {name for name in data.get(f"servers/{one.address}/segments") if name.startswith(SOURCE)} for one in historicals}
+
+        def only_there(group):
+            return set.union(*held.values()).difference(*(held[one] for one in historicals if one not in group))
+        return max(itertools.combinations(historicals, self.copies), key=lambda group: len(only_there(group)))
+
+    def lose_when(self, is_time):
+        # Without deep storage, the Coordinator can't replace the copies.
+        files = self.work.data.deep_storage / SOURCE
+        wait.for_server(is_time, is_time.__name__, poll=0.5)
+        victims = self.holders_of_most_segments()
+        files.rename(files.with_suffix(".away"))
+        try:
+            for victim in victims:
+                victim.terminate()
+            wait.for_server(lambda: self.work.data.rows(SOURCE) not in (None, ROWS), "a query counts less", poll=0.3)
+            began = time.monotonic()
+            text = self.agent.await_alert(seconds=PAGED_WITHIN, **LOST)["description"]
+            print(f"{is_time.__name__}: paged {time.monotonic() - began:.1f} s after a query counted less: {text}", flush=True)
+            self.assertIn(f"{SOURCE} (", text)
+        finally:
+            files.with_suffix(".away").rename(files)
+            for victim in victims:
+                victim.start().await_ready()
+
+    def test_2_a_loss_in_a_hand_off_pages(self):
+        self.lose_when(self.work.is_handing_over)
+
+    def test_3_a_loss_pages_while_a_batch_segment_waits(self):
+        self.lose_when(self.work.does_batch_segment_wait)
