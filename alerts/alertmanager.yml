@@ -9,9 +9,9 @@ route:
   receiver: warning
   group_by: [druid_cluster, tier]
   # An alert is inhibited only if its cause fires already when the notification is sent. Some alerts fire
-  # earlier than their cause: up to 1m earlier, and critical alerts up to 10s. So Alertmanager must
+  # earlier than their cause: up to 45s earlier, and critical alerts up to 10s. So Alertmanager must
   # wait that long, plus 5s, because the agent may see the cause later.
-  group_wait: 1m5s
+  group_wait: 50s
   # Only a minute, because this also delays new alerts in a group that fires already. It also delays an
   # alert whose cause has ended.
   group_interval: 1m
@@ -156,8 +156,16 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|LeadersDisagree|LatchMismatch|RedirectBroken|StandbyNotCandidate|LeaderFlapping|FailoverSlow|NoWorkers)"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|LeadersDisagree|LatchMismatch|RedirectBroken|StandbyNotCandidate|LeaderFlapping|FailoverSlow|NoWorkers|NoWorkersEnabled|IngestionStopped)"
       - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaQuorumLost"
+      - tier = "zookeeper"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaQuorumLost"
@@ -231,8 +239,16 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow)"
+      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|IngestionStopped)"
       - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoPrimary"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaHostDown"
@@ -316,8 +332,16 @@ inhibit_rules:
       - tier = "master"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy)"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|IngestionStopped)"
       - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoneServing"
+      - tier = "master"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaHostDown"
@@ -436,8 +460,16 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(RedirectBroken|NoStandby)"
+      - alertname =~ "DruidHa(RedirectBroken|NoStandby|IngestionStopped)"
       - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoLeader"
+      - tier = "overlord"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaNoLeader"
@@ -488,6 +520,30 @@ inhibit_rules:
       - alertname = "DruidHaNoStandby"
       - tier = "overlord"
       - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoWorkers"
+      - tier = "overlord"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoWorkers"
+      - tier = "overlord"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaSegmentsUnavailable"

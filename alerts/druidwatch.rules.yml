@@ -2067,6 +2067,140 @@ groups:
           summary: 'The Overlord has lost all its workers.'
           description: '{{ $labels.druid_cluster }} has no workers for its tasks.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoWorkers{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNoWorkersEnabled
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="NoWorkersEnabled",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="NoWorkersEnabled",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NoWorkersEnabled",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="NoWorkersEnabled",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="NoWorkersEnabled",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaNoWorkersEnabled",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="NoWorkersEnabled",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NoWorkersEnabled",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 2m
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'No worker of the Overlord takes new tasks.'
+          description: '{{ $labels.druid_cluster }} has no enabled worker.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoWorkersEnabled{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaIngestionStopped
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="IngestionStopped",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="IngestionStopped",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="IngestionStopped",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="IngestionStopped",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="IngestionStopped",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaIngestionStopped",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="IngestionStopped",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="IngestionStopped",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5s
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'A stream is not ingested.'
+          description: '{{ $labels.druid_cluster }} has a stream that is not ingested: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/IngestionStopped{{ else }}{{ $externalURL }}/targets{{ end }}'
+  - name: druid-ha-ingestion
+    rules:
+      - alert: DruidHaIngestionStopped
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="IngestionStopped",state="violated",tier="ingestion"}
+              or last_over_time(druid_ha_invariant{invariant="IngestionStopped",state="violated",tier="ingestion"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="IngestionStopped",tier="ingestion"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="IngestionStopped",state="unknown",tier="ingestion"}
+                or last_over_time(druid_ha_invariant{invariant="IngestionStopped",state="unknown",tier="ingestion"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaIngestionStopped",alertstate="firing",tier="ingestion"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="IngestionStopped",tier="ingestion"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="IngestionStopped",tier="ingestion"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5s
+        labels:
+          severity: critical
+          tier: ingestion
+        annotations:
+          summary: 'The stream of an important data source is not ingested.'
+          description: '{{ $labels.druid_cluster }} has a stream that is not ingested: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/IngestionStopped{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaSupervisorLost
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="SupervisorLost",state="violated",tier="ingestion"}
+              or last_over_time(druid_ha_invariant{invariant="SupervisorLost",state="violated",tier="ingestion"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="SupervisorLost",tier="ingestion"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="SupervisorLost",state="unknown",tier="ingestion"}
+                or last_over_time(druid_ha_invariant{invariant="SupervisorLost",state="unknown",tier="ingestion"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaSupervisorLost",alertstate="firing",tier="ingestion"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="SupervisorLost",tier="ingestion"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="SupervisorLost",tier="ingestion"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: critical
+          tier: ingestion
+        annotations:
+          summary: 'A supervisor is gone since an election.'
+          description: '{{ $labels.druid_cluster }} has lost a supervisor in an election: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/SupervisorLost{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-historical
     rules:
       - alert: DruidHaSegmentsUnavailable

@@ -10,8 +10,8 @@ namespace druidwatch {
 
 /// The part of a cluster that a node, a check or an alert belongs to. The names are public: they
 /// are the values of the label `tier`. Keep them in alphabetical order, by which alerts are sorted.
-BOOST_DEFINE_ENUM_CLASS(Tier, agent, balancer, broker, cluster, coordinator, historical, master,
-                        metadata, overlord, router, zookeeper)
+BOOST_DEFINE_ENUM_CLASS(Tier, agent, balancer, broker, cluster, coordinator, historical, ingestion,
+                        master, metadata, overlord, router, zookeeper)
 
 inline std::string_view name_of(Tier tier) { return boost::describe::enum_to_string(tier, ""); }
 

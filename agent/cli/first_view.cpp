@@ -18,12 +18,22 @@ bool were_tables_asked(const cluster::ClusterView& view) {
     });
 }
 
+/// Only an Overlord that has shown its work is asked.
+bool were_supervisors_asked(const cluster::ClusterView& view, Monotonic now) {
+    const auto* leader =
+        view.druid ? view.druid->sole_leader(cluster::Role::overlord, now) : nullptr;
+    return !leader || !leader->role(cluster::Role::overlord)->request.current(now) ||
+           leader->supervisors.failing_since() || leader->supervisor_status.failing_since() ||
+           view.druid->ingestion->is_first_round_over();
+}
+
 }  // namespace
 
 bool nothing_is_unclear(const watch::Snapshot& snapshot) {
     for (const auto& cluster : snapshot.clusters) {
         if (!cluster.complete || !were_balancers_queried(cluster.view) ||
-            !were_tables_asked(cluster.view))
+            !were_tables_asked(cluster.view) ||
+            !were_supervisors_asked(cluster.view, snapshot.taken.mono))
             return false;
         if (std::ranges::count(cluster.health.parts, watch::PartState::unknown,
                                &watch::Part::state) > 0)

@@ -21,6 +21,8 @@ enum class Cost : std::uint8_t {
     /// It may wait for data servers, but not for ZooKeeper or a leader. So it has a limit of its
     /// own.
     query_of_data,
+    /// The leader reads the metadata store for it, and waits as long as the store hangs.
+    reads_store,
 };
 
 /// What `probes::Gate` proves right before it sends a request.

@@ -55,6 +55,11 @@ struct ClusterView {
     /// Whether the API server says now that the node's pod is not ready.
     bool is_pod_unready(std::string_view node) const;
 
+    /// Whether the agent has seen the primary of the metadata store end, and sees none now.
+    bool has_lost_primary(Monotonic now) const {
+        return metadata && metadata->interruption && !metadata->primary(now);
+    }
+
     /// Returns the same name for every way to write one host. For a pod it is its worker. Empty if
     /// `node` is no host:port.
     std::string host_of(const std::string& node) const;

@@ -120,8 +120,10 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
             return old_masters.contains(master.node);
         })) {
         view.data.edit() = {};
+        view.ingestion.edit() = {};
         view.had_workers = false;
     }
+    view.ingestion.edit().interval = global.poll.supervisors.interval;
 }
 
 }  // namespace

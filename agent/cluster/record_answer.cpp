@@ -144,6 +144,27 @@ struct AnswerRecorder {
         if (seen.answer && seen.answer->workers > 0U) view.druid->had_workers = true;
     }
 
+    /// Passes the answers of the leading Overlord about supervisors on to `IngestionState`.
+    template <class T>
+        requires std::same_as<T, SupervisorList> || std::same_as<T, SupervisorReport>
+    void conclude(const Master& master, const Observation<T>& seen) const {
+        effects.suspect.reset();  // the master itself is well
+        auto& druid = *view.druid;
+        const auto now = seen.answered.mono;
+        if (!seen.answer || druid.sole_leader(Role::overlord, now) != &master) return;
+        const auto& role = *master.role(Role::overlord);
+        const auto* properties = master.properties.last_answer();
+        const IngestionState::Leader leader{master.node,
+                                            role.term() & role.leads.timeline().since_restart(),
+                                            !properties || properties->answer->has_authorizer};
+        if constexpr (std::same_as<T, SupervisorList>) {
+            druid.ingestion.edit().take(*seen.answer, leader, seen.asked);
+        } else if (!view.has_lost_primary(now)) {
+            druid.ingestion.edit().take(*seen.answer, leader, druid.data_sources, seen.answered);
+        }
+        effects.changed = effects.changed || !druid.ingestion->supervisors.empty();
+    }
+
     static void conclude(const auto&, const auto&) {}
 
     template <class Node>

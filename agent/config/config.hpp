@@ -37,6 +37,7 @@ struct Poll {
     PollInterval broker_query{10s, 1s};
     PollInterval broker_view{30s, 30s};
     PollInterval data_sources{1min, 1min};
+    PollInterval supervisors{15s, 15s};
     PollInterval balancer{1s, 250ms};
     PollInterval router{1s, 250ms};
     PollInterval router_slow{10s, 2s};

@@ -9,6 +9,7 @@
 
 #include "invariants/addresses.hpp"
 #include "invariants/data/segments.hpp"
+#include "invariants/ingestion/ingestion.hpp"
 #include "invariants/masters/master.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/metadata.hpp"
@@ -43,6 +44,9 @@ constexpr InvariantId no_master{Tier::master, "NoneServing"};
 constexpr InvariantId master_down{Tier::master, "NodeDown"};
 constexpr InvariantId no_broker{Tier::broker, "NoneServing"};
 constexpr InvariantId data_source_down{Tier::broker, "DataSourceDown"};
+constexpr InvariantId no_overlord{Tier::overlord, "NoLeader"};
+constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
+constexpr InvariantId named_stream_stopped{Tier::ingestion, "IngestionStopped"};
 constexpr InvariantId no_router{Tier::router, "NoneServing"};
 constexpr InvariantId host_of_member{Tier::zookeeper, "HostDown"};
 constexpr InvariantId host_of_database{Tier::metadata, "HostDown"};
@@ -567,14 +571,53 @@ std::vector<Invariant> of_coordinator() {
 std::vector<Invariant> of_overlord() {
     auto rows = of_role<Role::overlord>();
     // The hold leaves time to restart the only worker.
-    rows.push_back({.id = {Tier::overlord, "NoWorkers"},
+    rows.push_back({.id = no_workers,
                     .severity = critical,
                     .hold = 2min,
                     .because_of = {quorum_lost},
                     .summary = "The Overlord has lost all its workers.",
                     .phrase = "has no workers for its tasks",
-                    .rule = rule<role::no_workers>});
+                    .rule = rule<ingestion::no_workers>});
+    rows.push_back({.id = {Tier::overlord, "NoWorkersEnabled"},
+                    .severity = warning,
+                    .hold = 2min,
+                    .because_of = {quorum_lost},
+                    .summary = "No worker of the Overlord takes new tasks.",
+                    .phrase = "has no enabled worker",
+                    .rule = rule<ingestion::no_workers_enabled>});
+    rows.push_back({.id = {Tier::overlord, "IngestionStopped"},
+                    .severity = warning,
+                    .hold = 5s,
+.found_after = cluster::stopped_after,
+                    .of_a_node = true,
+                    .because_of = {quorum_lost, no_primary, no_master, no_overlord, no_workers,
+                                   named_stream_stopped},
+                    .summary = "A stream is not ingested.",
+                    .phrase = "has a stream that is not ingested",
+                    .rule = rule<ingestion::others_stopped>});
     return rows;
+}
+
+std::vector<Invariant> of_ingestion() {
+    return {
+        {.id = named_stream_stopped,
+         .severity = critical,
+         .hold = 5s,
+.found_after = cluster::stopped_after,
+         .of_a_node = true,
+         .because_of = {quorum_lost, no_primary, no_master, no_overlord, no_workers},
+         .summary = "The stream of an important data source is not ingested.",
+         .phrase = "has a stream that is not ingested",
+         .rule = rule<ingestion::named_stopped>},
+        // Within the hold, the agent asks whether somebody has terminated the supervisor.
+        {.id = {Tier::ingestion, "SupervisorLost"},
+         .severity = critical,
+         .hold = 30s,
+         .of_a_node = true,
+         .summary = "A supervisor is gone since an election.",
+         .phrase = "has lost a supervisor in an election",
+         .rule = rule<ingestion::supervisor_lost>},
+    };
 }
 
 std::vector<Invariant> of_historical() {
@@ -783,9 +826,9 @@ std::vector<Invariant> of_the_agents_view() {
 
 std::vector<Invariant> all_rows() {
     std::vector<Invariant> all;
-    for (auto& rows :
-         {of_cluster(), of_zookeeper(), of_metadata(), of_master(), of_coordinator(), of_overlord(),
-          of_historical(), of_broker(), of_balancer(), of_router(), of_the_agents_view()}) {
+    for (auto& rows : {of_cluster(), of_zookeeper(), of_metadata(), of_master(), of_coordinator(),
+                       of_overlord(), of_ingestion(), of_historical(), of_broker(), of_balancer(),
+                       of_router(), of_the_agents_view()}) {
         all.insert(all.end(), rows.begin(), rows.end());
     }
     return all;
@@ -903,6 +946,7 @@ const AgentAlert& agent_alert(std::string_view name) {
 std::string runbook_of(InvariantId id) {
     if (id.name == host_of_member.name) return "cluster/HostDown";
     if (id.name == "DataSourceFails") return "broker/DataSourceFails";
+    if (id.name == named_stream_stopped.name) return "ingestion/IngestionStopped";
     const bool of_a_role = id.tier == Tier::coordinator || id.tier == Tier::overlord;
     return fmt::format("{}/{}", of_a_role ? "role" : name_of(id.tier), id.name);
 }

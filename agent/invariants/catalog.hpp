@@ -42,6 +42,9 @@ struct Invariant {
     /// Whether the hold is the failover budget. Then `hold` is the default of that budget.
     bool waits_for_failover = false;
 
+    /// How long a fault lasts before the verdict is violated. The hold comes after that.
+    milliseconds found_after{0};
+
     /// How long the alert goes on firing after the violation has ended.
     milliseconds keep_firing{0};
     /// How far into the past the invariant looks. After a restart the agent does not know that

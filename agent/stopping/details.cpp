@@ -43,7 +43,8 @@ Result<std::vector<Worker>> parse_workers(int status, std::string_view body) {
             const auto& worker = one.at("worker").as_object();
             const auto host = excerpt(worker.at("host").as_string(), 300);
             workers.push_back({host, druidwatch::text_of(worker, "scheme") + "://" + host,
-                               value_to<std::vector<std::string>>(one.at("availabilityGroups"))});
+                               value_to<std::vector<std::string>>(one.at("availabilityGroups")),
+                               false, cluster::takes_tasks(one)});
         }
         return workers;
     });

@@ -16,6 +16,7 @@ struct Worker {
     std::string url{};
     std::vector<std::string> task_groups{};  ///< the replicas of a task have the same group
     bool answers = false;                    ///< the Overlord lists a dead one for half a minute
+    bool takes_tasks = true;                 ///< it is neither disabled nor blacklisted
 };
 
 /// Reads the Overlord's `workers`:

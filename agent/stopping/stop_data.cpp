@@ -322,9 +322,11 @@ void judge_workers(Stop& stop) {
     std::set<std::string> ending;
     std::set<std::string> staying;
     bool does_any_stay = false;
+    bool is_any_disabled = false;
     for (const auto& worker : stop.details.workers) {
         const bool stops = stop.has(worker.node);
-        does_any_stay |= !stops && worker.answers;
+        does_any_stay |= !stops && worker.answers && worker.takes_tasks;
+        is_any_disabled |= !stops && !worker.takes_tasks;
         if (stops || worker.answers)
             (stops ? ending : staying).insert(worker.task_groups.begin(), worker.task_groups.end());
     }
@@ -348,6 +350,10 @@ void judge_workers(Stop& stop) {
     const auto* impact = "No task could start, and ingestion would stop.";
     if (stopped == stop.details.workers.size())
         return stop.lose_tier("No worker would be left.", impact, stopped, false);
+    if (is_any_disabled)
+        return stop.object({Outcome::not_now, "No other worker answers and is enabled.", impact,
+                            "Enable another worker (POST /druid/worker/v1/enable), or wait until "
+                            "it is no longer blacklisted."});
     stop.object({Outcome::not_now, "No other worker answers.", impact, "Wait until one is back."});
 }
 

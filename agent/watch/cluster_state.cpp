@@ -91,11 +91,15 @@ bool ClusterState::evaluate(Instant now) {
 }
 
 void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered, Instant now) {
-    // A new agent never heard of the Druid processes on a lost host, or of lost workers. So it
-    // can't prove the loss.
+    // A new agent never heard of the Druid processes on a lost host, or of lost workers and
+    // supervisors. So it can't prove the loss.
     for (const auto& one : remembered) {
         const auto& key = one.alert.key;
         if (key.name == "NoWorkers" && view_.druid) view_.druid->had_workers = true;
+        if (key.name == "SupervisorLost" && one.alert.state == alerting::AlertState::firing &&
+            view_.druid)
+            view_.druid->ingestion.edit().remember_loss(
+                key.node, now + (one.alert.violated_since - now.wall));
         if (key.name != "HostDown" || one.alert.state != alerting::AlertState::firing) continue;
         view_.lost_hosts.try_emplace(view_.host_of(key.node));
     }

@@ -73,6 +73,12 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
                               : nullptr;
             },
         .had_workers = [known] { return known->view().druid->had_workers; },
+        .next_supervisors =
+            is_probe ? nullptr : std::function([known, &loop](const std::string& last_asked) {
+                if (known->view().has_lost_primary(loop.now().mono))
+                    return std::vector<cluster::IngestionState::Question>();
+                return known->view().druid->ingestion->next_round(last_asked);
+            }),
         // ZooKeeper has the same list.
         .lists_processes = !cluster.zookeeper || by_router ||
                            cluster.druid->discovery == config::Discovery::coordinator,

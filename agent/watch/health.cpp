@@ -8,6 +8,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/failover_manager.hpp"
 #include "analysis/historicals.hpp"
+#include "analysis/supervisors.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/queries/data_sources.hpp"
@@ -195,6 +196,38 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
     return is_proved ? PartState::proved : PartState::unknown;
 }
 
+/// Ingestion has no proof for the cluster as a whole: it has the state of its worst supervisor.
+PartState state_of_ingestion(const HealthInput& input) {
+    using enum analysis::SupervisorState;
+    const auto all = analysis::supervisors(input.view, input.now.mono);
+    const auto has = [&](auto state) {
+        return std::ranges::count(all, state, &analysis::SupervisorStatus::state) > 0;
+    };
+    if (has(stopped) || has(lost)) return PartState::broken;
+    if (has(unknown)) return PartState::unknown;
+    const auto& druid = input.view.druid;
+    constexpr auto overlord = cluster::Role::overlord;
+    if (all.empty() && watches_role<overlord>(input.view) &&
+        !druid->is_led(overlord, input.now.mono))
+        return PartState::unknown;
+    const bool has_no_streams = all.empty() && druid && druid->ingestion->list &&
+                                !druid->ingestion->list->is_refused &&
+                                !druid->ingestion->may_be_filtered;
+    return has(reading) || has_no_streams ? PartState::proved : PartState::not_watched;
+}
+
+/// The first verdict about supervisors that does not hold, as a sentence after a space.
+std::string why_ingestion_is_not_proved(const HealthInput& input) {
+    for (const auto& [invariant, verdicts] : input.evaluated) {
+        if (invariant->id.tier != Tier::ingestion && invariant->id.name != "IngestionStopped")
+            continue;
+        for (const auto& verdict : verdicts) {
+            if (verdict.state != State::holds) return " " + verdict.text;
+        }
+    }
+    return " The agent could not check ingestion.";
+}
+
 /// Why the part is not proved, as a sentence after a space.
 std::string why_not_proved(const PartRule& part, const HealthInput& input) {
     for (const auto id : part.proofs) {
@@ -263,7 +296,7 @@ std::string all_is_well(const cluster::ClusterView& view) {
 std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInput& input) {
     const auto& view = input.view;
     std::vector<std::string> titles;
-    for (std::size_t i = 0; i < parts.size(); ++i) {
+    for (std::size_t i = 0; i < part_rules.size(); ++i) {
         const auto& rule = part_rules[i];
         if (parts[i].state == PartState::not_watched && (view.druid || !rule.is_of_druid))
             titles.emplace_back(rule.title);
@@ -282,6 +315,8 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
         if (std::ranges::any_of(view.druid->brokers, analysis::is_sql_off))
             titles.emplace_back("queries (SQL is switched off)");
         std::ranges::move(invariants::data_sources::not_watched(*view.druid, input.now.mono),
+                          std::back_inserter(titles));
+        std::ranges::move(analysis::unwatched_ingestion(view, input.now.mono),
                           std::back_inserter(titles));
         if (invariants::role::lists_no_duties(view, input.now.mono))
             titles.emplace_back("single runs of the Coordinator's duties (before Druid 32)");
@@ -311,7 +346,7 @@ Health health_of(const cluster::ClusterView& view,
                  Instant now) {
     const HealthInput input{view, evaluated, headroom, alerts, now};
     Health health;
-    health.parts.reserve(part_rules.size());
+    health.parts.reserve(part_rules.size() + 1);
     bool is_broken = std::ranges::any_of(alerts, is_critical_now);
     bool is_proved = true;
     std::string why;
@@ -325,6 +360,13 @@ Health health_of(const cluster::ClusterView& view,
             is_proved = false;
             if (why.empty()) why = why_not_proved(rule, input);
         }
+    }
+    // A stream that the file does not name is no outage of the cluster, but it is not healthy
+    // either.
+    const auto ingestion = health.parts.emplace_back("ingestion", state_of_ingestion(input)).state;
+    if (ingestion == PartState::broken || ingestion == PartState::unknown) {
+        is_proved = false;
+        if (why.empty()) why = why_ingestion_is_not_proved(input);
     }
     if (is_broken || is_proved) health.is_healthy = !is_broken;
 

@@ -28,8 +28,9 @@ struct Part {
 /// The verdict about a whole cluster. The page, the API, the metrics and the exit status of
 /// `status` and `check` all take it from here, so that they can't disagree.
 struct Health {
-    /// False if a part is broken. True if every watched part is proved. With a `druid` section,
-    /// both roles and the queries must be among them. Otherwise nullopt.
+    /// False if a part is broken; for ingestion, only with a critical alert. True if every watched
+    /// part is proved. With a `druid` section, both roles and the queries must be among them.
+    /// Otherwise nullopt.
     std::optional<bool> is_healthy;
     std::vector<Part> parts;
     /// What a person reads first: whether the cluster works, what is wrong and for how long, how

@@ -1,4 +1,4 @@
-"""The row about segments, Historicals and workers. It shows tiers and not single Historicals, of which there may be a thousand."""
+"""The row about segments and Historicals. It shows tiers and not single Historicals, of which there may be a thousand."""
 from .model import Lines, Section, Unit
 from .promql import of_cluster, over
 from .shared import trend
@@ -10,7 +10,7 @@ def panel(title: str, description: str, worst: str, metric: str, label: str, uni
 
 def data() -> Section:
     counted = over("max", of_cluster("druid_ha_segments_counted_timestamp_seconds"), "druid_cluster")
-    return Section("Segments, Historicals, workers", (
+    return Section("Segments and Historicals", (
         panel("Loaded segments", "Share of the used segments that a server has. Rules without copies lower it, too.",
               "min", "druid_ha_segments_loaded_ratio", "datasource", Unit.RATIO),
         panel("Unavailable segments", "Queries return less data, without an error. A gap: the Coordinator's duties have not run yet.",
@@ -20,7 +20,6 @@ def data() -> Section:
         panel("Historicals that serve", "By Druid's tier.", "min", "druid_ha_historicals_serving", "druid_tier"),
         panel("Historicals that may fail", "Before a segment has no copy. It is 0 if a rule wants one copy, and -1 after a loss.",
               "min", "druid_ha_data_headroom", "druid_tier"),
-        panel("Workers", "MiddleManagers and Indexers of the leading Overlord.", "min", "druid_ha_workers", "druid_cluster"),
         trend("Age of the last count", "The agent asks for a count when a Historical leaves. Otherwise it waits longer if the cluster has "
-              "more segments.", f"time() - {counted}", "age", Unit.SECONDS, width=24, height=5),
+              "more segments.", f"time() - {counted}", "age", Unit.SECONDS, width=8, height=7),
     ))

@@ -36,6 +36,7 @@ Subject replication_metrics();
 Subject metadata_metrics();
 Subject druid_metrics();
 Subject data_metrics();
+Subject ingestion_metrics();
 Subject watched_probe_metrics();
 Subject probe_metrics();
 Subject agent_metrics();

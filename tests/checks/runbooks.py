@@ -26,6 +26,7 @@ ENDS = {
     "balancer/RoutesToDead": {"newest_failure_within"},
     "balancer/Skewed": {"answered_by"},
     "cluster/HostDown": {"nodes_start_within"},
+    "ingestion/SupervisorLost": {"loss_is_kept"},
     "role/FailedOver": {"flapping_within"},
     "zookeeper/EnsembleSizeUnsafe": {"membership"},
     "zookeeper/MemberForeign": {"membership"},

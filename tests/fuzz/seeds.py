@@ -133,6 +133,7 @@ SEEDS = {
     "admin_server": admin_bodies,
     "is_leader": lambda: http_bodies("druid/*isLeader*.txt"),
     "leader_request": lambda: http_bodies("druid/*loadstatus*.txt") | http_bodies("druid/*workers*.txt") | locations(),
+    "supervisors": lambda: captures("supervisors/*.json"),
     "duties": lambda: http_bodies("druid/*duties*.txt") | durations(),
     "servers_seen": lambda: http_bodies("druid/*servers*.txt"),
     "cluster_listing": lambda: http_bodies("druid/*cluster*.txt"),

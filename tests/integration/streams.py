@@ -71,6 +71,7 @@ class Streams(unittest.TestCase):
         """Only warnings about the stopped processes may fire."""
         before = {(alert["alert"], alert["since"]) for alert in self.agent.alerts()}
         maintenance()
+        wait.for_server(lambda: self.work.data.get("loadstatus?full"), "a new Coordinator has counted the copies", poll=1)
         self.await_calm()
         for alert in self.agent.alerts():
             if (alert["alert"], alert["since"]) in before or alert["state"] == "pending" or alert["severity"] not in FAULTS:

@@ -55,7 +55,7 @@ milliseconds longest_hold(const Invariant& cause, const config::Config& config) 
 milliseconds earliest(const RuleCase& part, const Invariant& row, const Invariant& cause) {
     const bool wait_together = row.id.tier == cause.id.tier ||
                                (row.longest_hold && row.longest_hold == cause.longest_hold);
-    return wait_together ? part.holds.longest : part.holds.shortest;
+    return row.found_after + (wait_together ? part.holds.longest : part.holds.shortest);
 }
 
 }  // namespace

@@ -71,6 +71,15 @@ ApiTier read_tier(const json::object& object) {
     return tier;
 }
 
+ApiSupervisor read_supervisor(const json::object& object) {
+    return {text_of(object, "id"),
+            text_of(object, "state"),
+            text_of(object, "note"),
+            maybe_time_of(object, "last_answer_at"),
+            maybe_time_of(object, "proved_at"),
+            maybe_time_of(object, "stalled_at")};
+}
+
 ApiRefusal read_refusal(const json::object& object) {
     return {text_of(object, "node"), text_of(object, "question"), text_of(object, "said"),
             text_of(object, "remedy")};
@@ -81,6 +90,8 @@ ApiCluster read_cluster(const json::object& object) {
                        .sentence = text_of(object, "sentence"),
                        .tiers = each_of(object, "tiers", read_tier),
                        .refusals = each_of(object, "refused_questions", read_refusal)};
+    if (object.contains("supervisors"))
+        cluster.supervisors = each_of(object, "supervisors", read_supervisor);
     if (const auto& healthy = object.at("stands"); !healthy.is_null()) {
         cluster.healthy = healthy.as_bool();
     }

@@ -65,6 +65,15 @@ struct ApiTier {
     std::vector<ApiDruidTier> druid_tiers{};
 };
 
+struct ApiSupervisor {
+    std::string id;
+    std::string state;  ///< "reading", "stopped", ...: a name of analysis::SupervisorState
+    std::string note{};
+    std::optional<WallTime> last_answer{};
+    std::optional<WallTime> proved_at{};
+    std::optional<WallTime> stalled_at{};
+};
+
 /// An invariant that could not be checked.
 struct ApiUnknown {
     std::string tier;
@@ -88,6 +97,7 @@ struct ApiCluster {
     std::vector<ApiTier> tiers;
     std::vector<ApiUnknown> unknowns;
     std::vector<ApiRefusal> refusals;
+    std::vector<ApiSupervisor> supervisors{};
 };
 
 /// An Alertmanager that does not take what is sent to it.

@@ -41,6 +41,10 @@ Drill::Drill(const AgentView& first) : last_change_(first.taken) {
         verdict_before_.emplace(cluster.name, verdict);
         verdict_.emplace(cluster.name, verdict);
         report_.outages.push_back({.cluster = cluster.name});
+        for (const auto& one : cluster.supervisors) {
+            if (one.state == "reading" && one.proved_at)
+                report_.streams.push_back({cluster.name, one.id, *one.proved_at});
+        }
     }
 }
 
@@ -64,7 +68,27 @@ void Drill::take_view(const AgentView& view) {
     report_.ended = view.taken;
     report_.agent_is_silent = false;
     open_or_close(view);
-    for (const auto& cluster : view.clusters) evaluate(cluster, view.taken);
+    for (const auto& cluster : view.clusters) {
+        evaluate(cluster, view.taken);
+        follow_streams(cluster, view.taken);
+    }
+}
+
+void Drill::follow_streams(const ApiCluster& cluster, WallTime now) {
+    for (auto& stream : report_.streams) {
+        if (stream.cluster != cluster.name) continue;
+        const auto one =
+            std::ranges::find(cluster.supervisors, stream.supervisor, &ApiSupervisor::id);
+        stream.is_watched = one != cluster.supervisors.end() && one->state != "suspended";
+        if (!stream.is_watched) continue;
+        const auto proved_at = one->proved_at.value_or(stream.proved_at);
+        const bool has_ended = one->state == "stopped" || one->state == "lost";
+        stream.unproved =
+            std::max(stream.unproved, (has_ended ? now : proved_at) - stream.proved_at);
+        stream.proved_at = proved_at;
+        if (one->stalled_at)
+            stream.stalled = std::max(stream.stalled, *one->stalled_at - proved_at);
+    }
 }
 
 void Drill::open_or_close(const AgentView& view) {
@@ -144,7 +168,13 @@ bool Drill::is_quiet() const {
         return named.second.healthy == true ||
                named.second.healthy == verdict_before_.at(named.first).healthy;
     });
-    return closed && standing;
+    const bool do_rows_come = std::ranges::all_of(report_.streams, [&](const DrillStream& stream) {
+        return !stream.is_watched ||
+               std::ranges::none_of(report_.leader_events, [&](const ApiEvent& event) {
+                   return event.cluster == stream.cluster && event.at > stream.proved_at;
+               });
+    });
+    return closed && standing && do_rows_come;
 }
 
 bool Drill::over() const {

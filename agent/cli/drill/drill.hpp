@@ -26,8 +26,8 @@ class Drill {
         report_.agent_is_silent = true;
     }
 
-    /// Whether the drill is over: something was detected, all of it has ended, and nothing has
-    /// changed for `calm_for`.
+    /// Whether the drill is over: something was detected, all of it has ended, rows have come since
+    /// the last change of a leader, and nothing has changed for `calm_for`.
     bool over() const;
 
     DrillReport report() const;
@@ -40,6 +40,7 @@ class Drill {
   private:
     void open_or_close(const AgentView& view);
     void evaluate(const ApiCluster& cluster, WallTime now);
+    void follow_streams(const ApiCluster& cluster, WallTime now);
     void begin_at(WallTime at);
     DrillAlert* opening_of(const std::string& id);
     bool is_quiet() const;

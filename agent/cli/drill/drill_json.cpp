@@ -47,6 +47,13 @@ json::object json_of(const DrillReport& report, const ApiEvent& event) {
         {"text", event.text}};
 }
 
+json::object json_of(const DrillReport&, const DrillStream& stream) {
+    return {{"druid_cluster", stream.cluster},
+            {"supervisor", stream.supervisor},
+            {"stalled_seconds", seconds_of(stream.stalled)},
+            {"unproved_seconds", seconds_of(stream.unproved)}};
+}
+
 template <class T>
 json::array array_of(const DrillReport& report, const std::vector<T>& all) {
     json::array array;
@@ -75,6 +82,7 @@ std::string drill_json(const DrillReport& report) {
                {"alerts", array_of(report, report.alerts)},
                {"verdicts", array_of(report, report.verdicts)},
                {"changes", array_of(report, report.leader_events)},
+               {"streams", array_of(report, report.streams)},
                {"outages", std::move(outages)}}) +
            "\n";
 }

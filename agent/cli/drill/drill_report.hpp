@@ -34,6 +34,16 @@ struct DrillOutage {
     std::chrono::nanoseconds unclear{0};
 };
 
+/// How the rows of a stream came during a drill. Druid reads the offsets only every 30 s.
+struct DrillStream {
+    std::string cluster;
+    std::string supervisor;
+    WallTime proved_at;                    ///< the last proof that rows come
+    std::chrono::nanoseconds stalled{0};   ///< the longest time in which rows provably waited
+    std::chrono::nanoseconds unproved{0};  ///< the longest time between two proofs
+    bool is_watched = true;                ///< false after a suspension or a termination
+};
+
 struct DrillReport {
     WallTime began;
     WallTime ended;
@@ -42,6 +52,7 @@ struct DrillReport {
     std::vector<DrillVerdict> verdicts;   ///< each change
     std::vector<ApiEvent> leader_events;  ///< changes of leaders, and times with two leaders
     std::vector<DrillOutage> outages;     ///< one for each cluster
+    std::vector<DrillStream> streams{};   ///< those that were read when the drill began
     /// What was already wrong before the drill; it does not count.
     std::vector<std::string> before;
     bool calm = false;             ///< at the end, only what was wrong before is wrong

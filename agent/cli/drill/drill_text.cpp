@@ -74,6 +74,21 @@ std::string failovers(const DrillReport& report) {
     return text;
 }
 
+std::string streams(const DrillReport& report) {
+    if (report.streams.empty()) return {};
+    std::string text = "\nIngestion, by the offsets that Druid reads every 30 s:\n";
+    for (const auto& one : report.streams) {
+        text += fmt::format("  {} {}: {}", one.cluster, one.supervisor,
+                            one.stalled > 0s ? "the rows stalled for at least " + human(one.stalled)
+                                             : "no stall was seen");
+        text += one.unproved > 0s
+                    ? fmt::format("; the longest time without a proof of new rows was {}\n",
+                                  human(one.unproved))
+                    : "; no new offsets came\n";
+    }
+    return text;
+}
+
 std::string unresolved(const DrillReport& report) {
     std::string text;
     for (const auto& alert : report.alerts) {
@@ -115,7 +130,7 @@ std::string drill_text(const DrillReport& report) {
     }
     if (!report.first_sign) return clean(text + "Nothing was detected.\n");
     text += fmt::format("First sign: {}\n", rfc3339(*report.first_sign));
-    return clean(text + detected(report) + verdicts(report) + failovers(report) +
+    return clean(text + detected(report) + verdicts(report) + failovers(report) + streams(report) +
                  unresolved(report));
 }
 

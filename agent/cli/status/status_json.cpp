@@ -64,9 +64,17 @@ json::object json_of(const ApiCluster& cluster) {
         refused.push_back(json::object{
             {"node", node}, {"question", question}, {"said", said}, {"remedy", remedy}});
     }
-    return {{"name", cluster.name},          {"stands", or_null(cluster.healthy)},
-            {"sentence", cluster.sentence},  {"tiers", std::move(tiers)},
-            {"unknown", std::move(unknown)}, {"refused_questions", std::move(refused)}};
+    json::array supervisors;
+    for (const auto& one : cluster.supervisors)
+        supervisors.push_back(
+            json::object{{"id", one.id}, {"state", one.state}, {"note", one.note}});
+    return {{"name", cluster.name},
+            {"stands", or_null(cluster.healthy)},
+            {"sentence", cluster.sentence},
+            {"tiers", std::move(tiers)},
+            {"unknown", std::move(unknown)},
+            {"refused_questions", std::move(refused)},
+            {"supervisors", std::move(supervisors)}};
 }
 
 }  // namespace

@@ -16,6 +16,8 @@ struct Row : std::array<std::string, 6> {
 constexpr std::size_t node_column = 2;
 constexpr std::size_t state_column = 3;
 constexpr std::size_t note_column = 4;
+/// Of more Historicals or supervisors, only those in trouble get a row.
+constexpr std::size_t most_with_a_row = 10;
 constexpr std::string_view column_gap = "  ";
 
 struct Shape {
@@ -26,10 +28,12 @@ struct Shape {
 
 // The same shapes as on the page. Shape and word show the state; the colour is only an addition.
 constexpr std::array shapes{
-    Shape{"up", "●", Colour::green},          Shape{"leading", "♛", Colour::green},
-    Shape{"degraded", "◐", Colour::yellow},   Shape{"down", "○", Colour::red},
-    Shape{"rejected", "◐", Colour::yellow},   Shape{"silent", "?", Colour::yellow},
-    Shape{"not_allowed", "?", Colour::yellow}};
+    Shape{"up", "●", Colour::green},           Shape{"leading", "♛", Colour::green},
+    Shape{"degraded", "◐", Colour::yellow},    Shape{"down", "○", Colour::red},
+    Shape{"rejected", "◐", Colour::yellow},    Shape{"silent", "?", Colour::yellow},
+    Shape{"not_allowed", "?", Colour::yellow}, Shape{"reading", "●", Colour::green},
+    Shape{"stopped", "○", Colour::red},        Shape{"lost", "○", Colour::red},
+    Shape{"suspended", "⏸", Colour::none}};
 
 Shape shape_of(std::string_view state) {
     const auto* found = std::ranges::find(shapes, state, &Shape::state);
@@ -64,13 +68,33 @@ Row row_of(const ApiDruidTier& tier) {
              has_loss ? "segments lost" : "spare: " + describe_headroom(tier.headroom)}};
 }
 
+void add_supervisors(const std::vector<ApiSupervisor>& supervisors, WallTime now,
+                     std::vector<Row>& rows) {
+    if (supervisors.empty()) return;
+    const auto first = rows.size();
+    const bool is_long = supervisors.size() > most_with_a_row;
+    if (is_long) {
+        const auto reading = std::ranges::count(supervisors, "reading", &ApiSupervisor::state);
+        rows.push_back({{"", "", fmt::format("{} supervisors", supervisors.size()),
+                         fmt::format("{} reading", reading)}});
+    }
+    for (const auto& one : supervisors) {
+        if (is_long && one.state == "reading") continue;
+        rows.push_back(row_of(ApiNode{.node = one.id,
+                                      .state = one.state,
+                                      .note = one.note,
+                                      .last_answer = one.last_answer},
+                              now));
+    }
+    rows[first][0] = "ingestion";
+}
+
 std::vector<Row> rows_of(const ApiCluster& cluster, WallTime now) {
     std::vector<Row> rows{{{"TIER", "SPARE", "NODE", "STATE", "NOTE", "LAST ANSWER"}}};
     for (const auto& tier : cluster.tiers) {
         const auto first = rows.size();
         for (const auto& group : tier.druid_tiers) rows.push_back(row_of(group));
-        // Of many Historicals, only those in trouble get a row.
-        const bool is_long = tier.tier == "historical" && tier.nodes.size() > 10;
+        const bool is_long = tier.tier == "historical" && tier.nodes.size() > most_with_a_row;
         for (const auto& node : tier.nodes) {
             if (!is_long || node.state != "up") rows.push_back(row_of(node, now));
         }
@@ -79,6 +103,7 @@ std::vector<Row> rows_of(const ApiCluster& cluster, WallTime now) {
         rows[first][0] = without_control_characters(tier.tier);
         rows[first][1] = describe_headroom(tier.headroom);
     }
+    add_supervisors(cluster.supervisors, now, rows);
     return rows;
 }
 

@@ -14,6 +14,7 @@
 #include "cluster/druid/broker.hpp"
 #include "cluster/druid/master.hpp"
 #include "cluster/druid/router.hpp"
+#include "cluster/ingestion/ingestion_state.hpp"
 #include "cluster/probe_status.hpp"
 
 namespace druidwatch::cluster {
@@ -103,6 +104,7 @@ struct DruidView : DiscoveryState {
     std::list<Router> routers;
     std::list<Historical> historicals;
     CopyOnWrite<DataState> data{DataState()};
+    CopyOnWrite<IngestionState> ingestion{IngestionState()};
     std::vector<std::string> data_sources;  ///< those that the file names
     /// The tables that any Broker has had, of the data sources that still have segments.
     CopyOnWrite<std::set<std::string>> seen_tables{std::set<std::string>()};

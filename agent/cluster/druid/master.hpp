@@ -4,6 +4,7 @@
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/master_answers.hpp"
 #include "cluster/druid/properties.hpp"
+#include "cluster/ingestion/supervisor_answers.hpp"
 
 namespace druidwatch::cluster {
 
@@ -64,6 +65,9 @@ struct Master : Process {
     ObservationHistory<UnavailableSegments> unavailable{};
     ObservationHistory<MissingCopies> missing_copies{};
     ObservationHistory<bool> autoscales{};  ///< of the leading Overlord, while its workers are gone
+    // Of the leading Overlord. `IngestionState` has what follows from them.
+    ObservationHistory<SupervisorList> supervisors{};
+    ObservationHistory<SupervisorReport> supervisor_status{};
     std::vector<DutyProgress> duty_progress{};
     ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
     std::vector<QueueMismatch> queue_mismatches{};
@@ -250,6 +254,27 @@ inline constexpr Check<Master, bool> autoscaling{
     stored_in<&Master::autoscales>,
     parse_autoscaling};
 
+/// The list comes from memory. But it is of no use while a status hangs, so it waits with that.
+constexpr CheckInfo about_supervisors(std::string_view id, std::string_view title) {
+    return {.tier = Tier::overlord,
+            .id = id,
+            .title = title,
+            .interval = &config::Poll::supervisors,
+            .request = {.path = supervisors_path,
+                        .max_body = leader_request_limit,
+                        .cost = Cost::reads_store},
+            .schedule = Schedule::by_probe};
+}
+
+inline constexpr Check<Master, SupervisorList> supervisor_list{
+    about_supervisors("supervisors", "supervisors"), stored_in<&Master::supervisors>,
+    parse_supervisor_list};
+
+/// The probe adds the id of one supervisor to the path.
+inline constexpr Check<Master, SupervisorReport> supervisor_status{
+    about_supervisors("supervisor_status", "status of a supervisor"),
+    stored_in<&Master::supervisor_status>, parse_supervisor_report};
+
 }  // namespace checks
 
 template <>
@@ -259,6 +284,7 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::named_leader<Role::overlord>, checks::leaders_work<Role::overlord>,
     checks::master_properties, checks::duties, checks::coordinator_servers,
     checks::coordinator_processes, checks::dynamic_config, checks::rules, checks::loaded_shares,
-    checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues);
+    checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues,
+    checks::supervisor_list, checks::supervisor_status);
 
 }  // namespace druidwatch::cluster

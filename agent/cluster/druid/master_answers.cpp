@@ -118,10 +118,14 @@ bool has_no_workers_to_list(int status, std::string_view body) {
 }
 
 /// The Overlord answers with a list, the Coordinator with an object.
-std::optional<std::size_t> number_of_workers(std::string_view body) {
-    if (!trimmed(body).starts_with('[')) return {};
-    const auto list = parse_json(body);
-    return list.is_array() ? std::optional(list.get_array().size()) : std::nullopt;
+LeaderRequest with_workers(std::string_view body) {
+    LeaderRequest request;
+    const auto list = trimmed(body).starts_with('[') ? parse_json(body) : nullptr;
+    if (const auto* workers = list.if_array()) {
+        request.workers = workers->size();
+        request.usable_workers = std::ranges::count_if(*workers, takes_tasks);
+    }
+    return request;
 }
 
 bool is_location(std::string_view text) {
@@ -137,7 +141,7 @@ Result<LeaderRequest> parse_leader_request(int status, std::string_view body,
     switch (status) {
         case 200:
             if (!is_json(body)) return std::unexpected(unreadable(body));
-            return LeaderRequest{Status::answered, {}, number_of_workers(body)};
+            return with_workers(body);
         case 307:
             if (!is_location(location)) {
                 return std::unexpected(unreadable("a redirect without a location"));
@@ -148,6 +152,13 @@ Result<LeaderRequest> parse_leader_request(int status, std::string_view body,
         default:
             return std::unexpected(failure_of_answer(status, body, Permission::state_read));
     }
+}
+
+bool takes_tasks(const json::value& worker) {
+    boost::system::error_code missing;
+    const auto* version = worker.find_pointer("/worker/version", missing);
+    const auto* blacklisted = worker.find_pointer("/blacklistedUntil", missing);
+    return (!version || *version != "") && (!blacklisted || blacklisted->is_null());
 }
 
 Result<bool> parse_autoscaling(int status, std::string_view body) {

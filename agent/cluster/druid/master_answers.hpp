@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <boost/json/value.hpp>
+
 #include "base/shared_list.hpp"
 #include "cluster/druid/process.hpp"
 
@@ -30,10 +32,11 @@ struct LeaderRequest {
     /// How many MiddleManagers and Indexers a leading Overlord lists; nullopt if its runner has
     /// none.
     std::optional<std::size_t> workers{};
+    std::optional<std::size_t> usable_workers{};  ///< of these; older recordings lack it
 
     bool operator==(const LeaderRequest&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(LeaderRequest, (), (fate, location, workers))
+BOOST_DESCRIBE_STRUCT(LeaderRequest, (), (fate, location, workers, usable_workers))
 std::string describe(const LeaderRequest& request);
 BOOST_DESCRIBE_ENUM(LeaderRequest::Status, answered, redirected, nowhere)
 
@@ -123,6 +126,12 @@ inline constexpr std::size_t leader_request_limit = 8 << 20;
 /// another 5xx, which is the failure `unavailable`.
 Result<LeaderRequest> parse_leader_request(int status, std::string_view body,
                                            std::string_view location);
+
+/// Whether the Overlord gives tasks to a worker of its list. A disabled one has no version
+/// (WorkerHolder.java), and one whose tasks have failed too often is blacklisted:
+///
+///     {"worker":{"host":"w1:8091","version":""},"blacklistedUntil":"2026-12-30T15:41:00.000Z"}
+bool takes_tasks(const boost::json::value& worker);
 
 /// Reads whether an autoscaler starts workers for the Overlord. Without one, the maximum is -1:
 ///

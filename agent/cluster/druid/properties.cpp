@@ -186,6 +186,7 @@ DruidProperties properties_of(const json::object& properties) {
         return is_reference(properties, key) ? std::string() : value(key, otherwise);
     };
     const auto base_path = value_if_reported("druid.zk.paths.base", "druid");
+    const auto authorizers = value_if_reported("druid.auth.authorizers", "[]");
     DruidProperties reported{
         .session_timeout = default_session_timeout,
         .zookeeper = value_if_reported("druid.zk.service.host", "localhost"),
@@ -199,6 +200,9 @@ DruidProperties properties_of(const json::object& properties) {
         .host = host_of(value("druid.host", "")),
         .database_user = excerpt(value("druid.metadata.storage.connector.user", "")),
         .default_rule = excerpt(value("druid.manager.rules.defaultRule", usual_default_rule)),
+        .has_authorizer = authorizers != "[]" && authorizers != R"(["allowAll"])",
+        .runs_tasks_without_workers = value("druid.indexer.runner.type", "") == "k8sAndWorker" ||
+                                      value("druid.indexer.autoscale.doAutoscale", "") == "true",
     };
     if (value("druid.zk.service.enabled", "true") == "false") reported.zookeeper.clear();
     const auto timeout = to_integer<std::uint32_t>(value("druid.zk.service.sessionTimeoutMs", ""));

@@ -39,6 +39,9 @@ struct DruidProperties {
     std::string database_user{};                   ///< druid.metadata.storage.connector.user
     milliseconds coordinator_period = 1min;        ///< of the duties that manage the Historicals
     std::string default_rule{usual_default_rule};  ///< druid.manager.rules.defaultRule
+    bool has_authorizer = false;                   ///< druid.auth.authorizers
+    /// The Overlord runs tasks as pods beside its workers, or starts workers itself.
+    bool runs_tasks_without_workers = false;
 
     bool operator==(const DruidProperties&) const = default;
 };
@@ -46,7 +49,7 @@ BOOST_DESCRIBE_STRUCT(DruidProperties, (),
                       (session_timeout, zookeeper, base_path, connect_uri, storage_type,
                        tables_base, discovery, time_zone, start_delay, coordinator_path, host,
                        plaintext_port, tls_port, has_tls, database_user, coordinator_period,
-                       default_rule))
+                       default_rule, has_authorizer, runs_tasks_without_workers))
 std::string describe(const DruidProperties& properties);
 
 /// What a Broker's properties say about its place among the Brokers.

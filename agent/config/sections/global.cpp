@@ -53,6 +53,9 @@ Codec<Poll> poll_section() {
          interval_key("data_sources", &Poll::data_sources,
                       "The queries of `druid.data_sources` at each Broker, and through each Router "
                       "and load balancer."),
+         interval_key(
+             "supervisors", &Poll::supervisors,
+             "The leading Overlord's list of supervisors, and the status of up to 30 of them."),
          interval_key("historical", &Poll::historical, "Whether each Historical is ready."),
          interval_key("balancer", &Poll::balancer,
                       "Whether a Broker answers through the load balancer that it is ready."),

@@ -292,23 +292,4 @@ Verdicts duties_stale(const ClusterView& view, Role role, Monotonic now) {
         view, role, [&](const cluster::Master& master) { return duties_of(master, now); });
 }
 
-Verdicts no_workers(const ClusterView& view, Monotonic now) {
-    if (!view.druid || !view.druid->had_workers) return {};
-    const auto* leader = view.druid->sole_leader(Role::overlord, now);
-    const auto* role = leader ? leader->role(Role::overlord) : nullptr;
-    const auto* list = role ? role->request.current(now, role->term()) : nullptr;
-    if (!list || list->fate != LeaderRequest::Status::answered)
-        return {unknown("No leading Overlord has listed its workers.")};
-    if (list->workers != 0U) return {holds()};
-    const auto* autoscales = leader->autoscales.evidence(now);
-    if (!autoscales)
-        return {unknown("It is not known yet whether an autoscaler has stopped the workers.")};
-    if (autoscales->answer == true) return {holds()};
-    return {violated(fmt::format("The Overlord {} had MiddleManagers or Indexers, and has none "
-                                 "now. Tasks wait, and no data is ingested.",
-                                 leader->node),
-                     {said(leader->node, *role->request.newest(), "lists no workers")})
-                .proved_by(role->request)};
-}
-
 }  // namespace druidwatch::invariants::role

@@ -34,7 +34,6 @@ Verdicts standby_not_candidate(const cluster::ClusterView& view, Role role, Mono
 // In leader_work.cpp: whether the leader does a leader's work.
 Verdicts leader_not_initialized(const Facts& facts, Role role);
 Verdicts duties_stale(const cluster::ClusterView& view, Role role, Monotonic now);
-Verdicts no_workers(const cluster::ClusterView& view, Monotonic now);
 
 /// Without `overlords` in the file, the agent assumes that the Coordinators have both roles.
 /// Returns whether no answer has confirmed that. Masters that were down from the start count as

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/druid/process.hpp"
+#include "cluster/ingestion/ingestion_state.hpp"
 #include "probes/gate/gates.hpp"
 #include "probes/probe.hpp"
 
@@ -16,6 +17,9 @@ struct Dependencies {
     std::function<const cluster::CheckInfo*(const std::string& node)> due_data_check =
         [](const auto&) { return nullptr; };
     std::function<bool()> had_workers = [] { return false; };
+    /// See `IngestionState::next_round`. Empty: no supervisor is asked.
+    std::function<std::vector<cluster::IngestionState::Question>(const std::string& last_asked)>
+        next_supervisors{};
     bool lists_processes = false;        ///< the leading Coordinator is asked for them
     bool lists_through_routers = false;  ///< so are the Routers, while the agent reaches no leader
     std::vector<std::string> data_sources{};  ///< to be queried

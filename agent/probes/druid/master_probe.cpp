@@ -113,6 +113,8 @@ net::Task<void> MasterProbe::ask_work(RoleState& state, Round& round) {
 
 bool MasterProbe::report_work(RoleState& state, std::optional<unsigned> term, HttpExchange went,
                               Round& round) {
+    const auto body =
+        wants_guesses_ && went.response && state.role == Role::overlord ? went.response->body : "";
     auto seen = observe(std::move(went), cluster::parse_leader_request);
     // After a timeout, the next request must be the same one. Only then does the gate report that
     // it still hangs.
@@ -120,9 +122,11 @@ bool MasterProbe::report_work(RoleState& state, std::optional<unsigned> term, Ht
     const bool works = seen.answer && seen.answer->fate == cluster::LeaderRequest::Status::answered;
     // The answer says nothing about a term that began meanwhile.
     if (!hangs) state.has_worked = term == state.term && works;
-    const bool has_no_workers = works && seen.answer->workers == 0U;
+    const bool has_no_workers = works && seen.answer->usable_workers == 0U;
     report(state.work, round, std::move(seen));
-    if (!std::exchange(state.answers_work, works) && works && data_) data_->ask_now();
+    const bool is_first = !std::exchange(state.answers_work, works) && works;
+    if (is_first && data_) data_->ask_now();
+    if (works && state.role == Role::overlord) follow_workers(body, is_first);
     return has_no_workers;
 }
 

@@ -28,8 +28,8 @@ class EarlyRepeat {
     Monotonic next_ = Monotonic::max();
 };
 
-/// Asks one master about each role that it has. If it is the leading Coordinator, also asks it
-/// about the cluster.
+/// Asks one master about each role that it has. Also asks the leading Coordinator about the
+/// cluster, and the leading Overlord about its supervisors.
 class MasterProbe final : public HttpProbe {
   public:
     MasterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
@@ -67,7 +67,7 @@ class MasterProbe final : public HttpProbe {
     /// Runs one check after the other, because only one blocking request may run at a time.
     net::Task<void> run_blocking_round(Round& round);
     net::Task<void> ask_work(RoleState& state, Round& round);
-    /// `term`: `own_term` when the request was sent. Returns true for an empty list of workers.
+    /// `term`: `own_term` when the request was sent. Returns true if no listed worker takes tasks.
     bool report_work(RoleState& state, std::optional<unsigned> term, HttpExchange went,
                      Round& round);
     /// The gate has no proof that a count is harmless. Lets `poller` try again.
@@ -90,7 +90,15 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> report_shares(cluster::Observation<cluster::LoadedShares> seen, Round& round);
     bool is_leading_coordinator() const;
 
-    std::vector<RoleState> roles_;
+    /// Call it with each list of workers of the leading Overlord.
+    void follow_workers(std::string_view workers, bool is_first_of_term);
+    /// nullopt if the request was not sent, or if the master does not lead any more.
+    net::Task<std::optional<HttpExchange>> ask_leading_overlord(cluster::CheckRequest what);
+    net::Task<void> ask_supervisors(Round& round);
+    /// Returns false if the round must end, because the Overlord has not answered.
+    net::Task<bool> ask_supervisor(const cluster::IngestionState::Question& question, Round& round);
+
+    std::vector<RoleState> roles_;  ///< the Coordinator's first
     Poller& properties_;
     Poller* blocking_round_ = nullptr;
     Poller* data_ = nullptr;                   ///< once it has led as Coordinator
@@ -99,6 +107,10 @@ class MasterProbe final : public HttpProbe {
     bool has_counted_once_ = false;
     EarlyRepeat properties_recheck_;
     std::size_t blocking_rounds_ = 0;  ///< how many have begun
+    Poller* supervisors_ = nullptr;    ///< once it has led as Overlord
+    std::string last_supervisor_;
+    std::vector<std::string> guesses_;  ///< see `supervisors_of_tasks`
+    bool wants_guesses_ = true;         ///< once in each round, because the list may have megabytes
 };
 
 }  // namespace druidwatch::probes::druid

@@ -27,9 +27,9 @@ const std::vector<BlockingRequestPolicy::Request>& BlockingRequestLimiter::open(
     return policy_.open();
 }
 
-bool BlockingRequestLimiter::allows(Sender sender) {
+bool BlockingRequestLimiter::allows(Sender sender, cluster::Cost cost) {
     policy_.update(loop_.now().mono);
-    return policy_.allows(sender, loop_.now().mono);
+    return policy_.allows(sender, cost, loop_.now().mono);
 }
 
 std::optional<HttpExchange> BlockingRequestLimiter::hanging(std::string_view what) const {
@@ -43,12 +43,12 @@ std::optional<HttpExchange> BlockingRequestLimiter::hanging(std::string_view wha
 }
 
 net::Task<HttpExchange> BlockingRequestLimiter::send(Sender sender, net::HttpClient& client,
-                                                     net::HttpRequest request, bool is_count,
+                                                     net::HttpRequest request, cluster::Cost cost,
                                                      milliseconds interval) {
     const auto sent = OpenRequest::send(loop_, client, std::move(request),
                                         BlockingRequestPolicy::longest_patience);
     sent->sender = sender;
-    sent->is_count = is_count;
+    sent->cost = cost;
     policy_.note_sent(sent);
     if (!co_await sent->wait_until(sent->due)) {
         policy_.note_overdue(*sent, interval);

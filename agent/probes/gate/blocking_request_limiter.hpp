@@ -21,7 +21,7 @@ class BlockingRequestLimiter {
     /// nullopt at the deadline.
     net::Task<std::optional<Turn>> wait_for_turn(Sender sender, Monotonic deadline);
 
-    bool allows(Sender sender);
+    bool allows(Sender sender, cluster::Cost cost);
 
     /// If a request for the same thing hangs: "timed out", with the whole time since it was sent.
     /// So a leader that hangs is reported again and again, without a new request.
@@ -30,7 +30,7 @@ class BlockingRequestLimiter {
     /// Call it only during the sender's turn, and if `allows`. `interval`: how often it usually
     /// asks.
     net::Task<HttpExchange> send(Sender sender, net::HttpClient& client, net::HttpRequest request,
-                                 bool is_count, milliseconds interval);
+                                 cluster::Cost cost, milliseconds interval);
 
     void note_interruption() { policy_.note_interruption(); }
     /// The requests that have no answer yet, oldest first.

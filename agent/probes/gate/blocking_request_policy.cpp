@@ -5,6 +5,8 @@
 
 namespace druidwatch::probes {
 
+using cluster::Cost;
+
 void BlockingRequestPolicy::update(Monotonic now) {
     std::erase_if(open_, [&](const Request& one) {
         return one->is_over || (one->may_be_lost && now - one->asked >= next_poll_after);
@@ -15,12 +17,13 @@ void BlockingRequestPolicy::update(Monotonic now) {
     patience_ = std::min(2 * patience_, longest_patience);
 }
 
-bool BlockingRequestPolicy::allows(Sender sender, Monotonic now) const {
+bool BlockingRequestPolicy::allows(Sender sender, Cost cost, Monotonic now) const {
     const auto pauses = [&](Sender one) { return now < pauses_[std::to_underlying(one)].until; };
     if (open_.size() >= most_open || pauses(sender) || pauses(Sender::poll)) return false;
     if (open_.empty()) return true;
     const auto& other = *open_.front();
     if (sender == Sender::on_demand) return other.sender == Sender::poll && now < other.due;
+    if (other.cost == Cost::reads_store && cost != Cost::reads_store) return true;
     return other.sender == Sender::on_demand || now - other.asked >= next_poll_after;
 }
 
@@ -33,6 +36,7 @@ void BlockingRequestPolicy::note_in_time(const SentRequest& request) {
 }
 
 void BlockingRequestPolicy::note_overdue(const SentRequest& request, milliseconds interval) {
+    if (request.cost == Cost::reads_store) return;
     auto& pause = pauses_[std::to_underlying(request.sender)];
     pause.length = std::min(2 * std::max(pause.length, interval), longest_pause);
     pause.until = request.due + pause.length;

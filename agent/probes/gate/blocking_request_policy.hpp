@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "cluster/check.hpp"
 #include "probes/gate/caller.hpp"
 
 namespace druidwatch::probes {
@@ -15,7 +16,7 @@ struct SentRequest {
     Monotonic asked{};
     Monotonic due{};  ///< after this time, the request hangs
     Sender sender = Sender::poll;
-    bool is_count = false;     ///< its cost grows with the data
+    cluster::Cost cost = cluster::Cost::may_block;
     bool is_over = false;      ///< it was answered, or its connection has ended
     bool may_be_lost = false;  ///< see `BlockingRequestPolicy::note_interruption`
 };
@@ -24,7 +25,9 @@ struct SentRequest {
 ///
 /// At most two such requests are open at a node. Usually, the polls have one place, and the callers
 /// on demand have the other one. So a long list for `ok-to-stop` delays no alert. While a request
-/// hangs, only the polls go on: a poll that hangs is followed by one more after three minutes.
+/// hangs, only the polls go on: a poll that hangs is followed by one more after three minutes. A
+/// request that waits for the metadata store holds back only polls of its own kind, because the
+/// others must still show whether the leader works.
 class BlockingRequestPolicy {
   public:
     using Request = std::shared_ptr<SentRequest>;
@@ -40,7 +43,7 @@ class BlockingRequestPolicy {
 
     /// Drops the requests that are over or given up. Call it before `allows`.
     void update(Monotonic now);
-    bool allows(Sender sender, Monotonic now) const;
+    bool allows(Sender sender, cluster::Cost cost, Monotonic now) const;
 
     /// Oldest first.
     const std::vector<Request>& open() const { return open_; }

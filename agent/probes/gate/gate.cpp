@@ -177,7 +177,7 @@ net::Task<Passage> Gate::send_query_of_data(const Caller& caller, CheckRequest w
     if (!data_queries_) data_queries_ = std::make_unique<BlockingRequestLimiter>(gates_.loop());
     const auto turn =
         co_await data_queries_->wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
-    if (!turn || !data_queries_->allows(caller.sender)) {
+    if (!turn || !data_queries_->allows(caller.sender, what.cost)) {
         auto hanging = data_queries_->hanging(name_of_request(what));
         co_return hanging ? Passage(*std::move(hanging)) : std::unexpected(Refusal::busy);
     }
@@ -185,16 +185,16 @@ net::Task<Passage> Gate::send_query_of_data(const Caller& caller, CheckRequest w
     auto request = request_for(caller, what, std::move(options));
     if (auto paused = pause_of_login(caller, what, request)) co_return *std::move(paused);
     auto went = co_await data_queries_->send(caller.sender, client_for(caller.sender, what.cost),
-                                             std::move(request), false, interval);
+                                             std::move(request), what.cost, interval);
     note_answer_to_login(caller, what, went);
     co_return went;
 }
 
 // Requests that may block
 
-std::optional<Refusal> Gate::refusal_of_blocking(const Caller& caller) {
+std::optional<Refusal> Gate::refusal_of_blocking(const Caller& caller, Cost cost) {
     if (!has_answered_) return Refusal::unheard;
-    if (blocking_ && !blocking_->allows(caller.sender)) return Refusal::busy;
+    if (blocking_ && !blocking_->allows(caller.sender, cost)) return Refusal::busy;
     if (!caller.has_quorum()) return Refusal::no_quorum;
     return {};
 }
@@ -204,7 +204,7 @@ net::Task<Passage> Gate::send_blocking(Caller& caller, CheckRequest what, SendOp
     // One turn for the proof and the count, so that no time passes between them.
     const auto turn =
         co_await blocking_->wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
-    if (const auto refusal = turn ? refusal_of_blocking(caller) : Refusal::busy)
+    if (const auto refusal = turn ? refusal_of_blocking(caller, what.cost) : Refusal::busy)
         co_return hanging_or(*refusal, what);
     if (what.precondition == cluster::Precondition::polls_segments) {
         if (auto objection = co_await objection_to_count(caller, options))
@@ -219,7 +219,8 @@ net::Task<Passage> Gate::send_blocking(Caller& caller, CheckRequest what, SendOp
 
 net::Task<Passage> Gate::send_in_turn(const Caller& caller, CheckRequest what,
                                       SendOptions options) {
-    if (const auto refusal = refusal_of_blocking(caller)) co_return hanging_or(*refusal, what);
+    if (const auto refusal = refusal_of_blocking(caller, what.cost))
+        co_return hanging_or(*refusal, what);
     const bool is_count = what.cost == Cost::grows_with_data;
     if (is_count && gates_.open_counts_.holds_back(url_, gates_.loop().now().mono))
         co_return std::unexpected(Refusal::count_is_open);
@@ -227,7 +228,7 @@ net::Task<Passage> Gate::send_in_turn(const Caller& caller, CheckRequest what,
     auto request = request_for(caller, what, std::move(options));
     if (auto paused = pause_of_login(caller, what, request)) co_return *std::move(paused);
     auto went = co_await blocking_->send(caller.sender, client_for(caller.sender, what.cost),
-                                         std::move(request), is_count, interval);
+                                         std::move(request), what.cost, interval);
     note_answer_to_login(caller, what, went);
     if (is_count && went.response) gates_.open_counts_.note_answer(url_);
     co_return went;
@@ -246,7 +247,8 @@ std::optional<HttpExchange> Gate::hanging_poll(std::string_view path) const {
     const auto longer_than_a_slow_answer = gates_.loop().in(-5s);
     for (const auto& one : blocking_->open()) {
         if (one->sender == Sender::poll && one->asked < longer_than_a_slow_answer &&
-            !one->is_count && one->what.contains(path) && !one->what.ends_with("/leader"))
+            one->cost == Cost::may_block && one->what.contains(path) &&
+            !one->what.ends_with("/leader"))
             return blocking_->hanging(one->what);
     }
     return {};
@@ -262,7 +264,7 @@ bool Gate::is_any_open() {
 bool Gate::has_slow_count() {
     const auto long_ago = gates_.loop().in(-1s);
     return blocking_ && std::ranges::any_of(blocking_->open(), [&](const auto& one) {
-               return one->is_count && one->asked < long_ago;
+               return one->cost == Cost::grows_with_data && one->asked < long_ago;
            });
 }
 

@@ -46,9 +46,11 @@ class Gate {
     }
 
     /// Why no request that may block can be sent now; nullopt if one can.
-    std::optional<Refusal> refusal_of_blocking(const Caller& caller);
+    std::optional<Refusal> refusal_of_blocking(const Caller& caller,
+                                               cluster::Cost cost = cluster::Cost::may_block);
     /// A poll below `path` that hangs, and so keeps all other blocking requests from being sent.
-    /// Counts are left out because they may be slow, and `/leader` because it waits for ZooKeeper.
+    /// Counts are left out because they may be slow. So is what waits for ZooKeeper or the metadata
+    /// store.
     std::optional<HttpExchange> hanging_poll(std::string_view path) const;
     /// Whether a query would only report an earlier one that hangs.
     bool are_queries_held_back() { return queries_ && queries_->is_held_back(); }

@@ -96,9 +96,10 @@ Subject availability_metrics() {
                 {.name = "druid_ha_part_state",
                  .unit = "0 or 1",
                  .labels = {"druid_cluster", "part", "state"},
-                 .help = "What is known of a part (zookeeper, metadata, coordinator, overlord, "
-                         "queries, data): 1 for its current state (proved, broken, unknown, "
-                         "not_watched), 0 for the others.",
+                 .help =
+                     "What is known of a part (zookeeper, metadata, coordinator, overlord, "
+                     "queries, data, ingestion): 1 for its current state (proved, broken, unknown, "
+                     "not_watched), 0 for the others.",
                  .sample = each_cluster(part_states)},
                 {.name = "druid_ha_invariant",
                  .unit = "0 or 1",

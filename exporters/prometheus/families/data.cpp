@@ -34,14 +34,6 @@ std::optional<double> time_of_count(const ClusterScrape& cluster) {
     return to_seconds(druid->data->counted_at->wall);
 }
 
-std::optional<std::size_t> listed_workers(const ClusterScrape& cluster) {
-    const auto& druid = cluster.view().druid;
-    const auto* leader = druid ? druid->sole_leader(cluster::Role::overlord, cluster.now) : nullptr;
-    const auto* list =
-        leader ? leader->role(cluster::Role::overlord)->request.current(cluster.now) : nullptr;
-    return list ? list->workers : std::nullopt;
-}
-
 }  // namespace
 
 Subject data_metrics() {
@@ -51,7 +43,7 @@ Subject data_metrics() {
     constexpr std::string_view before_run =
         "after a change until the Coordinator's duties have run, and while they are paused";
     return {
-        .title = "Segments, Historicals, workers",
+        .title = "Segments and Historicals",
         .families =
             {
                 {.name = "druid_ha_segments_loaded_ratio",
@@ -95,12 +87,6 @@ Subject data_metrics() {
                          "copy. Negative if segments were lost.",
                  .absent = "while it is not known, or if no rule uses the tier",
                  .sample = per_data_tier(&DataTier::headroom)},
-                {.name = "druid_ha_workers",
-                 .unit = "nodes",
-                 .labels = of_cluster,
-                 .help = "MiddleManagers and Indexers that the leading Overlord lists.",
-                 .absent = "while it does not list them, or if its task runner has none",
-                 .sample = per_cluster(listed_workers)},
             },
     };
 }

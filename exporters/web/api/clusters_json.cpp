@@ -2,6 +2,7 @@
 #include <set>
 
 #include "alerting/maintenance.hpp"
+#include "analysis/supervisors.hpp"
 #include "cluster/all_checks.hpp"
 #include "exporters/rows/node_rows.hpp"
 #include "exporters/web/api/json_parts.hpp"
@@ -95,6 +96,25 @@ json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnap
     return tiers;
 }
 
+json::array supervisors_json(const cluster::ClusterView& view, Monotonic now) {
+    const auto time_or_null = [](std::optional<Instant> at) {
+        return at ? json::value(rfc3339(at->wall)) : json::value(nullptr);
+    };
+    json::array array;
+    for (const auto& [id, known, state, why] : analysis::supervisors(view, now)) {
+        const auto* stream = known.stream.get();
+        array.push_back(json::object{
+            {"id", id},
+            {"data_source", known.data_source},
+            {"state", name_of(state)},
+            {"note", why},
+            {"last_answer_at", time_or_null(known.answered_at)},
+            {"proved_at", time_or_null(stream ? stream->proved_at() : std::nullopt)},
+            {"stalled_at", time_or_null(stream ? stream->stalled_at() : std::nullopt)}});
+    }
+    return array;
+}
+
 /// The checks that are refused for a reason that a person can remove.
 json::array refused_questions_json(const watch::ClusterSnapshot& cluster, Monotonic now) {
     json::array array;
@@ -164,6 +184,7 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
             {"complete", cluster.complete},
             {"headroom", headroom_json(cluster)},
             {"tiers", tiers_json(snapshot, cluster)},
+            {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
             {"invariants", invariants_json(cluster)},
             {"refused_questions", refused_questions_json(cluster, snapshot.taken.mono)}};
 }

@@ -57,7 +57,7 @@ const part = (parent, name) => parent.querySelector(`:scope .${name}`);
 /** host:port, which a narrow card breaks before the port and nowhere else if it can. */
 function setAddress(element, address) {
   if (element.textContent === address) return;
-  const colon = address.lastIndexOf(":");
+  const colon = Math.max(0, address.lastIndexOf(":"));
   element.replaceChildren(address.slice(0, colon), document.createElement("wbr"),
                           address.slice(colon));
 }

@@ -133,7 +133,7 @@ function draw() {
   }
   const alerts = alertsOf(cluster);
   drawVerdict(cluster);
-  reconcile(byId("tiers"), cluster.tiers, (tier) => tier.tier, makeTier,
+  reconcile(byId("tiers"), cardsOf(cluster), (tier) => tier.tier, makeTier,
             (card, tier) => drawTier(card, cluster, tier, alerts));
   drawWrong(cluster, alerts);
   drawUnchecked(cluster);

@@ -2,8 +2,8 @@
 
 const TIERS = {
   zookeeper: "ZooKeeper", metadata: "Metadata store", master: "Masters",
-  coordinator: "Coordinator", overlord: "Overlord", historical: "Historical", broker: "Broker",
-  balancer: "Balancer", router: "Router", cluster: "Cluster", agent: "Agent",
+  coordinator: "Coordinator", overlord: "Overlord", ingestion: "Ingestion", historical: "Historical",
+  broker: "Broker", balancer: "Balancer", router: "Router", cluster: "Cluster", agent: "Agent",
 };
 
 /** state of the API → class, shape and word; whatever is not known is hatched. */
@@ -16,16 +16,28 @@ const STATES = {
   silent: ["unknown", "unknown", "silent"],
   not_allowed: ["unknown", "unknown", "access denied"],
   unknown: ["unknown", "unknown", "unknown"],
+  // Of supervisors.
+  reading: ["serving", "serving", "reading"],
+  stopped: ["down", "down", "stopped"],
+  lost: ["down", "down", "lost"],
+  suspended: ["suspended", "paused", "suspended"],
+  not_watched: ["unknown", "unknown", "not watched"],
 };
 
 const MAY_STOP = {yes: "may stop", not_now: "don't stop now", no: "don't stop"};
 
 const LONG_TIER = 10;  // nodes; a longer list scrolls, and starts with those that do not serve
 
+/** The tiers of the API, and a card that lists the supervisors like nodes. */
+function cardsOf({tiers, supervisors = []}) {
+  const nodes = supervisors.map(({id, state, note}) => ({node: id, state, note}));
+  return nodes.length ? [...tiers, {tier: "ingestion", headroom: null, nodes}] : tiers;
+}
+
 function inOrder({tier, nodes}) {
-  const serves = (node) => node.state === "up" || node.state === "leading";
-  // There may be a thousand Historicals. Their tiers stand for those that serve.
-  if (tier === "historical" && nodes.length > LONG_TIER) return nodes.filter((node) => !serves(node));
+  const serves = (node) => ["up", "leading", "reading"].includes(node.state);
+  // There may be a thousand Historicals or supervisors. A line with their number stands for those that serve.
+  if (["historical", "ingestion"].includes(tier) && nodes.length > LONG_TIER) return nodes.filter((node) => !serves(node));
   return nodes.length > LONG_TIER ? [...nodes].sort((a, b) => serves(a) - serves(b)) : nodes;
 }
 
@@ -86,6 +98,9 @@ function makeTier() {
 
 /** A line for each of Druid's tiers of Historicals, and the time of the last count. */
 function dataLines(tier) {
+  if (tier.tier === "ingestion") {
+    return [`${tier.nodes.filter((node) => node.state === "reading").length} of ${tier.nodes.length} supervisors read`];
+  }
   const lines = (tier.druid_tiers ?? []).map(({name, serving, headroom}) => {
     const spare = headroom === null ? "" : `, ${roomOf({tier: tier.tier, headroom}).join(" ").toLowerCase()}`;
     return `${name}: ${serving} serving${spare}`;
@@ -93,8 +108,11 @@ function dataLines(tier) {
   return tier.counted_at ? [...lines, `segments counted at ${clockTime(Date.parse(tier.counted_at))}`] : lines;
 }
 
+/** The warning about a stream has the tier `overlord`, because only one severity belongs to a tier and a name. */
+const cardOf = (alert) => alert.alert === "DruidHaIngestionStopped" ? "ingestion" : alert.tier;
+
 function drawTier(card, cluster, tier, alerts) {
-  const worst = alerts.find((each) => each.tier === tier.tier && each.state === "firing" &&
+  const worst = alerts.find((each) => cardOf(each) === tier.tier && each.state === "firing" &&
                                       each.severity !== "info");
   const least = isLeast(cluster, tier);
   card.className = `tier ${tierClass(cluster, tier, worst)}${least ? " least" : ""}`;
@@ -114,22 +132,25 @@ function drawTier(card, cluster, tier, alerts) {
   setText(card.querySelector(".room b"), count);
   setText(card.querySelector(".room span"), least && tier.headroom > 0 ? `${words}, the fewest` : words);
   reconcile(part(card, "druid-tiers"), dataLines(tier), String, () => element("li"), setText);
-  const names = shortNames(tier.nodes);
-  reconcile(part(card, "nodes"), inOrder(tier), (node) => node.node, () => makeNode(cluster),
-            (item, node) => drawNode(item, node, names.get(node.node)));
+  const hasDetail = tier.tier !== "ingestion";
+  const names = shortNames(hasDetail ? tier.nodes : []);
+  reconcile(part(card, "nodes"), inOrder(tier), (node) => node.node, () => makeNode(cluster, hasDetail),
+            (item, node) => drawNode(item, node, names.get(node.node) ?? node.node));
 }
 
-function makeNode(cluster) {
+function makeNode(cluster, hasDetail) {
   const item = element("li");
-  const node = element("button", "node");
-  node.type = "button";
-  node.setAttribute("aria-haspopup", "dialog");
+  const node = element(hasDetail ? "button" : "div", "node");
   const text = element("span");
   const what = element("span", "what");
   what.append(element("span", "word"), element("span", "note"));
   text.append(element("span", "name"), what, element("span", "may-stop"));
   node.append(shape("unknown"), text);
-  node.addEventListener("click", () => openNode(cluster.name, item.dataset.key));
+  if (hasDetail) {
+    node.type = "button";
+    node.setAttribute("aria-haspopup", "dialog");
+    node.addEventListener("click", () => openNode(cluster.name, item.dataset.key));
+  }
   item.append(node);
   return item;
 }

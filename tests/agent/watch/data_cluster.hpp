@@ -109,7 +109,8 @@ struct DataCluster {
         return invariants::data::data_headroom({state->view(), now().mono});
     }
     std::string part() const {
-        return std::string(name_of(state->snapshot(now()).health.parts.back().state));
+        const auto parts = state->snapshot(now()).health.parts;
+        return std::string(name_of(std::ranges::find(parts, "data", &watch::Part::name)->state));
     }
     const cluster::DruidView& druid() const { return *state->view().druid; }
     Instant now() const { return Instant{Monotonic{1h}, WallTime{1h}} + time + tick_; }

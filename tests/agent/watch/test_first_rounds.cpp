@@ -24,6 +24,8 @@ config::Global asking_rarely() {
                      .broker = rarely,
                      .broker_query = rarely,
                      .broker_view = rarely,
+                     .data_sources = rarely,
+                     .supervisors = rarely,
                      .balancer = rarely,
                      .router = rarely,
                      .router_slow = rarely}};
@@ -39,6 +41,9 @@ struct TwoClusters {
         master.answer("/druid/coordinator/v1/loadstatus", 200, R"({"events":100})");
         master.answer("/druid/coordinator/v1/loadqueue?simple", 200, "{}");
         master.answer("/druid/coordinator/v1/duties", 404, "");
+        master.answer("/druid/indexer/v1/workers", 200, "[]");
+        master.answer("/druid/indexer/v1/supervisor", 200, R"(["events"])");
+        master.answer("/druid/indexer/v1/supervisor/events/status", 200, "{}");
         const config::Cluster druid{.name = "druid",
                                     .druid = config::Druid{.discovery = config::Discovery::fixed,
                                                            .coordinators = {master.url()},

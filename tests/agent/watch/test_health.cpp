@@ -16,6 +16,7 @@ Scene healthy() {
     Scene scene;
     scene.all_is_well();
     scene.view().metadata->manager = config::ManagerKind::external;
+    scene.view().druid->ingestion.edit().list.emplace();
     return scene;
 }
 
@@ -46,6 +47,38 @@ TEST_CASE("a healthy cluster says how many nodes are spare") {
           "production is healthy. Spare: 1 ZooKeeper member, 1 metadata store node, 1 Coordinator, "
           "1 Overlord, 1 Broker.");
     CHECK(health(healthy().fails_broker("b2", Reason::refused)).sentence.ends_with(", no Broker."));
+}
+
+TEST_CASE("ingestion that the agent can't see is not watched, and the cluster stays healthy") {
+    using Kind = cluster::SupervisorReport::Kind;
+    auto scene = healthy();
+    auto& ingestion = scene.view().druid->ingestion.edit();
+    const std::string node = "m1";
+    const cluster::IngestionState::Leader leader{node, {}, true};
+    const auto check = [&](const std::string& title) {
+        const auto found = health(scene);
+        CHECK(found.is_healthy == true);
+        CHECK(state(found, "ingestion") == "not_watched");
+        CHECK_THAT(found.sentence, Catch::EndsWith(" Not watched: " + title + "."));
+    };
+    ingestion.take({.is_refused = true}, leader, scene.instant());
+    check("ingestion");
+    ingestion.take({}, leader, scene.instant());
+    check("ingestion (the agent's user sees no supervisor)");
+    ingestion.take({.id = "a", .kind = Kind::hidden}, leader, {}, scene.instant());
+    check("ingestion of a (no READ on the data source)");
+    ingestion.take({.id = "a", .kind = Kind::other}, leader, {}, scene.instant());
+    check("ingestion of a (unknown kind of supervisor)");
+}
+
+TEST_CASE("a stopped stream that only warns is no outage, and not healthy") {
+    auto scene = healthy();
+    const std::string node = "m1";
+    scene.view().druid->ingestion.edit().take(
+        {.id = "a", .data_source = "a", .offsets_age = 4min, .partitions = {{"0", "7"}}},
+        {node, {}, false}, {}, scene.instant());
+    CHECK(state(health(scene), "ingestion") == "broken");
+    CHECK_FALSE(health(scene).is_healthy.has_value());
 }
 
 TEST_CASE("the sentence says what is wrong and for how long") {

@@ -49,7 +49,10 @@ void enrich_data(test::Scene& scene) {
     data.servers["h1:8083"].tier = "hot";
     data.sources["events"] = {
         .rules = {{.copies = {{"hot", 1}}}}, .unavailable = 0, .missing_copies = 0};
-    scene.answers_as_leader("m1", cluster::Role::overlord, {.workers = 2});
+    scene.answers_as_leader("m1", cluster::Role::overlord, {.workers = 2, .usable_workers = 1});
+    scene.view().druid->ingestion.edit().take(
+        {.id = "events", .offsets_age = 0ms, .partitions = {{"0", "7"}}}, {"m1", {}, false}, {},
+        scene.instant());
 }
 
 /// A snapshot that has a value for every metric.

@@ -7,6 +7,7 @@ from .data import FAST_COORDINATOR, Data, Indexer
 from .druid import SESSION_TIMEOUT_MS, Broker, Historical, Master, Router, shared_properties
 from .druid_releases import DEFAULT
 from .haproxy import Balancer, Endpoint
+from .ingestion import Ingestion
 from .path import Path
 from .place import Lab, in_parallel
 from .replication import Replication
@@ -22,18 +23,18 @@ class DruidCluster:
 
     Without `root`, the cluster is in a temporary folder. If it is `lasting`, another process can open it again with the same `root`;
     the other arguments are then read from the folder. With `tls`, Druid's processes use mutual TLS. Only the masters then have a port
-    without TLS, too. With `data`, it has three Historicals and an Indexer; `data.load()` ingests segments. `release` is the major
-    version of Druid.
+    without TLS, too. With `data`, it has three Historicals and an Indexer; `data.load()` ingests segments. With `data` and
+    `topics`, it also has Kafka, and `ingestion.read()` starts a supervisor. `release` is the major version of Druid.
     """
 
     def __init__(self, root=None, *, zookeepers=3, masters=2, brokers=2, router=True, historical=False, standbys=1,
                  session_timeout_ms=SESSION_TIMEOUT_MS, watched_through_paths=False, tls=False, agent_port=None, lasting=False,
-                 name="lab", data=False, release=DEFAULT):
+                 name="lab", data=False, topics=(), release=DEFAULT):
         self.lab = lab = Lab(root, lasting=lasting)
         self.root = lab.root
         shape = dict(zookeepers=zookeepers, masters=masters, brokers=brokers, router=router, historical=historical,
                      standbys=standbys, session_timeout_ms=session_timeout_ms, watched_through_paths=watched_through_paths,
-                     tls=tls, agent_port=agent_port, name=name, data=data, release=release)
+                     tls=tls, agent_port=agent_port, name=name, data=data, topics=list(topics), release=release)
         shape = lab.remembered().get("shape", shape)
         self.name, self.session_timeout = shape["name"], shape["session_timeout_ms"] / 1000
         self.release = shape.get("release", DEFAULT)
@@ -66,6 +67,7 @@ class DruidCluster:
         self.indexers = [Indexer(lab, "indexer", shared, **others)] if self.data else []
         if self.data:
             self.historicals = [Historical(lab, f"historical{number}", shared, **others) for number in (1, 2, 3)]
+        self.ingestion = Ingestion(self, shape["topics"]) if shape.get("topics") else None
         self.balancer = Balancer(lab, self.brokers, tls=tls)
         self.viewpoint = None
         self.agent_ports = {"druidwatch": shape["agent_port"] or lab.port("druidwatch"), "druidwatch2": lab.port("druidwatch2")}
@@ -116,6 +118,8 @@ class DruidCluster:
             in_parallel([self.replication.first.await_ready, self.endpoint.await_ready])
             for druid in self.druids:
                 druid.start()
+            if self.ingestion:
+                self.ingestion.start()
         except BaseException:
             self.lab.end()
             raise
@@ -198,6 +202,8 @@ class DruidCluster:
         self.endpoint.await_ready().point_at(self.replication.first)
         if self.data:
             self.data.restore_deep_storage()
+        if self.ingestion:
+            self.ingestion.start()
         for druid in self.druids:
             druid.come_back()
         self.balancer.await_ready()

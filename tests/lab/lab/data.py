@@ -79,9 +79,9 @@ class Data:
             return all(copies.get(name) == 0 and self.rows(name) == ROWS for name in COPIES)
         wait.for_server(is_whole, "all segments have their copies", poll=1)
 
-    def rows(self, name: str = "single") -> int | None:
-        """What a query counts on the first day; None if it fails or hangs."""
-        query = {"queryType": "timeseries", "dataSource": name, "intervals": ["2024-01-01/P1D"], "granularity": "all",
+    def rows(self, name: str = "single", interval: str = "2024-01-01/P1D") -> int | None:
+        """What a query counts; None if it fails or hangs."""
+        query = {"queryType": "timeseries", "dataSource": name, "intervals": [interval], "granularity": "all",
                  "aggregations": [{"type": "count", "name": "rows"}], "context": {"timeout": 1000, "useCache": False}}
         try:
             answer = ask.post(self.cluster.brokers[-1].url + "/druid/v2", query, 2)

@@ -27,7 +27,9 @@ from .ports import DRUIDWATCH, is_free
 from .report import alertmanager_line, coloured, details, headline, table
 from .wait import NotInTime
 
-FOLLOW_SECONDS = 120  # some alerts have a hold of a minute, which begins only when a rare question is asked
+FOLLOW_SECONDS = 240  # a stream counts as stopped after three minutes
+STREAM = "clicks"
+STREAM_EVERY = 20  # seconds between two lines about its rows
 
 
 def folder():
@@ -48,7 +50,8 @@ def up():
         cluster = start_cluster()
     with cluster.lab.alone():
         alertmanager = Alertmanager(cluster.lab, configuration=routing()).start().await_ready()
-        agent = cluster.agent(cluster.druidwatch_config([alertmanager.url], storage={"path": str(cluster.lab.folder("history"))}))
+        agent = cluster.agent(cluster.druidwatch_config([alertmanager.url], cluster={"druid": {"data_sources": [STREAM]}},
+                                                        storage={"path": str(cluster.lab.folder("history"))}))
         agent.restart().await_ready()
         cluster.lab.remember()
     me = os.environ.get("DRUIDWATCH_DEMO_COMMAND", "scripts/demo")
@@ -61,6 +64,7 @@ def up():
 
 next:  {me} break leader     kill the leading master and watch what happens
        {me} break historical lose a part of the data
+       {me} break stream     freeze Kafka, and see the rows stop
        {me} heal             put it back
        {me} faults           what else can be broken
        {me} status           the alerts, with evidence and cause
@@ -70,13 +74,15 @@ next:  {me} break leader     kill the leading master and watch what happens
 def start_cluster():
     clear(folder())
     began = time.monotonic()
-    print("starting ZooKeeper x3, PostgreSQL x2, Druid (2 masters, 2 Brokers, Router, 3 Historicals, Indexer), HAProxy: 1 to 2 minutes")
-    cluster = DruidCluster(folder(), lasting=True, name="demo", data=True, watched_through_paths=viewpoint.possible(),
+    print("starting ZooKeeper x3, PostgreSQL x2, Druid (2 masters, 2 Brokers, Router, 3 Historicals, Indexer), Kafka, HAProxy: 2 minutes")
+    cluster = DruidCluster(folder(), lasting=True, name="demo", data=True, topics=[STREAM], watched_through_paths=viewpoint.possible(),
                            agent_port=DRUIDWATCH if is_free(DRUIDWATCH) else None)
     with cluster.lab.alone():
         cluster.start().await_ready()
-        print("ingesting two data sources: `single` with one copy of each segment, `double` with two")
+        print("ingesting `single` with one copy of each segment, `double` with two, and the stream `clicks`")
+        cluster.ingestion.read(STREAM)
         cluster.data.load()
+        cluster.ingestion.await_rows(STREAM)
     print(f"the cluster is up after {time.monotonic() - began:.0f} s")
     return cluster
 
@@ -91,18 +97,27 @@ def key(alert):
     return alert["alert"], alert.get("tier"), alert.get("node")
 
 
-class Watch:
-    """Prints the changes of the agent's alerts. With `data`, also prints what a query counts."""
+def stream_line(ingestion, agent):
+    rows = ingestion.rows(STREAM)
+    state = {one["id"]: one["state"] for one in agent.clusters()[0]["supervisors"]}.get(STREAM, "not found")
+    return f"{'a query fails' if rows is None else f'a query counts {rows} rows'} of `{STREAM}`; druidwatch says: {state}"
 
-    def __init__(self, agent, data=None):
-        self.agent, self.data, self.rows = agent, data, -1
-        self.began = time.monotonic()
+
+class Watch:
+    """Prints the changes of the agent's alerts. With `data` or `ingestion`, also prints what a query counts."""
+
+    def __init__(self, agent, data=None, ingestion=None):
+        self.agent, self.data, self.ingestion, self.rows = agent, data, ingestion, -1
+        self.began = self.next_count = time.monotonic()
         self.before = {key(alert): alert["state"] for alert in agent.alerts()}
 
     def step(self):
         if self.data and (rows := self.data.rows()) != self.rows:
             self.rows = rows
             self.say("a query fails or hangs" if rows is None else f"a query counts {rows} of {ROWS} rows, without an error")
+        if self.ingestion and time.monotonic() >= self.next_count:
+            self.next_count += STREAM_EVERY
+            self.say(stream_line(self.ingestion, self.agent))
         for alert in self.agent.alerts():
             name, state = key(alert), alert["state"]
             if self.before.get(name) != state:
@@ -153,7 +168,8 @@ def break_(fault_name):
     cluster, agent, alertmanager = servers()
     must_watch(agent)
     print(fault.sentence)
-    watch = Watch(agent, cluster.data if "historical" in fault.tiers else None)
+    watch = Watch(agent, cluster.data if "historical" in fault.tiers else None,
+                  cluster.ingestion if "ingestion" in fault.tiers else None)
     with cluster.lab.alone():
         cluster.lab.remember(broken=[*cluster.lab.remembered().get("broken", []), fault_name])
         watch.say("broken: " + ", ".join(watch.during(lambda: fault(cluster))))
@@ -186,7 +202,7 @@ def heal():
         repair()
         print("the cluster is whole again")
         return
-    watch = Watch(agent)
+    watch = Watch(agent, ingestion=cluster.ingestion if "stream" in cluster.lab.remembered().get("broken", []) else None)
     watch.during(repair)
     watch.say("the cluster is whole again")
     if not watch.until(lambda: not [alert for alert in agent.alerts(state="firing") if alert["severity"] in ("critical", "warning")],
@@ -209,6 +225,8 @@ def status():
     broken = cluster.lab.remembered().get("broken")
     print(f"broken by hand: {', '.join(broken) if broken else 'nothing'}")
     must_watch(agent)
+    if cluster.ingestion:
+        print(stream_line(cluster.ingestion, agent))
     print(f"\ndruidwatch at {agent.url}/ says:")
     print(table(agent.alerts()))
     print(f"\nAlertmanager at {alertmanager.url}/ holds:")

@@ -107,6 +107,14 @@ def historical_frozen(cluster):
     return freeze(_holder_of_only_copies(cluster))
 
 
+@fault("stream", "Kafka is frozen: no new row comes, and Druid calls the supervisor healthy. The alert takes three minutes.",
+       "IngestionStopped", "ingestion", "overlord")
+def stream(cluster):
+    if not cluster.ingestion:
+        raise NotPossible("this lab has no stream")
+    return freeze(cluster.ingestion.kafka)
+
+
 # Brokers and their balancer
 
 @fault("broker", "One Broker is killed: the other serves alone.", "NodeDown", "broker")

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from . import download, maven
-from .druid_releases import RELEASES
+from .druid_releases import DEFAULT, RELEASES
 from .place import Lab
 from .server import Server
 
@@ -43,6 +43,7 @@ class Kafka(Server):
             "listeners": f"PLAINTEXT://{self.address},CONTROLLER://{controller}", "advertised.listeners": f"PLAINTEXT://{self.address}",
             "controller.listener.names": "CONTROLLER", "log.dirs": self.folder / "data", "num.partitions": PARTITIONS,
             "offsets.topic.replication.factor": 1, "offsets.topic.num.partitions": 1, "log.cleaner.enable": "false",
+            "transaction.state.log.replication.factor": 1, "transaction.state.log.min.isr": 1, "transaction.state.log.num.partitions": 1,
         }
 
     def prepare(self) -> None:
@@ -59,13 +60,27 @@ class Kafka(Server):
         socket.create_connection(("127.0.0.1", self.port), 1).close()
         return True
 
+    def delete_rows(self, topic: str) -> None:
+        download.run(["java", *SMALL_JVM, "-cp", classpath(), maven.HERE / "kafka" / "DeleteRows.java", self.address, topic],
+                     "Kafka did not delete the rows:")
+
 
 class Producer(Server):
-    """Writes one row a second to each partition of the topics. A row is the time in milliseconds and a number: `1798700000000,17`."""
+    """Writes one row a second to each partition of the topics. A row is the time in milliseconds and a number: `1798700000000,17`.
 
-    def __init__(self, lab: Lab, kafka: Kafka, topics: Iterable[str]) -> None:
-        super().__init__(lab, "producer")
+    Producer.java explains the `settings`.
+    """
+
+    def __init__(self, lab: Lab, kafka: Kafka, topics: Iterable[str], name: str = "producer", **settings: int) -> None:
+        super().__init__(lab, name)
+        self.settings = [f"-D{key}={value}" for key, value in settings.items()]
         self.arguments = [kafka.address, str(PARTITIONS), *topics]
 
     def command(self) -> list[str]:
-        return ["java", "-Xmx64m", *SMALL_JVM, "-cp", classpath(), str(maven.HERE / "kafka" / "Producer.java"), *self.arguments]
+        source = maven.HERE / "kafka" / "Producer.java"
+        return ["java", "-Xmx64m", *SMALL_JVM, *self.settings, "-cp", classpath(), str(source), *self.arguments]
+
+
+if __name__ == "__main__":
+    classpath()
+    druid_extension(DEFAULT)

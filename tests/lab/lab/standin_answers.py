@@ -13,7 +13,8 @@ API = {"coordinator": "/druid/coordinator/v1", "overlord": "/druid/indexer/v1"}
 SQL = "/druid/v2/sql"
 
 # The requests that only the leader answers. A standby redirects them.
-LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules"), "overlord": ("workers",)}
+LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules"),
+               "overlord": ("workers", "supervisor")}
 UNSECURED = ("/isLeader", "/status/health", "/readiness")
 NOT_FOUND = b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"
 
@@ -147,6 +148,9 @@ class Process:
 
     def _workers(self):
         return captured("healthy33.leader.indexer-workers").answer()
+
+    def _supervisor(self):
+        return plain(200, "[]")
 
     def _duties(self):
         """The first group has a period of one second. Each of its runs takes `run_seconds`, and the next one follows at once."""

@@ -4,7 +4,7 @@ from concurrent.futures import ThreadPoolExecutor
 from threading import Event
 from typing import Any, Self
 
-from . import ask, kafka, wait
+from . import ask, wait
 from .data import API, Data
 from .rolling_restart import load_rows, redundant_cluster
 
@@ -12,14 +12,6 @@ STREAMS = {"clicks": "PT60S", "views": "PT3M"}  # how long each task reads, befo
 BATCH = "nightly"
 BATCH_PAUSE_SECONDS = 170  # no multiple of the Coordinator's period, so that the jobs end at all moments of that period
 SOURCES = [*STREAMS, BATCH]
-
-
-def supervisor_of(stream: str, server: kafka.Kafka) -> dict[str, Any]:
-    return {"type": "kafka", "spec": {
-        "dataSchema": {"dataSource": stream, "timestampSpec": {"column": "time", "format": "millis"},
-                       "dimensionsSpec": {"dimensions": ["id"]}, "granularitySpec": {"segmentGranularity": "five_minute", "rollup": False}},
-        "ioConfig": {"topic": stream, "consumerProperties": {"bootstrap.servers": server.address}, "taskDuration": STREAMS[stream],
-                     "inputFormat": {"type": "csv", "columns": ["time", "id"]}, "useEarliestOffset": True}}}
 
 
 class WorkingCluster:
@@ -30,14 +22,10 @@ class WorkingCluster:
 
     def __init__(self, copies: int, **shape: Any) -> None:
         self.copies = copies
-        self.cluster = cluster = redundant_cluster(historicals=3, **shape)
+        self.cluster = cluster = redundant_cluster(historicals=3, topics=STREAMS, **shape)
         self.data: Data = cluster.data
-        self.kafka = kafka.Kafka(cluster.lab)
-        self.producer = kafka.Producer(cluster.lab, self.kafka, STREAMS)
-        for process in cluster.masters + cluster.indexers:
-            process.properties |= {"druid.extensions.loadList": f'["{kafka.druid_extension(cluster.release)}"]',
-                                   "druid.segment.handoff.pollDuration": "PT10S", "druid.worker.capacity": 6,
-                                   "druid.coordinator.period": "PT1M", "druid.coordinator.period.indexingPeriod": "PT2M"}
+        for master in cluster.masters:
+            master.properties |= {"druid.coordinator.period": "PT1M", "druid.coordinator.period.indexingPeriod": "PT2M"}
         self._ended = Event()
         self._thread = ThreadPoolExecutor(1)
 
@@ -56,12 +44,10 @@ class WorkingCluster:
         self.cluster.down()
 
     def _begin_work(self) -> None:
-        self.kafka.start().await_ready()
-        self.producer.start().await_ready()
         for name in SOURCES:
             self.data.set_copies(name, self.copies)
-        for stream in STREAMS:
-            self.data.post("/druid/indexer/v1/supervisor", supervisor_of(stream, self.kafka), "overlord")
+        for stream, duration in STREAMS.items():
+            self.cluster.ingestion.read(stream, taskDuration=duration)
             self.data.post(API + "config/compaction", {"dataSource": stream, "skipOffsetFromLatest": "PT5M"})
         self._thread.submit(self._run_batch_jobs)
         load_rows(self.cluster, self.copies)
@@ -77,8 +63,7 @@ class WorkingCluster:
 
     def is_handing_over(self) -> bool:
         """Whether a task of a stream has stopped reading, and waits for a Historical to take its segments."""
-        url = self.cluster.leader("overlord").url + "/druid/indexer/v1/supervisor/clicks/status"
-        return bool(ask.get(url, timeout=30).json["payload"]["publishingTasks"])
+        return bool(self.cluster.ingestion.status("clicks")["publishingTasks"])
 
     def does_batch_segment_wait(self) -> bool:
         return bool(self.data.get("loadstatus").get(BATCH, 100) < 100)

@@ -26,6 +26,9 @@ struct Request {
 
 /// Also of the load balancer.
 HttpAnswer answer_of_druid(World& world, const Server& server, Request& request);
+/// Of the leading Overlord. `path` begins with "supervisor".
+HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
+                                    std::string_view path);
 /// The roles under which the process is announced, as ZooKeeper has them.
 std::vector<std::string_view> roles_of(const World& world, const Server& server);
 std::string announcement_of(const Server& server);

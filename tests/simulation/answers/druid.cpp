@@ -124,9 +124,10 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
 
 std::string work_of_overlord(const World& world, std::string_view path) {
     if (path == "totalWorkerCapacity") return R"({"maximumCapacityWithAutoScale":-1})";
-    return world.druid.has_workers
-               ? R"([{"worker":{"scheme":"http","host":"w1:8091"},"availabilityGroups":[]}])"
-               : "[]";
+    if (!world.druid.has_workers) return "[]";
+    return fmt::format(
+        R"([{{"worker":{{"scheme":"http","host":"w1:8091","version":"{}"}},"availabilityGroups":[]}}])",
+        world.druid.supervisor.are_workers_disabled ? "" : "0");
 }
 
 const Election& election_for(const World& world, std::string_view path) {
@@ -158,6 +159,7 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     if (what == "cluster") return http(200, list_of_processes(world));
     if (server.has(Defect::hanging_work)) return {};
     if (!master->does_its_work()) return http(500);
+    if (what.starts_with("supervisor")) return answer_about_supervisors(world, server, what);
     return http(200, election.role() == Role::overlord ? work_of_overlord(world, what)
                                                        : work_of_coordinator(world, *master, what));
 }

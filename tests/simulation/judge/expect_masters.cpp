@@ -236,14 +236,6 @@ void expect_of_masters(Expectations& alerts) {
                                !past.is_recent(past.blind_at(), 0s);
                     });
     }
-    const auto& overlords = world.druid.election(Role::overlord);
-    alerts.must("overlord NoWorkers", 150s,
-                {.about = world.all(overlords.masters().front().server().kind),
-                 .witnesses = servers + world.all(Kind::database),
-                 .needs_past = true,
-                 .needs_blocking_request = true},
-                [&] { return !world.druid.has_workers && overlords.leader(); });
-    alerts.may("overlord NoWorkers", [&] { return !world.druid.has_workers; });
 }
 
 }  // namespace druidwatch::simulation

@@ -47,6 +47,7 @@ bool is_all_silent(const World& world);
 void expect_of_zookeeper(Expectations& alerts);
 void expect_of_databases(Expectations& alerts);
 void expect_of_masters(Expectations& alerts);
+void expect_of_ingestion(Expectations& alerts);
 void expect_of_queries(Expectations& alerts);
 /// Single processes, hosts, the data, and the agent's own sight.
 void expect_of_nodes(Expectations& alerts);

@@ -24,7 +24,7 @@ Judge::Judge(const World& world, const Past& past, const Alertmanager& alertmana
     : world_(world), past_(past), alertmanager_(alertmanager), report_(report) {
     Expectations expected{world, past};
     for (const auto add : {expect_of_zookeeper, expect_of_databases, expect_of_masters,
-                           expect_of_queries, expect_of_nodes})
+                           expect_of_ingestion, expect_of_queries, expect_of_nodes})
         add(expected);
     for (auto& one : expected.all) all_.push_back({std::move(one)});
 }

@@ -30,7 +30,7 @@ Tier outage_of(Tier tier, const Setup& setup) {
         tier == Tier::master || tier == Tier::coordinator || tier == Tier::overlord;
     if (is_of_masters && setup.count(Kind::master) == 1) return Tier::master;
     if (tier == Tier::zookeeper && setup.count(Kind::member) < 3) return tier;
-    return tier == Tier::historical ? tier : Tier::cluster;
+    return tier == Tier::historical || tier == Tier::ingestion ? tier : Tier::cluster;
 }
 
 bool has_source(const Inhibition& inhibition, const alerting::Alert& source) {

@@ -6,7 +6,7 @@ namespace druidwatch::simulation {
 
 Druid::Druid(const Setup& setup, const Servers& servers, Ensemble& ensemble,
              const Databases& databases, Random& random)
-    : segments(setup), setup_(setup), ensemble_(ensemble) {
+    : segments(setup), setup_(setup), ensemble_(ensemble), databases_(databases) {
     for (auto* server : servers) {
         if (!server->is_of_druid()) continue;
         auto& process =
@@ -23,6 +23,9 @@ Druid::Druid(const Setup& setup, const Servers& servers, Ensemble& ensemble,
 void Druid::step(Time now) {
     for (auto& process : processes_ | std::views::join) step(process, now);
     for (auto& one : elections_) one.step(now);
+    const auto* overlord = election(Role::overlord).leader();
+    supervisor.step(now, overlord && overlord->does_its_work() ? overlord : nullptr, has_workers,
+                    databases_.take_writes());
     for (const auto& master : election(Role::coordinator).masters()) {
         auto& run = runs_[master.server().index];
         if (master.does_its_work() && !master.server().has(Defect::hanging_duties) &&

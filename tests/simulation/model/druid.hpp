@@ -2,6 +2,7 @@
 
 #include "simulation/model/election.hpp"
 #include "simulation/model/segments.hpp"
+#include "simulation/model/supervisor.hpp"
 
 namespace druidwatch::simulation {
 
@@ -42,6 +43,7 @@ class Druid {
 
     bool has_workers = true;
     Segments segments;
+    Supervisor supervisor;
 
   private:
     void announce(Process& process);
@@ -49,6 +51,7 @@ class Druid {
 
     const Setup& setup_;
     const Ensemble& ensemble_;
+    const Databases& databases_;
     std::array<std::vector<Process>, static_cast<std::size_t>(Kind::balancer)> processes_;
     std::vector<Election> elections_;  ///< by Role
     std::array<Run, Indexes().size()> runs_{};

@@ -82,6 +82,7 @@ enum class Defect {
     hanging_work,
     hanging_duties,
     no_rules,
+    lacks_extension,
     wrong_redirect,
     names_itself,
     knows_no_leader,  // also of a Router

@@ -76,6 +76,7 @@ std::vector<Key> keys_of(Scenario& scenario) {
         {key("cluster copies", setup.copies, Choices(up_to_three).first(3)),
          key("cluster cold_tier", setup.has_cold_tier, yes_no),
          key("cluster free_disks", setup.has_free_disks, yes_no),
+         key("cluster supervisor", setup.has_supervisor, yes_no),
          key("file data_sources", setup.names_data_source, yes_no),
          key("cluster store", setup.store, store_words),
          key("cluster session_timeout", setup.session_timeout),

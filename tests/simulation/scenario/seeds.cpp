@@ -36,6 +36,7 @@ Setup draw_any_setup(Random& random, bool is_complete) {
     setup.has_cold_tier = given.has_cold_tier;
     setup.has_free_disks = random.one_in(3);
     setup.names_data_source = random.one_in(4);
+    setup.has_supervisor = random.one_in(3);
     setup.allows_only_srvr = setup.has_zookeeper() && random.one_in(4);
     if (setup.has_zookeeper() && random.one_in(2)) setup.session_timeout = 6s;
     setup.store = random.one_of(std::array{Store::postgresql, Store::patroni, Store::mysql});
@@ -216,6 +217,10 @@ bool has_copies(const Setup& setup) {
     return setup.copies == Copies && !setup.has_free_disks && !setup.has_cold_tier;
 }
 bool has_cold_tier(const Setup& setup) { return setup.has_cold_tier && !setup.has_free_disks; }
+bool has_supervisor(const Setup& setup) { return setup.has_supervisor; }
+bool has_supervisor_and_name(const Setup& setup) {
+    return setup.has_supervisor && setup.names_data_source;
+}
 bool names_data_source(const Setup& setup) { return setup.names_data_source; }
 bool names_data_source_and_balancer(const Setup& setup) {
     return setup.names_data_source && enters_by<Kind::balancer>(setup);
@@ -313,6 +318,14 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {1, 3min, happens("lose-rules", these("coordinators"))},
         {1, 3min, happens("start-other-base-path", these("m2")), has_both_roles},
         {1, 3min, happens("lose-workers")},
+        // Of ingestion.
+        {2, 6min, happens("disable-workers")},
+        {2, 5min, happens("freeze-kafka"), has_supervisor},
+        {2, 5min, happens("pause-task"), has_supervisor_and_name},
+        {2, 5min, happens("idle-producer"), has_supervisor},
+        {1, 5min, happens("suspend"), has_supervisor},
+        {1, 2min, happens("terminate"), has_supervisor},
+        {1, 3min, happens("start-without-extension", these("masters")), has_supervisor},
         // Of the data.
         {2, 2min, happens("kill", one_of("historicals")), has_copies<1>},
         {0, 3min, happens("hang", one_of("historicals")), has_copies<1>},

@@ -50,6 +50,13 @@ class Telling {
         return alert("overlord", "DruidHaNoLeader", state, "critical", since);
     }
 
+    Telling& stream(milliseconds proved, std::optional<milliseconds> stalled = {}) {
+        ApiSupervisor one{.id = "clicks", .state = "reading", .proved_at = began + proved};
+        if (stalled) one.stalled_at = began + *stalled;
+        view_.clusters.front().supervisors = {one};
+        return *this;
+    }
+
     Telling& forget(const std::string& name) {
         std::erase_if(view_.alerts, [&](const ApiAlert& alert) { return alert.name == name; });
         return *this;
@@ -111,6 +118,21 @@ TEST_CASE("a drill reports when an alert began, fired and ended") {
               "+0.000 s  critical lab overlord DruidHaNoLeader, fired +2.000 s, "
               "resolved +8.000 s\n"));
     CHECK(has(drill_json(report), R"("fired_after_seconds":2E0,"over_after_seconds":8E0)"));
+}
+
+TEST_CASE("a drill waits until the rows come again, and reports how long they stalled") {
+    Telling agent;
+    Drill drill(agent.stream(-10s).view());
+    drill.take_view(agent.at(20s).view());
+    drill.take_events({leader_change(19s)});
+    drill.take_view(agent.at(60s).stream(-10s, 50s).view());
+    CHECK(!drill.over());
+    drill.take_view(agent.at(90s).stream(80s).view());
+    CHECK(drill.over());
+    CHECK(has(drill_text(drill.report()),
+              "lab clicks: the rows stalled for at least 1 min; the longest time without a proof "
+              "of new rows was 1 min 30 s"));
+    CHECK(has(drill_json(drill.report()), R"("supervisor":"clicks","stalled_seconds":6E1)"));
 }
 
 TEST_CASE("a fault that ended before its hold is reported as such") {

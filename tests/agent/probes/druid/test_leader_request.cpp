@@ -22,7 +22,7 @@ Result<LeaderRequest> fate_of(const std::string& fixture) {
 TEST_CASE("a leader answers the request itself, even with an empty list") {
     CHECK(fate_of("healthy33.leader.coordinator-loadstatus") ==
           LeaderRequest{Status::answered, {}});
-    CHECK(fate_of("healthy33.leader.indexer-workers") == LeaderRequest{Status::answered, {}, 0});
+    CHECK(fate_of("healthy33.leader.indexer-workers") == LeaderRequest{Status::answered, {}, 0, 0});
     CHECK(parse_leader_request(200, R"({"wiki":99.5})", "") == LeaderRequest{Status::answered, {}});
 }
 

@@ -7,13 +7,14 @@ namespace test_blocking_request_policy {
 using namespace druidwatch;
 using namespace druidwatch::probes;
 using enum Sender;
+using cluster::Cost;
 
 namespace {
 
 struct Node {
-    bool allows(Sender sender) {
+    bool allows(Sender sender, Cost cost = Cost::may_block) {
         policy.update(now);
-        return policy.allows(sender, now);
+        return policy.allows(sender, cost, now);
     }
     std::shared_ptr<SentRequest> send(Sender sender, const std::string& what = "loadstatus") {
         const auto sent = std::make_shared<SentRequest>(SentRequest{what, now, now + 2s, sender});
@@ -52,6 +53,18 @@ TEST_CASE("a request that hangs stops the callers on demand, and theirs stops no
     node.now += 2s;
     CHECK(!node.allows(on_demand));
     CHECK(node.allows(poll) == (sender == on_demand));
+}
+
+TEST_CASE("a request that waits for the metadata store stops only its own kind of poll") {
+    Node node;
+    const auto sent = node.send(poll, "status");
+    sent->cost = Cost::reads_store;
+    node.now += 2s;
+    node.policy.note_overdue(*sent, 15s);
+    CHECK(!node.allows(poll, Cost::reads_store));
+    CHECK(node.allows(poll));
+    node.send(poll);
+    CHECK(!node.allows(poll));
 }
 
 TEST_CASE("a node that never answers gets two requests, and then ever fewer") {

@@ -1,0 +1,99 @@
+#include "analysis/supervisors.hpp"
+
+#include <map>
+
+#include <fmt/format.h>
+
+#include "analysis/evidence_lines.hpp"
+
+namespace druidwatch::analysis {
+namespace {
+
+using cluster::Role;
+using Cause = cluster::Stream::Cause;
+using Kind = cluster::SupervisorReport::Kind;
+
+std::string_view describe(Cause cause, const cluster::LeaderRequest* workers) {
+    const bool lacks_workers = workers && workers->usable_workers == 0U;
+    if (lacks_workers && workers->workers == 0U && cause >= Cause::no_task)
+        return "the Overlord has no worker";
+    switch (cause) {
+        case Cause::no_offsets:
+            return "the stream does not answer the supervisor";
+        case Cause::beyond_end:
+            return "the position is after the end of the stream";
+        case Cause::error:
+            return "the supervisor fails";
+        case Cause::no_task:
+            return lacks_workers ? "no worker takes the task, because none is enabled"
+                                 : "no worker takes the task";
+        case Cause::task_stands:
+            return "the task does not read, and may be paused or frozen";
+    }
+    std::unreachable();
+}
+
+}  // namespace
+
+std::string_view name_of(SupervisorState state) {
+    return boost::describe::enum_to_string(state, "");
+}
+
+std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Monotonic now) {
+    using enum SupervisorState;
+    if (!view.druid || view.druid->ingestion->supervisors.empty()) return {};
+    const auto& ingestion = *view.druid->ingestion;
+    const auto* leader = view.druid->sole_leader(Role::overlord, now);
+    const auto* workers = leader ? leader->role(Role::overlord)->request.current(now) : nullptr;
+    const auto status_of = [&](const cluster::Supervisor& one) {
+        using Status = std::pair<SupervisorState, std::string_view>;
+        if (one.loss && !leader) return Status{unknown, "no Overlord leads"};
+        if (one.loss) return Status{lost, {}};
+        if (!one.answered_at) return Status{not_watched, "no answer yet"};
+        if (one.kind == Kind::hidden) return Status{not_watched, "no READ on the data source"};
+        if (one.kind == Kind::other) return Status{not_watched, "unknown kind of supervisor"};
+        if (one.is_suspended) return Status{suspended, {}};
+        if (!leader) return Status{unknown, "no Overlord leads"};
+        if (view.has_lost_primary(now)) return Status{unknown, "the metadata store has no primary"};
+        if (!ingestion.is_current(one, now))
+            return Status{unknown, "the Overlord does not tell the status"};
+        if (const auto& stop = one.stream->stop())
+            return Status{stopped, describe(stop->cause, workers)};
+        if (!one.stream->was_proved()) return Status{not_watched, "needs a later answer"};
+        return Status{reading, {}};
+    };
+    std::vector<SupervisorStatus> all;
+    all.reserve(ingestion.supervisors.size());
+    for (const auto& [id, known] : ingestion.supervisors) {
+        const auto [state, why] = status_of(known);
+        all.push_back({id, known, state, why});
+    }
+    return all;
+}
+
+std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, Monotonic now) {
+    const auto& ingestion = *view.druid->ingestion;
+    if (ingestion.supervisors.empty()) {
+        const auto has_failed = [](const cluster::Master& one) {
+            return one.supervisors.failing_since().has_value();
+        };
+        const bool is_refused = ingestion.list
+                                    ? ingestion.list->is_refused
+                                    : std::ranges::any_of(view.druid->masters, has_failed);
+        if (is_refused) return {"ingestion"};
+        if (ingestion.may_be_filtered) return {"ingestion (the agent's user sees no supervisor)"};
+        return {};
+    }
+    std::map<std::string_view, std::vector<std::string>> by_reason;
+    for (const auto& one : supervisors(view, now)) {
+        if (one.state == SupervisorState::not_watched) by_reason[one.why].push_back(one.id);
+        if (one.state == SupervisorState::suspended) by_reason["suspended"].push_back(one.id);
+    }
+    std::vector<std::string> titles;
+    titles.reserve(by_reason.size());
+    for (const auto& [why, ids] : by_reason)
+        titles.push_back(fmt::format("ingestion of {} ({})", enumerate_some(ids), why));
+    return titles;
+}
+
+}  // namespace druidwatch::analysis

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cluster/cluster_view.hpp"
+
+namespace druidwatch::analysis {
+
+/// The names are public: the API and the metrics have them.
+BOOST_DEFINE_ENUM_CLASS(SupervisorState, reading, stopped, lost, suspended, unknown, not_watched)
+
+std::string_view name_of(SupervisorState state);
+
+/// One supervisor as rules, health, metrics and page see it. It refers to the view.
+struct SupervisorStatus {
+    const std::string& id;
+    const cluster::Supervisor& known;
+    SupervisorState state;
+    std::string_view why{};  ///< it has stopped, is unknown or is not watched
+};
+
+/// Ordered by their ids.
+std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Monotonic now);
+
+/// For "Not watched: ...": the supervisors about which the agent can prove nothing.
+std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, Monotonic now);
+
+}  // namespace druidwatch::analysis

@@ -1,0 +1,105 @@
+#include "cluster/ingestion/stream.hpp"
+
+#include <algorithm>
+
+namespace druidwatch::cluster {
+namespace {
+
+/// Each transaction ends with a marker that has an offset, but is no row. So an idle topic keeps a
+/// lag of one for each writer (seen with Kafka 3.9 and Druid 33).
+constexpr std::int64_t most_markers = 100;
+
+/// Two reports with the same offsets give times that differ by the delay of the network.
+constexpr milliseconds same_offsets_within = 3s;
+
+}  // namespace
+
+bool Stream::Partition::take(const PartitionReport& report) {
+    const bool has_moved = !last.position.empty() && is_before(last.position, report.position);
+    if (has_moved) lag_after_move = report.lag;
+    const bool are_markers = report.has_task && report.lag > 0 &&
+                             report.lag <= std::clamp(lag_after_move, {1}, most_markers);
+    auto position = report.position.empty() ? std::move(last.position) : report.position;
+    last = report;
+    last.position = std::move(position);
+    // A task that has read past Druid's last look at the stream has a negative lag, and has moved.
+    return report.lag == 0 || has_moved || are_markers;
+}
+
+void Stream::take(const SupervisorReport& report, Instant answered) {
+    const auto read_at = answered + -report.offsets_age.value_or(0ms);
+    if (!began_) {
+        began_ = read_at;
+        waits_for_offsets_since_ = read_at.mono;
+    }
+    if (report.offsets_age &&
+        (!offsets_read_at_ || read_at.mono > *offsets_read_at_ + same_offsets_within))
+        take_offsets(report.partitions, read_at);
+    stop_ = find_stop(report, answered);
+}
+
+void Stream::take_offsets(const std::vector<PartitionReport>& reports, Instant read_at) {
+    // The wait for the first offsets counts, too. But a second report must be able to prove a move.
+    const auto new_ones_wait_since =
+        std::max(waits_for_offsets_since_, read_at.mono - stopped_after / 2);
+    offsets_read_at_ = read_at.mono;
+    waits_for_offsets_since_ = std::max(waits_for_offsets_since_, read_at.mono);
+    std::vector<Partition> partitions;
+    partitions.reserve(reports.size());
+    bool are_all_proved = true;
+    const auto name_of = [](const Partition& one) -> std::string_view { return one.last.name; };
+    for (const auto& report : reports) {
+        const auto old = std::ranges::lower_bound(partitions_, report.name, is_before, name_of);
+        const bool is_new = old == partitions_.end() || old->last.name != report.name;
+        auto& partition =
+            partitions.emplace_back(is_new ? Partition{.waits_since = new_ones_wait_since} : *old);
+        if (partition.take(report)) {
+            partition.waits_since = std::max(partition.waits_since, read_at.mono);
+            partition.was_proved = true;
+        } else {
+            are_all_proved = false;
+            if (!is_new) stalled_at_ = read_at;
+        }
+        if (is_new) partition.lag_after_move = report.lag;
+    }
+    partitions_ = std::move(partitions);
+    was_proved_ = was_proved_ || std::ranges::all_of(partitions_, &Partition::was_proved);
+    if (!are_all_proved) return;
+    proved_at_ = read_at;
+    stalled_at_.reset();
+}
+
+std::optional<Stream::Stop> Stream::find_stop(const SupervisorReport& report, Instant now) const {
+    // Old offsets don't show that a partition still waits, so only new ones can end its time.
+    const auto waits = [&](const Partition& one) {
+        return waits_for_offsets_since_ - one.waits_since >= stopped_after - same_offsets_within;
+    };
+    const bool lacks_offsets = now.mono - waits_for_offsets_since_ >= stopped_after;
+    const auto first = std::ranges::find_if(partitions_, waits);
+    if (!lacks_offsets && first == partitions_.end()) return {};
+
+    Stop stop{Cause::task_stands};
+    if (!report.is_running || now.mono - report.error_age >= unproved_since().mono)
+        stop.error = report.error;
+    if (lacks_offsets) {
+        stop.cause = report.offsets_age || stop.error.empty() ? Cause::no_offsets : Cause::error;
+        return stop;
+    }
+    if (first->last.lag < 0) {
+        stop.cause = Cause::beyond_end;
+    } else if (!first->last.has_task) {
+        stop.cause = stop.error.empty() ? Cause::no_task : Cause::error;
+    }
+    if (std::ranges::all_of(partitions_, waits)) return stop;
+    for (const auto& one : partitions_) {
+        if (waits(one)) stop.partitions.push_back(one.last.name);
+    }
+    return stop;
+}
+
+void Stream::leave_out(Monotonic::duration time) {
+    waits_for_offsets_since_ += time;
+    for (auto& one : partitions_) one.waits_since += time;
+}
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,70 @@
+#pragma once
+
+#include "cluster/ingestion/supervisor_answers.hpp"
+
+namespace druidwatch::cluster {
+
+/// Druid reads the offsets every 30 s, and a failover hides them for up to a minute and a half.
+inline constexpr milliseconds stopped_after = 3min;
+
+/// Follows whether the tasks of one supervisor read all partitions. Druid's own flag `healthy`
+/// stays true in most stops, so only the offsets count.
+///
+/// A partition is proved by new offsets in which it has no lag, or its position has moved. The
+/// stream has stopped if a partition has had no proof for `stopped_after`.
+class Stream {
+  public:
+    enum class Cause {
+        no_offsets,
+        beyond_end,  ///< the position is after the last offset, as when a topic was made again
+        error,
+        no_task,
+        task_stands,
+    };
+
+    struct Stop {
+        Cause cause;
+        std::string error{};                    ///< of the supervisor, if it belongs to this stop
+        std::vector<std::string> partitions{};  ///< empty: all of them
+    };
+
+    /// Call it with each report of a supervisor that is not suspended.
+    void take(const SupervisorReport& report, Instant answered);
+    /// The agent got no report for this time. So it does not count as time without a proof.
+    void leave_out(Monotonic::duration time);
+
+    const std::optional<Stop>& stop() const { return stop_; }
+    /// When all partitions were last proved together; nullopt if they never were.
+    std::optional<Instant> proved_at() const { return proved_at_; }
+    /// The newest offsets since then, in which rows waited and a position had not moved.
+    std::optional<Instant> stalled_at() const { return stalled_at_; }
+    /// Whether each partition has had a proof. With a lag, that needs two reports.
+    bool was_proved() const { return was_proved_; }
+    /// The last proof, or the beginning of the watch.
+    Instant unproved_since() const { return proved_at_.value_or(*began_); }
+
+  private:
+    struct Partition {
+        PartitionReport last;
+        std::int64_t lag_after_move = 0;
+        Monotonic waits_since;  ///< for its next proof
+        bool was_proved = false;
+
+        /// Returns whether the report is a proof.
+        bool take(const PartitionReport& report);
+    };
+
+    void take_offsets(const std::vector<PartitionReport>& reports, Instant read_at);
+    std::optional<Stop> find_stop(const SupervisorReport& report, Instant now) const;
+
+    std::vector<Partition> partitions_;  ///< ordered by `is_before`
+    std::optional<Instant> began_;
+    std::optional<Monotonic> offsets_read_at_;
+    Monotonic waits_for_offsets_since_;
+    std::optional<Instant> proved_at_;
+    std::optional<Instant> stalled_at_;
+    bool was_proved_ = false;
+    std::optional<Stop> stop_;
+};
+
+}  // namespace druidwatch::cluster

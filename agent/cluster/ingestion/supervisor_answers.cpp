@@ -1,0 +1,188 @@
+#include "cluster/ingestion/supervisor_answers.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/answer_text.hpp"
+#include "base/json_fields.hpp"
+#include "base/text.hpp"
+#include "cluster/druid/data_queries.hpp"
+#include "cluster/druid/permission.hpp"
+#include "config/values.hpp"
+
+namespace druidwatch::cluster {
+
+namespace json = boost::json;
+using Kind = SupervisorReport::Kind;
+
+namespace {
+
+/// nullptr if the field is missing, or has another type. So do the next two.
+const json::object* object_at(const json::value& value, std::string_view key) {
+    const auto* field = value.is_object() ? value.get_object().if_contains(key) : nullptr;
+    return field ? field->if_object() : nullptr;
+}
+
+const json::array* array_at(const json::value& value, std::string_view key) {
+    const auto* field = value.is_object() ? value.get_object().if_contains(key) : nullptr;
+    return field ? field->if_array() : nullptr;
+}
+
+const std::int64_t* number_at(const json::object& object, std::string_view key) {
+    const auto* field = object.if_contains(key);
+    return field ? field->if_int64() : nullptr;
+}
+
+std::optional<milliseconds> age_of(const json::object& object, std::string_view key, WallTime now) {
+    const auto time = config::parse_wall_time(text_of(object, key));
+    if (!time) return {};
+    return std::max(std::chrono::floor<milliseconds>(now - *time), 0ms);
+}
+
+/// The highest position that any active task tells, by partition. Kafka's are numbers, and are left
+/// empty here.
+std::map<std::string_view, std::string_view> positions_of(const json::array& tasks) {
+    std::map<std::string_view, std::string_view> positions;
+    for (const auto& task : tasks) {
+        const auto* offsets = object_at(task, "currentOffsets");
+        if (!offsets) continue;
+        for (const auto& [partition, offset] : *offsets) {
+            auto& highest = positions[partition];
+            if (offset.is_string() && is_before(highest, offset.get_string()))
+                highest = offset.get_string();
+        }
+    }
+    return positions;
+}
+
+/// A partition without a lag was never read.
+void read_offsets(const json::object& ends, const json::object& lags, const json::array& tasks,
+                  SupervisorReport& report) {
+    const auto read = positions_of(tasks);
+    for (const auto& [partition, end] : ends) {
+        if (!end.is_int64()) continue;
+        const auto* told = number_at(lags, partition);
+        const auto lag = told ? *told : end.get_int64();
+        std::int64_t position = 0;
+        if (__builtin_sub_overflow(end.get_int64(), lag, &position)) continue;
+        report.partitions.push_back({excerpt(partition, 300),
+                                     std::to_string(std::max(position, {})), lag,
+                                     read.contains(partition)});
+    }
+}
+
+/// Druid does not tell when it has asked Kinesis. But a supervisor that gets no answer from Kinesis
+/// does not stay in a running state (SeekableStreamSupervisorStateManager.java).
+void read_shards(const json::object& lags, const json::array& tasks, SupervisorReport& report) {
+    const auto read = positions_of(tasks);
+    for (const auto& [shard, lag] : lags) {
+        if (!lag.is_int64()) continue;
+        const auto position = read.find(shard);
+        const bool has_task = position != read.end();
+        report.partitions.push_back({excerpt(shard, 300), has_task ? excerpt(position->second) : "",
+                                     lag.get_int64(), has_task});
+    }
+    if (report.is_running) report.offsets_age = 0ms;
+}
+
+void read_newest_error(const json::array& errors, WallTime now, SupervisorReport& report) {
+    if (errors.empty() || !errors.back().is_object()) return;
+    const auto& error = errors.back().get_object();
+    const auto* message = error.if_contains("message");
+    report.error = message && message->is_string() ? excerpt(message->get_string(), 400)
+                                                   : text_of(error, "exceptionClass");
+    report.error_age = age_of(error, "timestamp", now).value_or(0ms);
+}
+
+}  // namespace
+
+Result<SupervisorList> parse_supervisor_list(int status, std::string_view body) {
+    if (status == 403 || status == 404) return SupervisorList{.is_refused = true};
+    auto ids = parse_names(status, body);
+    if (!ids) return std::unexpected(std::move(ids.error()));
+    std::erase_if(*ids, [](const std::string& id) { return id.starts_with("autocompact__"); });
+    return SupervisorList{*std::move(ids)};
+}
+
+std::string describe(const SupervisorList& list) {
+    return list.is_refused ? "not told" : fmt::format("supervisors: {}", list.ids.size());
+}
+
+std::vector<std::string> supervisors_of_tasks(std::string_view workers) {
+    std::vector<std::string> ids;
+    const auto document = parse_json(workers);
+    if (!document.is_array()) return ids;
+    for (const auto& worker : document.get_array()) {
+        const auto* groups = array_at(worker, "availabilityGroups");
+        if (!groups) continue;
+        for (const auto& group : *groups) {
+            const auto name = group.is_string() ? std::string_view(group.get_string()) : "";
+            for (const std::string_view type :
+                 {"index_kafka_", "index_kinesis_", "index_rabbit_"}) {
+                if (!name.starts_with(type)) continue;
+                const auto rest = name.substr(type.size());
+                ids.push_back(excerpt(rest.substr(0, rest.rfind('_')), 300));
+            }
+        }
+    }
+    sort_without_doubles(ids);
+    return ids;
+}
+
+bool is_before(std::string_view number, std::string_view other) {
+    return std::pair(number.size(), number) < std::pair(other.size(), other);
+}
+
+Result<SupervisorReport> parse_supervisor_report(int status, std::string_view body) {
+    if (status == 403) return SupervisorReport{.kind = Kind::hidden};
+    if (status == 404) return SupervisorReport{.kind = Kind::absent};
+    if (status != 200) return std::unexpected(failure_of_answer(status, body, Permission::user));
+    const auto document = parse_json(body);
+    if (!document.is_object()) return std::unexpected(unreadable(body));
+    const auto now = config::parse_wall_time(text_of(document.get_object(), "generationTime"));
+    const auto* payload = document.get_object().if_contains("payload");
+    const auto* tasks = payload ? array_at(*payload, "activeTasks") : nullptr;
+    if (!now || !tasks) return SupervisorReport{.kind = Kind::other};
+
+    const auto& fields = payload->get_object();
+    const auto state = text_of(fields, "state");
+    const auto* suspended = fields.if_contains("suspended");
+    SupervisorReport report{
+        .data_source = text_of(fields, "dataSource"),
+        .state = text_of(fields, "detailedState"),
+        .is_suspended = suspended && *suspended == true,
+        .is_running = state == "RUNNING" || state == "IDLE" || state == "UNHEALTHY_TASKS"};
+    if (const auto* lags = object_at(*payload, "minimumLag")) {
+        if (const auto* ends = object_at(*payload, "latestOffsets"))
+            read_offsets(*ends, *lags, *tasks, report);
+        report.offsets_age = age_of(fields, "offsetsLastUpdated", *now);
+    } else if (const auto* delays = object_at(*payload, "minimumLagMillis")) {
+        read_shards(*delays, *tasks, report);
+    } else {
+        return SupervisorReport{.kind = Kind::other};
+    }
+    if (report.partitions.empty()) report.offsets_age.reset();
+    std::ranges::sort(report.partitions, is_before, &PartitionReport::name);
+    if (const auto* errors = array_at(*payload, "recentErrors"))
+        read_newest_error(*errors, *now, report);
+    return report;
+}
+
+std::string describe(const SupervisorReport& report) {
+    const std::string_view kind = boost::describe::enum_to_string(report.kind, "");
+    return fmt::format("{}: {}", report.id, report.kind == Kind::stream ? report.state : kind);
+}
+
+bool was_terminated(int status, std::string_view body) {
+    const auto history = status == 200 ? parse_json(body) : nullptr;
+    const auto* spec = history.is_array() && !history.get_array().empty()
+                           ? object_at(history.get_array().front(), "spec")
+                           : nullptr;
+    const auto type = spec ? text_of(*spec, "type") : "";
+    return type == "noop" || type == "NoopSupervisorSpec";
+}
+
+}  // namespace druidwatch::cluster

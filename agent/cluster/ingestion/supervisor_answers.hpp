@@ -1,0 +1,105 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/describe.hpp>
+
+#include "base/result.hpp"
+#include "base/shared_list.hpp"
+#include "base/time.hpp"
+
+namespace druidwatch::cluster {
+
+inline constexpr std::string_view supervisors_path = "/druid/indexer/v1/supervisor";
+
+/// The supervisors of the leading Overlord. Those for compaction are left out.
+struct SupervisorList {
+    /// With an authorizer, Druid lists only the supervisors of data sources on which the user has
+    /// WRITE (SupervisorResource.java).
+    SharedList<std::string> ids;
+    /// Names that may be further supervisors. `status` tells that with only READ.
+    SharedList<std::string> guesses{};
+    bool is_refused = false;
+
+    bool operator==(const SupervisorList&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(SupervisorList, (), (ids, guesses, is_refused))
+std::string describe(const SupervisorList& list);
+
+/// Reads the list:
+///
+///     ["clicks","views"]
+Result<SupervisorList> parse_supervisor_list(int status, std::string_view body);
+
+/// Reads from the Overlord's `workers` which supervisors have started the running tasks:
+///
+///     [{"availabilityGroups":["index_kafka_clicks_349d07cf2de2945"]}]
+std::vector<std::string> supervisors_of_tasks(std::string_view workers);
+
+/// How far the tasks have read one partition of Kafka, or one shard of Kinesis.
+struct PartitionReport {
+    std::string name;
+    std::string position;   ///< a number, which has 56 digits in Kinesis; empty if it is not known
+    std::int64_t lag = 0;   ///< in offsets for Kafka, in milliseconds for Kinesis
+    bool has_task = false;  ///< a task runs, and tells its position
+
+    bool operator==(const PartitionReport&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(PartitionReport, (), (name, position, lag, has_task))
+
+/// Orders numbers of any length: "9" is before "10".
+bool is_before(std::string_view number, std::string_view other);
+
+/// What the agent keeps of the `status` of one supervisor. Both ages are by the Overlord's clock
+/// alone, so a wrong clock does not change them.
+struct SupervisorReport {
+    enum class Kind {
+        stream,
+        other,       ///< the agent does not understand this kind of supervisor
+        hidden,      ///< the agent's user has no READ on its data source
+        absent,      ///< the Overlord does not have it
+        terminated,  ///< the same, and its history shows that somebody wanted that
+    };
+
+    std::string id;
+    Kind kind = Kind::stream;
+    std::string data_source{};
+    std::string state{};  ///< Druid's `detailedState`
+    bool is_suspended = false;
+    bool is_running = false;  ///< by Druid's state, which says so in most stops, too
+    std::optional<milliseconds> offsets_age{};  ///< nullopt: it has not read the stream's offsets
+    std::vector<PartitionReport> partitions{};  ///< ordered by `is_before`
+    std::string error{};                        ///< the newest one, which may be days old
+    milliseconds error_age{};
+
+    bool operator==(const SupervisorReport&) const = default;
+};
+BOOST_DESCRIBE_ENUM(SupervisorReport::Kind, stream, other, hidden, absent, terminated)
+BOOST_DESCRIBE_STRUCT(SupervisorReport, (),
+                      (id, kind, data_source, state, is_suspended, is_running, offsets_age,
+                       partitions, error, error_age))
+std::string describe(const SupervisorReport& report);
+
+/// Each answer is about another supervisor. `IngestionState` finds out what is new.
+inline bool same_meaning(const SupervisorReport&, const SupervisorReport&) { return true; }
+
+/// Reads `supervisor/ID/status`. The caller sets `id`. Of Kafka:
+///
+///     {"generationTime":"2026-12-30T15:08:41.934Z","payload":{"dataSource":"clicks",
+///      "activeTasks":[{"currentOffsets":{"0":78}}],"latestOffsets":{"0":80},"minimumLag":{"0":2},
+///      "offsetsLastUpdated":"2026-12-30T15:08:37.958Z","suspended":false,"state":"RUNNING",
+///      "detailedState":"RUNNING","recentErrors":[{"timestamp":"...","message":"..."}]}}
+///
+/// Kinesis has `minimumLagMillis` in place of the three fields about offsets
+/// (KinesisSupervisorReportPayload.java).
+Result<SupervisorReport> parse_supervisor_report(int status, std::string_view body);
+
+/// Reads `supervisor/ID/history`. True if its first entry, the newest one, ends the supervisor:
+///
+///     [{"spec":{"type":"NoopSupervisorSpec","dataSources":["clicks"],"type":"noop"}}, ...]
+bool was_terminated(int status, std::string_view body);
+
+}  // namespace druidwatch::cluster

@@ -1,0 +1,132 @@
+#include <set>
+
+#include "cluster/ingestion/ingestion_state.hpp"
+#include "support/catch.hpp"
+
+namespace test_ingestion_state {
+
+using namespace druidwatch;
+using namespace druidwatch::cluster;
+using Kind = SupervisorReport::Kind;
+
+namespace {
+
+struct Stage {
+    IngestionState::Leader leader() const { return {node, term, has_authorizer}; }
+    void lists(std::vector<std::string> ids, std::vector<std::string> guesses = {}) {
+        state.take(SupervisorList{std::move(ids), std::move(guesses)}, leader(), now);
+    }
+    void tells(const std::string& id, Kind kind = Kind::stream, milliseconds offsets_age = 0s) {
+        state.take({.id = id,
+                    .kind = kind,
+                    .data_source = id,
+                    .offsets_age = offsets_age,
+                    .partitions = {{"0", "1"}}},
+                   leader(), {"named"}, now);
+    }
+    void restart_leader() {
+        now = now + 20s;
+        term = Epoch(now.mono);
+    }
+    bool is_lost(const std::string& id) const {
+        return state.supervisors.contains(id) && state.supervisors.at(id).loss;
+    }
+
+    Instant now = Instant{} + 24h;
+    std::string node = "m1";
+    Epoch term;
+    bool has_authorizer = false;
+    IngestionState state;
+};
+
+}  // namespace
+
+TEST_CASE("a supervisor that goes is lost only after an election") {
+    Stage stage;
+    stage.lists({"a", "b", "c", "d"});
+    stage.lists({"b", "c", "d"});
+    CHECK_FALSE(stage.state.supervisors.contains("a"));
+    stage.restart_leader();
+    stage.lists({"c", "d"});
+    CHECK(stage.is_lost("b"));
+    stage.node = "m2";
+    stage.lists({"d"});
+    CHECK(stage.is_lost("c"));
+    stage.lists({"b", "d"});
+    CHECK_FALSE(stage.is_lost("b"));
+
+    stage.now = stage.now + IngestionState::loss_is_kept;
+    stage.tells("c", Kind::absent);
+    CHECK_FALSE(stage.is_lost("c"));
+}
+
+TEST_CASE("the history of a lost supervisor is asked first, and once") {
+    Stage stage;
+    stage.lists({"a", "y", "z"});
+    stage.restart_leader();
+    stage.lists({"a"});
+    CHECK(stage.state.next_round("").front().id == "y");
+    stage.tells("y", Kind::absent);
+    stage.tells("z", Kind::terminated);
+    CHECK(stage.is_lost("y"));
+    CHECK_FALSE(stage.is_lost("z"));
+    CHECK(
+        std::ranges::none_of(stage.state.next_round(""), &IngestionState::Question::wants_history));
+}
+
+TEST_CASE("names are guessed only if Druid may hide supervisors") {
+    Stage stage;
+    stage.lists({}, {"a", "batch"});
+    CHECK(stage.state.next_round("").empty());
+    stage.has_authorizer = true;
+    stage.lists({}, {"a", "batch"});
+    CHECK(stage.state.next_round("").size() == 2);
+    stage.tells("a");
+    stage.tells("batch", Kind::absent);
+    stage.restart_leader();
+    stage.lists({});
+    CHECK(stage.state.supervisors.size() == 1);
+    CHECK_FALSE(stage.is_lost("a"));
+    stage.tells("a", Kind::absent);
+    CHECK(stage.is_lost("a"));
+}
+
+TEST_CASE("500 supervisors are asked in turn, 30 in each round") {
+    Stage stage;
+    std::vector<std::string> ids;
+    for (int number = 100; number < 600; ++number) ids.push_back(std::to_string(number));
+    stage.lists(ids);
+    std::set<std::string> asked;
+    std::string last;
+    for (int round = 0; round < 17; ++round) {
+        const auto questions = stage.state.next_round(last);
+        CHECK(questions.size() == 30);
+        for (const auto& one : questions) asked.insert(last = one.id);
+    }
+    CHECK(asked.size() == 500);
+}
+
+TEST_CASE("stops with one cause are one incident, but an old stop hides no new one") {
+    Stage stage;
+    const auto incident_of = [&](const std::string& id) {
+        stage.tells(id, Kind::stream, 4min);
+        return stage.state.supervisors.at(id).incident.value().name;
+    };
+    CHECK(incident_of("old") == "old");
+    stage.now = stage.now + 5min;
+    CHECK(incident_of("b") == "b");
+    CHECK(incident_of("a") == "b");
+    CHECK(incident_of("named") == "named");
+    stage.tells("b");
+    CHECK(incident_of("a") == "b");
+}
+
+TEST_CASE("a time without any report does not count as a stop") {
+    Stage stage;
+    stage.tells("a");
+    stage.now = stage.now + 10min;
+    stage.tells("a", Kind::stream, 10min);
+    CHECK_FALSE(stage.state.supervisors.at("a").incident);
+}
+
+}  // namespace test_ingestion_state

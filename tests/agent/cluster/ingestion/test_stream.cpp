@@ -1,0 +1,127 @@
+#include "cluster/ingestion/stream.hpp"
+#include "support/catch.hpp"
+
+namespace test_stream {
+
+using namespace druidwatch;
+using namespace druidwatch::cluster;
+using Cause = Stream::Cause;
+
+namespace {
+
+/// A stream with two partitions. Partition 0 is always read.
+struct Stage {
+    /// Gives new offsets every 30 s. In each step, partition 1 gets and loses so many rows.
+    void pass(seconds time, std::int64_t written, std::int64_t read) {
+        for (; time > 0s; time -= 30s) {
+            now = now + 30s;
+            end += written;
+            position += read;
+            report.partitions = {{"0", "7", 0, true},
+                                 {"1", std::to_string(position), end - position, has_task}};
+            stream.take(report, now);
+        }
+    }
+
+    Instant now = Instant{} + 24h;
+    std::int64_t end = 990;
+    std::int64_t position = 990;
+    bool has_task = true;
+    SupervisorReport report{.is_running = true, .offsets_age = 0ms};
+    Stream stream;
+};
+
+}  // namespace
+
+TEST_CASE("one partition that does not move stops the stream after three minutes") {
+    Stage stage;
+    stage.pass(60s, 30, 30);
+    const auto proved = stage.now;
+    stage.pass(150s, 30, 0);
+    CHECK_FALSE(stage.stream.stop());
+    stage.pass(30s, 30, 0);
+    REQUIRE(stage.stream.stop());
+    CHECK(stage.stream.stop()->partitions == std::vector<std::string>{"1"});
+    CHECK(stage.stream.stop()->cause == Cause::task_stands);
+    CHECK(stage.stream.proved_at()->mono == proved.mono);
+    CHECK(stage.stream.stalled_at()->mono == stage.now.mono);
+    stage.pass(30s, 30, 1);
+    CHECK_FALSE(stage.stream.stop());
+}
+
+TEST_CASE("a lag needs a second report, and then a slow task is enough") {
+    Stage stage;
+    stage.pass(30s, 5000, 1);
+    CHECK_FALSE(stage.stream.was_proved());
+    stage.pass(10min, 5000, 1);
+    CHECK(stage.stream.was_proved());
+    CHECK_FALSE(stage.stream.stop());
+}
+
+TEST_CASE("the time until the first offsets counts, but leaves time for a second report") {
+    const auto [without_offsets, stops_after] =
+        GENERATE(table<seconds, seconds>({{60s, 150s}, {5min, 120s}}));
+    Stage stage;
+    stage.report.offsets_age.reset();
+    stage.pass(without_offsets, 500, 0);
+    stage.report.offsets_age = 0ms;
+    stage.pass(stops_after - 30s, 500, 0);
+    CHECK_FALSE(stage.stream.stop());
+    stage.pass(30s, 500, 0);
+    CHECK(stage.stream.stop());
+}
+
+TEST_CASE("a small lag that stays is taken for the markers of transactions") {
+    const auto [lag, has_task, stops] =
+        GENERATE(table<int, bool, bool>({{3, true, false}, {3, false, true}, {101, true, true}}));
+    Stage stage;
+    stage.has_task = has_task;
+    stage.pass(30s, lag, 0);
+    stage.pass(10min, 0, 0);
+    CHECK(stage.stream.stop().has_value() == stops);
+}
+
+TEST_CASE("a few rows that come after the last move are no markers") {
+    Stage stage;
+    stage.pass(60s, 30, 30);
+    stage.pass(30s, 3, 0);
+    stage.pass(3min, 0, 0);
+    CHECK(stage.stream.stop());
+}
+
+TEST_CASE("a negative lag is no proof") {
+    Stage stage;
+    stage.pass(30s, 0, 1'000'000);
+    stage.pass(3min, 30, 0);
+    CHECK(stage.stream.stop().value().cause == Cause::beyond_end);
+}
+
+TEST_CASE("a position that falls back has not moved") {
+    Stage stage;
+    stage.pass(60s, 30, 30);
+    stage.pass(150s, 30, 0);
+    stage.has_task = false;
+    stage.pass(30s, 30, -60);
+    CHECK(stage.stream.stop().value().cause == Cause::no_task);
+}
+
+TEST_CASE("old offsets prove a stop in the first report, although they have no lag") {
+    Stage stage;
+    stage.report.offsets_age = GENERATE(179s, 180s);
+    stage.pass(30s, 0, 0);
+    CHECK(stage.stream.stop().has_value() == (stage.report.offsets_age == 180s));
+}
+
+TEST_CASE("only an error since the last proof is named") {
+    Stage stage;
+    stage.has_task = false;
+    stage.report.error = "out of range";
+    const auto [age, cause] =
+        GENERATE(table<seconds, Cause>({{10s, Cause::error}, {1h, Cause::no_task}}));
+    stage.report.error_age = age;
+    stage.pass(30s, 0, 0);
+    stage.pass(3min, 30, 0);
+    CHECK(stage.stream.stop().value().cause == cause);
+}
+
+}  // namespace test_stream

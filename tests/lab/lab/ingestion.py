@@ -1,0 +1,53 @@
+"""Lets a cluster of the lab read streams from Kafka."""
+from typing import Any
+
+from . import ask, kafka, wait
+
+API = "/druid/indexer/v1/supervisor"
+EXTENSIONS = "druid.extensions.loadList"
+
+
+class Ingestion:
+    """The Kafka server of a `DruidCluster`, a producer that writes to the `topics`, and Druid's supervisors."""
+
+    def __init__(self, cluster: Any, topics: list[str]) -> None:
+        self.cluster = cluster
+        self.kafka = kafka.Kafka(cluster.lab)
+        self.producer = kafka.Producer(cluster.lab, self.kafka, topics)
+        for process in cluster.masters + cluster.indexers:
+            process.properties |= {EXTENSIONS: f'["{kafka.druid_extension(cluster.release)}"]',
+                                   "druid.segment.handoff.pollDuration": "PT10S", "druid.worker.capacity": 2 * len(topics) + 2}
+
+    def start(self) -> None:
+        """Also repairs Kafka and the producer."""
+        self.kafka.thaw().start().await_ready()
+        self.producer.start().await_ready()
+
+    def read(self, topic: str, consumer: dict[str, Any] | None = None, **io_config: object) -> None:
+        """Starts a supervisor. Its name and its data source are the name of the topic."""
+        self.cluster.data.post(API, {"type": "kafka", "spec": {
+            "dataSchema": {"dataSource": topic, "timestampSpec": {"column": "time", "format": "millis"},
+                           "dimensionsSpec": {"dimensions": ["id"]},
+                           "granularitySpec": {"segmentGranularity": "five_minute", "rollup": False}},
+            "ioConfig": {"topic": topic, "consumerProperties": {"bootstrap.servers": self.kafka.address, **(consumer or {})},
+                         "inputFormat": {"type": "csv", "columns": ["time", "id"]}, "useEarliestOffset": True, **io_config}}}, "overlord")
+
+    def tell(self, supervisor: str, verb: str, document: object = None) -> None:
+        """`verb` is the end of Druid's path, such as suspend, resume or terminate."""
+        self.cluster.data.post(f"{API}/{supervisor}/{verb}", document, "overlord")
+
+    def status(self, supervisor: str) -> Any:
+        return ask.get(f"{self.cluster.leader('overlord').url}{API}/{supervisor}/status", timeout=30).json["payload"]
+
+    def tell_task(self, supervisor: str, verb: str) -> None:
+        """Pauses or resumes the task that reads."""
+        (task,) = self.status(supervisor)["activeTasks"]
+        ask.post_nothing(f"{self.cluster.indexers[0].url}/druid/worker/v1/chat/{task['id']}/{verb}")
+
+    def rows(self, topic: str) -> int | None:
+        """What a query counts; None if it fails or hangs."""
+        rows: int | None = self.cluster.data.rows(topic, "2020/2100")
+        return rows
+
+    def await_rows(self, *topics: str) -> None:
+        wait.for_server(lambda: all(map(self.rows, topics)), "a query counts rows of each stream", poll=1)

@@ -1,0 +1,36 @@
+#include <fmt/format.h>
+
+#include "simulation/answers/answers.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+std::string status_of(const Supervisor& supervisor, Time now) {
+    std::string offsets = R"("minimumLag":{})";
+    if (const auto& last = supervisor.offsets()) {
+        offsets = fmt::format(
+            R"("latestOffsets":{{"0":{}}},"minimumLag":{{"0":{}}},"offsetsLastUpdated":"{}")",
+            last->end, last->end - last->position, rfc3339(story_begins + last->read_at));
+    }
+    return fmt::format(
+        R"({{"generationTime":"{0}","payload":{{"dataSource":"events","activeTasks":[{1}],{2},)"
+        R"("suspended":{3},"state":"{4}","detailedState":"{4}","recentErrors":[]}}}})",
+        rfc3339(story_begins + now), supervisor.has_task() ? R"({"currentOffsets":{"0":0}})" : "",
+        offsets, supervisor.is_suspended, supervisor.is_suspended ? "SUSPENDED" : "RUNNING");
+}
+
+}  // namespace
+
+HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
+                                    std::string_view path) {
+    const auto& supervisor = world.druid.supervisor;
+    const bool runs = world.setup.has_supervisor && supervisor.runs_on(overlord);
+    if (path == "supervisor") return http(200, runs ? R"(["events"])" : "[]");
+    if (path.ends_with("/status") && !runs) return http(404);
+    if (!world.databases.take_writes()) return http(500);
+    if (path.ends_with("/status")) return http(200, status_of(supervisor, world.now));
+    return http(200,
+                supervisor.is_terminated ? R"([{"spec":{"type":"noop"}}])" : R"([{"spec":null}])");
+}
+
+}  // namespace druidwatch::simulation

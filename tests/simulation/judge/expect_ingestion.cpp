@@ -1,0 +1,50 @@
+#include "simulation/judge/expectations.hpp"
+
+namespace druidwatch::simulation {
+
+void expect_of_ingestion(Expectations& alerts) {
+    const auto& world = alerts.world;
+    const auto& supervisor = world.druid.supervisor;
+    const auto& overlords = world.druid.election(Role::overlord);
+    const auto masters = world.watched(Kind::master) + world.watched(Kind::overlord);
+    if (masters.empty()) return;
+    const Proof by_overlord{.about = world.all(overlords.masters().front().server().kind),
+                            .witnesses = masters + world.all(Kind::database),
+                            .needs_past = true,
+                            .needs_blocking_request = true};
+
+    alerts.must("overlord NoWorkers", 150s, by_overlord,
+                [&] { return !world.druid.has_workers && overlords.leader(); });
+    alerts.may("overlord NoWorkers", [&] { return !world.druid.has_workers; });
+    alerts.must("overlord NoWorkersEnabled", 150s, by_overlord, [&] {
+        return supervisor.are_workers_disabled && world.druid.has_workers && overlords.leader();
+    });
+    alerts.may("overlord NoWorkersEnabled", [&] { return supervisor.are_workers_disabled; });
+    if (!world.setup.has_supervisor) return;
+
+    const auto runs = [&] {
+        return overlords.leader() && supervisor.runs_on(overlords.leader()->server());
+    };
+    const auto stopped = fmt::format("{} IngestionStopped events",
+                                     world.setup.names_data_source ? "ingestion" : "overlord");
+    alerts.must(stopped, 4min, by_overlord, [&, runs] {
+        return supervisor.has_fault() && runs() && world.databases.take_writes();
+    });
+    alerts.may(stopped, [&] { return supervisor.has_fault(); });
+
+    const auto lacks_extension = [](const Server* its) {
+        return its->has(Defect::lacks_extension);
+    };
+    const auto is_lost = [&, runs] {
+        return overlords.leader() && !runs() && !supervisor.is_terminated;
+    };
+    auto by_new_leader = by_overlord;
+    by_new_leader.witnesses = world.all(Kind::database);
+    alerts.must("ingestion SupervisorLost events", 1min, by_new_leader,
+                [&, is_lost] { return is_lost() && !supervisor.is_suspended; });
+    alerts.may("ingestion SupervisorLost events", [=, &overlords, all = by_overlord.about] {
+        return is_lost() || (!overlords.leader() && any_of(all, lacks_extension));
+    });
+}
+
+}  // namespace druidwatch::simulation

@@ -1,0 +1,46 @@
+#include "simulation/model/supervisor.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+// As measured with Druid 33, but for the short tasks.
+constexpr seconds task_duration{100};
+constexpr seconds task_starts_within{6};
+constexpr seconds first_offsets_after{21};
+constexpr seconds offsets_every{30};
+/// A task needs the database for each new segment.
+constexpr seconds reads_without_database{60};
+/// Each writer ends its transaction with a marker, which has an offset.
+constexpr std::int64_t markers = 3;
+
+}  // namespace
+
+void Supervisor::step(Time now, const Election::Master* leader, bool has_workers,
+                      bool has_database) {
+    if (leader && std::exchange(leader_, leader) != leader) {
+        offsets_.reset();
+        next_reading_ = now + first_offsets_after;
+    }
+    const bool runs = leader && runs_on(leader->server());
+    if (is_suspended || (leader && !runs)) task_began_.reset();
+    step_task(now, runs && has_database && !is_suspended, has_workers);
+
+    const bool can_store = without_database_.of(!has_database, now) < reads_without_database;
+    if (is_kafka_frozen) return;
+    if (!is_producer_idle) ++rows_;
+    if (has_task() && !is_task_held_ && can_store) position_ = rows_;
+    if (!runs || !has_database || now < next_reading_) return;
+    offsets_ = {now, rows_ + markers, position_};
+    next_reading_ = now + offsets_every;
+}
+
+void Supervisor::step_task(Time now, bool can_start, bool has_workers) {
+    const bool is_due = has_task() && now - *task_began_ >= task_duration && !is_task_paused;
+    if (!has_workers || (is_due && can_start)) task_began_.reset();
+    const bool has_slot = has_workers && !are_workers_disabled;
+    if (without_task_.of(!has_task() && can_start && has_slot, now) >= task_starts_within)
+        task_began_ = now;
+    is_task_held_ = has_task() ? is_task_paused : !has_slot || is_task_held_;
+}
+
+}  // namespace druidwatch::simulation
