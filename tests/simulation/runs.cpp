@@ -61,46 +61,6 @@ std::string play_case(Case& played, const RunOptions& options, std::string& stor
     return options.rewrites || difference.empty() ? "" : "expected (-), but got (+)\n" + difference;
 }
 
-/// A mistake that a scenario shows, and that nobody has mended yet.
-struct KnownMistake {
-    std::string kind;
-    Setup setup;
-
-    /// "missed: master NodeDown m1 within 20 s" is of the kind "missed: master NodeDown".
-    static std::string kind_of(const std::string& mistake) {
-        const auto subject = mistake.find(": ");
-        if (subject == std::string::npos) return mistake;
-        return mistake.substr(0, mistake.find_first_of(" :,", mistake.find(' ', subject + 2) + 1));
-    }
-
-    static bool leaves_out(const Setup& its, Kind which) {
-        return which != Kind::api_server && !its.watches(which) &&
-               (which != Kind::overlord || its.has_separate_overlords());
-    }
-
-    /// The other file must leave out each tier that this file leaves out. A mistake with a complete
-    /// file explains no seed, because it would hide each new mistake of its kind.
-    bool explains(const std::string& mistake, const Setup& other) const {
-        auto left_out = kinds_of_servers | std::views::transform(&KindOfServer::kind) |
-                        std::views::filter([&](Kind one) { return leaves_out(setup, one); });
-        return kind == kind_of(mistake) && !left_out.empty() &&
-               all_of(left_out, [&](Kind one) { return leaves_out(other, one); });
-    }
-};
-
-std::vector<KnownMistake> known_mistakes(const std::vector<Case>& cases) {
-    std::vector<KnownMistake> known;
-    for (const auto& one : cases) {
-        for (const auto& variant : one.variants()) {
-            const auto scenario = read_scenario(variant.text);
-            if (!scenario.is_known_to_fail) continue;
-            for (const auto& mistake : simulate(scenario).mistakes)
-                known.push_back({KnownMistake::kind_of(mistake), scenario.setup});
-        }
-    }
-    return known;
-}
-
 /// A line for each alert and each mistake: "17 00:25.150 critical: master NoneServing".
 std::string alerts_of_seed(std::uint64_t seed, const Report& report) {
     std::string lines;
@@ -136,12 +96,10 @@ bool play_cases(std::vector<Case> cases, const RunOptions& options, std::ostream
     return failed == 0 && !cases.empty();
 }
 
-bool play_seeds(std::uint64_t first, std::uint64_t count, const std::vector<Case>& known,
-                const RunOptions& options, std::ostream& out) {
-    const auto mistakes = known_mistakes(known);
+bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& options,
+                std::ostream& out) {
     std::mutex output;
     Tally tally;
-    std::size_t known_to_fail = 0;
     const auto failed = count_failures(count, options, [&](std::size_t i) {
         // Through its text, so that the printed scenario is the one that was played.
         const auto scenario = read_scenario(text_of(draw_scenario(first + i)));
@@ -150,21 +108,16 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const std::vector<Case
         tally.add(report.tally);
         if (options.lists_alerts) out << alerts_of_seed(first + i, report);
         if (report.mistakes.empty()) return true;
-        const auto& mistake = report.mistakes.front();
-        const bool is_known = any_of(
-            mistakes, [&](const auto& one) { return one.explains(mistake, scenario.setup); });
-        known_to_fail += is_known ? 1 : 0;
-        if (!is_known) out << fmt::format("seed {}: {}\n", first + i, mistake) << std::flush;
-        return is_known;
+        out << fmt::format("seed {}: {}\n", first + i, report.mistakes.front()) << std::flush;
+        return false;
     });
     if (failed > 0 && options.stops_at_failure) return false;
     tally.print(out);
     const bool has_demanded_all = count < seeds_of_a_round || tally.has_demanded_all(out);
     const bool keeps_shares = count < seeds_of_a_round || tally.keeps_shares(out);
     out << fmt::format(
-        "\n{} of {} seeds had a new mistake, and {} a known one. {} simulated hours took {} s of "
-        "CPU time.\n",
-        failed, count, known_to_fail, tally.played / 1h, cpu_seconds());
+        "\n{} of {} seeds had a mistake. {} simulated hours took {} s of CPU time.\n", failed,
+        count, tally.played / 1h, cpu_seconds());
     return failed == 0 && has_demanded_all && keeps_shares;
 }
 

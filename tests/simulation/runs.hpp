@@ -19,8 +19,7 @@ struct RunOptions {
 bool play_cases(std::vector<Case> cases, const RunOptions& options, std::ostream& out);
 
 /// Plays the seeds, and prints each mistake and the tally. Returns whether all is right.
-/// A mistake does not count if one of the `known` cases shows it, and is marked as known to fail.
-bool play_seeds(std::uint64_t first, std::uint64_t count, const std::vector<Case>& known,
-                const RunOptions& options, std::ostream& out);
+bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& options,
+                std::ostream& out);
 
 }  // namespace druidwatch::simulation

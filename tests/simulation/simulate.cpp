@@ -72,9 +72,7 @@ bool run(const options::variables_map& given) {
     }
     if (!given.contains("file")) {
         if (run_options.rewrites) throw std::runtime_error("--rewrite needs a file or a folder");
-        return play_seeds(number("first"), number("seeds"),
-                          read_cases(DRUIDWATCH_SOURCES "/tests/scenarios"), run_options,
-                          std::cout);
+        return play_seeds(number("first"), number("seeds"), run_options, std::cout);
     }
     std::vector<Case> cases;
     for (const auto& path : given["file"].as<std::vector<std::string>>())
