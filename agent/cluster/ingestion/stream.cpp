@@ -1,6 +1,7 @@
 #include "cluster/ingestion/stream.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace druidwatch::cluster {
 namespace {
@@ -32,10 +33,21 @@ void Stream::take(const SupervisorReport& report, Instant answered) {
         began_ = read_at;
         waits_for_offsets_since_ = read_at.mono;
     }
+    shorten_unseen_wait(answered.mono);
     if (report.offsets_age &&
         (!offsets_read_at_ || read_at.mono > *offsets_read_at_ + same_offsets_within))
         take_offsets(report.partitions, read_at);
     stop_ = find_stop(report, answered);
+}
+
+/// With hundreds of supervisors, minutes pass between two reports. Rows that wait in the second
+/// report may have come a moment ago, so that report alone must not prove a stop.
+void Stream::shorten_unseen_wait(Monotonic now) {
+    const auto earliest = now - stopped_after / 2;
+    if (std::exchange(answered_at_, now) >= earliest || stop_) return;
+    for (auto& one : partitions_) {
+        if (!one.has_stalled) one.waits_since = std::max(one.waits_since, earliest);
+    }
 }
 
 void Stream::take_offsets(const std::vector<PartitionReport>& reports, Instant read_at) {
@@ -53,7 +65,8 @@ void Stream::take_offsets(const std::vector<PartitionReport>& reports, Instant r
         const bool is_new = old == partitions_.end() || old->last.name != report.name;
         auto& partition =
             partitions.emplace_back(is_new ? Partition{.waits_since = new_ones_wait_since} : *old);
-        if (partition.take(report)) {
+        partition.has_stalled = !partition.take(report);
+        if (!partition.has_stalled) {
             partition.waits_since = std::max(partition.waits_since, read_at.mono);
             partition.was_proved = true;
         } else {

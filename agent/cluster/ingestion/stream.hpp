@@ -49,16 +49,19 @@ class Stream {
         std::int64_t lag_after_move = 0;
         Monotonic waits_since;  ///< for its next proof
         bool was_proved = false;
+        bool has_stalled = false;  ///< the last offsets were no proof
 
         /// Returns whether the report is a proof.
         bool take(const PartitionReport& report);
     };
 
+    void shorten_unseen_wait(Monotonic now);
     void take_offsets(const std::vector<PartitionReport>& reports, Instant read_at);
     std::optional<Stop> find_stop(const SupervisorReport& report, Instant now) const;
 
     std::vector<Partition> partitions_;  ///< ordered by `is_before`
     std::optional<Instant> began_;
+    Monotonic answered_at_;
     std::optional<Monotonic> offsets_read_at_;
     Monotonic waits_for_offsets_since_;
     std::optional<Instant> proved_at_;

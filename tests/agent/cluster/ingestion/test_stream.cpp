@@ -89,6 +89,19 @@ TEST_CASE("a few rows that come after the last move are no markers") {
     CHECK(stage.stream.stop());
 }
 
+TEST_CASE("if reports are minutes apart, a single report with waiting rows is no stop") {
+    Stage stage;
+    const auto next_pass = [&](std::int64_t written) {
+        stage.now = stage.now + 4min;
+        stage.pass(30s, written, 0);
+    };
+    next_pass(0);
+    next_pass(500);
+    CHECK_FALSE(stage.stream.stop());
+    next_pass(0);
+    CHECK(stage.stream.stop());
+}
+
 TEST_CASE("a negative lag is no proof") {
     Stage stage;
     stage.pass(30s, 0, 1'000'000);
