@@ -60,6 +60,8 @@ void MasterProbe::record_is_leader(RoleState& state, const Result<bool>& answer)
     // After the first answer, the blocking requests have their first round anyway.
     if (std::exchange(state.has_answered, true)) run_blocking_checks_now();
     if (is_leading_coordinator() && !data_) add_checks_of_leader();
+    // After the agent's start, the list of workers may have come before this answer.
+    if (state.role == Role::overlord && state.answers_work && supervisors_) supervisors_->ask_now();
 }
 
 void MasterProbe::notice_restart(const Result<bool>& answer) {
