@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "analysis/evidence_lines.hpp"
+#include "analysis/reported_processes.hpp"
 
 namespace druidwatch::analysis {
 namespace {
@@ -45,30 +46,47 @@ std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Mono
     const auto& ingestion = *view.druid->ingestion;
     const auto* leader = view.druid->sole_leader(Role::overlord, now);
     const auto* workers = leader ? leader->role(Role::overlord)->request.current(now) : nullptr;
-    const auto status_of = [&](const cluster::Supervisor& one) {
-        using Status = std::pair<SupervisorState, std::string_view>;
-        if (one.loss && !leader) return Status{unknown, "no Overlord leads"};
-        if (one.loss) return Status{lost, {}};
-        if (!one.answered_at) return Status{not_watched, "no answer yet"};
-        if (one.kind == Kind::hidden) return Status{not_watched, "no READ on the data source"};
-        if (one.kind == Kind::other) return Status{not_watched, "unknown kind of supervisor"};
-        if (one.is_suspended) return Status{suspended, {}};
-        if (!leader) return Status{unknown, "no Overlord leads"};
-        if (view.has_lost_primary(now)) return Status{unknown, "the metadata store has no primary"};
-        if (!ingestion.is_current(one, now))
-            return Status{unknown, "the Overlord does not tell the status"};
+    const bool does_status_fail = leader && leader->supervisor_status.failing_since();
+    const auto status_of = [&](const std::string& id, const cluster::Supervisor& one) {
+        const auto is = [&](SupervisorState state, std::string_view why = {}) {
+            return SupervisorStatus{id, one, state, why};
+        };
+        if (one.kind == Kind::hidden) return is(not_watched, "no READ on the data source");
+        if (one.kind == Kind::other) return is(not_watched, "unknown kind of supervisor");
+        if (one.is_suspended) return is(suspended);
+        if (!leader) return is(unknown, "no Overlord leads");
+        if (one.loss) return is(lost);
+        if (view.has_lost_primary(now)) return is(unknown, "the metadata store has no primary");
+        if (ingestion.is_overdue(one, now) || (!one.answered_at && does_status_fail)) {
+            auto status = is(unknown, "the Overlord does not report the status");
+            status.lacks_report = true;
+            return status;
+        }
+        if (!one.answered_at) return is(not_watched, "no answer yet");
         if (const auto& stop = one.stream->stop())
-            return Status{stopped, describe(stop->cause, workers)};
-        if (!one.stream->was_proved()) return Status{not_watched, "needs a later answer"};
-        return Status{reading, {}};
+            return is(stopped, describe(stop->cause, workers));
+        return one.stream->was_proved() ? is(reading) : is(not_watched, "needs a later answer");
     };
     std::vector<SupervisorStatus> all;
     all.reserve(ingestion.supervisors.size());
-    for (const auto& [id, known] : ingestion.supervisors) {
-        const auto [state, why] = status_of(known);
-        all.push_back({id, known, state, why});
-    }
+    for (const auto& [id, known] : ingestion.supervisors) all.push_back(status_of(id, known));
     return all;
+}
+
+std::optional<cluster::Evidence> unreported_supervisors(const cluster::ClusterView& view,
+                                                        Monotonic now) {
+    std::vector<std::string> ids;
+    for (const auto& one : supervisors(view, now)) {
+        if (one.lacks_report) ids.push_back(one.id);
+    }
+    if (ids.empty()) return {};
+    const auto& leader = *view.druid->sole_leader(Role::overlord, now);
+    const auto* work = leader.role(Role::overlord)->request.current(now);
+    if (!work || work->fate != cluster::LeaderRequest::Status::answered) return {};
+    return cluster::Evidence{leader.node,
+                             fmt::format("it does not report the status of the supervisor{} {}",
+                                         ids.size() > 1 ? "s" : "", enumerate_some(ids)),
+                             wall_time(view, now)};
 }
 
 std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, Monotonic now) {

@@ -18,10 +18,16 @@ struct SupervisorStatus {
     const cluster::Supervisor& known;
     SupervisorState state;
     std::string_view why{};  ///< it has stopped, is unknown or is not watched
+    /// It is unknown, although an Overlord leads and no fault of the metadata store is known.
+    bool lacks_report = false;
 };
 
 /// Ordered by their ids.
 std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Monotonic now);
+
+/// For TargetUnknown: the supervisors whose status an Overlord that works does not report.
+std::optional<cluster::Evidence> unreported_supervisors(const cluster::ClusterView& view,
+                                                        Monotonic now);
 
 /// For "Not watched: ...": the supervisors about which the agent can prove nothing.
 std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, Monotonic now);

@@ -12,6 +12,7 @@
 #include "analysis/leader_routes.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/standbys.hpp"
+#include "analysis/supervisors.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/peer_reach.hpp"
@@ -204,6 +205,7 @@ void add_gaps(const ClusterView& view, Monotonic now, Gaps& gaps) {
         if (!name.error.empty() && !gaps.contains(name.node))
             add(evidence_of(name, wall_time(view, now)));
     }
+    add(unreported_supervisors(view, now));
     if (!view.druid->names_compared) return;  // discovery may be about to add the others
     // With a single watched master or Broker, the agent can't tell whether another one could take
     // over.

@@ -37,8 +37,9 @@ void IngestionState::take(const SupervisorList& next, const Leader& leader, Inst
     list = next;
     may_be_filtered = leader.has_authorizer;
     for (const auto& id : next.ids) {
-        note_presence(supervisors[id], leader.node, asked.mono);
-        supervisors[id].is_listed = true;
+        auto& supervisor = supervisors[id];
+        note_presence(supervisor, leader.node, asked.mono);
+        if (!std::exchange(supervisor.is_listed, true)) supervisor.first_listed = asked.mono;
     }
     for (auto at = supervisors.begin(); at != supervisors.end();) {
         auto& [id, supervisor] = *at;
@@ -143,10 +144,11 @@ bool IngestionState::are_reports_current(Monotonic now) const {
     return reported_at_ && now - *reported_at_ <= 3 * interval;
 }
 
-bool IngestionState::is_current(const Supervisor& supervisor, Monotonic now) const {
+bool IngestionState::is_overdue(const Supervisor& supervisor, Monotonic now) const {
     const auto rounds = static_cast<int>(supervisors.size() / most_in_a_round) + 1;
-    return are_reports_current(now) && supervisor.answered_at &&
-           now - supervisor.answered_at->mono <= 3 * rounds * interval;
+    const auto three_passes = 3 * rounds * interval;
+    if (!supervisor.answered_at) return now - supervisor.first_listed > three_passes;
+    return !are_reports_current(now) || now - supervisor.answered_at->mono > three_passes;
 }
 
 }  // namespace druidwatch::cluster

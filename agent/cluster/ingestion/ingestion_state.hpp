@@ -22,6 +22,7 @@ struct Supervisor {
         bool was_history_asked = false;
     };
 
+    Monotonic first_listed{};
     std::optional<Instant> answered_at{};  ///< of its last report; the next five come from that
     SupervisorReport::Kind kind = SupervisorReport::Kind::stream;
     std::string data_source{};
@@ -68,9 +69,8 @@ class IngestionState {
     /// Whom to ask in the next round. It goes on after `last_asked`.
     std::vector<Question> next_round(const std::string& last_asked) const;
     bool is_first_round_over() const;
-    /// Whether the Overlord has lately told the status of any supervisor, or of this one.
-    bool are_reports_current(Monotonic now) const;
-    bool is_current(const Supervisor& supervisor, Monotonic now) const;
+    /// Whether the next report of the supervisor should have come long ago.
+    bool is_overdue(const Supervisor& supervisor, Monotonic now) const;
 
     milliseconds interval = 15s;  ///< between two rounds
     std::map<std::string, Supervisor> supervisors;
@@ -80,6 +80,8 @@ class IngestionState {
   private:
     /// Returns whether to forget the supervisor.
     static bool note_absence(Supervisor& supervisor, const Leader& leader, Instant now);
+    /// Whether the Overlord has lately reported about any supervisor.
+    bool are_reports_current(Monotonic now) const;
     void leave_out_silence(Monotonic now);
     void join_incident(const std::string& id, const std::vector<std::string>& named, Monotonic now);
     std::vector<std::string> ids_to_ask() const;

@@ -64,8 +64,8 @@ void read_offsets(const json::object& ends, const json::object& lags, const json
     const auto read = positions_of(tasks);
     for (const auto& [partition, end] : ends) {
         if (!end.is_int64()) continue;
-        const auto* told = number_at(lags, partition);
-        const auto lag = told ? *told : end.get_int64();
+        const auto* reported = number_at(lags, partition);
+        const auto lag = reported ? *reported : end.get_int64();
         std::int64_t position = 0;
         if (__builtin_sub_overflow(end.get_int64(), lag, &position)) continue;
         report.partitions.push_back({excerpt(partition, 300),
@@ -108,7 +108,7 @@ Result<SupervisorList> parse_supervisor_list(int status, std::string_view body) 
 }
 
 std::string describe(const SupervisorList& list) {
-    return list.is_refused ? "not told" : fmt::format("supervisors: {}", list.ids.size());
+    return list.is_refused ? "refused" : fmt::format("supervisors: {}", list.ids.size());
 }
 
 std::vector<std::string> supervisors_of_tasks(std::string_view workers) {

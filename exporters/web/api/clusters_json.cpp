@@ -101,13 +101,14 @@ json::array supervisors_json(const cluster::ClusterView& view, Monotonic now) {
         return at ? json::value(rfc3339(at->wall)) : json::value(nullptr);
     };
     json::array array;
-    for (const auto& [id, known, state, why] : analysis::supervisors(view, now)) {
+    for (const auto& one : analysis::supervisors(view, now)) {
+        const auto& known = one.known;
         const auto* stream = known.stream.get();
         array.push_back(json::object{
-            {"id", id},
+            {"id", one.id},
             {"data_source", known.data_source},
-            {"state", name_of(state)},
-            {"note", why},
+            {"state", name_of(one.state)},
+            {"note", one.why},
             {"last_answer_at", time_or_null(known.answered_at)},
             {"proved_at", time_or_null(stream ? stream->proved_at() : std::nullopt)},
             {"stalled_at", time_or_null(stream ? stream->stalled_at() : std::nullopt)}});

@@ -83,6 +83,7 @@ enum class Defect {
     hanging_duties,
     no_rules,
     lacks_extension,
+    failing_supervisor_status,
     wrong_redirect,
     names_itself,
     knows_no_leader,  // also of a Router

@@ -184,6 +184,7 @@ const std::vector<Fault>& faults() {
         {"idle-producer", "", "no fault: the stream gets no rows", turned_by([](World& world) { world.druid.supervisor.is_producer_idle ^= true; })},
         {"suspend", "", "no fault: the supervisor is suspended", turned_by([](World& world) { world.druid.supervisor.is_suspended ^= true; })},
         {"terminate", "", "no fault: the supervisor is terminated", turned_by([](World& world) { world.druid.supervisor.is_terminated ^= true; })},
+        {"fail-supervisor-status", "masters", "answers 500 for the status of the supervisor", with(failing_supervisor_status)},
         {"start-without-extension", "masters", "starts, and can't run the supervisor", started_with(lacks_extension)},
         {"add-unloadable-segments", "", "two new segments can't be loaded", turned_by([](World& world) { world.druid.segments.turn_corrupt(); })},
         {"stream", "", "no fault: a stream hands a segment over in each run of the duties", turned_by([](World& world) { world.druid.segments.is_streaming ^= true; })},
