@@ -50,10 +50,10 @@ class Data:
         rows = "\n".join(f"2024-01-{day:02}T{row % SEGMENTS:02}:00:00Z,{row}" for row in range(ROWS))
         self._start_task(name, {"inputSource": {"type": "inline", "data": rows}})
 
-    def _start_task(self, name: str, io_config: dict[str, Any]) -> None:
+    def _start_task(self, name: str, io_config: dict[str, Any], **granularity: object) -> None:
         self.post("/druid/indexer/v1/task", {"type": "index", "spec": {
             "dataSchema": {"dataSource": name, "timestampSpec": {"column": "time"}, "dimensionsSpec": {"dimensions": ["id"]},
-                           "granularitySpec": {"segmentGranularity": "hour", "rollup": False}},
+                           "granularitySpec": {"segmentGranularity": "hour", "rollup": False, **granularity}},
             "ioConfig": {"type": "index", "inputFormat": {"type": "csv", "columns": ["time", "id"]}, **io_config}}}, "overlord")
 
     @contextmanager
@@ -62,7 +62,8 @@ class Data:
         with socket.create_server(("127.0.0.1", 0)) as server:
             server.settimeout(wait.SERVER_SECONDS)
             source = {"type": "http", "uris": [f"http://127.0.0.1:{server.getsockname()[1]}/rows.csv"]}
-            self._start_task(name, {"inputSource": source, "appendToExisting": True})
+            # Without intervals, the task would read all its input before it asks for a segment.
+            self._start_task(name, {"inputSource": source, "appendToExisting": True}, intervals=["2024-01-01/P1D"])
             with server.accept()[0] as connection:
                 connection.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n" + b"2024-01-01T00:00:00Z,1\n" * 1000)
                 yield
