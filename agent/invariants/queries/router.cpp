@@ -61,6 +61,19 @@ bool hangs_in_rotation(const Facts& facts, const cluster::Broker& broker, Monoto
            *broker.ready.failing_since() + failover_budget(view) < announced_until;
 }
 
+/// Whether each Broker in the Router's own list is known to be another one than `broker`.
+bool has_dropped(const Facts& facts, const Router& router, const cluster::Broker& broker) {
+    const auto is_another = [&](const std::string& name) {
+        return std::ranges::any_of(facts.druid().brokers, [&](const cluster::Broker& one) {
+            return &one != &broker && one.is_called(name);
+        });
+    };
+    const auto* known = router.brokers.current(facts.now);
+    return known && std::ranges::all_of(known->services, [&](const auto& service) {
+               return std::ranges::all_of(service.brokers, is_another);
+           });
+}
+
 /// nullopt if the Router neither forwards SQL nor lists its Brokers.
 std::optional<Verdict> broker_route_of(const Facts& facts, const Router& router) {
     const auto now = facts.now;
@@ -98,7 +111,7 @@ std::optional<Verdict> broker_route_of(const Facts& facts, const Router& router)
             .proved_by(router.query);
     }
     append(entry.evidence, analysis::evidence_of(*failing));
-    if (hangs_in_rotation(facts, *failing, entry.asked)) {
+    if (hangs_in_rotation(facts, *failing, entry.asked) && !has_dropped(facts, router, *failing)) {
         return violated(fmt::format("Queries through Router {} hang. It may send them to Broker "
                                     "{}, which hangs but is still announced.",
                                     router.node, failing->node),

@@ -32,6 +32,11 @@ void expect_of_ingestion(Expectations& alerts) {
     });
     alerts.may(stopped, [&] { return supervisor.has_fault(); });
 
+    // Without the metadata store, the Overlord reports no status.
+    for (const auto* its : masters)
+        alerts.may("agent TargetUnknown " + its->name,
+                   [&] { return !world.databases.take_writes(); });
+
     const auto lacks_extension = [](const Server* its) {
         return its->has(Defect::lacks_extension);
     };

@@ -97,7 +97,8 @@ void expect_of_role(Expectations& alerts, const Election& election) {
                      const bool router_waits = world.setup.watches_zookeeper()
                                                    ? !past.has_quorum_in_sight()
                                                    : silent_for > 0s && silent_for <= 3min;
-                     if (leader && !world.setup.watches(leader->server().kind)) return router_waits;
+                     if (leader && !world.setup.watches(leader->server().kind))
+                         return router_waits || !has_informed_router(world);
                      return leader && world.is_out_of_sight(leader->server()) &&
                             (leader != election.holder() || !has_informed_router(world) ||
                              router_waits || any_of(masters, [](const auto& one) {

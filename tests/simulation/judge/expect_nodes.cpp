@@ -95,7 +95,9 @@ bool says_nothing(const World& world, const Server& server) {
 void expect_of_agent(Expectations& alerts) {
     const auto& world = alerts.world;
     const auto& agent = world.agent;
-    alerts.must("cluster Unreachable", 30s, {}, [&] { return is_all_silent(world); });
+    // DNS lists no pod that hangs. So a new agent finds no node, and pages for that.
+    alerts.must("cluster Unreachable", 30s, {.needs_past = world.setup.discovery == Discovery::dns},
+                [&] { return is_all_silent(world); });
     alerts.allow("cluster Unreachable", Allowance::no_past, [&, &past = alerts.past] {
         return all_of(world.servers, [&](const Server* its) {
             return says_nothing(world, *its) || past.may_not_know(*its);
