@@ -11,7 +11,7 @@ from chromium import Browser, PageServer, page_of
 from lab import wait  # found because chromium.py has added tests/lab to sys.path
 
 PHONE = {"width": 360, "height": 740}
-STORIES = ("healthy", "two-leaders", "quorum-lost", "unreachable", "starting", "refused",
+STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "unreachable", "starting", "refused",
            "maintenance")
 DESK = {"width": 1280, "height": 900}
 WALL = {"width": 3840, "height": 2160}
@@ -41,6 +41,15 @@ class Tiers(unittest.TestCase):
             self.assertEqual(names, ["ZooKeeper", "Metadata store", "Coordinator", "Overlord",
                                      "Broker", "Balancer", "Router"])
             self.assertIn("1 spare", page.text(".tier"))
+
+    def test_the_page_and_the_metrics_have_the_state_of_each_supervisor(self):
+        with page_of("stopped-stream") as (page, server), urllib.request.urlopen(server.url.rstrip("/") + "/metrics") as answer:
+            card, metrics = page.text(".tier:last-child"), answer.read().decode()
+            self.assertIn("1 of 3 supervisors read", card)
+            self.assertIn("the stream does not answer", card)
+            for name, state in {"clicks": "reading", "orders": "stopped", "views": "suspended"}.items():
+                self.assertRegex(card, rf"{name}\s+{state}")
+                self.assertIn(f'state="{state}",supervisor="{name}"}} 1', metrics)
 
     def test_every_node_has_a_shape_and_a_word(self):
         for story in STORIES:

@@ -110,6 +110,21 @@ void conf_is_refused(Scene& scene, seconds at) {
                                      "not whitelisted: add conf to 4lw.commands.whitelist"})});
 }
 
+/// Three supervisors: one reads, one has only old offsets, and one is suspended.
+void stream_is_stopped(Scene& scene, seconds at) {
+    nothing_new(scene, at);
+    auto& druid = *scene.view().druid;
+    for (const std::string id : {"clicks", "orders", "views"}) {
+        druid.ingestion.edit().take({.id = id,
+                                     .data_source = id,
+                                     .state = "RUNNING",
+                                     .is_suspended = id == "views",
+                                     .offsets_age = id == "orders" ? 4min + at : 0s,
+                                     .partitions = {{"0", "7"}}},
+                                    {druid.masters.front().node, {}, false}, {}, scene.instant());
+    }
+}
+
 watch::ClusterSnapshot evaluated(const cluster::ClusterView& view,
                                  const std::vector<alerting::Alert>& alerts, Instant now) {
     watch::ClusterSnapshot snapshot{.view = view,
@@ -188,6 +203,7 @@ Story story(std::string_view name) {
         {"silent-broker", silent_broker},
         {"starting", [](Scene&, seconds) {}},
         {"refused", conf_is_refused},
+        {"stopped-stream", stream_is_stopped},
         {"maintenance", nothing_new},
     };
     Story story(stories.at(name));
