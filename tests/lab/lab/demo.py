@@ -12,6 +12,7 @@ import os
 import sys
 import threading
 import time
+from datetime import datetime
 from pathlib import Path
 
 from . import viewpoint
@@ -25,7 +26,7 @@ from .faults import FAULTS, NotPossible
 from .place import STATE, Lab
 from .ports import DRUIDWATCH, is_free
 from .report import alertmanager_line, coloured, details, headline, table
-from .wait import NotInTime
+from .wait import NotInTime, for_server
 
 FOLLOW_SECONDS = 240  # a stream counts as stopped after three minutes
 STREAM = "clicks"
@@ -97,10 +98,16 @@ def key(alert):
     return alert["alert"], alert.get("tier"), alert.get("node")
 
 
+def supervisor(agent):
+    return next((one for one in agent.clusters()[0]["supervisors"] if one["id"] == STREAM), {"state": "not found", "proved_at": None})
+
+
 def stream_line(ingestion, agent):
-    rows = ingestion.rows(STREAM)
-    state = {one["id"]: one["state"] for one in agent.clusters()[0]["supervisors"]}.get(STREAM, "not found")
-    return f"{'a query fails' if rows is None else f'a query counts {rows} rows'} of `{STREAM}`; druidwatch says: {state}"
+    rows, known = ingestion.rows(STREAM), supervisor(agent)
+    says = known["state"].replace("_", " ")
+    if known["proved_at"]:
+        says += f", last progress {time.time() - datetime.fromisoformat(known['proved_at']).timestamp():.0f} s ago"
+    return f"{'a query fails' if rows is None else f'a query counts {rows} rows'} of `{STREAM}`; druidwatch says: {says}"
 
 
 class Watch:
@@ -168,6 +175,9 @@ def break_(fault_name):
     cluster, agent, alertmanager = servers()
     must_watch(agent)
     print(fault.sentence)
+    if "ingestion" in fault.tiers and not supervisor(agent)["proved_at"]:
+        print("first, Druid must report its offsets: up to a minute", flush=True)
+        for_server(lambda: supervisor(agent)["proved_at"], "druidwatch sees that the stream is read", poll=1)
     watch = Watch(agent, cluster.data if "historical" in fault.tiers else None,
                   cluster.ingestion if "ingestion" in fault.tiers else None)
     with cluster.lab.alone():
@@ -208,6 +218,8 @@ def heal():
     if not watch.until(lambda: not [alert for alert in agent.alerts(state="firing") if alert["severity"] in ("critical", "warning")],
                        FOLLOW_SECONDS):
         print("what still fires needs longer to be sure, see `status`")
+    if watch.ingestion:
+        watch.say(stream_line(watch.ingestion, agent))
 
 
 def must_watch(agent):
