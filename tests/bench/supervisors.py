@@ -68,14 +68,14 @@ class Overlord(BaseHTTPRequestHandler):
 
 
 def memory_and_recording(supervisors: int) -> tuple[int, int]:
-    """In bytes, after several passes over all supervisors."""
+    """In bytes, after two passes over all supervisors. A shorter interval would keep more answers waiting for the recording."""
     Overlord.supervisors, Overlord.statuses = supervisors, 0
     with ThreadingHTTPServer(("127.0.0.1", 0), Overlord) as server, Lab() as lab:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         druid = {"discovery": "static", "coordinators": [f"http://127.0.0.1:{server.server_port}"]}
-        agent = Agent(lab, yaml.dump({"global": {"poll": {"supervisors": "500ms"}}, "storage": {"path": str(lab.folder("history"))},
+        agent = Agent(lab, yaml.dump({"storage": {"path": str(lab.folder("history"))},
                                       "clusters": [{"name": "wide", "druid": druid}]})).start().await_ready()
-        for _ in range(SECONDS // 5):
+        for _ in range((SECONDS + 2 * supervisors * 15 // 30) // 5):
             wait.let_pass(5)
             agent.metrics()
         assert [one["state"] for one in agent.clusters()[0]["supervisors"]] == ["reading"] * supervisors
