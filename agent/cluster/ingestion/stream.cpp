@@ -20,7 +20,7 @@ bool Stream::Partition::take(const PartitionReport& report) {
     if (has_moved) lag_after_move = report.lag;
     const bool are_markers = report.has_task && report.lag > 0 &&
                              report.lag <= std::clamp(lag_after_move, {1}, most_markers);
-    auto position = report.position.empty() ? std::move(last.position) : report.position;
+    auto position = report.position.empty() ? last.position : report.position;
     last = report;
     last.position = std::move(position);
     // A task that has read past Druid's last look at the stream has a negative lag, and has moved.
