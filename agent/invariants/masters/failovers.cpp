@@ -46,6 +46,15 @@ bool is_disputed(const ClusterView& view, Role role, const cluster::Failover& fa
     return claimants.size() > 1 || is_against_latch;
 }
 
+/// A leader gives up its role when its ZooKeeper member ends (seen with Druid 33). So a rolling
+/// restart may cause one election for each member. A member that ends again and again counts once.
+std::ptrdiff_t members_that_ended(const ClusterView& view, Monotonic since) {
+    if (!view.zookeeper) return 0;
+    return std::ranges::count_if(view.zookeeper->members, [&](const auto& member) {
+        return !member.new_session.timeline().since_restart().contains(since);
+    });
+}
+
 }  // namespace
 
 Verdict failed_over(const ClusterView& view, Role role, Monotonic now) {
@@ -90,7 +99,8 @@ Verdict leader_flapping(const ClusterView& view, Role role, Monotonic now) {
         failovers, [&](const auto& failover) { return lately(failover.first_proof_of_new); });
     const auto turns =
         view.zookeeper ? std::ranges::count_if(view.zookeeper->latch_of(role).turns, lately) : 0;
-    if (std::max(leaders, turns) <= changes_tolerated) return holds_if_any_answered(view, role);
+    const auto tolerated = changes_tolerated + members_that_ended(view, now - flapping_within);
+    if (std::max(leaders, turns) <= tolerated) return holds_if_any_answered(view, role);
     auto evidence = evidence_of_all(view, role);
     add_latch(evidence, view, role);
     auto last = leaders > 0 ? failovers.front().first_proof_of_new : Instant{};

@@ -1,3 +1,5 @@
+#include <set>
+
 #include "simulation/judge/expectations.hpp"
 
 namespace druidwatch::simulation {
@@ -143,8 +145,8 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     });
 
     const auto& leaders = past.leaders_of(election.role());
-    const auto four_within = [&](const std::vector<Time>& times, milliseconds within) {
-        return times.size() >= 4 && past.is_recent(times.end()[-4], within);
+    const auto count_within = [&](const std::vector<Time>& times, milliseconds within) {
+        return count_if(times, [&](Time one) { return past.is_recent(one, within); });
     };
     expect_failovers(alerts, tier, leaders, servers);
     alerts.must(tier + " FailoverSlow", 10s, by_masters, [&, timeout] {
@@ -155,11 +157,19 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     alerts.allow(
         tier + " FailoverSlow", Allowance::event,
         [&] { return leaders.changed_at && past.is_recent(leaders.slow_at, 1s); }, 23min);
+    // Each ZooKeeper member that ends may cause one election.
     alerts.must(tier + " LeaderFlapping", 5s, by_masters,
-                [&, four_within] { return four_within(leaders.seen_changes, 9min); });
+                [&, count_within, members = world.all(Kind::member),
+                 ended = std::set<const Server*>()]() mutable {
+                    for (const auto* its : members) {
+                        if (its->is_stopped()) ended.insert(its);
+                    }
+                    return std::cmp_greater(count_within(leaders.seen_changes, 9min),
+                                            3 + ended.size());
+                });
     alerts.allow(
         tier + " LeaderFlapping", Allowance::event,
-        [&, four_within] { return four_within(leaders.elections, 11min); }, 11min);
+        [&, count_within] { return count_within(leaders.elections, 11min) > 3; }, 11min);
     for (const auto& master : masters) expect_of_master(alerts, election, master);
 }
 
