@@ -22,7 +22,7 @@ from tiles import WORDS, Tiles  # noqa: E402
 CLUSTER = "production"
 LATER = 110  # seconds after the start of a story: by then its alerts fire
 STORIES = {"healthy": LATER, "two-leaders": LATER, "quorum-lost": LATER, "silent-zookeeper": LATER, "silent-broker": LATER,
-           "unreachable": LATER, "starting": 0}
+           "unreachable": LATER, "stopped-stream": LATER, "starting": 0}
 NOBODY = "nobody"  # a job without targets
 GONE = "gone"  # a job whose agent has ended
 UNKNOWN = ("unknown", "purple")
@@ -86,6 +86,14 @@ class InTrouble(unittest.TestCase):
     def test_a_leader_that_is_unknown_is_shown_as_that(self):
         for title in ("Leaders", "Would take over"):
             self.assertEqual(self.tiles("tiers", title, "unreachable"), {"coordinator": UNKNOWN, "overlord": UNKNOWN}, title)
+
+    def test_each_supervisor_is_shown_with_its_state(self):
+        self.assertEqual(self.tiles("tiers", "Supervisors", "stopped-stream"),
+                         {"clicks": ("reading", "green"), "orders": ("stopped", "red"), "views": ("suspended", "blue")})
+        (panel,) = [panel for panel in panels(self.documents["tiers"]) if panel["title"] == "Time since the last progress"]
+        question = substituted(panel["targets"][0]["expr"], job="stopped-stream", druid_cluster=CLUSTER)
+        seconds = {labels["supervisor"]: value for labels, value in self.prometheus.query(question)}
+        self.assertGreater(seconds["orders"], seconds["clicks"] + 180)
 
     def test_nothing_is_well_where_no_agent_tells(self):
         for name, document in self.documents.items():

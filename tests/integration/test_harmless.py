@@ -55,10 +55,10 @@ class Harmless(unittest.TestCase):
         self.assertIn("'lab_historical_headroom'=1", done.stdout)
 
     def test_check_asks_further_if_copies_are_missing(self):
+        """No Historical is absent, so the copy may be that of a hand-off."""
         self.segments(missing_copies=1)
         done = self.check()
-        self.assertEqual((done.returncode, self.counts()), (WARNING, {"loadstatus?full": 1, "loadstatus": 1, "loadstatus?simple": 1}))
-        self.assertIn("fewer copies", done.stdout)
+        self.assertEqual((done.returncode, self.counts()), (OK, {"loadstatus?full": 1, "loadstatus": 1, "loadstatus?simple": 1}))
 
     def test_check_does_not_trust_a_run_from_before_a_historical_left(self):
         cluster = self.segments()
