@@ -172,8 +172,12 @@ void expect_of_router(Expectations& alerts, const Process& router) {
 
     alerts.must(
         "router NoBrokerRoute " + server.name, 40s,
-        {.about = {&router.server}, .witnesses = world.all(Kind::broker), .needs_past = true},
-        [&] { return router.fails_queries(); });
+        {.about = {&router.server}, .witnesses = world.all(Kind::broker), .needs_past = true}, [&] {
+            // If nothing shows that Brokers serve, "broker NoneServing" is the alert.
+            return router.fails_queries() &&
+                   (world.setup.watches(Kind::broker) || world.setup.watches(Kind::balancer) ||
+                    does_any_router_answer(world));
+        });
     alerts.may("router NoBrokerRoute " + server.name,
                [&] { return !answers_queries(world, server) || has_broken_broker(druid, router); });
     if (!world.setup.has_management_proxy) return;
