@@ -130,9 +130,11 @@ std::optional<DynamicConfig> read_dynamic_config(json::value value) {
         for (const auto& clone : *clones) config.clones.push_back(excerpt(clone.key()));
     }
     if (const auto& aliases = fields["historicalTierAliases"]; !aliases.is_null()) {
-        const auto tiers = json::try_value_to<TierAliases>(aliases);
-        if (!tiers) return {};
-        config.aliases = *tiers;
+        const auto tiers = read_fields(aliases, [](const json::value& names) {
+            return json::try_value_to<std::vector<std::string>>(names);
+        });
+        if (!tiers || !tiers->unreadable.empty()) return {};
+        config.aliases = tiers->values;
     }
     return config;
 }
