@@ -109,14 +109,55 @@ Objections objections_of_patroni(const MetadataView& view, const DatabaseNode& n
     return found;
 }
 
-/// Voters that the agent does not watch, such as a witness, count as up.
-bool has_majority_of_voters(const Facts& facts, const cluster::RepmgrStatus& status) {
-    const auto down = std::ranges::count_if(facts.store().nodes, [&](const DatabaseNode& node) {
+/// A standby must reach more than half of the nodes that follow the primary.
+Votes votes_of_repmgr(const Facts& facts, const cluster::RepmgrStatus& status) {
+    const auto voters = static_cast<int>(status.voters.size());
+    Votes votes{.needed = voters == 0 ? 0 : voters / 2 + 1, .possible = voters};
+    for (const auto& node : facts.store().nodes) {
         const auto* last = node.manager.repmgr.last_answer();
-        return last && std::ranges::count(status.voters, last->answer->id) > 0 &&
-               facts.is_down(node);
-    });
-    return down == 0 || 2 * down < std::ssize(status.voters);
+        if (!last || std::ranges::count(status.voters, last->answer->id) == 0 ||
+            &facts.store().first_address_of(node, facts.now) != &node)
+            continue;
+        if (node.state.current(facts.now)) ++votes.sure;
+        if (facts.is_down(node)) --votes.possible;
+    }
+    return votes;
+}
+
+/// The Patroni of a standby learns one loop later than the primary that it has a vote.
+bool may_be_voter(const DatabaseNode& node, const cluster::DatabaseState& primary) {
+    const auto* status = node.manager.patroni.last_answer();
+    const auto* state = node.state.last_answer();
+    if (!status || !state || status->answer->is_synchronous) return true;
+    if (status->answer->is_primary) return false;
+    // A standby that is gone is no client any more, but it may have been a voter.
+    const auto* client = find_client(primary, *state->answer);
+    return client ? client->sync_state == "quorum" : node.state.failing_since().has_value();
+}
+
+/// With `ANY 1` of three voters, only one voter is sure to have the last commit. So all three must
+/// answer; with `ANY 2`, two of them (_is_healthiest_node in patroni/ha.py).
+Votes votes_of_patroni(const Facts& facts, const cluster::PatroniConfig& config,
+                       const cluster::DatabaseState& primary) {
+    int watched = 0;
+    int sure = 0;
+    for (const auto& node : facts.store().nodes) {
+        if (&facts.store().first_address_of(node, facts.now) != &node ||
+            !may_be_voter(node, primary))
+            continue;
+        const auto lost_at = node.state.failing_since().value_or(facts.now);
+        if (facts.now - lost_at > config.ttl + config.loop_wait) continue;  // dropped by now
+        ++watched;
+        const auto* status = node.manager.patroni.current(facts.now);
+        if (status && node.state.current(facts.now) && !status->is_excluded &&
+            !status->has_failed_watchdog)
+            ++sure;
+    }
+    const auto voters =
+        std::max(watched, static_cast<int>(std::ranges::count(
+                              primary.clients, "quorum", &cluster::ReplicationClient::sync_state)));
+    const auto with_each_commit = primary.synchronous ? primary.synchronous->needed : 1;
+    return {voters - with_each_commit + 1, sure, sure + voters - watched};
 }
 
 /// The conditions are those of do_election in repmgrd-physical.c.
@@ -125,6 +166,7 @@ Objections objections_of_repmgr(const Facts& facts, const DatabaseNode& node) {
     if (!status)
         return std::unexpected(why_unanswered("repmgr", node.manager.repmgr, facts.now) +
                                ": see the grants in docs/databases.md");
+    const auto votes = votes_of_repmgr(facts, *status);
     // Only the first one is named, because the later ones may follow from it.
     const std::pair<bool, std::string_view> conditions[] = {
         {status->is_running, "has no running repmgrd (run `repmgr daemon start` there)"},
@@ -140,7 +182,7 @@ Objections objections_of_repmgr(const Facts& facts, const DatabaseNode& node) {
         {status->has_voter_near_primary,
          "is in another location than the primary, where no other node is (run `repmgr witness "
          "register` there)"},
-        {has_majority_of_voters(facts, *status),
+        {votes.possible >= votes.needed,
          "lacks a majority of repmgr's voters (start the standbys that are down, or run `repmgr "
          "standby unregister --node-id` for them)"},
     };
@@ -157,6 +199,47 @@ Objections objections_of_manager(const Facts& facts, const DatabaseNode& node) {
         return objections_of_patroni(facts.store(), node, facts.now);
     if (facts.store().manager == ManagerKind::repmgr) return objections_of_repmgr(facts, node);
     return {};
+}
+
+std::optional<Votes> votes_for(const Facts& facts, const DatabaseNode& standby,
+                               const cluster::DatabaseState& primary) {
+    if (const auto* status = standby.manager.repmgr.current(facts.now))
+        return votes_of_repmgr(facts, *status);
+    const auto* config = standby.manager.patroni_config.current(facts.now);
+    if (config && config->is_quorum) return votes_of_patroni(facts, *config, primary);
+    return {};
+}
+
+std::optional<int> spare_voters(const Facts& facts) {
+    for (const auto& node : facts.store().nodes) {
+        const auto* status = node.manager.repmgr.current(facts.now);
+        if (!status || !status->follows_primary || status->voters.empty()) continue;
+        const auto votes = votes_of_repmgr(facts, *status);
+        return std::max(0, votes.possible - votes.needed + 1);  // the last failure is the primary's
+    }
+    return {};
+}
+
+const cluster::PatroniConfig* chooser_of_synchronous(const Facts& facts) {
+    const auto* primary = facts.store().primary(facts.now);
+    if (!primary || store_access(primary->manager, facts.now) != StoreAccess::works ||
+        primary->manager.patroni.current(facts.now)->is_paused)
+        return nullptr;
+    const auto* config = primary->manager.patroni_config.current(facts.now);
+    return config && config->is_synchronous ? config : nullptr;
+}
+
+/// The conditions are those of _ReplicaList in patroni/postgresql/sync.py.
+bool may_become_synchronous(const Facts& facts, const DatabaseNode& node) {
+    const auto* status = node.manager.patroni.current(facts.now);
+    const auto* state = node.state.current(facts.now);
+    if (!chooser_of_synchronous(facts) || !status || !state) return false;
+    const auto* client =
+        find_client(*facts.store().primary(facts.now)->state.current(facts.now), *state);
+    return client && client->state == "streaming" && client->sync_state == "async" &&
+           status->state == "running" && !status->is_never_synchronous &&
+           store_access(node.manager, facts.now) == StoreAccess::works &&
+           !facts.store().lags(node, 1);
 }
 
 std::string_view unwatched_failover(const MetadataView& view) {

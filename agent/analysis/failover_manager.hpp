@@ -14,6 +14,30 @@ inline constexpr milliseconds usual_switchover = 15s;
 std::expected<std::vector<std::string>, std::string> objections_of_manager(
     const Facts& facts, const cluster::DatabaseNode& node);
 
+/// The votes for the promotion of one standby, with its own vote. Only repmgr and Patroni's quorum
+/// mode count votes.
+struct Votes {
+    int needed = 0;
+    int sure = 0;      ///< of the voters that answer
+    int possible = 0;  ///< also of silent voters, and of unwatched voters such as a witness
+};
+
+/// The votes if the primary failed now, before the manager has noticed which standbys are away.
+/// nullopt if the manager counts no votes. `primary` is the last answer of the primary.
+std::optional<Votes> votes_for(const Facts& facts, const cluster::DatabaseNode& standby,
+                               const cluster::DatabaseState& primary);
+
+/// How many more nodes may fail, in any order, until repmgr lacks the votes for a promotion;
+/// nullopt with another manager. Patroni drops a lost standby from its voters, and repmgr does not.
+std::optional<int> spare_voters(const Facts& facts);
+
+/// The configuration of the primary's Patroni, if this Patroni chooses the synchronous standbys
+/// now; else nullptr.
+const cluster::PatroniConfig* chooser_of_synchronous(const Facts& facts);
+
+/// Whether Patroni would make this asynchronous standby synchronous in the place of another one.
+bool may_become_synchronous(const Facts& facts, const cluster::DatabaseNode& node);
+
 /// What the agent does not watch of the failover, for "Not watched: ..."; else empty.
 std::string_view unwatched_failover(const cluster::MetadataView& view);
 

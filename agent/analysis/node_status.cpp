@@ -159,6 +159,13 @@ bool is_unlisted(const ClusterView& view, std::string_view database) {
     });
 }
 
+/// An announcement has the true port.
+bool is_asked_at_guessed_port(const ClusterView& view, const Subject& node) {
+    const auto* pod = view.pod_of(node.node);
+    return pod && pod->is_port_guessed && pod->state != cluster::PodState::failing &&
+           !node.has_ever_answered && !(node.process && node.process->was_announced);
+}
+
 /// One row of the table of witnesses.
 struct Witness {
     Status status;
@@ -175,6 +182,8 @@ constexpr Witness witnesses[] = {
      [](auto&, auto& node) { return node.check == ProbeStatus::unknown; }},
     {Status::not_checked, "",  // the agent's login, rights, CA or limits
      [](auto&, auto& node) { return node.check == ProbeStatus::not_allowed; }},
+    {Status::not_checked, "is asked at a guessed port: declare the port in its container",
+     [](auto& facts, auto& node) { return is_asked_at_guessed_port(facts.view, node); }},
     // A service mesh may let only its own members in, and answer all others with an error.
     {Status::not_checked, "is in a pod that is ready, but has never answered this agent",
      [](auto& facts, auto& node) {

@@ -29,15 +29,16 @@ bool were_supervisors_asked(const cluster::ClusterView& view, Monotonic now) {
 
 }  // namespace
 
+bool are_parts_known(const watch::ClusterSnapshot& cluster, Monotonic now) {
+    return cluster.complete && were_balancers_queried(cluster.view) &&
+           were_tables_asked(cluster.view) && were_supervisors_asked(cluster.view, now) &&
+           std::ranges::count(cluster.health.parts, watch::PartState::unknown,
+                              &watch::Part::state) == 0;
+}
+
 bool nothing_is_unclear(const watch::Snapshot& snapshot) {
     for (const auto& cluster : snapshot.clusters) {
-        if (!cluster.complete || !were_balancers_queried(cluster.view) ||
-            !were_tables_asked(cluster.view) ||
-            !were_supervisors_asked(cluster.view, snapshot.taken.mono))
-            return false;
-        if (std::ranges::count(cluster.health.parts, watch::PartState::unknown,
-                               &watch::Part::state) > 0)
-            return false;
+        if (!are_parts_known(cluster, snapshot.taken.mono)) return false;
         for (const auto& [row, verdicts] : cluster.evaluated) {
             for (const auto& verdict : verdicts) {
                 if (verdict.state == invariants::State::unknown) return false;

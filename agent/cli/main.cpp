@@ -96,6 +96,7 @@ int main(int argc, char** argv) {
             return rules(options);
         case Command::config_check:
             if (options.config_file_is_default) report_default_config(options);
+            if (options.syntax_only) return tell(check_syntax(options.config_file));
             return tell(check_config(options.config_file, options.web_config_file));
         case Command::version:
             fmt::print("{}", version_text());

@@ -195,6 +195,7 @@ struct ZooKeeper {
 
     Discovery discovery = Discovery::fixed;
     std::string selector{};
+    std::string pod_namespace{};  ///< empty: that of the section `kubernetes`
     bool operator==(const ZooKeeper&) const = default;
 };
 
@@ -236,6 +237,7 @@ struct MetadataStore {
 
     Discovery discovery = Discovery::fixed;
     std::string selector{};
+    std::string pod_namespace{};  ///< empty: that of the section `kubernetes`
     bool operator==(const MetadataStore&) const = default;
 };
 
@@ -249,6 +251,7 @@ struct Druid {
     std::vector<std::string> load_balancers;
     Client client{.follow_redirects = false};
     std::string selector{};
+    std::string pod_namespace{};              ///< empty: that of the section `kubernetes`
     std::vector<std::string> data_sources{};  ///< the agent queries each of them
 
     /// Whether discovery also finds the kinds of processes that are not listed here.

@@ -1,5 +1,6 @@
 #include "invariants/headroom.hpp"
 
+#include "analysis/failover_manager.hpp"
 #include "analysis/standbys.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "invariants/data/segments.hpp"
@@ -41,7 +42,7 @@ std::optional<int> of_metadata(const Facts& facts) {
     if (!spare || facts.store().nodes.empty()) return {};
     if (!primary) return -1;
     const auto& group = primary->state.current(facts.now)->group;
-    if (!group) return spare;
+    if (!group) return std::min(*spare, spare_voters(facts).value_or(*spare));
     // A group commits only while most of its members are there.
     const int majority = group->size / 2 + 1;
     return std::min(*spare, group->reachable - majority);

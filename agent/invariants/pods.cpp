@@ -35,19 +35,22 @@ bool has_no_pod(const cluster::ClusterView& view, Tier tier) {
 std::string why_no_pod(const KubernetesView& kubernetes, Tier tier) {
     if (!kubernetes.error.empty()) return kubernetes.error;
     if (!kubernetes.was_listed) return "the pods were not listed yet";
-    return fmt::format("no pod in the namespace {} has the labels of {}", kubernetes.pod_namespace,
+    return fmt::format("no pod in the namespace {} has the labels of {}",
+                       kubernetes.namespace_of(tier),
                        tier == Tier::zookeeper ? "ZooKeeper" : "a database");
 }
 
-/// Whether Druid shows that the tier works. Then its pods only have other labels.
-bool works_without_pods(const cluster::ClusterView& view, Tier tier, Monotonic now) {
+/// Whether more than the lack of pods shows an outage. The pods may have other labels, or run in
+/// another namespace.
+bool is_missed(const cluster::ClusterView& view, Tier tier, Monotonic now) {
     if (tier == Tier::zookeeper)
-        return view.druid && view.druid->is_led(cluster::Role::coordinator, now);
+        return !view.druid || !view.druid->is_led(cluster::Role::coordinator, now);
     const auto& endpoint = view.metadata->endpoint;
-    return endpoint && std::ranges::any_of(endpoint->hosts, [&](const auto& host) {
-               const auto* state = host.state.current(now);
-               return state && state->writable;
-           });
+    if (!endpoint) return view.metadata->interruption.has_value();
+    return std::ranges::none_of(endpoint->hosts, [&](const auto& host) {
+        const auto* state = host.state.current(now);
+        return state && state->writable;
+    });
 }
 
 /// "pod broker-0 on the worker n2 is not ready (CrashLoopBackOff, 3 restarts)"
@@ -81,7 +84,7 @@ std::optional<Verdicts> verdicts_without_pods(const Invariant& row,
     if (!has_no_pod(view, tier)) return {};
     if (name != "QuorumLost" && name != "NoPrimary") return Verdicts{};
     const auto why = why_no_pod(*view.kubernetes, tier);
-    if (!view.kubernetes->is_current() || works_without_pods(view, tier, now))
+    if (!view.kubernetes->is_current() || !is_missed(view, tier, now))
         return Verdicts{unknown(fmt::format("No node is watched: {}.", why))};
     return Verdicts{violated(fmt::format("No node runs: {}.", why),
                              {{KubernetesView::node, why, wall_time(view, now)}})
@@ -98,8 +101,14 @@ cluster::EvidenceList gaps_of_kubernetes(const cluster::ClusterView& view, Monot
     if (!kubernetes.is_current()) return gaps;
     for (const auto& lock : kubernetes.locks) add(lock.error);
     for (const auto tier : {Tier::zookeeper, Tier::metadata}) {
-        if (has_no_pod(view, tier)) add(why_no_pod(kubernetes, tier) + ": set `selector`");
+        if (has_no_pod(view, tier))
+            add(why_no_pod(kubernetes, tier) + ": set `namespace` or `selector`");
     }
+    for (const auto& pod : kubernetes.pods_without_role)
+        add(
+            fmt::format("the pod {} has the labels of Druid, but no known role: give it the label "
+                        "`component`, or leave it out with `selector`",
+                        pod.name));
     return gaps;
 }
 

@@ -24,6 +24,12 @@ Verdict unreachable(const Facts& facts) {
         evidence.push_back({std::string(node), describe(*result.failure), result.ended_at});
         was_any_accepted = was_any_accepted || result.failure->was_accepted;
     }
+    if (const auto& api = view.kubernetes;
+        facts.newest_results().empty() && api && !api->error.empty())
+        return violated(
+            fmt::format("The agent knows no node of {}, because it can't read the pods: {}.",
+                        view.name, api->error),
+            {{cluster::KubernetesView::node, api->error, wall_time(view, now)}});
     if (facts.newest_results().empty() && view.druid) {
         for (const auto& name : view.druid->unresolved) {
             if (name.is_certain) return holds();  // the name server has answered
@@ -38,6 +44,8 @@ Verdict unreachable(const Facts& facts) {
         "cluster may be broken.",
         view.name);
     if (was_any_accepted) text += " But connections are accepted, so the processes may hang.";
+    if (view.kubernetes && !view.kubernetes->error.empty())
+        text += fmt::format(" The pods can't be read either: {}.", view.kubernetes->error);
     std::set<std::string> peers;
     for_each_node(view, [&](const auto& node) {
         const auto* by_peer = node.reached_by(now);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "stopping/places.hpp"
 #include "stopping/plan.hpp"
 #include "stopping/stop.hpp"
 
@@ -14,6 +15,22 @@ void require_all_nodes(Answer& answer, const Subject& subject) {
         answer.objections.push_back(
             {Outcome::unknown, fmt::format("Not all nodes of {} are known: {}.", subject.view.name,
                                            subject.details.list_error)});
+}
+
+void require_places(Answer& answer, const Request& request, const Subject& subject) {
+    const analysis::Facts facts(subject.view, subject.now);
+    if (!request.hosts.empty()) answer.object(gaps_of_hosts(facts, subject.details, subject.all()));
+    if (!request.zones.empty()) answer.object(gaps_of_zones(facts, subject.details, subject.all()));
+}
+
+bool names_any_node(const Request& request, const std::vector<Subject>& subjects) {
+    return std::ranges::any_of(
+        subjects, [&](const Subject& subject) { return !subject.named_by(request).empty(); });
+}
+
+bool is_any_worker(const std::string& name, const std::vector<Subject>& subjects) {
+    return std::ranges::any_of(subjects,
+                               [&](const Subject& one) { return is_worker(name, one.details); });
 }
 
 void add_to(Answer& whole, const Answer& part, const std::string& prefix) {
@@ -46,10 +63,7 @@ std::vector<Subject> subjects_of(const Request& request, const watch::Snapshot& 
 std::vector<std::string> unmatched_names(const Request& request,
                                          const std::vector<Subject>& subjects) {
     std::vector<std::string> mistakes;
-    const auto matches = [&](const Request& one) {
-        return std::ranges::any_of(
-            subjects, [&](const Subject& subject) { return !subject.named_by(one).empty(); });
-    };
+    const auto matches = [&](const Request& one) { return names_any_node(one, subjects); };
     if (subjects.empty()) return {fmt::format("No cluster is called {}.", request.cluster)};
     for (const auto& name : request.nodes) {
         if (!matches({.nodes = {name}}))
@@ -57,9 +71,15 @@ std::vector<std::string> unmatched_names(const Request& request,
                 fmt::format("No node is called {}.{}", name,
                             matches({.hosts = {name}}) ? " Add its port, or use --host." : ""));
     }
+    const bool has_pods = std::ranges::any_of(
+        subjects, [](const Subject& one) { return one.config.asks_kubernetes(); });
     for (const auto& name : request.hosts) {
-        if (!matches({.hosts = {name}}))
-            mistakes.push_back(fmt::format("No node is on the host {}.", name));
+        if (matches({.hosts = {name}}) || is_any_worker(name, subjects)) continue;
+        mistakes.push_back(fmt::format("No node is on the host {}.{}", name,
+                                       has_pods
+                                           ? " If this is a worker, allow the agent to get the "
+                                             "nodes of Kubernetes (`rbac.zones` in the chart)."
+                                           : ""));
     }
     for (const auto& name : request.zones) {
         if (!matches({.zones = {name}}))
@@ -81,16 +101,22 @@ Advice advise(const Request& request, const std::vector<Subject>& subjects, Judg
     const bool has_mistake = are_all_known && !whole.objections.empty();
     for (const auto& subject : subjects) {
         const auto nodes = subject.named_by(request);
-        if (!request.zones.empty()) require_zones(whole, subject.all());
+        require_places(whole, request, subject);
         if (nodes.empty() || has_mistake) continue;
         if (request.plan) {
             std::ranges::move(
                 plan_restart(subject.view, subject.details, nodes, request, subject.now),
                 std::back_inserter(plan));
         } else {
-            add_to(whole, judge_nodes(subject.view, subject.details, nodes, request, subject.now),
+            Situation situation(subject.view, subject.now);
+            add_to(whole, judge_nodes(situation, subject.details, nodes, request),
                    subjects.size() > 1 ? subject.view.name + ": " : "");
         }
+    }
+    for (const auto& host : request.hosts) {
+        if (!is_any_worker(host, subjects) || names_any_node({.hosts = {host}}, subjects)) continue;
+        whole.empty_workers.push_back(host);
+        whole.effects.push_back(fmt::format("No node and no task runs on the worker {}.", host));
     }
     return {std::move(whole), request.plan ? std::optional(std::move(plan)) : std::nullopt};
 }
@@ -101,11 +127,10 @@ std::vector<Part> advise_on_losses(const Subject& subject) {
     return losses;
 }
 
-std::optional<Answer> advise_from_view(const cluster::ClusterView& view, const std::string& node,
-                                       Monotonic now) {
-    auto nodes = nodes_of(view, {}, {}, now);
+std::optional<Answer> advise_from_view(Situation& situation, const std::string& node) {
+    auto nodes = nodes_of(situation.facts.view, {}, {}, situation.facts.now);
     std::erase_if(nodes, [&](const Node& one) { return one.name != node; });
-    return nodes.empty() ? std::nullopt : std::optional(judge(view, {}, nodes, {}, now));
+    return nodes.empty() ? std::nullopt : std::optional(judge(situation, {}, nodes, {}));
 }
 
 }  // namespace druidwatch::stopping

@@ -1,7 +1,6 @@
 #pragma once
 
-#include "stopping/answer.hpp"
-#include "stopping/nodes.hpp"
+#include "stopping/stop.hpp"
 #include "watch/snapshot.hpp"
 
 // Puts the answers about all clusters of a request together. It does no I/O.
@@ -37,8 +36,7 @@ std::vector<std::string> unmatched_names(const Request& request,
                                          const std::vector<Subject>& subjects);
 
 /// `judge` or `judge_without_segments`.
-using Judge = Answer (*)(const cluster::ClusterView&, const Details&, const Nodes&, const Request&,
-                         Monotonic);
+using Judge = Answer (*)(Situation&, const Details&, const Nodes&, const Request&);
 
 Advice advise(const Request& request, const std::vector<Subject>& subjects, Judge judge_nodes);
 
@@ -47,7 +45,6 @@ std::vector<Part> advise_on_losses(const Subject& subject);
 
 /// The answer about one node from the view alone, for the page; nullopt if it is no node that can
 /// stop.
-std::optional<Answer> advise_from_view(const cluster::ClusterView& view, const std::string& node,
-                                       Monotonic now);
+std::optional<Answer> advise_from_view(Situation& situation, const std::string& node);
 
 }  // namespace druidwatch::stopping

@@ -20,6 +20,7 @@ Advice without_fresh_view() {
 
 Adviser::Readings::Readings(Adviser& adviser, const std::string& cluster)
     : nodes(adviser.gates_.loop(), std::bind_front(&Adviser::read_nodes, &adviser, cluster)),
+      pods(adviser.gates_.loop(), std::bind_front(&Adviser::read_pods, &adviser, cluster)),
       segments(adviser.gates_.loop(),
                std::bind_front(&Adviser::read_segments, &adviser, cluster, std::ref(budget))) {}
 
@@ -67,13 +68,23 @@ net::Task<void> Adviser::add_cheap_details(const Request& request, const Subject
         auto listed = co_await readings_of(view.name).nodes.next(deadline);
         details = std::move(listed).value_or(Details{.list_error = "the answers took too long"});
     }
+    // The pod of a node that the file names may be ending.
+    const auto is_named_in_file = [&](const Node& one) { return !subject.view.pod_of(one.name); };
+    const bool needs_pods =
+        view.kubernetes &&
+        (needs_all_nodes || std::ranges::any_of(subject.named_by(request), is_named_in_file));
+    if (needs_pods) {
+        const auto read = co_await readings_of(view.name).pods.next(deadline);
+        details.listed = read ? read->listed : CopyOnWrite(PodList{.error = "it took too long"});
+    }
     if (!is_watched(view)) co_return;
     DetailsReader reader(gates_, board_, settings_(), view.name, details);
-    if (needs_all_nodes) co_await reader.read_places(request);
+    if (needs_all_nodes || needs_pods) co_await reader.read_places(request);
     const auto nodes = subject.named_by(request);
     if (has_kind(nodes, Kind::broker) || has_kind(nodes, Kind::router))
         co_await reader.read_balancers(nodes);
-    if (has_kind(nodes, Kind::worker)) co_await reader.ask_workers(deadline);
+    if (has_kind(nodes, Kind::worker) || has_kind(nodes, Kind::task))
+        co_await reader.ask_workers(deadline);
 }
 
 net::Task<void> Adviser::add_segments(const Request& request, const Subject& subject,
@@ -98,6 +109,16 @@ net::Task<Details> Adviser::read_nodes(std::string cluster) {
     if (!has_druid(cluster)) co_return Details{.list_error = removed_by_reload};
     DetailsReader reader(gates_, board_, settings_(), cluster, details);
     co_await reader.read_nodes();
+    co_return details;
+}
+
+net::Task<Details> Adviser::read_pods(std::string cluster) {
+    Details details;
+    const auto* view = view_called(*board_.latest(), cluster);
+    if (!view || !view->kubernetes)
+        co_return Details{.listed = CopyOnWrite(PodList{.error = removed_by_reload})};
+    DetailsReader reader(gates_, board_, settings_(), cluster, details);
+    co_await reader.read_pods();
     co_return details;
 }
 

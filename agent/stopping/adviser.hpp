@@ -32,11 +32,13 @@ class Adviser {
         Readings(Adviser& adviser, const std::string& cluster);
 
         SharedReading<Details> nodes;
+        SharedReading<Details> pods;
         SharedReading<Details> segments;
         ListBudget budget;
     };
 
     net::Task<Details> read_nodes(std::string cluster);
+    net::Task<Details> read_pods(std::string cluster);
     net::Task<Details> read_segments(std::string cluster, ListBudget& budget);
     net::Task<void> add_cheap_details(const Request& request, const Subject& subject,
                                       bool needs_all_nodes, Monotonic deadline);

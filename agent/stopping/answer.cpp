@@ -43,11 +43,18 @@ Outcome Answer::outcome() const {
                               : std::ranges::max(objections, {}, &Objection::outcome).outcome;
 }
 
+void Answer::object(const std::vector<Objection>& more) {
+    for (const auto& one : more) {
+        if (std::ranges::count(objections, one.problem, &Objection::problem) == 0)
+            objections.push_back(one);
+    }
+}
+
 std::string text_of(const Answer& answer) {
-    auto text =
-        fmt::format(fmt::runtime(wording_of(answer.outcome()).headline),
-                    answer.nodes.empty() ? "anything" : analysis::enumerate_some(answer.nodes)) +
-        "\n";
+    const auto& names = answer.nodes.empty() ? answer.empty_workers : answer.nodes;
+    auto text = fmt::format(fmt::runtime(wording_of(answer.outcome()).headline),
+                            names.empty() ? "anything" : analysis::enumerate_some(names)) +
+                "\n";
     for (const auto& objection : answer.objections) {
         text += fmt::format("  - {}\n", objection.problem);
         if (!objection.impact.empty()) text += fmt::format("    Users: {}\n", objection.impact);

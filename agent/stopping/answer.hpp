@@ -27,9 +27,12 @@ struct Objection {
 struct Answer {
     std::vector<std::string> nodes{};
     std::vector<Objection> objections{};
-    std::vector<std::string> effects{};  ///< what gets weaker, and which leader changes
+    std::vector<std::string> effects{};        ///< what gets weaker, and which leader changes
+    std::vector<std::string> empty_workers{};  ///< named in the request, and without a node
 
     Outcome outcome() const;
+    /// Adds those whose problem it does not have yet.
+    void object(const std::vector<Objection>& more);
 };
 
 /// A part of a cluster with its answer: a step of a plan, a host or a zone.

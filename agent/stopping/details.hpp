@@ -7,6 +7,7 @@
 #include "base/result.hpp"
 #include "cluster/data/data_answers.hpp"
 #include "cluster/druid/answers.hpp"
+#include "probes/kubernetes/objects.hpp"
 
 namespace druidwatch::stopping {
 
@@ -90,6 +91,12 @@ class SegmentListParser {
     std::string brackets_;
 };
 
+/// All pods in the namespaces of the cluster's nodes, also those that the agent does not watch.
+struct PodList {
+    std::vector<probes::kubernetes::ListedPod> pods{};
+    std::string error{};  ///< why the pods of a watched namespace are missing
+};
+
 /// What the agent reads only when somebody asks. What was not needed stays empty. Copies of it
 /// share the long lists.
 struct Details {
@@ -102,6 +109,7 @@ struct Details {
     std::map<std::string, std::string> zones{};      ///< of the workers of Kubernetes
     std::string list_error{};                        ///< why workers or servers may be missing
     std::string segments_error{};
+    CopyOnWrite<PodList> listed{PodList()};
 };
 
 }  // namespace druidwatch::stopping

@@ -6,7 +6,9 @@
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "net/loop/off_loop.hpp"
-#include "probes/kubernetes/zones.hpp"
+#include "probes/kubernetes/api_probe.hpp"
+#include "probes/kubernetes/api_reader.hpp"
+#include "stopping/places.hpp"
 #include "watch/druid_caller.hpp"
 
 namespace druidwatch::stopping {
@@ -108,10 +110,16 @@ net::Task<void> DetailsReader::read_workers() {
                         details_.workers, details_.list_error);
 }
 
-net::Task<void> DetailsReader::read_places(const Request& request) {
-    std::set hosts(request.hosts.begin(), request.hosts.end());
+/// Looks up these names, and those of all nodes that are no watched pods.
+net::Task<void> DetailsReader::look_up(std::set<std::string> hosts) {
     for (const auto& node : nodes_of(view_, config_, details_, now_)) {
-        if (!view_.pod_of(node.name) && !node.host.empty()) hosts.insert(node.host);
+        const auto endpoint = parse_endpoint(node.name);
+        if (!endpoint || view_.pod_of(node.name)) continue;
+        const auto& host = *hosts.insert(endpoint->host).first;
+        // Only the name server can tell zk-0.zk.data, a pod, from db.example.com.
+        if (const auto dots = std::ranges::count(host, '.');
+            view_.kubernetes && (dots == 1 || dots == 2))
+            hosts.insert(host + ".svc");
     }
     for (const auto& host : hosts) loop_.resolver().known(host);  // begins all look-ups at once
     const auto deadline = loop_.in(timeout_);
@@ -120,9 +128,48 @@ net::Task<void> DetailsReader::read_places(const Request& request) {
         if (addresses)
             details_.addresses[host] = net::of_one_family(*addresses).front().to_string();
     }
-    if (!view_.kubernetes || (!request.plan && request.zones.empty())) co_return;
-    details_.zones = co_await probes::kubernetes::read_zones(
-        loop_, config_.kubernetes.value_or(config::Kubernetes{}), view_.kubernetes->pods, timeout_);
+}
+
+net::Task<void> DetailsReader::read_pods() {
+    auto& list = details_.listed.edit();
+    const auto& kubernetes = *view_.kubernetes;
+    // While the watch fails, more requests would only repeat a refused login.
+    if (!kubernetes.is_current()) {
+        list.error =
+            kubernetes.error.empty() ? "the API server has not answered yet" : kubernetes.error;
+        co_return;
+    }
+    std::set<std::string> watched;
+    for (const auto& [tier, pods] : probes::kubernetes::wanted_pods(config_))
+        watched.insert(kubernetes.namespace_of(tier));
+    co_await look_up({});
+    auto all = watched;
+    for (const auto& node : nodes_of(view_, config_, details_, now_)) {
+        if (node.place == Place::unknown_pod && !node.may_be_proxy())
+            all.insert(namespace_in(node.host, details_));
+    }
+    all.erase("");
+    probes::kubernetes::ApiReader api(loop_, config_.kubernetes.value_or(config::Kubernetes{}),
+                                      count_timeout);
+    for (const auto& name : all) {
+        auto pods = co_await api.pods_in(name);
+        if (pods) std::ranges::move(*pods, std::back_inserter(list.pods));
+        if (!pods && watched.contains(name)) list.error = pods.error();
+    }
+}
+
+net::Task<void> DetailsReader::read_places(const Request& request) {
+    std::set workers(request.hosts.begin(), request.hosts.end());
+    co_await look_up(workers);
+    if (!view_.kubernetes || !view_.kubernetes->is_current()) co_return;
+    std::erase_if(workers, [&](const auto& name) { return is_worker(name, details_); });
+    for (const auto& node : nodes_of(view_, config_, details_, now_)) {
+        if ((request.plan || !request.zones.empty()) && is_worker(node.host, details_))
+            workers.insert(node.host);
+    }
+    probes::kubernetes::ApiReader api(loop_, config_.kubernetes.value_or(config::Kubernetes{}),
+                                      timeout_);
+    details_.zones = co_await api.zones_of(std::move(workers));
 }
 
 net::Task<void> DetailsReader::ask_workers(Monotonic deadline) {
@@ -147,9 +194,7 @@ net::Task<void> DetailsReader::read_balancers(const Nodes& nodes) {
                                          checks::answered_by.parse, timeout_);
             if (!by) break;
             backends.push_back(by->broker);
-            if (std::ranges::none_of(nodes,
-                                     [&](const Node& one) { return one.is_called(by->broker); }))
-                break;
+            if (!is_among(nodes, by->broker)) break;
         }
     }
 }

@@ -18,6 +18,8 @@ class DetailsReader {
 
     /// Asks the leaders for the Historicals and the workers, which the view may lack.
     net::Task<void> read_nodes();
+    /// Lists the pods of the watched namespaces, and of those in the names of nodes.
+    net::Task<void> read_pods();
     /// Finds the hosts and zones of all nodes.
     net::Task<void> read_places(const Request& request);
     /// Lists the workers again.
@@ -36,6 +38,7 @@ class DetailsReader {
                                Result<T> (*parse)(int, std::string_view), T& into,
                                std::string& error);
 
+    net::Task<void> look_up(std::set<std::string> hosts);
     std::string obstacle_to_lists(const ListBudget& budget) const;
     net::Task<bool> read_list(SegmentServer& server, Segments& segments);
     net::Task<bool> read_brokers(Segments& segments);

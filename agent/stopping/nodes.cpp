@@ -1,6 +1,12 @@
 #include "stopping/nodes.hpp"
 
 #include <algorithm>
+#include <ranges>
+
+#include "analysis/reported_processes.hpp"
+#include "base/text.hpp"
+#include "cluster/discovery/announced_names.hpp"
+#include "stopping/places.hpp"
 
 namespace druidwatch::stopping {
 
@@ -22,48 +28,51 @@ void add_druid(Nodes& nodes, const cluster::DruidView& druid, Monotonic now) {
     for (const auto& one : druid.historicals) add(Kind::historical, one);
 }
 
-/// Workers are no nodes of the view, so their pods are found by the address.
-const cluster::Pod* pod_of(const ClusterView& view, const Node& node) {
-    const auto endpoint = parse_endpoint(node.name);
-    if (node.kind != Kind::worker || !view.kubernetes || !endpoint) return view.pod_of(node.name);
-    const auto& pods = view.kubernetes->pods;
-    const auto found =
-        std::ranges::find_if(pods, [&](const auto& pod) { return pod.is_at(endpoint->host); });
-    return found == pods.end() ? nullptr : &*found;
-}
-
-/// `hosts` has the first name of each address.
-void find_host(Node& node, const ClusterView& view, const Details& details,
-               std::map<std::string, std::string>& hosts) {
-    if (const auto* pod = pod_of(view, node)) {
-        node.also.push_back(pod->name);
-        node.host = pod->worker;
-        node.host_names = {node.host};
-        if (details.zones.contains(node.host)) node.zone = details.zones.at(node.host);
-        return;
-    }
-    auto names = node.also;
-    names.insert(names.begin(), node.name);
-    for (const auto& name : names) {
-        if (const auto endpoint = parse_endpoint(name)) node.host_names.push_back(endpoint->host);
-    }
-    if (node.host_names.empty()) return;
-    node.host = node.host_names.front();
-    if (const auto address = details.addresses.find(node.host);
-        address != details.addresses.end()) {
-        node.host_names.push_back(address->second);
-        node.host = hosts.try_emplace(address->second, node.host).first->second;
+/// Historicals and workers are left out, because the leaders list them.
+void add_unwatched_processes(Nodes& nodes, const ClusterView& view, Monotonic now) {
+    const auto* reported = analysis::reported_processes(view, now);
+    if (!reported) return;
+    for (const auto& process : reported->processes) {
+        if (!master_role(process) && process.role != "BROKER" && process.role != "ROUTER") continue;
+        const auto names = names_of(process);
+        if (!names.empty() &&
+            std::ranges::none_of(names, [&](const auto& name) { return is_among(nodes, name); }))
+            nodes.push_back({Kind::unwatched, names.front(), names});
     }
 }
 
-/// A node that the file puts into two zones has none, so a request about a zone is unknown.
-void find_zone(Node& node, const config::Cluster& config, const Details& details) {
-    int found = 0;
-    for (const auto& [zone, names] : config.zones) {
-        if (std::ranges::any_of(names, [&](const auto& one) {
-                return node.is_called(one) || node.is_on(one, details);
-            }))
-            node.zone = ++found == 1 ? zone : "";
+/// The masters' properties name ZooKeeper and the database.
+void add_dependencies(Nodes& nodes, const ClusterView& view) {
+    const auto add = [&](const std::optional<Endpoint>& server) {
+        if (server && !is_loopback(server->host) && !is_among(nodes, to_string(*server)))
+            nodes.push_back({Kind::dependency, to_string(*server)});
+    };
+    for (const auto& master : view.druid->masters) {
+        const auto* seen = master.properties.last_answer();
+        if (!seen) continue;
+        const std::string_view ensemble = seen->answer->zookeeper;
+        for (const auto member : std::views::split(ensemble.substr(0, ensemble.find('/')), ',')) {
+            if (!view.zookeeper) add(parse_endpoint(trimmed({member.begin(), member.end()}), 2181));
+        }
+        if (const auto uri = cluster::parse_connect_uri(seen->answer->connect_uri);
+            uri && !view.metadata)
+            std::ranges::for_each(uri->hosts, add);
+    }
+}
+
+/// Call it after the other nodes have got the names of their pods.
+void add_other_pods(Nodes& nodes, const ClusterView& view, const Details& details) {
+    using enum probes::kubernetes::WantedPods::System;
+    const auto add = [&](Kind kind, const cluster::Pod& pod) {
+        if (!is_among(nodes, pod.name)) put_into_pod(nodes.emplace_back(Node{kind, pod.name}), pod);
+    };
+    for (const auto& pod : view.kubernetes->pods_without_role) add(Kind::unwatched, pod);
+    const bool lacks_zookeeper = !view.zookeeper && view.druid->discovery_type() != "k8s";
+    for (const auto& pod : details.listed->pods) {
+        if (!pod.task_group.empty()) add(Kind::task, pod);
+        if ((pod.system == zookeeper && lacks_zookeeper) ||
+            (pod.system == database && !view.metadata))
+            add(Kind::dependency, pod);
     }
 }
 
@@ -111,21 +120,20 @@ Nodes nodes_of(const ClusterView& view, const config::Cluster& config, const Det
     }
     if (view.metadata && view.metadata->endpoint && view.metadata->endpoint->hosts.size() == 1) {
         const auto& name = view.metadata->endpoint->hosts.front().node;
-        if (std::ranges::none_of(nodes, [&](const Node& one) { return one.is_called(name); }))
-            nodes.push_back({Kind::endpoint, name});
+        if (!is_among(nodes, name)) nodes.push_back({Kind::endpoint, name});
     }
-    if (view.druid) add_druid(nodes, *view.druid, now);
+    if (view.druid) {
+        add_druid(nodes, *view.druid, now);
+        add_unwatched_processes(nodes, view, now);
+        add_dependencies(nodes, view);
+    }
     for (const auto& server : details.servers) {
-        if (std::ranges::none_of(nodes,
-                                 [&](const Node& one) { return one.is_called(server.name); }))
-            nodes.push_back({Kind::historical, server.name});
+        if (!is_among(nodes, server.name)) nodes.push_back({Kind::historical, server.name});
     }
     for (const auto& worker : details.workers) nodes.push_back({Kind::worker, worker.node});
-    std::map<std::string, std::string> hosts;
-    for (auto& node : nodes) {
-        find_host(node, view, details, hosts);
-        find_zone(node, config, details);
-    }
+    find_hosts(nodes, view, config, details);
+    if (view.druid && view.kubernetes) add_other_pods(nodes, view, details);
+    for (auto& node : nodes) node.zone = zone_of(node, config, details);
     return nodes;
 }
 
@@ -144,6 +152,10 @@ Nodes chosen(Nodes nodes, const Request& request, const Details& details) {
                                     [&](const auto& name) { return node.is_called(name); });
     });
     return nodes;
+}
+
+bool is_among(const Nodes& nodes, const std::string& name) {
+    return std::ranges::any_of(nodes, [&](const Node& one) { return one.is_called(name); });
 }
 
 bool has_kind(const Nodes& nodes, Kind kind) {

@@ -7,8 +7,19 @@
 namespace druidwatch::stopping {
 
 /// In the order of a rolling restart. That of Druid's processes is from its page "Rolling updates".
+/// `task` is a pod. `unwatched` is a process of Druid that the agent does not ask. `dependency` is
+/// a ZooKeeper or a database, if the file lacks that section.
 BOOST_DEFINE_ENUM_CLASS(Kind, historical, worker, broker, router, overlord, master, zookeeper,
-                        metadata, balancer, endpoint)
+                        metadata, task, unwatched, balancer, endpoint, dependency)
+
+/// Whether the host of a node is known, or why it is not.
+enum class Place {
+    known,
+    nowhere,      ///< a pod that no worker has taken
+    unknown_pod,  ///< it may be a pod, but no listed pod has its address
+    no_address,   ///< so its host may have another name, too
+    localhost,    ///< so it is not known which of the other hosts is meant
+};
 
 /// Something that an operator can stop.
 struct Node {
@@ -19,9 +30,10 @@ struct Node {
     std::string host{};                     ///< the same text for all nodes of a host
     std::vector<std::string> host_names{};  ///< every name and address of it
     std::string zone{};
+    Place place = Place::known;
 
-    /// A load balancer, or the address in front of the databases. It may belong to no single host.
-    bool is_proxy() const { return kind >= Kind::balancer; }
+    /// It may be a load balancer or a Service, and then belongs to no single host.
+    bool may_be_proxy() const { return kind >= Kind::balancer; }
     /// Also takes a URL, and pod/NAME.
     bool is_called(std::string other) const;
     /// Also takes the host's name without its domain.
@@ -30,13 +42,14 @@ struct Node {
 
 using Nodes = std::vector<Node>;
 
-/// All nodes of a cluster, also the workers and Historicals that only `details` has.
+/// All nodes of a cluster, also those that the agent does not watch, with their places.
 Nodes nodes_of(const cluster::ClusterView& view, const config::Cluster& config,
                const Details& details, Monotonic now);
 
 /// Those that the request names.
 Nodes chosen(Nodes nodes, const Request& request, const Details& details);
 
+bool is_among(const Nodes& nodes, const std::string& name);
 bool has_kind(const Nodes& nodes, Kind kind);
 
 }  // namespace druidwatch::stopping

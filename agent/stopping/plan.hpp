@@ -14,7 +14,4 @@ std::vector<Part> plan_restart(const cluster::ClusterView& view, const Details& 
 std::vector<Part> judge_losses(const cluster::ClusterView& view, const Details& details,
                                const Nodes& nodes, Monotonic now);
 
-/// Objects if a node has no zone, because it may be in the one that stops.
-void require_zones(Answer& answer, const Nodes& all);
-
 }  // namespace druidwatch::stopping

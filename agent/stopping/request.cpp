@@ -10,8 +10,9 @@ namespace druidwatch::stopping {
 
 namespace {
 
-constexpr auto risk_names = std::to_array<std::string_view>(
-    {"single-copy", "single-node", "failover", "commit-wait", "tasks", "sticky-balancer"});
+constexpr auto risk_names =
+    std::to_array<std::string_view>({"single-copy", "single-node", "failover", "commit-wait",
+                                     "tasks", "sticky-balancer", "other-parts"});
 
 /// Returns what is wrong with the parameter; else an empty text.
 std::string add_parameter(Request& request, const std::string& key, const std::string& value) {

@@ -8,7 +8,15 @@
 namespace druidwatch::stopping {
 
 /// A harm that the operator may accept, because some clusters could never restart without it.
-enum class Risk { single_copy, single_node, failover, commit_wait, tasks, sticky_balancer };
+enum class Risk {
+    single_copy,
+    single_node,
+    failover,
+    commit_wait,
+    tasks,
+    sticky_balancer,
+    other_parts
+};
 
 /// As in `--accept`: "single-copy".
 std::string_view name_of(Risk risk);

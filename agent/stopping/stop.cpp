@@ -4,9 +4,11 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/reported_processes.hpp"
+#include "base/text.hpp"
 #include "cluster/all_checks.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
+#include "stopping/places.hpp"
 
 namespace druidwatch::stopping {
 
@@ -14,7 +16,7 @@ namespace {
 
 using cluster::ProbeStatus;
 using invariants::State;
-using Names = std::set<std::string, std::less<>>;
+using Names = Situation::Names;
 
 /// Whatever the intervals are, an older answer allows no stop.
 constexpr seconds oldest_answer{10};
@@ -27,16 +29,18 @@ bool has_fresh_result(const analysis::Facts& facts, const std::string& node) {
            result->second.reach != ProbeStatus::no_response;
 }
 
-bool is_among(const Nodes& nodes, const std::string& node) {
-    return std::ranges::any_of(nodes, [&](const Node& one) { return one.is_called(node); });
+bool is_in_unready_pod(const cluster::ClusterView& view, const Details& details,
+                       const std::string& node) {
+    const auto* pod = pod_of(view, details, node);
+    return pod && pod->state != cluster::PodState::ready;
 }
 
 /// The nodes that stop, and those that must not count although they may still answer.
-Names gone_after(const analysis::Facts& before, const Nodes& stopping) {
+Names gone_after(const analysis::Facts& before, const Details& details, const Nodes& stopping) {
     const auto& view = before.view;
     Names gone;
     cluster::for_each_node(view, [&](const auto& node) {
-        if (is_among(stopping, node.node) || view.is_pod_unready(node.node) ||
+        if (is_among(stopping, node.node) || is_in_unready_pod(view, details, node.node) ||
             !has_fresh_result(before, node.node))
             gone.insert(node.node);
     });
@@ -84,52 +88,114 @@ void judge_druid(Stop& stop) {
         return;
     for (const auto role : cluster::both_roles) judge_role(stop, role);
     if (stop.judges_segments && has_kind(stop.nodes, Kind::historical)) judge_historicals(stop);
+    if (has_kind(stop.nodes, Kind::worker) || has_kind(stop.nodes, Kind::task)) judge_tasks(stop);
     if (has_kind(stop.nodes, Kind::worker)) judge_workers(stop);
     if (has_kind(stop.nodes, Kind::broker)) judge_brokers(stop);
     if (has_kind(stop.nodes, Kind::router)) judge_routers(stop);
     if (has_kind(stop.nodes, Kind::balancer)) judge_balancers(stop);
 }
 
-Answer answer_to(const analysis::Facts& before, const Details& details, const Nodes& nodes,
+void require_watched_nodes(Stop& stop) {
+    for (const auto& node : stop.nodes) {
+        if (node.kind == Kind::unwatched)
+            stop.object(
+                {.outcome = Outcome::unknown,
+                 .problem = node.name + " belongs to Druid, but the agent does not watch it.",
+                 .remedy =
+                     "Write it into the file, or give its pod the label `component` with its role.",
+                 .risk = Risk::other_parts});
+        if (node.kind == Kind::dependency)
+            stop.object(
+                {.outcome = Outcome::unknown,
+                 .problem =
+                     node.name + " may be Druid's ZooKeeper or metadata store, and is not watched.",
+                 .remedy = "Write the sections `zookeeper` and `metadata_store`.",
+                 .risk = Risk::other_parts});
+    }
+}
+
+/// Each part of the health must be proved without the nodes that are silent or just leaving. The
+/// nodes that stop are left to the judges of their tiers, because no view can show that another
+/// node will take over.
+void require_all_parts(Stop& stop, Situation& situation) {
+    if (stop.before.view.metadata && !has_kind(stop.nodes, Kind::metadata)) require_commits(stop);
+    auto leaving = gone_after(stop.before, stop.details, {});
+    std::erase_if(leaving, [&](const auto& node) {
+        return stop.has(node) && has_fresh_result(stop.before, node);
+    });
+    const auto& at_present = situation.unproved_without({});
+    for (const auto& part : situation.unproved_without(leaving)) {
+        const auto known = std::ranges::find(at_present, part.name, &watch::Part::name);
+        const bool is_broken =
+            known != at_present.end() && known->state == watch::PartState::broken;
+        const auto why =
+            known != at_present.end()
+                ? known->why
+                : fmt::format("It may need nodes that are silent or not ready: {}.",
+                              analysis::enumerate_some({leaving.begin(), leaving.end()}));
+        stop.object({.outcome = is_broken ? Outcome::not_now : Outcome::unknown,
+                     .problem = fmt::format("The part `{}` is {}. {}", part.name,
+                                            is_broken ? "broken" : "not proved", why),
+                     .remedy = "Wait until `druidwatch status` calls the cluster healthy.",
+                     .risk = Risk::other_parts});
+    }
+}
+
+Answer answer_to(Situation& situation, const Details& details, const Nodes& nodes,
                  const Request& request, bool judges_segments) {
+    const auto& before = situation.facts;
     const auto& view = before.view;
-    const auto view_after = without(view, gone_after(before, nodes), before.now);
+    const auto view_after = without(view, gone_after(before, details, nodes), before.now);
     const analysis::Facts after(view_after, before.now);
     Stop stop{before, after, details, nodes, request, before.now, judges_segments};
     for (const auto& node : nodes) stop.answer.nodes.push_back(node.name);
     if (view.kubernetes && !view.kubernetes->is_current())
         stop.object({Outcome::unknown, "The pods can't be read. " + view.kubernetes->error});
+    require_watched_nodes(stop);
     if (has_kind(nodes, Kind::zookeeper)) judge_zookeeper(stop);
     if (has_kind(nodes, Kind::metadata)) judge_metadata(stop);
     if (has_kind(nodes, Kind::endpoint))
         stop.lose_tier("Druid would lose its address of the metadata store.",
                        "Tasks could not start or publish segments.", 1, true);
     if (std::ranges::any_of(nodes, [](const Node& node) {
-            return node.kind <= Kind::master || node.kind == Kind::balancer;
+            return node.kind <= Kind::master || node.kind == Kind::task ||
+                   node.kind == Kind::balancer;
         }))
         judge_druid(stop);
+    if (stop.answer.objections.empty()) require_all_parts(stop, situation);
     return std::move(stop.answer);
 }
 
 }  // namespace
 
-Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
-             const Request& request, Monotonic now) {
-    return answer_to({view, now}, details, nodes, request, true);
+const std::vector<watch::UnprovedPart>& Situation::unproved_without(const Names& nodes) {
+    const auto [known, is_new] = unproved_.try_emplace(nodes);
+    if (is_new)
+        known->second = watch::unproved_parts({without(facts.view, nodes, facts.now), facts.now});
+    return known->second;
 }
 
-Answer judge_without_segments(const cluster::ClusterView& view, const Details& details,
-                              const Nodes& nodes, const Request& request, Monotonic now) {
-    return answer_to({view, now}, details, nodes, request, false);
+Answer judge(Situation& situation, const Details& details, const Nodes& nodes,
+             const Request& request) {
+    return answer_to(situation, details, nodes, request, true);
+}
+
+Answer judge_without_segments(Situation& situation, const Details& details, const Nodes& nodes,
+                              const Request& request) {
+    return answer_to(situation, details, nodes, request, false);
 }
 
 bool Stop::has(const std::string& node) const { return is_among(nodes, node); }
 
+bool Stop::is_pod_unready(const std::string& node) const {
+    return is_in_unready_pod(before.view, details, node);
+}
+
 void Stop::object(Objection objection) {
     if (objection.risk && request.accepted.contains(*objection.risk)) {
-        note(fmt::format("Accepted: {} {}", objection.problem, objection.impact));
-    } else if (std::ranges::count(answer.objections, objection.problem, &Objection::problem) == 0) {
-        answer.objections.push_back(std::move(objection));
+        note(fmt::format("Accepted: {}", trimmed(objection.problem + " " + objection.impact)));
+    } else {
+        answer.object({std::move(objection)});
     }
 }
 
@@ -163,7 +229,7 @@ void Stop::wait_for(const std::vector<std::string>& others, std::string problem,
     if (std::ranges::any_of(others, [&](const auto& node) {
             return (!has_fresh_result(before, node) ||
                     before.newest_results().at(node).reach >= ProbeStatus::not_allowed) &&
-                   !before.view.is_pod_unready(node);
+                   !is_pod_unready(node);
         }))
         return object({Outcome::unknown,
                        fmt::format("It depends on {}, and the agent lacks fresh answers.", names)});

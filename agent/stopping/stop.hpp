@@ -3,17 +3,35 @@
 #include "invariants/verdict.hpp"
 #include "stopping/answer.hpp"
 #include "stopping/nodes.hpp"
+#include "watch/health.hpp"
 
 namespace druidwatch::stopping {
 
-/// Judges whether these nodes may stop together. It does no I/O.
-Answer judge(const cluster::ClusterView& view, const Details& details, const Nodes& nodes,
-             const Request& request, Monotonic now);
+/// A cluster at one moment, before any stop. The page and the plan ask about each node, and these
+/// questions share the evaluation of the cluster's parts.
+class Situation {
+  public:
+    using Names = std::set<std::string, std::less<>>;
+
+    Situation(const cluster::ClusterView& view, Monotonic now) : facts(view, now) {}
+    /// The parts that are broken or unknown if these nodes refuse all connections.
+    const std::vector<watch::UnprovedPart>& unproved_without(const Names& nodes);
+
+    const analysis::Facts facts;
+
+  private:
+    std::map<Names, std::vector<watch::UnprovedPart>> unproved_;
+};
+
+/// Judges whether these nodes may stop together. A yes needs the proof that each part of the
+/// cluster works afterwards, with nodes that serve now and are not ending. It does no I/O.
+Answer judge(Situation& situation, const Details& details, const Nodes& nodes,
+             const Request& request);
 
 /// The same without the rules about Historicals, which need the lists of segments. So only an
 /// objection in the result counts, not its yes.
-Answer judge_without_segments(const cluster::ClusterView& view, const Details& details,
-                              const Nodes& nodes, const Request& request, Monotonic now);
+Answer judge_without_segments(Situation& situation, const Details& details, const Nodes& nodes,
+                              const Request& request);
 
 /// One stop while it is judged. The functions below ask the rules of the alerts about `after`, and
 /// add to `answer`.
@@ -29,6 +47,8 @@ struct Stop {
     Answer answer{};
 
     bool has(const std::string& node) const;
+    /// Whether the node is in a pod that starts, ends or fails. Then nothing may rely on the node.
+    bool is_pod_unready(const std::string& node) const;
     /// If its risk is accepted, the objection becomes an effect.
     void object(Objection objection);
     void note(std::string effect) { answer.effects.push_back(std::move(effect)); }
@@ -45,14 +65,19 @@ struct Stop {
 
 // In stop_leaders.cpp.
 void judge_zookeeper(Stop& stop);
-void judge_metadata(Stop& stop);
 void judge_role(Stop& stop, cluster::Role role);
+void require_no_election(Stop& stop);
+// In stop_database.cpp.
+void judge_metadata(Stop& stop);
+/// For a stop without a database node. The primary shows only later that it has lost a standby.
+void require_commits(Stop& stop);
 // In stop_queries.cpp.
 void judge_brokers(Stop& stop);
 void judge_routers(Stop& stop);
 void judge_balancers(Stop& stop);
 // In stop_data.cpp.
 void judge_historicals(Stop& stop);
+void judge_tasks(Stop& stop);
 void judge_workers(Stop& stop);
 
 }  // namespace druidwatch::stopping

@@ -53,11 +53,13 @@ Standing standing_of(const Stop& stop, const SegmentServer& server) {
     if (std::ranges::count(stop.details.segments->config.clones, server.name) > 0)
         return Standing::clone;
     if (!server.is_ready) return Standing::silent;
+    // A pod that is gone has no address any more, but its node still has the old name.
     const bool is_leaving =
-        stop.before.view.kubernetes &&
-        std::ranges::any_of(stop.before.druid().historicals, [&](const auto& one) {
-            return stop.before.view.is_pod_unready(one.node) && one.is_called(server.name);
-        });
+        stop.is_pod_unready(server.name) ||
+        (stop.before.view.kubernetes &&
+         std::ranges::any_of(stop.before.druid().historicals, [&](const auto& one) {
+             return stop.before.view.is_pod_unready(one.node) && one.is_called(server.name);
+         }));
     return *server.is_ready && !is_leaving && server.copies && do_brokers_know(stop, server)
                ? Standing::serves
                : Standing::not_yet;
@@ -277,6 +279,10 @@ void judge_removal(Stop& stop, const std::vector<Standing>& servers) {
     }
 }
 
+bool keeps_running(const Stop& stop, const Worker& worker) {
+    return worker.answers && !stop.has(worker.node) && !stop.is_pod_unready(worker.node);
+}
+
 }  // namespace
 
 void judge_historicals(Stop& stop) {
@@ -318,33 +324,43 @@ void judge_historicals(Stop& stop) {
     if (stop.request.remove) judge_removal(stop, servers);
 }
 
-void judge_workers(Stop& stop) {
+void judge_tasks(Stop& stop) {
     std::set<std::string> ending;
     std::set<std::string> staying;
-    bool does_any_stay = false;
-    bool is_any_disabled = false;
     for (const auto& worker : stop.details.workers) {
-        const bool stops = stop.has(worker.node);
-        does_any_stay |= !stops && worker.answers && worker.takes_tasks;
-        is_any_disabled |= !stops && !worker.takes_tasks;
-        if (stops || worker.answers)
-            (stops ? ending : staying).insert(worker.task_groups.begin(), worker.task_groups.end());
+        const auto& groups = worker.task_groups;
+        if (stop.has(worker.node)) ending.insert(groups.begin(), groups.end());
+        if (keeps_running(stop, worker)) staying.insert(groups.begin(), groups.end());
+    }
+    for (const auto& pod : stop.details.listed->pods) {
+        if (pod.task_group.empty()) continue;
+        if (stop.has(pod.name)) {
+            ending.insert(pod.task_group);
+        } else if (pod.state == cluster::PodState::ready) {
+            staying.insert(pod.task_group);
+        }
     }
     std::vector<std::string> lost;
     std::ranges::set_difference(ending, staying, std::back_inserter(lost));
-    if (!lost.empty()) {
-        stop.object({Outcome::not_now,
-                     fmt::format("These tasks have no replica on another worker: {}.",
-                                 enumerate_some(lost)),
-                     "The tasks would fail, and queries would lack their newest rows.",
-                     "Disable the worker (POST /druid/worker/v1/disable), and wait until its tasks "
-                     "have ended.",
-                     Risk::tasks});
-    } else {
-        stop.note(ending.empty() ? "No task runs there."
-                                 : "Each task there has a replica on another worker.");
+    if (lost.empty())
+        return stop.note(ending.empty() ? "No task runs there."
+                                        : "Each task there has a replica on another worker.");
+    stop.object(
+        {Outcome::not_now,
+         fmt::format("These tasks have no replica on another worker: {}.", enumerate_some(lost)),
+         "The tasks would fail, and queries would lack their newest rows.",
+         fmt::format("Disable the worker ({}), and wait until its tasks have ended.",
+                     has_kind(stop.nodes, Kind::worker) ? "POST /druid/worker/v1/disable"
+                                                        : "kubectl cordon"),
+         Risk::tasks});
+}
+
+void judge_workers(Stop& stop) {
+    bool is_any_disabled = false;
+    for (const auto& worker : stop.details.workers) {
+        if (keeps_running(stop, worker) && worker.takes_tasks) return;
+        is_any_disabled |= !stop.has(worker.node) && !worker.takes_tasks;
     }
-    if (does_any_stay) return;
     const auto stopped =
         static_cast<std::size_t>(std::ranges::count(stop.nodes, Kind::worker, &Node::kind));
     const auto* impact = "No task could start, and ingestion would stop.";
@@ -354,7 +370,8 @@ void judge_workers(Stop& stop) {
         return stop.object({Outcome::not_now, "No other worker answers and is enabled.", impact,
                             "Enable another worker (POST /druid/worker/v1/enable), or wait until "
                             "it is no longer blacklisted."});
-    stop.object({Outcome::not_now, "No other worker answers.", impact, "Wait until one is back."});
+    stop.object({Outcome::not_now, "No other worker answers and is ready.", impact,
+                 "Wait until one is back."});
 }
 
 }  // namespace druidwatch::stopping

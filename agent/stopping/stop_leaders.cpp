@@ -1,6 +1,5 @@
 #include <algorithm>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/latch_place.hpp"
 #include "analysis/standbys.hpp"
@@ -13,15 +12,13 @@
 
 namespace druidwatch::stopping {
 
-// The tiers that have a leader: ZooKeeper, the metadata store and the masters.
+// The tiers that elect a leader: ZooKeeper and the masters.
 
 namespace {
 
 using analysis::Readiness;
 using cluster::Role;
 using invariants::State;
-
-constexpr auto no_writes = "Tasks could not start or publish segments.";
 
 std::string impact_without(Role role) {
     return std::string(by_role(role,
@@ -75,6 +72,21 @@ void require_no_dead_entry(Stop& stop) {
     }
 }
 
+void judge_new_leader(Stop& stop, Role role, const std::string& old_leader) {
+    const auto& view = stop.before.view;
+    if (view.metadata)
+        stop.require(invariants::metadata::no_primary(stop.before),
+                     "A new leader can't start without the metadata store.");
+    // On Kubernetes, Druid keeps its lock even at a normal end.
+    stop.note(fmt::format("Another {} takes over from {}. Nobody leads for {}up to {}{}.",
+                          display_name(role), old_leader,
+                          view.druid->discovery_type() == "k8s" ? "" : "some seconds, or ",
+                          human(failover_budget(view)),
+                          view.druid->discovery_type() == "k8s" ? "" : " after a kill"));
+}
+
+}  // namespace
+
 /// An election must not be disturbed. If a master loses ZooKeeper meanwhile, Druid may get two
 /// leaders. If a new Coordinator loses the database, it may never read its rules (Druid 33).
 void require_no_election(Stop& stop) {
@@ -90,60 +102,6 @@ void require_no_election(Stop& stop) {
         if (view.druid->is_led(role, stop.now)) require_working_leader(stop, stop.before, role);
     }
 }
-
-void judge_new_leader(Stop& stop, Role role, const std::string& old_leader) {
-    const auto& view = stop.before.view;
-    if (view.metadata)
-        stop.require(invariants::metadata::no_primary(stop.before),
-                     "A new leader can't start without the metadata store.");
-    // On Kubernetes, Druid keeps its lock even at a normal end.
-    stop.note(fmt::format("Another {} takes over from {}. Nobody leads for {}up to {}{}.",
-                          display_name(role), old_leader,
-                          view.druid->discovery_type() == "k8s" ? "" : "some seconds, or ",
-                          human(failover_budget(view)),
-                          view.druid->discovery_type() == "k8s" ? "" : " after a kill"));
-}
-
-/// `unfit`: the standbys that stay, but could not be promoted now.
-void judge_commits(Stop& stop, const cluster::DatabaseState& primary,
-                   const std::vector<std::string>& unfit) {
-    const auto& commits = primary.synchronous;
-    if (!commits || !commits->configured || commits->degraded) return;
-    if (!commits->acknowledging)
-        return stop.object({Outcome::unknown, "It is not known for which standbys commits wait."});
-    int left = 0;
-    for (const auto& node : stop.after.store().nodes) {
-        const auto* state = node.state.current(stop.now);
-        if (!state || !is_streaming(*state) ||
-            &stop.after.store().first_address_of(node, stop.now) != &node)
-            continue;
-        const auto* client = find_client(primary, *state);
-        if (client && client->sync_state != "async") ++left;
-    }
-    // MySQL does not say which replicas acknowledge.
-    if (primary.product != cluster::Product::postgresql)
-        left = *commits->acknowledging -
-               static_cast<int>(std::ranges::count(stop.nodes, Kind::metadata, &Node::kind));
-    if (left >= commits->needed) return;
-    const auto* problem = "Commits would wait for a synchronous standby.";
-    if (!unfit.empty()) return stop.wait_for(unfit, problem, no_writes);
-    stop.object({Outcome::no, problem, no_writes, "Make another standby synchronous first.",
-                 Risk::commit_wait, true});
-}
-
-/// A group commits only while most of its members are there. Returns how many more may fail.
-int spare_members(const Stop& stop, const cluster::Group& group) {
-    const auto answering = [&](const cluster::ClusterView& view) {
-        return std::ranges::count_if(view.metadata->nodes, [&](const auto& node) {
-            return node.state.current(stop.now) != nullptr;
-        });
-    };
-    const auto leaving = std::max(answering(stop.before.view) - answering(stop.after.view),
-                                  std::ranges::count(stop.nodes, Kind::metadata, &Node::kind));
-    return group.reachable - static_cast<int>(leaving) - (group.size / 2 + 1);
-}
-
-}  // namespace
 
 void judge_zookeeper(Stop& stop) {
     const auto* impact = "Druid would have no leaders, and ingestion would stop.";
@@ -185,65 +143,6 @@ void judge_zookeeper(Stop& stop) {
         stop.note(
             "A leading master that loses its connection to ZooKeeper steps down. The election "
             "takes some seconds.");
-}
-
-void judge_metadata(Stop& stop) {
-    const auto& before = stop.before.store();
-    const auto& after = stop.after.store();
-    if (!stop.require(invariants::metadata::no_primary(stop.before), no_writes)) return;
-    const auto* primary = before.primary(stop.now);
-    if (!primary)
-        return stop.object({Outcome::unknown, "It is not known which node is the primary."});
-    const auto& leading = *primary->state.current(stop.now);
-    int spares = 0;
-    std::vector<std::string> unfit;
-    for (const auto& node : before.nodes) {
-        if (stop.has(node.node) || &node == primary ||
-            &before.first_address_of(node, stop.now) != &node)
-            continue;
-        const bool stays_connected =
-            std::ranges::find(after.nodes, node.node, &cluster::DatabaseNode::node)
-                ->state.current(stop.now) &&
-            (node.source == primary->node || !stop.has(node.source));
-        if (stays_connected && analysis::readiness_of(stop.before, node) == Readiness::ready) {
-            ++spares;
-        } else {
-            unfit.push_back(node.node);
-        }
-    }
-    const auto stopped =
-        static_cast<std::size_t>(std::ranges::count(stop.nodes, Kind::metadata, &Node::kind));
-    const auto in_group = leading.group ? spare_members(stop, *leading.group) : spares;
-    if (in_group < 0 || (stop.has(primary->node) && spares == 0)) {
-        const auto problem =
-            in_group < 0 ? "The group of the metadata store would lose its quorum."
-                         : primary->node + " is the primary, and no standby could take over.";
-        if (unfit.empty()) return stop.lose_tier(problem, no_writes, stopped, true);
-        stop.wait_for(unfit, problem, no_writes);
-    }
-    if (after.primary(stop.now)) {
-        judge_commits(stop, leading, unfit);
-    } else if (stop.has(primary->node)) {
-        require_no_election(stop);
-        const bool causes_election = std::ranges::any_of(stop.nodes, [](const Node& node) {
-            return node.kind == Kind::zookeeper || (node.leads && node.kind != Kind::metadata);
-        });
-        if (causes_election && !stop.request.is_failure)
-            stop.object({Outcome::no,
-                         "Druid would elect a leader while the metadata store fails over.",
-                         "The new leader might not work until its next restart.",
-                         "Switch over first.",
-                         {},
-                         true});
-        stop.object({Outcome::no, primary->node + " is the primary of the metadata store.",
-                     "Druid could not write until a standby is promoted, and the last commits "
-                     "might be lost.",
-                     "Switch over to a standby first.", Risk::failover, true});
-    } else {
-        stop.wait_for({primary->node}, "The primary is not ready.", no_writes);
-    }
-    stop.note_spares("database node",
-                     std::min(in_group, stop.has(primary->node) ? spares - 1 : spares));
 }
 
 void judge_role(Stop& stop, Role role) {

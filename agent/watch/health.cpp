@@ -244,6 +244,17 @@ std::string why_not_proved(const PartRule& part, const HealthInput& input) {
                                    : fmt::format(" The agent could not check {}.", part.title);
 }
 
+/// The first violation of a critical invariant of this part; else nullptr.
+const invariants::Verdict* critical_violation(const PartRule& part, const HealthInput& input) {
+    for (const auto& [invariant, verdicts] : input.evaluated) {
+        if (!part.has(invariant->id.tier) || invariant->severity != Severity::critical) continue;
+        const auto found =
+            std::ranges::find(verdicts, State::violated, &invariants::Verdict::state);
+        if (found != verdicts.end()) return found;
+    }
+    return nullptr;
+}
+
 /// The first service whose nodes are all silent, without a witness; else nullptr.
 const invariants::Verdict* silent_service(const HealthInput& input) {
     for (const auto& row : input.evaluated) {
@@ -382,6 +393,27 @@ Health health_of(const cluster::ClusterView& view,
             " The agent can't read the pods in Kubernetes, and goes on with those that it knows.";
     health.sentence += what_is_not_watched(health.parts, input);
     return health;
+}
+
+std::vector<UnprovedPart> unproved_parts(const analysis::Facts& facts) {
+    const auto evaluated = invariants::evaluate(facts);
+    const auto headroom = invariants::headroom(facts);
+    const std::vector<Alert> no_alerts;
+    const HealthInput input{facts.view, evaluated, headroom, no_alerts, {facts.now, {}}};
+    const auto lacks_proof = [](PartState state) {
+        return state == PartState::broken || state == PartState::unknown;
+    };
+    std::vector<UnprovedPart> parts;
+    for (const auto& rule : part_rules) {
+        if (const auto* violation = critical_violation(rule, input)) {
+            parts.push_back({{rule.name, PartState::broken}, violation->text});
+        } else if (const auto state = state_of(rule, input); lacks_proof(state)) {
+            parts.push_back({{rule.name, state}, why_not_proved(rule, input).substr(1)});
+        }
+    }
+    if (const auto state = state_of_ingestion(input); lacks_proof(state))
+        parts.push_back({{"ingestion", state}, why_ingestion_is_not_proved(input).substr(1)});
+    return parts;
 }
 
 }  // namespace druidwatch::watch

@@ -44,4 +44,13 @@ Health health_of(const cluster::ClusterView& view,
                  const std::vector<invariants::Headroom>& headroom,
                  const std::vector<alerting::Alert>& alerts, Instant now);
 
+/// A watched part that is broken or unknown.
+struct UnprovedPart : Part {
+    std::string why;  ///< sentences
+};
+
+/// Evaluates a view that has no alerts, such as the view after a stop. A critical violation counts
+/// without its hold.
+std::vector<UnprovedPart> unproved_parts(const analysis::Facts& facts);
+
 }  // namespace druidwatch::watch

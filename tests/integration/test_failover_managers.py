@@ -10,6 +10,7 @@ from pathlib import Path
 
 import shipped
 from lab.agent import password_file
+from lab.ok_to_stop import NO, NOT_NOW, YES, expect
 from lab.patroni import API_PORT, FAILOVER_WITHIN, Member, Patroni
 from lab.pgpool import BehindPgpool
 from lab.repmgr import Repmgr
@@ -49,8 +50,12 @@ class Managed(StoreStage):
 
     def await_known(self):
         self.primary, self.standby = self.store.nodes[:2]
-        self.await_spare(len(self.store.nodes) - 1)
+        self.await_spare(self.spares())
         wait.until(lambda: self.shown()["stands"], 15, "the sessions of a manager leave no doubt about Druid's user", poll=1)
+
+    def spares(self):
+        """Also with two standbys: repmgr needs the votes of both, and Patroni promotes only a synchronous one."""
+        return 1
 
     def shown(self):
         return next(one for one in self.whole.clusters() if one["name"] == self.agent.name)
@@ -255,6 +260,67 @@ class WithRepmgr(Managed):
         self.primary.query("REVOKE USAGE ON SCHEMA repmgr FROM druidwatch", "repmgr")
         self.await_spare(None)
         self.assertIn("permission denied for schema repmgr", self.shown()["sentence"])
+
+
+@unittest.skipUnless(WHOLE, "scripts/test --release runs it")
+class OkToStop(Managed):
+    """Each store has two standbys. After a yes for the primary, a standby must be promoted; after a no, none."""
+
+    def spares(self):
+        return 2 if "quorum" in self.agent.name else 1
+
+    def ask(self, status, *nodes):
+        names = [f"{getattr(node, 'host', '127.0.0.1')}:{node.port}" for node in nodes]
+        return expect(status, f"--url={self.whole.url}", "--accept=failover", *(["--wait=90s"] if status == YES else []), *names)
+
+    def stop(self, status, *nodes, left=None):
+        print(self.ask(status, *nodes), flush=True)
+        for node in reversed(nodes):  # the primary last
+            getattr(node, "crash", node.kill)()
+        left = left or [node for node in self.store.nodes if node not in nodes]
+        self.assertEqual(bool(wait.perhaps(lambda: any(node.is_primary for node in left), FAILOVER_WITHIN, poll=2)), status == YES)
+
+    def synchronous_first(self):
+        name = self.primary.query("SELECT application_name FROM pg_stat_replication WHERE sync_state = 'sync'")
+        return sorted(self.store.nodes[1:], key=lambda node: node.name != name)
+
+    @on("sync-handover", partial(Patroni, standbys=2, synchronous_mode=True))
+    def test_patroni_hands_the_synchronous_role_over(self):
+        synchronous, other = self.synchronous_first()
+        self.ask(NO, self.primary, synchronous)
+        self.assertIn("Patroni chooses", self.ask(YES, synchronous))
+        synchronous.process.signal_alone(signal.SIGTERM)
+        wait.for_server(lambda: not synchronous.postgres(), "the standby has stopped", poll=1)
+        self.primary.write(1)
+        self.stop(YES, self.primary, left=[other])
+
+    @on("sync-zone", partial(Patroni, standbys=2, synchronous_mode=True))
+    def test_the_synchronous_standby_alone_is_promoted(self):
+        self.stop(YES, self.primary, self.synchronous_first()[1])
+
+    @on("quorum-both", partial(Patroni, standbys=2, synchronous_mode="quorum"))
+    def test_quorum_mode_with_all_voters(self):
+        self.stop(YES, self.primary)
+
+    @on("quorum-one", partial(Patroni, standbys=2, synchronous_mode="quorum"))
+    def test_quorum_mode_with_one_of_two_voters(self):
+        self.stop(NO, self.primary, self.standby)
+
+    @on("quorum-later", partial(Patroni, standbys=2, synchronous_mode="quorum"))
+    def test_quorum_mode_after_patroni_has_dropped_a_voter(self):
+        self.standby.crash()
+        self.await_spare(1)
+        self.ask(NOT_NOW, self.primary)
+        self.stop(YES, self.primary, left=self.store.nodes[2:])
+
+    @on("repmgr-both", partial(Repmgr, standbys=2))
+    def test_repmgr_with_all_voters(self):
+        self.stop(YES, self.primary)
+
+    @on("repmgr-one", partial(Repmgr, standbys=2))
+    def test_repmgr_with_one_of_two_voters(self):
+        self.assertIn("no other database node may fail", self.ask(YES, self.standby))
+        self.stop(NO, self.primary, self.standby)
 
 
 if __name__ == "__main__":

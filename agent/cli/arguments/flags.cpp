@@ -94,6 +94,10 @@ constexpr std::array known_flags{
          "Reads the configuration, prints every error in it, and ends with 0 "
          "or 1.",
          configured},
+    Flag{"config.syntax-only", "",
+         "With --config.check: reads no passwords, certificates or other files that the "
+         "configuration names.",
+         configured},
     Flag{"config.auto-reload", "",
          "Reloads the configuration within 10 s after its file has changed.", serving},
     Flag{"web.listen-address", "HOST:PORT",
@@ -149,10 +153,10 @@ constexpr std::array known_flags{
          advising},
     Flag{"wait", "DURATION", "Asks again until the answer is yes, for this time at most.",
          advising},
-    Flag{
-        "accept", "RISK",
-        "Allows a harm: single-copy, single-node, failover, commit-wait, tasks or sticky-balancer.",
-        advising, true},
+    Flag{"accept", "RISK",
+         "Allows a harm: single-copy, single-node, failover, commit-wait, tasks, sticky-balancer "
+         "or other-parts.",
+         advising, true},
     Flag{"plan", "", "Prints a safe order for restarting all nodes.", advising},
     Flag{"severity", "SEVERITY", "critical, warning or info. Default warning.",
          on(Command::test_alert)},

@@ -469,6 +469,9 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
     }
     if (helped && !words.empty()) options.help_of = command;
     options.config_file = given(flags, "config.file");
+    options.syntax_only = flags["config.syntax-only"].as<bool>();
+    if (options.syntax_only && !flags["config.check"].as<bool>())
+        return Usage({"--config.syntax-only needs --config.check", command});
     options.command = helped                             ? Command::help
                       : flags["version"].as<bool>()      ? Command::version
                       : flags["config.check"].as<bool>() ? Command::config_check

@@ -25,6 +25,7 @@ struct Options {
     std::string config_file;  ///< empty: a quickstart on localhost is watched
     /// The user named no file, and the packaged one was found.
     bool config_file_is_default = false;
+    bool syntax_only = false;
     bool auto_reload = false;
     std::vector<Endpoint> listen{{"", 19105}};  ///< at least one; without a host: every address
     bool systemd_socket = false;                ///< serve on the sockets of systemd instead

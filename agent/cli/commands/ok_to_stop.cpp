@@ -7,6 +7,7 @@
 #include "cli/cluster_access.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/default_config.hpp"
+#include "cli/first_view.hpp"
 #include "cli/startup.hpp"
 #include "cli/terminal.hpp"
 #include "cluster/all_checks.hpp"
@@ -19,22 +20,17 @@ namespace {
 
 using Document = boost::json::object;
 
-/// Whether each node that runs has been asked all that a stop depends on. The counts of segments
-/// may take minutes, and are not needed.
-bool is_asked_for_stop(const watch::ClusterSnapshot& cluster) {
-    const auto& druid = cluster.view.druid;
-    bool is_all = cluster.complete && std::ranges::all_of(cluster.headroom, [](const auto& one) {
-                      return one.nodes || one.tier == Tier::historical;
-                  });
-    if (!druid) return is_all;
-    for (const auto& one : druid->routers) is_all &= one.query.newest() && one.brokers.newest();
-    for (const auto& one : druid->balancers) is_all &= one.query.newest() != nullptr;
-    for (const auto& master : druid->masters) {
-        for (const auto& role : master.roles)
-            is_all &= !role || !role->leads_since ||
-                      (role->request.newest() && role->term().contains(*role->request.newest()));
-    }
-    return is_all && druid->names_compared && druid->knows_all_masters;
+/// Whether each node that runs has been asked all that a stop depends on.
+bool is_asked_for_stop(const watch::Snapshot& seen) {
+    const auto was_asked = [](const cluster::Router& one) {
+        return one.query.newest() && one.brokers.newest();
+    };
+    return std::ranges::all_of(seen.clusters, [&](const watch::ClusterSnapshot& one) {
+        const auto& druid = one.view.druid;
+        return are_parts_known(one, seen.taken.mono) &&
+               (!druid || (druid->names_compared && druid->knows_all_masters &&
+                           std::ranges::all_of(druid->routers, was_asked)));
+    });
 }
 
 Document unknown_because(std::string why, bool is_final) {
@@ -50,9 +46,7 @@ std::optional<Document> watch_clusters(const Options& options, ClusterAccess& ac
     if (options.cluster_name)
         std::erase_if(startup->config.clusters,
                       [&](const auto& one) { return one.name != options.cluster_name; });
-    access.look(*startup, watch::Purpose::command, [](const watch::Snapshot& seen) {
-        return std::ranges::all_of(seen.clusters, is_asked_for_stop);
-    });
+    access.look(*startup, watch::Purpose::command, is_asked_for_stop);
     return {};
 }
 

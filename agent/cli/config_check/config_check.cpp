@@ -233,4 +233,14 @@ ConfigCheck check_config(const std::string& path, const std::string& web_path) {
     return {checked.ok && checked_web.ok, checked.text + checked_web.text};
 }
 
+ConfigCheck check_syntax(const std::string& path) {
+    if (path.empty()) return check_clusters(path);
+    const auto now = system_now().wall;
+    const auto file = load_checked(path);
+    auto errors = file ? unusable_values(*file, now) : file.error();
+    if (!errors.empty()) return not_ok(std::move(errors));
+    return {true, fmt::format("{}: ok, but the files that it names were not read\n{}", path,
+                              summary_of(file->config, now))};
+}
+
 }  // namespace druidwatch::cli

@@ -31,4 +31,7 @@ struct ConfigCheck {
 /// if there is one.
 ConfigCheck check_config(const std::string& path, const std::string& web_path = {});
 
+/// Checks only the text of the configuration, for a place that lacks its secrets.
+ConfigCheck check_syntax(const std::string& path);
+
 }  // namespace druidwatch::cli

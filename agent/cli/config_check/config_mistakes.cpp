@@ -19,6 +19,7 @@
 #include "config/yaml/codecs.hpp"
 #include "net/postgres/postgres_parameters.hpp"
 #include "net/tls/tls_client.hpp"
+#include "probes/kubernetes/api_access.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -199,6 +200,33 @@ std::vector<ConfigError> unusable_urls(const ConfigFile& file, const watch::Secr
     return errors;
 }
 
+/// Why the agent could not ask the API server; else an empty text.
+std::string trouble_with_api(const config::Kubernetes& settings) {
+    const auto access = probes::kubernetes::read_api_access(settings);
+    if (!access) return access.error();
+    const auto context = net::make_tls_context(access->credentials.tls);
+    return context ? "" : context.error();
+}
+
+/// People check the file of a pod on their own machine. So `for_a_pod` gives only warnings.
+std::vector<ConfigError> unusable_apis(const ConfigFile& file, bool for_a_pod) {
+    std::vector<ConfigError> errors;
+    const auto& written = file.document.find("clusters")->items;
+    for (std::size_t i = 0; i < written.size(); ++i) {
+        const auto& cluster = file.config.clusters[i];
+        const auto settings = cluster.kubernetes.value_or(config::Kubernetes{});
+        if (!cluster.asks_kubernetes() ||
+            probes::kubernetes::is_meant_for_a_pod(settings) != for_a_pod)
+            continue;
+        const auto* section = written[i].find("kubernetes");
+        if (const auto trouble = trouble_with_api(settings); !trouble.empty())
+            errors.push_back(error_at(
+                file, section ? section : &written[i], "no access to Kubernetes: " + trouble,
+                for_a_pod ? "run the agent in a pod, or set `kubernetes.kubeconfig_file`" : ""));
+    }
+    return errors;
+}
+
 /// A node in the configuration.
 struct Listed {
     const Value* written;
@@ -329,12 +357,18 @@ std::optional<ConfigError> mistake_in_storage(const ConfigFile& file) {
 
 }  // namespace
 
+std::vector<ConfigError> unusable_values(const ConfigFile& file, WallTime now) {
+    auto unusable = parameters_that_libpq_refuses(file);
+    std::ranges::move(unusable_matches(file, now), std::back_inserter(unusable));
+    return unusable;
+}
+
 std::vector<ConfigError> unusable_parts(const ConfigFile& file, const watch::Secrets& secrets,
                                         WallTime now) {
     auto unusable = unusable_tls_files(file, now);
-    std::ranges::move(parameters_that_libpq_refuses(file), std::back_inserter(unusable));
+    std::ranges::move(unusable_apis(file, false), std::back_inserter(unusable));
     std::ranges::move(unusable_urls(file, secrets), std::back_inserter(unusable));
-    std::ranges::move(unusable_matches(file, now), std::back_inserter(unusable));
+    std::ranges::move(unusable_values(file, now), std::back_inserter(unusable));
     return unusable;
 }
 
@@ -343,6 +377,7 @@ std::vector<ConfigError> probable_mistakes(const ConfigFile& file, WallTime now)
     std::ranges::move(replaced_overrides(file), std::back_inserter(mistakes));
     std::ranges::move(mistakes_in_ports(file), std::back_inserter(mistakes));
     std::ranges::move(files_in_working_folder(file), std::back_inserter(mistakes));
+    std::ranges::move(unusable_apis(file, true), std::back_inserter(mistakes));
     const auto nodes = all_nodes(file);
     std::map<std::string, const Listed*> known;  // by identity
     const Value* last = nullptr;

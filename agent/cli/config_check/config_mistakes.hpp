@@ -31,4 +31,7 @@ std::vector<config::ConfigError> windows_that_are_over(const config::ConfigFile&
 std::vector<config::ConfigError> errors_of(const config::ConfigFile& file,
                                            const std::vector<watch::SecretError>& troubles);
 
+/// Those of `unusable_parts` that the text shows, without any file that it names.
+std::vector<config::ConfigError> unusable_values(const config::ConfigFile& file, WallTime now);
+
 }  // namespace druidwatch::cli

@@ -13,10 +13,23 @@ bool Pod::is_at(std::string_view other_host) const {
                                 (address.contains(':') && is_same_host(other_host, address)));
 }
 
+/// Pods with `hostNetwork` have the address and the name of their worker. Only their ports differ.
+bool KubernetesView::leads_to(const Pod& pod, const Endpoint& endpoint) const {
+    const auto& [host, port] = endpoint;
+    if (port == pod.port && host.starts_with(pod.worker) &&
+        (host.size() == pod.worker.size() || host[pod.worker.size()] == '.'))
+        return true;
+    const auto is_there = [&](const Pod& one) { return one.is_at(endpoint.host); };
+    return is_there(pod) && (port == pod.port || std::ranges::count_if(pods, is_there) == 1);
+}
+
 const Pod* KubernetesView::pod_of(std::string_view label) const {
-    const auto found =
-        std::ranges::lower_bound(pods, label.substr(0, label.rfind(':')), {}, &Pod::name);
-    return found != pods.end() && found->node() == label ? &*found : nullptr;
+    // Pods of two namespaces may have the same name.
+    for (const auto& pod :
+         std::ranges::equal_range(pods, label.substr(0, label.rfind(':')), {}, &Pod::name)) {
+        if (pod.node() == label) return &pod;
+    }
+    return nullptr;
 }
 
 }  // namespace druidwatch::cluster

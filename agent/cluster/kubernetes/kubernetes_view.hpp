@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,7 @@ struct Pod {
     PodState state = PodState::ready;
     std::string status{};  ///< for a person: "is not ready (CrashLoopBackOff, 3 restarts)"
     std::vector<Announcement> announced{};  ///< in its annotations, by Druid without ZooKeeper
+    bool is_port_guessed = false;           ///< no probe and no port of its container names `port`
 
     /// Its label. Unlike its address, that of a StatefulSet's pod stays after a restart.
     std::string node() const { return to_string(Endpoint{name, port}); }
@@ -46,8 +48,8 @@ struct Pod {
     bool operator==(const Pod&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Pod, (),
-                      (name, tier, roles, address, port, uses_tls, worker, state, status,
-                       announced))
+                      (name, tier, roles, address, port, uses_tls, worker, state, status, announced,
+                       is_port_guessed))
 
 /// The ConfigMap in which the masters elect the leader of a role, if Druid has no ZooKeeper.
 struct Lock {
@@ -62,18 +64,27 @@ BOOST_DESCRIBE_STRUCT(Lock, (), (role, holder, error))
 struct KubernetesView {
     std::vector<Pod> pods{};  ///< ordered by name
     std::vector<Lock> locks{};
-    std::string pod_namespace{};
+    std::string pod_namespace{};  ///< of the sections that name no other one
     bool was_listed = false;
     std::string error{};  ///< why the pods are not up to date; else empty
+    std::map<Tier, std::string> other_namespaces{};  ///< Druid's has the key `master`
+    std::vector<Pod> pods_without_role{};            ///< they have Druid's label, but no known role
 
     /// The label of what concerns the API server.
     static inline const std::string node = "kubernetes";
 
     bool is_current() const { return was_listed && error.empty(); }
+    const std::string& namespace_of(Tier tier) const {
+        return other_namespaces.contains(tier) ? other_namespaces.at(tier) : pod_namespace;
+    }
+    /// Whether Druid means this pod by this host and port.
+    bool leads_to(const Pod& pod, const Endpoint& endpoint) const;
     /// nullptr if the node with this label is no pod.
     const Pod* pod_of(std::string_view label) const;
     bool operator==(const KubernetesView&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(KubernetesView, (), (pods, locks, pod_namespace, was_listed, error))
+BOOST_DESCRIBE_STRUCT(KubernetesView, (),
+                      (pods, locks, pod_namespace, was_listed, error, other_namespaces,
+                       pods_without_role))
 
 }  // namespace druidwatch::cluster

@@ -17,11 +17,15 @@ bool is_of_tier(const Announcement& announced, Tier tier) {
                                 : lower_case(announced.role) == name_of(tier);
 }
 
-std::vector<Announcement> announcements_of(const Pod& pod, const Announcements* reported) {
+std::vector<Announcement> announcements_of(const Pod& pod, const KubernetesView& kubernetes,
+                                           const Announcements* reported) {
+    const auto is_its = [&](const Announcement& one) {
+        const auto port = one.tls_port == pod.port ? one.tls_port : one.plaintext_port;
+        return kubernetes.leads_to(pod, {one.host, static_cast<std::uint16_t>(port)});
+    };
     auto all = pod.announced;
     if (all.empty() && reported)
-        std::ranges::copy_if(reported->processes, std::back_inserter(all),
-                             [&](const auto& one) { return pod.is_at(one.host); });
+        std::ranges::copy_if(reported->processes, std::back_inserter(all), is_its);
     std::erase_if(
         all, [&](const auto& one) { return !is_of_tier(one, pod.tier) || names_of(one).empty(); });
     return all;
@@ -82,7 +86,7 @@ std::vector<UnresolvedName> tiers_without_pods(const NodeList& list, bool had_ro
             {tier, KubernetesView::node,
              kubernetes.is_current()
                  ? fmt::format("no pod in the namespace {} has the labels of Druid's {}",
-                               kubernetes.pod_namespace, tier)
+                               kubernetes.namespace_of(Tier::master), tier)
                  : kubernetes.error,
              kubernetes.is_current() && !runs});
     }
@@ -102,7 +106,7 @@ NodeList with_pods(NodeList list, const KubernetesView& kubernetes, const Announ
         const auto* known = before.find(pod.tier, pod.node());
         auto& node = list.processes.emplace_back(known ? *known : new_node(pod, kubernetes));
         follow_address(node, pod);
-        for (auto& announced : announcements_of(pod, reported))
+        for (auto& announced : announcements_of(pod, kubernetes, reported))
             follow_announcement(node, pod, std::move(announced), tls);
     }
     const bool had_routers =

@@ -20,17 +20,22 @@ std::optional<std::int64_t> patroni_integer(const json::value& value) {
     return value.is_int64() ? std::optional(value.get_int64()) : std::nullopt;
 }
 
-/// `nofailover` goes first. Every text but the empty one is true, also "false" (patroni/tags.py).
-bool is_excluded_by(json::object tags) {
-    const auto& tag = tags["nofailover"];
+/// The tag goes before its priority. Every text but the empty one is true, also "false"
+/// (patroni/tags.py).
+bool has_tag(json::value tags, std::string_view name, std::string_view priority) {
+    if (!tags.is_object()) return false;
+    const auto& tag = tags.get_object()[name];
     if (!tag.is_null()) return tag != false && tag != 0 && tag != "";
-    return patroni_integer(tags["failover_priority"]).value_or(1) <= 0;
+    return patroni_integer(tags.get_object()[priority]).value_or(1) <= 0;
 }
 
-bool is_synchronous_mode(const json::value& mode) {
-    const auto word =
-        lower_case(mode.is_string() ? std::string(mode.get_string()) : json::serialize(mode));
-    return word == "true" || word == "on" || word == "yes" || word == "1" || word == "quorum";
+std::string patroni_word(const json::value& value) {
+    return lower_case(value.is_string() ? std::string(value.get_string()) : json::serialize(value));
+}
+
+bool is_switched_on(const json::value& value) {
+    const auto word = patroni_word(value);
+    return word == "true" || word == "on" || word == "yes" || word == "1";
 }
 
 }  // namespace
@@ -49,12 +54,13 @@ Result<PatroniStatus> parse_patroni_status(int status, std::string_view body) {
         .started = text_of(fields, "postmaster_start_time"),
         .is_primary = role == "primary" || role == "master",  // before Patroni 4
         .is_paused = fields["pause"] == true,
-        .is_excluded = fields["tags"].is_object() && is_excluded_by(fields["tags"].get_object()),
+        .is_excluded = has_tag(fields["tags"], "nofailover", "failover_priority"),
         .is_synchronous = fields["sync_standby"] == true || fields["quorum_standby"] == true,
         .has_failed_watchdog = fields["watchdog_failed"] == true,
         .is_unlocked = fields["cluster_unlocked"] == true,
         .is_failsafe_active = fields["failsafe_mode_is_active"] == true,
-        .store_seen = patroni_integer(fields["dcs_last_seen"]).value_or(0)};
+        .store_seen = patroni_integer(fields["dcs_last_seen"]).value_or(0),
+        .is_never_synchronous = has_tag(fields["tags"], "nosync", "sync_priority")};
 }
 
 Result<PatroniConfig> parse_patroni_config(int status, std::string_view body) {
@@ -67,11 +73,14 @@ Result<PatroniConfig> parse_patroni_config(int status, std::string_view body) {
                                    1s, 24h);
     };
     const PatroniConfig defaults;
+    const bool is_quorum = patroni_word(fields["synchronous_mode"]) == "quorum";
     return PatroniConfig{
         .max_lag = patroni_integer(fields["maximum_lag_on_failover"]).value_or(defaults.max_lag),
-        .is_synchronous = is_synchronous_mode(fields["synchronous_mode"]),
+        .is_synchronous = is_quorum || is_switched_on(fields["synchronous_mode"]),
         .loop_wait = seconds_of("loop_wait", defaults.loop_wait),
-        .ttl = seconds_of("ttl", defaults.ttl)};
+        .ttl = seconds_of("ttl", defaults.ttl),
+        .is_quorum = is_quorum,
+        .is_strict = is_switched_on(fields["synchronous_mode_strict"])};
 }
 
 std::string describe(const PatroniStatus& status) {

@@ -26,13 +26,15 @@ struct PatroniStatus {
     bool has_failed_watchdog = false;
     bool is_unlocked = false;  ///< nobody has the leader key, or this Patroni can't read it
     bool is_failsafe_active = false;
-    std::int64_t store_seen = 0;  ///< Unix time by its own clock; 0 if it does not tell
+    std::int64_t store_seen = 0;        ///< Unix time by its own clock; 0 if it does not tell
+    bool is_never_synchronous = false;  ///< by the tag nosync, or by a sync_priority below 1
 
     bool operator==(const PatroniStatus&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PatroniStatus, (),
                       (state, lineage, started, is_primary, is_paused, is_excluded, is_synchronous,
-                       has_failed_watchdog, is_unlocked, is_failsafe_active, store_seen))
+                       has_failed_watchdog, is_unlocked, is_failsafe_active, store_seen,
+                       is_never_synchronous))
 std::string describe(const PatroniStatus& status);
 
 /// Ignores `store_seen`, which changes with each loop of Patroni.
@@ -53,10 +55,13 @@ struct PatroniConfig {
     bool is_synchronous = false;
     seconds loop_wait{10};
     seconds ttl{30};
+    bool is_quorum = false;  ///< synchronous_mode: quorum
+    bool is_strict = false;  ///< synchronous_mode_strict: commits wait even without any standby
 
     bool operator==(const PatroniConfig&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(PatroniConfig, (), (max_lag, is_synchronous, loop_wait, ttl))
+BOOST_DESCRIBE_STRUCT(PatroniConfig, (),
+                      (max_lag, is_synchronous, loop_wait, ttl, is_quorum, is_strict))
 std::string describe(const PatroniConfig& config);
 
 /// Reads `/config`. It may have passwords, so no failure quotes it:

@@ -21,11 +21,12 @@ void check_pods(const Cluster& cluster, const Value& map, Problems& problems) {
                          "add `discovery: kubernetes`, or remove it");
     };
     if (!cluster.asks_kubernetes()) refuse(map, "kubernetes");
-    if (cluster.zookeeper && !has_pods(cluster.zookeeper))
-        refuse(*map.find("zookeeper"), "selector");
-    if (cluster.metadata_store && !has_pods(cluster.metadata_store))
-        refuse(*map.find("metadata_store"), "selector");
-    if (cluster.druid && !has_pods(cluster.druid)) refuse(*map.find("druid"), "selector");
+    for (const auto* key : {"selector", "namespace"}) {
+        if (cluster.zookeeper && !has_pods(cluster.zookeeper)) refuse(*map.find("zookeeper"), key);
+        if (cluster.metadata_store && !has_pods(cluster.metadata_store))
+            refuse(*map.find("metadata_store"), key);
+        if (cluster.druid && !has_pods(cluster.druid)) refuse(*map.find("druid"), key);
+    }
 }
 
 void check(Cluster& cluster, const Value& map, Problems& problems) {

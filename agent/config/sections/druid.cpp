@@ -55,7 +55,7 @@ Codec<Druid> druid_section() {
              "others. Without a section `zookeeper`, "
              "the default is `router` if Routers are the only listed processes, and else "
              "`static`."),
-         selector_key<Druid>(),
+         selector_key<Druid>(), namespace_key<Druid>(),
          key("coordinators", &Druid::coordinators, urls(pages),
              "Each Coordinator. A master with both roles belongs here."),
          key("overlords", &Druid::overlords, urls(pages),

@@ -181,7 +181,7 @@ Codec<MetadataStore> metadata_store_section() {
              "several addresses is always taken so. `kubernetes`: each database pod is a node. "
              "Then `nodes` has one line with the port and the login for all pods, and its host is "
              "the name that their certificate must have."),
-         selector_key<MetadataStore>(),
+         selector_key<MetadataStore>(), namespace_key<MetadataStore>(),
          key("password_file", &MetadataStore::password_file, secret_file(),
              "The file with the password of the user in `nodes` and `endpoint`."),
          key("endpoint", &MetadataStore::endpoint, conninfo(),

@@ -38,6 +38,13 @@ Key<Section> selector_key() {
         "this key, the agent looks for the labels of the usual charts and operators.");
 }
 
+template <class Section>
+Key<Section> namespace_key() {
+    return key("namespace", &Section::pod_namespace, one_line(),
+               "For `discovery: kubernetes`: the namespace of these pods, if it differs from "
+               "`kubernetes.namespace`.");
+}
+
 /// The whole file.
 const Codec<Config>& config_codec();
 

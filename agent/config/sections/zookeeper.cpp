@@ -124,7 +124,7 @@ Codec<ZooKeeper> zookeeper_section() {
              one_of<Discovery>(
                  {{"static", Discovery::fixed}, {"kubernetes", Discovery::kubernetes}}),
              "With `kubernetes`, each pod of ZooKeeper is a member."),
-         selector_key<ZooKeeper>(),
+         selector_key<ZooKeeper>(), namespace_key<ZooKeeper>(),
          key("base_path", &ZooKeeper::base_path, znode_path(),
              "The value of Druid's druid.zk.paths.base. If druid.zk.service.host ends with a path "
              "(a chroot), write that path first: /chroot/druid. Do not write it if `ensemble` is "

@@ -20,9 +20,9 @@ message names the most similar key. `/config` shows the configuration of a runni
 commands and flags. TLS and users of the agent's own pages have their own file: [web.md](web.md).
 
 `druidwatch --config.check --config.file=FILE` lists every error with its line and column. It also checks what the file refers to: secrets,
-certificates and keys, and maintenance windows and overrides that match no alert. It prints "ok" only if the agent would start and could do
+certificates, keys, the kubeconfig, and maintenance windows and overrides that match no alert. It prints "ok" only if the agent would start and could do
 everything that the file says. It asks no server. If a secret is missing, the agent does not start. For other problems it logs a warning,
-and uses the rest of the file.
+and uses the rest of the file. Where the secrets are not at hand, as in a pipeline, add `--config.syntax-only`.
 
 If root checks the file of the packaged service, `/etc/druidwatch/druidwatch.yml`, the check also finds what only this service can't use:
 files that its user can't read, environment variables that only the shell has, and wrong flags in `/etc/default/druidwatch`.

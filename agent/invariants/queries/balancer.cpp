@@ -269,7 +269,8 @@ Verdicts skewed(const Facts& facts) {
 bool is_service(const cluster::ClusterView& view, const Balancer& balancer) {
     const auto host = endpoint_of_url(balancer.url).value_or(Endpoint{}).host;
     if (is_kubernetes_name(host)) return true;
-    if (view.kubernetes && host.ends_with("." + view.kubernetes->pod_namespace)) return true;
+    if (view.kubernetes && host.ends_with("." + view.kubernetes->namespace_of(Tier::master)))
+        return true;
     const bool is_short_name = !host.contains('.') && !is_numeric(host) && !is_loopback(host);
     return is_short_name && (view.kubernetes || view.druid->discovery_type() == "k8s");
 }

@@ -206,6 +206,9 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
             .from(ensemble.last_sign);
     }
     if (all_sessions(ensemble).empty()) return unknown("No member belongs to the ensemble.");
+    const auto is_unchecked = [](const auto& one) { return one.status == Status::not_checked; };
+    if (std::ranges::all_of(ensemble.members, is_unchecked))
+        return unknown("This agent can check no member.", all_sessions(ensemble));
     return violated(fmt::format(
                         "None of the {} voters answers. Seen from here, ZooKeeper has no quorum.",
                         ensemble.quorum.voters().size()),

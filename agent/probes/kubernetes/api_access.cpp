@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 
 #include <fmt/format.h>
 #include <openssl/evp.h>
@@ -132,6 +133,13 @@ Access read_api_access(const config::Kubernetes& settings) {
     if (access && !settings.pod_namespace.empty()) access->pod_namespace = settings.pod_namespace;
     if (access && access->pod_namespace.empty()) access->pod_namespace = "default";
     return access;
+}
+
+bool is_meant_for_a_pod(const config::Kubernetes& settings) {
+    std::error_code ignored;
+    return settings.kubeconfig_file.empty() && settings.context.empty() &&
+           environment("KUBERNETES_SERVICE_HOST").empty() &&
+           !std::filesystem::exists(kubeconfig_of(settings), ignored);
 }
 
 }  // namespace druidwatch::probes::kubernetes

@@ -19,4 +19,8 @@ struct ApiAccess {
 /// Kubernetes renews the token in its file. It waits for the disk.
 std::expected<ApiAccess, std::string> read_api_access(const config::Kubernetes& settings);
 
+/// Whether the settings name no kubeconfig, and this machine is no pod and has no default
+/// kubeconfig. Then the configuration is probably meant for a pod.
+bool is_meant_for_a_pod(const config::Kubernetes& settings);
+
 }  // namespace druidwatch::probes::kubernetes

@@ -8,6 +8,10 @@
 
 namespace druidwatch::probes::kubernetes {
 
+/// One entry for each section that has `discovery: kubernetes`, by the key that
+/// `KubernetesView::namespace_of` takes.
+std::map<Tier, WantedPods> wanted_pods(const config::Cluster& cluster);
+
 /// Watches the pods and the locks of one cluster at the API server.
 class ApiProbe final : public Probe {
   public:
@@ -21,9 +25,10 @@ class ApiProbe final : public Probe {
 
   private:
     void on_start() override;
-    void watch_locks(const std::string& druid_cluster);
-    net::Task<void> follow(ListWatch& objects);
-    net::Task<Result<net::HttpResponse>> ask(ListWatch& objects);
+    void watch_locks(const PodStore& druid);
+    /// An empty `pod_namespace` is that of the section `kubernetes`.
+    net::Task<void> follow(ListWatch& objects, std::string pod_namespace);
+    net::Task<Result<net::HttpResponse>> ask(ListWatch& objects, std::string pod_namespace);
     void report_change() const {
         if (!stopped()) on_change_();
     }
@@ -34,8 +39,9 @@ class ApiProbe final : public Probe {
     config::Kubernetes settings_;
     std::function<void()> on_change_;
     std::string namespace_;
-    std::vector<PodStore> stores_;
-    std::map<std::string, ListWatch> pod_watches_;  ///< by selector
+    std::map<Tier, PodStore> stores_;
+    /// By namespace and selector.
+    std::map<std::pair<std::string, std::string>, ListWatch> pod_watches_;
     std::map<cluster::Role, ListWatch> lock_watches_;
     std::map<cluster::Role, std::string> holders_;
 };

@@ -6,7 +6,7 @@
 
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
-#include "probes/kubernetes/objects.hpp"
+#include "probes/kubernetes/fields.hpp"
 
 namespace druidwatch::probes::kubernetes {
 

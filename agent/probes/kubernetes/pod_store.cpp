@@ -8,11 +8,15 @@ namespace druidwatch::probes::kubernetes {
 
 bool PodStore::take(const std::string& name, const boost::json::value* object, Monotonic now) {
     if (auto read = object ? parse_pod(*object, wanted_) : std::nullopt) {
-        pods_.insert_or_assign(name, Entry{*std::move(read)});
+        auto& entry = pods_[name];
+        if (read->is_ready) entry.eviction.clear();
+        entry.object = *std::move(read);
+        entry.gone_at.reset();
         return true;
     }
     if (const auto known = pods_.find(name); known != pods_.end()) {
-        auto& [last, gone_at] = known->second;
+        auto& [last, gone_at, eviction] = known->second;
+        if (object) eviction = eviction_of(*object);
         gone_at = gone_at.value_or(now);
         last.pod.address.clear();  // another pod may get it
         last.pod.state = cluster::PodState::ending;
@@ -27,7 +31,8 @@ void PodStore::add_to(cluster::KubernetesView& view, Instant now) {
     });
     std::set<std::string> installations;
     for (const auto& [name, entry] : pods_) {
-        if (selector().empty() && !entry.object.installation.empty())
+        if (wanted_.selector.empty() && entry.object.kind == PodKind::wanted &&
+            !entry.object.installation.empty())
             installations.insert(entry.object.installation);
     }
     if (installation_.empty() && installations.size() > 1) {
@@ -36,10 +41,19 @@ void PodStore::add_to(cluster::KubernetesView& view, Instant now) {
         return;
     }
     if (installation_.empty() && !installations.empty()) installation_ = *installations.begin();
-    installations.erase(installation_);
     for (const auto& [name, entry] : pods_) {
-        if (installations.contains(entry.object.installation)) continue;
-        view.pods.push_back(entry.object.at(now.wall));
+        const auto& its = entry.object.installation;
+        if (!its.empty() && !installation_.empty() && its != installation_) continue;
+        auto pod = entry.object.at(now.wall);
+        if (!entry.eviction.empty() && pod.starts_or_ends()) {
+            pod.state = cluster::PodState::failing;
+            pod.status = entry.eviction;
+        }
+        if (entry.object.kind == PodKind::wanted) {
+            view.pods.push_back(std::move(pod));
+        } else if (!entry.gone_at) {
+            view.pods_without_role.push_back(std::move(pod));
+        }
         if (!entry.object.druid_cluster.empty()) druid_cluster_ = entry.object.druid_cluster;
     }
 }

@@ -14,7 +14,7 @@ class PodStore {
     static constexpr seconds gone_pod_stays{30};
 
     explicit PodStore(WantedPods wanted) : wanted_(std::move(wanted)) {}
-    const std::string& selector() const { return wanted_.selector; }
+    const WantedPods& wanted() const { return wanted_; }
 
     /// `object` is nullptr if the pod is gone. Returns whether it is one of the wanted pods.
     bool take(const std::string& name, const boost::json::value* object, Monotonic now);
@@ -31,6 +31,8 @@ class PodStore {
     struct Entry {
         PodObject object;
         std::optional<Monotonic> gone_at{};
+        /// An eviction is a crash. It counts until a new pod of this name is ready.
+        std::string eviction{};
     };
 
     WantedPods wanted_;

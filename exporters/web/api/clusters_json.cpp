@@ -76,15 +76,15 @@ json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnap
     cluster::for_each_node(cluster.view, [&](const auto&) { ++count; });
     const bool advises = count * snapshot.clusters.size() <= most_advised;
     json::array tiers;
-    const analysis::Facts facts(cluster.view, snapshot.taken.mono);
+    stopping::Situation situation(cluster.view, snapshot.taken.mono);
+    const auto& facts = situation.facts;
     for (const auto& [tier, rows] : node_rows(facts)) {
         json::array nodes;
         for (const auto& row : rows) {
             auto node = node_json(row);
             node["in_maintenance"] = in_maintenance(snapshot, cluster.view.name, tier, row.node);
-            if (const auto answer = advises ? stopping::advise_from_view(cluster.view, row.node,
-                                                                         snapshot.taken.mono)
-                                            : std::nullopt)
+            if (const auto answer =
+                    advises ? stopping::advise_from_view(situation, row.node) : std::nullopt)
                 node["ok_to_stop"] = name_of(answer->outcome());
             nodes.push_back(std::move(node));
         }

@@ -62,8 +62,8 @@ std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::s
         questions.push_back(question_json(asked, history, snapshot.taken.mono));
     });
     if (questions.empty()) return {};
-    const auto answer =
-        stopping::advise_from_view(found->view, std::string(node), snapshot.taken.mono);
+    stopping::Situation situation(found->view, snapshot.taken.mono);
+    const auto answer = stopping::advise_from_view(situation, std::string(node));
     return json::serialize(
         json::object{{"agent", snapshot.agent},
                      {"version", snapshot.version},

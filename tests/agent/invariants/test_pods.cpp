@@ -2,6 +2,7 @@
 #include "analysis/standbys.hpp"
 #include "cluster/kubernetes/pod_nodes.hpp"
 #include "invariants/headroom.hpp"
+#include "invariants/pods.hpp"
 #include "judged.hpp"
 
 namespace test_pods {
@@ -42,6 +43,52 @@ TEST_CASE("a tier without pods is an outage only after the pods were listed") {
         CHECK(state(scene, Tier::master, "NoneServing") == expected);
         CHECK(state(scene, Tier::broker, "NoneServing") == expected);
     }
+}
+
+TEST_CASE("a database whose pods were never seen may be in another namespace") {
+    const auto without_pods = [](Scene scene) {
+        scene.view().metadata->endpoint.reset();
+        set_servers(scene.view(), {}, {});
+        scene.view().kubernetes.edit().was_listed = true;
+        return state(scene, Tier::metadata, "NoPrimary");
+    };
+    CHECK(without_pods(Scene()) == State::unknown);
+    CHECK(without_pods(healthy().at(1s).fails_database("pg1", Reason::refused)) == State::violated);
+}
+
+TEST_CASE("a refusal at a guessed port proves nothing") {
+    Scene scene;
+    for (const auto* name : {"m1", "m2"})
+        add_pod(scene.fails_master(name, Reason::refused), name, Tier::master, PodState::ready);
+    for (const auto* name : {"zk1", "zk2", "zk3"})
+        add_pod(scene.fails_session(name, Reason::refused), name, Tier::zookeeper, PodState::ready);
+    for (const bool is_guessed : {false, true}) {
+        for (auto& pod : scene.view().kubernetes.edit().pods) pod.is_port_guessed = is_guessed;
+        const auto expected = is_guessed ? State::unknown : State::violated;
+        CHECK(state(scene, Tier::master, "NoneServing") == expected);
+        CHECK(state(scene, Tier::zookeeper, "QuorumLost") == expected);
+    }
+}
+
+TEST_CASE("pods with hostNetwork differ only in their ports") {
+    const std::string host = GENERATE("10.1.1.1", "n1.example.com");
+    const cluster::KubernetesView kubernetes{
+        {{"c-0", Tier::master, {Role::coordinator}, "10.1.1.1", 8081, false, "n1"},
+         {"o-0", Tier::master, {Role::overlord}, "10.1.1.1", 8090, false, "n1"}}};
+    const cluster::Announcements announced{
+        .processes = {{"COORDINATOR", host, 8081, -1, ""}, {"OVERLORD", host, 8090, -1, ""}}};
+    const auto node = cluster::with_pods({}, kubernetes, &announced, false).processes.at(0);
+    CHECK(node.url == "http://10.1.1.1:8081");
+    CHECK(node.is_called(host + ":8081"));
+    CHECK(node.roles == std::vector{Role::coordinator});
+}
+
+TEST_CASE("the alerts about the API server say what is wrong") {
+    Scene scene;
+    scene.view().kubernetes.edit().error = "403 for pods";
+    CHECK(judged(scene, Tier::cluster, "Unreachable").text.contains("403 for pods"));
+    scene.view().kubernetes.edit() = {.was_listed = true, .pods_without_role = {{"data-0"}}};
+    CHECK(invariants::gaps_of_kubernetes(scene.view(), scene.now()).at(0).said.contains("data-0"));
 }
 
 TEST_CASE("the lock names the false leader") {

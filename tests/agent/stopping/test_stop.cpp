@@ -1,227 +1,60 @@
-#include <random>
-
-#include <fmt/ranges.h>
-
+#include "seen.hpp"
 #include "stopping/list_budget.hpp"
-#include "stopping/plan.hpp"
-#include "stopping/stop.hpp"
 #include "support/catch.hpp"
-#include "support/scene.hpp"
 
 namespace test_stop {
 
-using namespace druidwatch;
-using namespace stopping;
-using test::Scene;
-
-namespace {
-
-using Names = std::vector<std::string>;
-
-/// `joining`: it answers, but is not in the quorum or the latch, does not stream, or its segments
-/// are unknown to a Broker.
-enum class Health { well, dead, frozen, joining };
-
-/// A cluster with its true state. It uses no code of the product to say what works.
-struct Model {
-    std::map<std::string, Names> tiers{};  ///< by prefix; the first node that is well leads
-    std::map<std::string, Health> health{};
-    std::vector<std::set<std::string>> segments{};  ///< who has each
-    std::vector<std::set<std::string>> tasks{};
-    int copies = 2;
-
-    void add(const std::string& prefix, unsigned count) {
-        for (unsigned i = 1; i <= count; ++i)
-            health[tiers[prefix].emplace_back(prefix + std::to_string(i))] = Health::well;
-    }
-    Names well(const auto& nodes) const {
-        Names found;
-        std::ranges::copy_if(nodes, std::back_inserter(found),
-                             [&](const auto& one) { return health.at(one) == Health::well; });
-        return found;
-    }
-    Names well_in(const std::string& tier) const { return well(tiers.at(tier)); }
-    bool has_quorum() const { return 2 * well_in("zk").size() > tiers.at("zk").size(); }
-
-    std::set<std::string> what_works() const {
-        std::set<std::string> works;
-        if (has_quorum()) works.insert("quorum");
-        if (health.at("pg1") == Health::well) works.insert("writes");
-        if (has_quorum() && !well_in("m").empty()) works.insert("leader");
-        if (!well_in("b").empty()) works.insert("queries");
-        if (!well_in("b").empty() && !well_in("r").empty()) works.insert("routes");
-        if (!well_in("w").empty()) works.insert("new tasks");
-        for (const auto* all : {&segments, &tasks}) {
-            for (const auto& holders : *all) {
-                if (!well(holders).empty()) works.insert(fmt::format("{}", holders));
-            }
-        }
-        return works;
-    }
-};
-
-Model draw_model(std::mt19937& random, bool is_whole) {
-    const auto below = [&](std::size_t limit) { return static_cast<unsigned>(random() % limit); };
-    Model model{.copies = is_whole || below(3) > 0 ? 2 : 1};
-    model.add("zk", 3 + 2 * below(2));
-    for (const auto* tier : {"pg", "m", "b", "r", "h", "w"})
-        model.add(tier, (is_whole ? 2 : 1) + below(3));
-    for (int i = 0; i < 4; ++i) {
-        for (const auto& [all, tier] : {std::pair{&model.segments, "h"}, {&model.tasks, "w"}}) {
-            auto& holders = all->emplace_back();
-            std::ranges::sample(model.tiers[tier], std::inserter(holders, holders.end()),
-                                model.copies, random);
-        }
-    }
-    for (auto& [name, health] : model.health) {
-        if (!is_whole && below(6) == 0) health = static_cast<Health>(1 + below(3));
-    }
-    return model;
-}
-
-std::string label_of(const std::string& name) {
-    return name[0] == 'h' || name[0] == 'w' ? name + ":1" : Scene::node(name);
-}
-
-/// What the agent learns about a model.
-struct Seen {
-    explicit Seen(Model its) : model(std::move(its)) {
-        auto config = test::small_cluster();
-        config.zookeeper->ensemble.clear();
-        config.metadata_store = config::MetadataStore{};
-        config.druid = config::Druid{};
-        for (const auto& name : model.tiers["zk"])
-            config.zookeeper->ensemble.push_back({name, 2181});
-        for (const auto& name : model.tiers["pg"])
-            config.metadata_store->nodes.push_back({.endpoint = {name, 5432}});
-        for (const auto& [tier, urls] : {std::pair{"m", &config.druid->coordinators},
-                                         {"b", &config.druid->brokers},
-                                         {"r", &config.druid->routers}})
-            std::ranges::transform(model.tiers[tier], std::back_inserter(*urls), Scene::url);
-        scene.view() = cluster::empty_view(config, {}, scene.instant());
-        for (const auto time : {1s, 2s}) {
-            scene.at(time);
-            for (const auto& [name, health] : model.health) {
-                if (health == Health::dead || health == Health::frozen) {
-                    fail(name, health == Health::dead ? Reason::refused : Reason::timed_out);
-                } else {
-                    answer(name, health == Health::well);
-                }
-            }
-            for (const auto role : cluster::both_roles) scene.shows_latch(role, model.well_in("m"));
-        }
-        list_data();
-    }
-
-    void fail(const std::string& name, Reason reason) {
-        if (name[0] == 'z')
-            scene.fails_session(name, reason).fails_ruok(name, reason).fails_state(name, reason);
-        if (name[0] == 'p') scene.fails_database(name, reason);
-        if (name[0] == 'm') scene.fails_master(name, reason);
-        if (name[0] == 'b') scene.fails_broker(name, reason);
-        if (name[0] == 'r') scene.fails_router(name, reason);
-    }
-
-    void answer(const std::string& name, bool is_well) {
-        using enum cluster::ServerMode;
-        const auto leads = [&](const char* tier) {
-            return is_well && model.has_quorum() && model.well_in(tier).front() == name;
-        };
-        if (name[0] == 'z' && is_well && model.has_quorum()) {
-            scene.grants_session(name).says_state(name,
-                                                  test::state_of(leads("zk") ? leader : follower));
-        } else if (name[0] == 'z') {
-            scene.fails_session(name, Reason::closed).says_state(name, test::state_of(not_serving));
-        }
-        if (name[0] == 'p')
-            name == "pg1" && is_well
-                ? scene.is_primary(name)
-                : scene.is_standby(name, 0x3000000, is_well ? "streaming" : "");
-        if (name[0] == 'm')
-            leads("m") ? scene.leads_both(name).works(name) : scene.denies_both(name);
-        if (name[0] == 'b') is_well ? scene.broker_serves(name) : scene.broker_not_ready(name);
-        if (name[0] == 'r')
-            is_well ? scene.checks_router(name).passes_query(name)
-                    : scene.checks_router(name).fails_query_through(name, Reason::unavailable);
-    }
-
-    /// Coordinator and Overlord still list the nodes that have died.
-    void list_data() {
-        auto& segments = details.segments.edit();
-        segments.sources = {"events"};
-        segments.rules.chains["_default"] = {
-            {.is_forever = true, .copies = {{"hot", model.copies}}}};
-        Names servers;
-        std::vector<std::int64_t> bytes;
-        for (const auto& name : model.tiers["h"]) {
-            const auto health = model.health[name];
-            auto& server = details.servers.emplace_back(
-                SegmentServer{label_of(name), "hot", 10, 20, health != Health::dead,
-                              CopyOnWrite(std::vector<Copy>())});
-            if (health == Health::frozen) server.is_ready.reset();
-            for (std::size_t id = 0; id < model.segments.size(); ++id) {
-                if (model.segments[id].contains(name)) server.copies.edit().push_back({id, 0, 0});
-            }
-            servers.push_back(server.name);
-            bytes.push_back(health == Health::joining ? 5 : 10);
-        }
-        for (const auto& name : model.tiers["b"])
-            segments.of_brokers[label_of(name)] = {.historicals = servers, .bytes = bytes};
-        segments.index(details.servers, {});
-        for (const auto& name : model.tiers["w"]) {
-            auto& worker = details.workers.emplace_back(
-                Worker{.node = label_of(name), .answers = model.health[name] == Health::well});
-            for (const auto& holders : model.tasks) {
-                if (holders.contains(name))
-                    worker.task_groups.push_back(fmt::format("{}", holders));
-            }
-        }
-    }
-
-    Nodes nodes() const {
-        return nodes_of(scene.view(), {.zones = {{"east", {"zk1", "zk2:2181"}}}}, details,
-                        scene.now());
-    }
-    Answer ask(const std::string& query) const {
-        const auto request = parse_request(query).value();
-        return judge(scene.view(), details, chosen(nodes(), request, details), request,
-                     scene.now());
-    }
-
-    Model model;
-    Scene scene;
-    Details details;
-};
-
-Model small_model() {
-    Model model{.segments = {{"h1", "h2"}}, .tasks = {{"w1"}}};
-    model.add("zk", 3);
-    for (const auto* tier : {"pg", "m", "b", "r", "h", "w"}) model.add(tier, 2);
-    return model;
-}
-
-}  // namespace
-
-TEST_CASE("after a yes, the stop breaks nothing that worked") {
+TEST_CASE("after a yes, each part works, and the stop breaks nothing that worked") {
+    const std::set<std::string> parts{"quorum", "writes", "leader", "queries"};
     std::map<Outcome, int> outcomes;
-    for (unsigned seed = 0; seed < 300; ++seed) {
+    for (unsigned seed = 0; seed < 600; ++seed) {
         std::mt19937 random(seed);
         const Seen seen(draw_model(random, false));
+        const auto& pods = seen.model.pods;
+        const auto host_of = [&](const std::string& name) {
+            return pods.empty() ? name : pods.at(name).worker;
+        };
         for (int round = 0; round < 10; ++round) {
-            Names stopped;
-            std::ranges::sample(seen.model.health | std::views::keys, std::back_inserter(stopped),
-                                1 + round % 4, random);
-            const auto outcome =
-                seen.ask(fmt::format("host={}", fmt::join(stopped, ","))).outcome();
+            Names hosts;
+            std::ranges::sample(seen.model.health | std::views::keys, std::back_inserter(hosts),
+                                1 + round % 3, random);
+            std::ranges::transform(hosts, hosts.begin(), host_of);
+            const bool accepts_failover = round > 1;
+            std::string query = accepts_failover ? "accept=failover" : "";
+            for (const auto& host : hosts)
+                query += (pods.empty() || round % 2 == 0 ? "&host=" : "&zone=zone-") + host;
+            const auto outcome = seen.ask(query).outcome();
             ++outcomes[outcome];
+            if (outcome != Outcome::yes) continue;
             auto after = seen.model;
-            for (const auto& name : stopped) after.health[name] = Health::dead;
-            CAPTURE(seed, stopped);
-            if (outcome == Outcome::yes) REQUIRE(after.what_works() == seen.model.what_works());
+            for (auto& [name, health] : after.health) {
+                if (std::ranges::count(hosts, host_of(name)) > 0) health = Health::dead;
+            }
+            CAPTURE(seed, query, after.manager, after.what_works());
+            REQUIRE(after.what_works() == seen.model.what_works());
+            REQUIRE(std::ranges::includes(after.what_works(), parts));
+            REQUIRE((accepts_failover || after.health["pg1"] == Health::well));
         }
     }
     for (const auto outcome : {Outcome::yes, Outcome::not_now, Outcome::no, Outcome::unknown})
         CHECK(outcomes[outcome] > 100);
+}
+
+TEST_CASE("in a whole and redundant cluster, the plan reaches its end") {
+    for (unsigned seed = 0; seed < 60; ++seed) {
+        std::mt19937 random(seed);
+        const Seen seen(draw_model(random, true));
+        const auto plan = seen.advice("plan=true").plan.value();
+        std::size_t restarted = 0;
+        for (const auto& step : plan) {
+            const auto query = fmt::format("node={}{}", fmt::join(step.answer.nodes, ","),
+                                           &step == &plan.back() ? "&accept=failover" : "");
+            CAPTURE(seed, query);
+            REQUIRE_THAT(text_of(seen.ask(query)), Catch::StartsWith("Yes"));
+            restarted += step.answer.nodes.size();
+        }
+        REQUIRE(restarted == seen.model.health.size());
+    }
 }
 
 TEST_CASE("in a whole and redundant cluster each node may stop, but not by old answers") {
@@ -252,9 +85,10 @@ TEST_CASE("the answer says whether waiting can help") {
               Outcome::no);
         CHECK(Seen(small_model()).ask("remove=true&host=" + tier + "2").outcome() == Outcome::no);
     }
-    const Seen seen(small_model());
+    Seen seen(small_model());
     CHECK(text_of(seen.ask("host=pg1")).contains("Switch over to a standby first."));
     CHECK(text_of(seen.ask("host=m1")).contains("Another Overlord takes over from m1:8081"));
+    seen.config.zones = {{"east", {"zk1", "zk2:2181"}}};
     CHECK(text_of(seen.ask("zone=east")).contains("ZooKeeper would lose its quorum."));
     CHECK(seen.ask("host=w1").outcome() == Outcome::not_now);
 }
@@ -304,14 +138,85 @@ TEST_CASE("what looks like a spare does not always count") {
     }
 }
 
+TEST_CASE("a part that the stop does not touch must be proved, too") {
+    auto model = small_model();
+    model.health["pg1"] = GENERATE(Health::dead, Health::frozen);
+    const Seen seen(model);
+    CHECK(seen.ask("host=b1").outcome() ==
+          (model.health["pg1"] == Health::dead ? Outcome::not_now : Outcome::unknown));
+    CHECK(text_of(seen.ask("host=b1")).contains("The part `metadata`"));
+    CHECK(seen.ask("host=b1&accept=other-parts").outcome() == Outcome::yes);
+}
+
+TEST_CASE("everything on a host must be known") {
+    Seen seen(small_model());
+    const auto says = [&](const std::string& words) {
+        CHECK_THAT(text_of(seen.ask("host=b1")), Catch::Contains(words));
+    };
+    says("Yes");
+    SECTION("a Router that the file leaves out") {
+        auto announced = test::announcements_of({"m1", "m2", "b1", "b2", "r1", "r2"}, "zk1");
+        announced.processes.push_back({"ROUTER", "b1", 8888, -1, ""});
+        seen.scene.view().zookeeper->announcements.record(seen.scene.answer(announced));
+        says("b1:8888 belongs to Druid");
+    }
+    SECTION("a database that only Druid's properties name") {
+        seen.scene.view().metadata.reset();
+        seen.scene.tells("m1", {.connect_uri = "jdbc:postgresql://b1:5432/druid"});
+        says("b1:5432 may be Druid's");
+    }
+    SECTION("names that say nothing about the host") {
+        for (const auto& [name, health] : seen.model.health)
+            seen.details.addresses[name] = "address of " + name;
+        seen.details.workers.push_back({"localhost:8091"});
+        says("The name has no address");
+        seen.details.addresses["localhost"] = "127.0.0.1";
+        says("in the place of localhost");
+    }
+}
+
+TEST_CASE("a drain") {
+    auto model = small_model();
+    for (const auto& [name, health] : model.health) model.pods[name] = {"of-" + name};
+    Seen seen(model);
+    auto& pods = seen.details.listed.edit().pods;
+    pods.push_back({{.name = "shop", .address = "10.9.9.9", .worker = "other"}});
+    const auto says = [&](const std::string& words) {
+        CHECK_THAT(text_of(seen.ask("host=other")), Catch::Contains(words));
+    };
+    says("Yes: you may stop other.");
+    CHECK(seen.ask("host=typo").outcome() == Outcome::unknown);
+    SECTION("ends a task that is a pod") {
+        pods.back().task_group = "index_kafka_events_1";
+        says("no replica on another worker: index_kafka_events_1");
+        pods.push_back({{.name = "replica", .worker = "of-b1"}});
+        pods.back().task_group = "index_kafka_events_1";
+        says("Each task there has a replica");
+        pods.back().state = cluster::PodState::ending;
+        says("kubectl cordon");
+    }
+    SECTION("needs the list of all pods") {
+        seen.details.listed.edit().error = "forbidden";
+        says("The pods can't be listed: forbidden");
+    }
+    SECTION("does not touch a server outside of Kubernetes") {
+        seen.scene.view().metadata->nodes.back().node = "db.example.com:5432";
+        seen.details.addresses["db.example.com"] = "192.0.2.1";
+        says("Yes");
+        seen.details.addresses["db.example.com.svc"] = "192.0.2.1";  // so `com` is a namespace
+        says("The host of db.example.com:5432 is not known");
+    }
+}
+
 TEST_CASE("a plan has Druid's order, zone by zone, leaders last, and no two copies in one step") {
     auto model = small_model();
     model.tiers.erase("h");
     model.add("h", 6);
-    const Seen seen(model);
+    Seen seen(model);
+    seen.config.zones = {{"east", {"zk1", "zk2:2181"}}};
+    const auto plan = seen.advice("plan=true").plan.value();
     std::string order;
-    for (const auto& step :
-         plan_restart(seen.scene.view(), seen.details, seen.nodes(), {}, seen.scene.now())) {
+    for (const auto& step : plan) {
         for (const auto& node : step.answer.nodes) order += node.substr(0, node.find(':'));
         order += ' ';
     }

@@ -120,28 +120,29 @@ listen primary
 
 
 class Patroni:
-    """A primary and a standby. `dynamic` is the dynamic configuration. Without a `zookeeper` ensemble, the store is an etcd."""
+    """A primary and its standbys. `dynamic` is the dynamic configuration. Without a `zookeeper` ensemble, the store is an etcd."""
 
-    def __init__(self, lab: Lab, prefix: str, zookeeper: Any = None, **dynamic: object) -> None:
+    def __init__(self, lab: Lab, prefix: str, zookeeper: Any = None, standbys: int = 1, **dynamic: object) -> None:
         self.zookeeper = zookeeper
         self.dcs = zookeeper or Etcd(lab, prefix + "etcd")
         store: dict[str, object] = ({"zookeeper": {"hosts": [one.address for one in zookeeper.members]}} if zookeeper else
                                     {"etcd3": {"host": self.dcs.address}})
         shared = store | {"scope": "druid", "bootstrap": {"dcs": dynamic, "initdb": ["no-sync", "no-locale", {"wal-segsize": "1"}]}}
-        self.nodes = [Member(lab, f"{prefix}{number}", shared) for number in (1, 2)]
+        self.nodes = [Member(lab, f"{prefix}{number}", shared) for number in range(1, standbys + 2)]
         self.endpoint = PrimaryAddress(lab, prefix + "haproxy", self.nodes)
 
     def start(self) -> Self:
         self.dcs.start().await_ready()
-        first, second = self.nodes
+        first, *others = self.nodes
         first.start().await_ready().script(ROLES)
         wait.for_server(lambda: ask.get(f"http://{first.host}:{API_PORT}/primary").status == 200, f"{first.name} leads", poll=1)
-        second.start().await_ready()
+        for standby in others:
+            standby.start().await_ready()
         self.endpoint.start().await_ready()
         return self
 
     def await_streaming(self) -> None:
-        wait.for_server(lambda: self.nodes[1].streams_from(self.nodes[0]), "the standby streams", poll=1)
+        wait.for_server(lambda: all(one.streams_from(self.nodes[0]) for one in self.nodes[1:]), "the standbys stream", poll=1)
 
 
 if __name__ == "__main__":

@@ -33,7 +33,8 @@ object metadata_of(const World& world, const Pod& pod) {
 
 object object_of(const World& world, const Pod& pod) {
     const auto& server = pod.server;
-    const object container{{"readinessProbe", object()}};
+    const object port{{"containerPort", server.port}};
+    const object container{{"readinessProbe", object()}, {"ports", array(1, port)}};
     const object ready{{"type", "Ready"},
                        {"status", pod.is_ready ? "True" : "False"},
                        {"lastTransitionTime", time_of(pod.created + (pod.is_new ? 0s : 5s))}};

@@ -55,6 +55,27 @@ TEST_CASE("a good file is ok, and the check lists what it watches") {
         "  alerts are sent to 2 Alertmanagers\n"));
 }
 
+TEST_CASE("the check reads the kubeconfig, unless it is only about the syntax") {
+    const druidwatch::test::TemporaryFolder folder;
+    const auto file = folder.write("a.yml",
+                                   "clusters: [{name: a, kubernetes: {kubeconfig_file: kube}, "
+                                   "druid: {discovery: kubernetes}}]");
+    CHECK_FALSE(check_config(file).ok);
+    CHECK(check_syntax(file).ok);
+    CHECK_FALSE(
+        check_syntax(folder.write("b.yml", "clusters: [{name: a, druid: {namespace: b}}]")).ok);
+    for (const std::string login : {"token: t", "exec: {command: aws}",
+                                    "client-certificate: none.pem, client-key: none.key"}) {
+        folder.write("kube", R"(
+current-context: c
+contexts: [{name: c, context: {cluster: c, user: u}}]
+clusters: [{name: c, cluster: {server: "https://api:6443"}}]
+users: [{name: u, user: {)" + login +
+                                 "}}]");
+        CHECK(check_config(file).ok == login.starts_with("token"));
+    }
+}
+
 TEST_CASE("the check says that Druid is not watched without a section for it") {
     const druidwatch::test::TemporaryFolder folder;
     const auto text_of = [&](const std::string& sections) {

@@ -1,4 +1,7 @@
+#include <fstream>
+
 #include <boost/json/parse.hpp>
+#include <fmt/format.h>
 
 #include "probes/kubernetes/api_access.hpp"
 #include "probes/kubernetes/pod_store.hpp"
@@ -63,11 +66,64 @@ TEST_CASE("a start and a normal end differ from a crash, but only for some time"
             R"({"restartCount":3,"state":{"waiting":{"reason":"CrashLoopBackOff"}}})");
         CHECK(after(1min).status == "is not ready (CrashLoopBackOff, 3 restarts)");
     }
+    SECTION("no worker can take it") {
+        pod.at("status") = boost::json::parse(
+            R"({"conditions":[{"type":"PodScheduled","reason":"Unschedulable","message":"0/3 nodes"}]})");
+        CHECK(after(1s).status == "is not ready (Unschedulable: 0/3 nodes)");
+    }
+    SECTION("an init container counts only while it fails") {
+        auto& containers = pod.at("status").as_object()["initContainerStatuses"];
+        containers = boost::json::parse(R"([{"state":{"waiting":{"reason":"CrashLoopBackOff"}}}])");
+        CHECK(after(1min).state == PodState::failing);
+        containers = boost::json::parse(
+            R"([{"restartCount":1,"state":{"terminated":{"reason":"Completed"}}}])");
+        CHECK(after(1min).state == PodState::starting);
+    }
     SECTION("it was deleted") {
         pod.at("metadata").as_object()["deletionTimestamp"] = rfc3339(created + 1h);
         CHECK(after(1h).state == PodState::ending);
         CHECK(after(61min).state == PodState::failing);
     }
+}
+
+TEST_CASE("the pods of each deployer have their role and their port") {
+    std::ifstream file(DRUIDWATCH_FIXTURES "/kubernetes/pods.json");
+    const auto pods = boost::json::parse(file).as_object();
+    REQUIRE(!pods.empty());
+    for (const auto& one : pods) {
+        auto found = parse_any_pod(one.value())->task_group;
+        for (const auto system : {System::zookeeper, System::database, System::druid}) {
+            const auto read = parse_pod(one.value(), {system, "", 5432});
+            if (!read) continue;
+            const auto& pod = read->pod;
+            found += read->kind == PodKind::druid_without_role
+                         ? "no role"
+                         : fmt::format("{} {}{}{}", pod.tier, pod.port, pod.uses_tls ? " tls" : "",
+                                       pod.is_port_guessed ? " guessed" : "");
+        }
+        INFO(one.key());
+        CHECK(found == std::string(text_at(one.value(), "/expected")));
+    }
+}
+
+TEST_CASE("an evicted pod has crashed, until a new pod of its name is ready") {
+    auto pod = pod_with(R"({"app":"druid","component":"broker"})");
+    auto evicted = pod;
+    evicted.at("status") = {{"phase", "Failed"}, {"reason", "Evicted"}, {"message", "low on disk"}};
+    PodStore store({System::druid});
+    const auto after = [&](const boost::json::value* event) {
+        store.take("p", event, {});
+        cluster::KubernetesView view;
+        store.add_to(view, {{}, created});
+        return view.pods.at(0);
+    };
+    CHECK(after(&pod).state == PodState::starting);
+    CHECK(after(&evicted).status == "was evicted (low on disk)");
+    CHECK(after(nullptr).state == PodState::failing);
+    CHECK(after(&pod).state == PodState::failing);
+    pod.at_pointer("/status/conditions/0/status") = "True";
+    CHECK(after(&pod).state == PodState::ready);
+    CHECK(after(nullptr).state == PodState::ending);
 }
 
 TEST_CASE("pods of two installations are never taken for one cluster") {
