@@ -42,6 +42,7 @@ metadata:
     app.kubernetes.io/instance: druidwatch
     app.kubernetes.io/name: druidwatch
 spec:
+  type: ClusterIP
   selector:
     app.kubernetes.io/name: druidwatch
     app.kubernetes.io/instance: "druidwatch"
@@ -133,9 +134,6 @@ spec:
             - --log.format=json
           image: druidwatch:0.2.0
           imagePullPolicy: IfNotPresent
-          env:
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
           resources:
             limits:
               memory: 256Mi
@@ -148,6 +146,9 @@ spec:
               drop:
               - ALL
             readOnlyRootFilesystem: true
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
           volumeMounts:
             - {name: config, mountPath: /etc/druidwatch, readOnly: true}
             - mountPath: /etc/druidwatch-secrets
@@ -167,7 +168,9 @@ spec:
             failureThreshold: 6
             httpGet: {path: /-/ready, port: http}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: history
       spec:
         accessModes: [ReadWriteOnce]

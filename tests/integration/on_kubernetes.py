@@ -53,6 +53,23 @@ class WithRealDruid(OnKubernetes):
         with self.nobody_is_told():
             self.database.update()
 
+    def test_drains(self):
+        """Only with `rbac.zones` does the agent know a worker that has no pod."""
+        def answer(agent, worker):
+            return ask.get(f"{agent.pod.url}/api/v1/ok-to-stop?host={worker}", timeout=120).json
+
+        self.plane.create(manifests.manifest("Node", "empty", spec={"unschedulable": True}))
+        self.addCleanup(self.plane.kubectl, "delete", "node/empty")
+        self.assertIn("rbac.zones", answer(self.agents[0], "empty")["text"])
+        by_name = {**STORE, "nodes": [f"host={pod.seat.host} user=druidwatch dbname=druid" for pod in self.kubelet.pods("db-")]}
+        with self.new_agent({**self.watched, "metadata_store": by_name}, rbac={"zones": True}) as agent:
+            self.until(agent, lambda: agent.cluster()["stands"], 60, "the cluster is healthy")
+            self.assertIn("Yes: you may stop empty.", answer(agent, "empty")["text"])
+            self.assertEqual(answer(agent, "typo")["answer"], "unknown")
+            self.assertIn("is the primary", answer(agent, self.database.primary.worker)["text"])
+            broker, _ = self.kubelet.pods("broker")
+            self.assertIn("Yes: ", answer(agent, broker.worker)["text"])
+
     def test_scale_down(self):
         with self.nobody_is_told():
             for replicas in (3, 2):
@@ -131,6 +148,18 @@ class WithElectionByConfigMaps(OnKubernetes):
             for agent in agents:
                 self.until(agent, lambda: ('team="data"' in agent.metrics()) == bool(labels), RELOAD, f"the labels are {labels}")
         self.assertEqual([(agent.pod.ending, agent.pod.status.starts) for agent in agents], [(False, 1)] * 2)
+
+    def test_chart_takes_a_secret_of_the_same_release(self):
+        secret = manifests.manifest("Secret", "brought", stringData={"webhook": self.webhook.url})
+        values = {"replicas": 1, "persistence": {"enabled": False}}
+        self.install("brings", self.watched, **values)
+        self.addCleanup(self.plane.helm, "uninstall", "brings")
+        self.kubelet.await_ready("brings", 1)
+        values |= {"extraManifests": [secret], "secretMounts": [{"name": "brought", "secretName": "brought", "mountPath": "/secrets"}]}
+        with self.assertRaisesRegex(Exception, "pre-upgrade"):
+            self.install("brings", {**self.watched, "typo": 1}, **values)
+        self.install("brings", self.watched, **values)
+        self.plane.await_rollout("statefulset/brings-druidwatch")
 
     def test_chart_allows_a_drain_and_keeps_the_history(self):
         old, _ = self.agents
@@ -214,12 +243,12 @@ class WithOnlyTheApiServer(unittest.TestCase):
         self.api.send("PATCH", f"pods/{name}/status", {"status": {"phase": "Running", "podIP": HERE}})
         wait.until(lambda: f"{name}:{port}" in states(agent.clusters()[0]), seconds, f"the agent knows {name}")
 
-    def start_agent(self, name, login=None):
+    def start_agent(self, name, login=None, **sections):
         """Without a `login`, the agent is the user `name`, with a certificate inside of its kubeconfig."""
         self.plane.create(*manifests.rights("ServiceAccount" if login else "User", name, pods=["list", "watch"]))
         own = self.plane.authority.sign(name)
         login = login or {"client-certificate-data": control_plane.inline(own.pem), "client-key-data": control_plane.inline(own.key)}
-        cluster = {"name": "lab", "kubernetes": {"kubeconfig_file": str(self.plane.kubeconfig(name, login))}, "druid": FOUND}
+        cluster = {"name": "lab", "kubernetes": {"kubeconfig_file": str(self.plane.kubeconfig(name, login))}, "druid": FOUND, **sections}
         agent = Agent(self.lab, json.dumps({"clusters": [cluster]}), name=name).start()
         self.addCleanup(agent.kill)
         self.add_broker(agent, 60)
@@ -233,6 +262,16 @@ class WithOnlyTheApiServer(unittest.TestCase):
         print(f"requests in a minute without changes: {made}")
         self.assertIn(made, range(1, 11))
         self.add_broker(agent)
+
+    def test_a_section_with_its_own_namespace(self):
+        self.plane.create(manifests.manifest("Namespace", "data"))
+        pod = manifests.pod("zookeeper", {"app": "zookeeper"}, 2181, ["true"])
+        pod["metadata"]["name"] = "zk-0"
+        for one in (manifests.manifest("ServiceAccount", "default"), *manifests.rights("User", "two", pods=["list", "watch"])):
+            self.plane.kubectl("create", "--namespace=data", "--filename=-", text=json.dumps(one))
+        self.api.send("POST", "/api/v1/namespaces/data/pods", pod)
+        agent = self.start_agent("two", zookeeper={**FOUND, "namespace": "data"})
+        self.assertIn("zk-0:2181", states(agent.clusters()[0]))
 
     def test_token_that_rotates(self):
         def token(secret):

@@ -5,6 +5,7 @@ import json
 import os
 import re
 import runpy
+import shutil
 import sys
 import tempfile
 import unittest
@@ -83,10 +84,33 @@ class Chart(unittest.TestCase):
         self.assertIn("poll_timeout: 3s", changed["ConfigMap-check"]["data"]["druidwatch.yml"])
         self.assertEqual(changed["Pod-check"]["spec"]["volumes"][0]["configMap"]["name"], "watch-druidwatch-check")
 
+    def test_a_change_of_storage_restarts_the_agents(self):
+        week, month = (rendered(f"--set=config.storage.retention={days}d")["StatefulSet"]["spec"]["template"] for days in (7, 30))
+        self.assertNotEqual(week, month)
+
+    def test_the_check_needs_nothing_that_the_release_brings(self):
+        pod = rendered(EVERYTHING, "--is-upgrade")["Pod-check"]
+        self.assertNotRegex(json.dumps(pod), "druidwatch-web|druidwatch-extra|watcher|initContainers")
+        self.assertNotIn("Pod-check", rendered("--set=existingConfig.name=mine", "--is-upgrade"))
+        self.assertNotIn("Pod-check", rendered("--set=imagePullSecrets[0].name=images"))  # as Argo CD renders it
+
+    def test_the_usual_values_reach_their_objects(self):
+        objects = rendered(EVERYTHING, "--set=namespaceOverride=other,rbac.zones=true,extraManifests=null")
+        elsewhere = {name: its for name, whole in objects.items() if (its := whole["metadata"].get("namespace", "other")) != "other"}
+        self.assertEqual(elsewhere, {"PrometheusRule": "monitoring"})
+        self.assertNotRegex(json.dumps(objects), r'\.data\.svc|"namespace": "data"')
+        self.assertEqual(objects["Service"]["spec"]["type"], "NodePort")
+        self.assertEqual(objects["Service"]["spec"]["ports"], [{"name": "http", "port": 80, "targetPort": "http", "nodePort": 30105}])
+        self.assertLessEqual({"initContainers", "hostAliases", "dnsConfig"}, set(agent_pod(EVERYTHING)))
+
+    def test_a_copy_of_the_folder_renders(self):
+        copy = shutil.copytree(CHART, Path(self.enterContext(tempfile.TemporaryDirectory())) / "druidwatch", symlinks=True)
+        self.assertEqual(run(helm(), "template", copy, EVERYTHING), run(helm(), "template", CHART, EVERYTHING))
+
     def test_all_pods_read_an_existing_secret(self):
         flag = "--set=existingConfig.kind=Secret,existingConfig.name=mine"
         self.assertNotIn("ConfigMap", rendered(flag))
-        for pod in (agent_pod(flag), rendered(flag)["Pod-check"]["spec"], rendered(flag)["Pod-test"]["spec"]):
+        for pod in (agent_pod(flag), rendered(flag)["Pod-test"]["spec"]):
             self.assertIn({"name": "config", "secret": {"secretName": "mine"}}, pod["volumes"])
 
     def test_probes_need_no_login(self):

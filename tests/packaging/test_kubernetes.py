@@ -2,6 +2,7 @@
 import importlib
 import json
 import re
+import runpy
 import shutil
 import sys
 import tempfile
@@ -86,6 +87,12 @@ class Manifests(unittest.TestCase):
         version = re.search(r"project\(druidwatch VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
         self.assertEqual(pods["spec"]["template"]["spec"]["containers"][0]["image"], f"druidwatch:{version}",
                          "change Chart.yaml, and run packaging/helm/manifests.py")
+
+    def test_the_chart_has_copies_of_the_rules_and_dashboards(self):
+        script = runpy.run_path(str(ROOT / "packaging/helm/copies.py"))
+        copies = {file: file.read_bytes() for file in script["FILES"].rglob("*.*")}
+        originals = {copy: file.read_bytes() for copy, file in script["originals"]().items()}
+        self.assertTrue(copies == originals, "run packaging/helm/copies.py")
 
     def test_the_agents_may_only_read_pods(self):
         [role], [binding], [account] = of_kind("Role"), of_kind("RoleBinding"), of_kind("ServiceAccount")

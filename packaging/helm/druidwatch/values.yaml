@@ -1,7 +1,7 @@
 # docs/kubernetes.md is the manual. examples/ has values for the usual installations of Druid and its database.
 
 # The agent's file: docs/configuration.md has every key. The chart adds `storage.path` and `alerting.peers`.
-# The agents take a change without a restart.
+# The agents take a change without a restart. Only a change of `storage` restarts them.
 config:
   clusters:
     - name: druid
@@ -13,7 +13,7 @@ existingConfig:
   kind: ConfigMap
   name: ""
 
-# Before an upgrade, a pod checks the new configuration. An error stops the upgrade.
+# Before an upgrade, a pod checks the new `config`, without its Secrets. An error stops the upgrade.
 configCheck:
   enabled: true
 
@@ -32,6 +32,7 @@ imagePullSecrets: []
 
 replicas: 2
 fullnameOverride: ""
+namespaceOverride: ""
 
 # A volume claim for each agent's history and recording. Without it, the agents keep neither on disk.
 persistence:
@@ -48,14 +49,21 @@ serviceAccount:
 # A Role that may list and watch pods.
 rbac:
   create: true
-  namespaces: []         # where the pods are; default: the release's namespace
+  namespaces: []         # all namespaces with pods to watch; default: the release's namespace
   clusterIdentifiers: [] # without ZooKeeper: druid.discovery.k8s.clusterIdentifier. The Role may then read the two locks
-  zones: false           # adds a ClusterRole that may get nodes, so that `ok-to-stop` and `audit` know the zones of pods
+  zones: false           # adds a ClusterRole that may get nodes, so that `ok-to-stop` and `audit` know the workers and their zones
 
 web:
   configFile: ""         # TLS and users (docs/web.md): the path of a file from `secretMounts`
   scheme: http           # https, if that file has TLS
   externalUrl: ""        # such as https://$(POD_NAME).example.com; default: the agent's host in the Ingress, or in the cluster
+
+# Leads to the page of any agent. It also takes nodePort, clusterIP, loadBalancerClass, loadBalancerSourceRanges and ipFamilyPolicy.
+service:
+  type: ClusterIP
+  port: 19105
+  labels: {}
+  annotations: {}
 
 # Publishes each agent's page at POD.DOMAIN. It has no login, unless `web.configFile` or your annotations add one.
 ingress:
@@ -81,6 +89,7 @@ podMonitor:
   endpoint: {}           # more fields, such as interval, basicAuth or tlsConfig
 prometheusRule:
   enabled: false
+  namespace: ""          # default: that of the agents
   labels: {}
 
 # ConfigMaps for the sidecar of Grafana's chart.
@@ -114,6 +123,9 @@ nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ""
+hostAliases: []
+dnsPolicy: ""
+dnsConfig: {}
 
 commonLabels: {}
 annotations: {}          # of the StatefulSet
@@ -124,5 +136,6 @@ extraArgs: []
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
+extraInitContainers: []
 extraContainers: []
 extraManifests: []       # whole objects; their texts are templates

@@ -17,7 +17,7 @@ ingress: {enabled: true, className: internal, domain: example.com, tlsSecretName
 networkPolicy: {enabled: true, toPorts: [443, 6443, 8088, 9093]}
 podDisruptionBudget: {enabled: true}
 podMonitor: {enabled: true, labels: {release: prometheus}, endpoint: {interval: 15s}}
-prometheusRule: {enabled: true, labels: {release: prometheus}}
+prometheusRule: {enabled: true, namespace: monitoring, labels: {release: prometheus}}
 dashboards: {enabled: true, annotations: {grafana_folder: Druid}}
 affinity:
   nodeAffinity:
@@ -27,14 +27,19 @@ tolerations: [{key: monitoring, operator: Exists}]
 topologySpreadConstraints:
   - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {team: data}}}
 priorityClassName: system-cluster-critical
+service: {type: NodePort, port: 80, nodePort: 30105, labels: {page: "true"}, annotations: {team: data}}
+hostAliases: [{ip: 192.0.2.1, hostnames: [db.example.com]}]
+dnsConfig: {options: [{name: timeout, value: "1"}]}
 commonLabels: {team: data}
 annotations: {team: data}
 podLabels: {druid-client: "true"}
 podAnnotations: {team: data}
 extraArgs: [--log.level=debug]
-extraEnv: [{name: TZ, value: UTC}]
+extraEnv: [{name: TZ, value: UTC}, {name: TOKEN, valueFrom: {secretKeyRef: {name: druidwatch-web, key: token}}}]
 extraVolumes: [{name: extra, configMap: {name: druidwatch-extra}}]
 extraVolumeMounts: [{name: extra, mountPath: /etc/extra}]
+extraInitContainers:
+  - {name: login, image: "login:1", securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}
 extraContainers:
   - {name: proxy, image: "proxy:1", securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}
 extraManifests:

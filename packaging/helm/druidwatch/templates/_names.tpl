@@ -4,6 +4,10 @@
 {{ .Values.fullnameOverride | default $name | trunc 52 | trimSuffix "-" }}
 {{- end }}
 
+{{- define "druidwatch.namespace" -}}
+{{ .Values.namespaceOverride | default .Release.Namespace }}
+{{- end }}
+
 {{- define "druidwatch.serviceAccount" -}}
 {{ .Values.serviceAccount.name | default (.Values.serviceAccount.create | ternary (include "druidwatch.name" .) "default") }}
 {{- end }}
@@ -24,7 +28,7 @@ app.kubernetes.io/component: agent
 {{- $own := include "druidwatch.releaseSelector" .root | fromYaml -}}
 metadata:
   name: {{ include "druidwatch.name" .root }}{{ with .suffix }}-{{ . }}{{ end }}
-  namespace: {{ .namespace | default .root.Release.Namespace | quote }}
+  namespace: {{ .namespace | default (include "druidwatch.namespace" .root) | quote }}
   labels: {{- merge $own (.labels | default dict) .root.Values.commonLabels | toYaml | nindent 4 }}
   {{- with .annotations }}
   annotations: {{- toYaml . | nindent 4 }}
@@ -33,7 +37,7 @@ metadata:
 
 {{/* An agent's address in the cluster. Takes root and pod. */}}
 {{- define "druidwatch.podUrl" -}}
-{{ .root.Values.web.scheme }}://{{ .pod }}.{{ include "druidwatch.name" .root }}-agents.{{ .root.Release.Namespace }}.svc:19105
+{{ .root.Values.web.scheme }}://{{ .pod }}.{{ include "druidwatch.name" .root }}-agents.{{ include "druidwatch.namespace" .root }}.svc:19105
 {{- end }}
 
 {{/* It is also the agent's name, so each pod needs its own. */}}

@@ -1,20 +1,29 @@
-{{/* What the agents and the hooks share. It ends with the list of volumes. Takes root and configMap. */}}
-{{- define "druidwatch.pod" -}}
-{{- $values := .root.Values -}}
-automountServiceAccountToken: {{ $values.serviceAccount.mountToken }}
+{{/* Where and as whom each pod of the chart runs. */}}
+{{- define "druidwatch.placement" -}}
 enableServiceLinks: false
-securityContext: {{- toYaml $values.podSecurityContext | nindent 2 }}
-{{- range $key, $value := pick $values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" "hostAliases" "dnsPolicy" "dnsConfig" }}
 {{- if $value }}
 {{ dict $key $value | toYaml }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* What the agents and the pod of `helm test` share. */}}
+{{- define "druidwatch.pod" -}}
+{{- $values := .Values -}}
+serviceAccountName: {{ include "druidwatch.serviceAccount" . }}
+automountServiceAccountToken: {{ $values.serviceAccount.mountToken }}
+{{ include "druidwatch.placement" . }}
+{{- with $values.extraInitContainers }}
+initContainers: {{- toYaml . | nindent 2 }}
 {{- end }}
 volumes:
   - name: config
     {{- if and $values.existingConfig.name (eq $values.existingConfig.kind "Secret") }}
     secret: {secretName: {{ $values.existingConfig.name }}}
     {{- else }}
-    configMap: {name: {{ $values.existingConfig.name | default .configMap }}}
+    configMap: {name: {{ $values.existingConfig.name | default (include "druidwatch.name" .) }}}
     {{- end }}
   {{- range $values.secretMounts }}
   - name: {{ .name }}
@@ -24,18 +33,23 @@ volumes:
   {{- with $values.extraVolumes }}{{ toYaml . | nindent 2 }}{{ end }}
 {{- end }}
 
-{{/* The same for their container. It ends with the list of mounts. */}}
-{{- define "druidwatch.container" -}}
+{{/* The image of each container, with its limits. */}}
+{{- define "druidwatch.image" -}}
 {{- $image := .Values.image }}
 {{- $version := empty $image.digest | ternary (print ":" ($image.tag | default .Chart.AppVersion)) (print "@" $image.digest) -}}
 image: {{ with $image.registry }}{{ . }}/{{ end }}{{ $image.repository }}{{ $version }}
 imagePullPolicy: {{ $image.pullPolicy }}
+resources: {{- toYaml .Values.resources | nindent 2 }}
+securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
+{{- end }}
+
+{{/* The container of the agents and of `helm test`. It ends with the list of mounts. */}}
+{{- define "druidwatch.container" -}}
+{{ include "druidwatch.image" . }}
 env:
   - name: POD_NAME
     valueFrom: {fieldRef: {fieldPath: metadata.name}}
   {{- with .Values.extraEnv }}{{ toYaml . | nindent 2 }}{{ end }}
-resources: {{- toYaml .Values.resources | nindent 2 }}
-securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 volumeMounts:
   - {name: config, mountPath: /etc/druidwatch, readOnly: true}
   {{- range .Values.secretMounts }}

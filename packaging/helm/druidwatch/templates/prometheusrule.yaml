@@ -1,7 +1,7 @@
 {{- if .Values.prometheusRule.enabled -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-{{ include "druidwatch.metadata" (dict "root" . "labels" .Values.prometheusRule.labels) }}
+{{ include "druidwatch.metadata" (dict "root" . "namespace" .Values.prometheusRule.namespace "labels" .Values.prometheusRule.labels) }}
 {{- /* As `druidwatch rules --rules.format=kubernetes`: an election without ZooKeeper takes up to 84 s. */}}
 {{- $file := .Files.Get "files/rules.yml" | fromYaml }}
 {{- range $file.groups }}

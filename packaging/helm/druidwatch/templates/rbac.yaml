@@ -5,7 +5,7 @@ kind: ServiceAccount
 metadata: {{- set $account.metadata "name" (include "druidwatch.serviceAccount" .) | toYaml | nindent 2 }}
 {{- end }}
 {{- if .Values.rbac.create }}
-{{- range .Values.rbac.namespaces | default (list .Release.Namespace) }}
+{{- range .Values.rbac.namespaces | default (list (include "druidwatch.namespace" .)) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -32,6 +32,6 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ include "dru
 subjects:
   - kind: ServiceAccount
     name: {{ include "druidwatch.serviceAccount" $ }}
-    namespace: {{ $.Release.Namespace | quote }}
+    namespace: {{ include "druidwatch.namespace" $ | quote }}
 {{- end }}
 {{- end }}

@@ -1,6 +1,9 @@
 {{- $name := include "druidwatch.name" . }}
 {{- $selector := include "druidwatch.agentSelector" . }}
-{{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "19105" "prometheus.io/scheme" .Values.web.scheme -}}
+{{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "19105" "prometheus.io/scheme" .Values.web.scheme }}
+{{- $annotations := .Values.podMonitor.enabled | ternary dict $scrape }}
+{{- /* A reload takes every key but `storage`. A new annotation restarts the agents. */}}
+{{- with get (.Values.config | default dict) "storage" }}{{ $_ := set $annotations "checksum/storage" (toJson . | sha256sum) }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "druidwatch.metadata" (dict "root" . "annotations" .Values.annotations) }}
@@ -13,10 +16,9 @@ spec:
   template:
     metadata:
       labels: {{- merge (fromYaml $selector) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
-      annotations: {{- mergeOverwrite (.Values.podMonitor.enabled | ternary dict $scrape) .Values.podAnnotations | toYaml | nindent 8 }}
+      annotations: {{- mergeOverwrite $annotations .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
-      serviceAccountName: {{ include "druidwatch.serviceAccount" . }}
-      {{- include "druidwatch.pod" (dict "root" . "configMap" $name) | nindent 6 }}
+      {{- include "druidwatch.pod" . | nindent 6 }}
       affinity:
         {{- with .Values.affinity }}{{ toYaml . | nindent 8 }}{{ else }}
         podAntiAffinity:
@@ -53,7 +55,9 @@ spec:
         {{- with .Values.extraContainers }}{{ toYaml . | nindent 8 }}{{ end }}
   {{- if .Values.persistence.enabled }}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: history
       spec:
         accessModes: [ReadWriteOnce]
