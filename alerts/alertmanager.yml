@@ -570,6 +570,15 @@ inhibit_rules:
       - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
+      - alertname = "DruidHaTierFull"
+      - tier = "historical"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNoRoomToHeal"
+      - tier = "historical"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
       - alertname = "DruidHaHostDown"
       - tier = "historical"
       - severity !~ "info|none"
@@ -583,7 +592,7 @@ inhibit_rules:
       - tier = "historical"
       - severity !~ "info|none"
     target_matchers:
-      - alertname = "DruidHaSegmentsUnderReplicated"
+      - alertname =~ "DruidHa(SegmentsUnderReplicated|NoRoomToHeal)"
       - tier = "historical"
       - severity != "critical"
     equal: [druid_cluster]

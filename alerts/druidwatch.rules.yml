@@ -51,6 +51,39 @@ groups:
           summary: 'No node of a Druid cluster answers.'
           description: '{{ $labels.druid_cluster }} is out of reach.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/Unreachable{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaCertificateExpiring
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="CertificateExpiring",state="violated",tier="cluster"}
+              or last_over_time(druid_ha_invariant{invariant="CertificateExpiring",state="violated",tier="cluster"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="CertificateExpiring",tier="cluster"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="CertificateExpiring",state="unknown",tier="cluster"}
+                or last_over_time(druid_ha_invariant{invariant="CertificateExpiring",state="unknown",tier="cluster"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaCertificateExpiring",alertstate="firing",tier="cluster"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="CertificateExpiring",tier="cluster"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="CertificateExpiring",tier="cluster"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: warning
+          tier: cluster
+        annotations:
+          summary: 'A TLS certificate ends soon.'
+          description: '{{ $labels.druid_cluster }} has a TLS certificate that ends soon.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/CertificateExpiring{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-zookeeper
     rules:
       - alert: DruidHaQuorumLost
@@ -1639,6 +1672,39 @@ groups:
           summary: 'Segments are not loaded, so queries return less data.'
           description: '{{ $labels.druid_cluster }} has segments that are not loaded.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/SegmentsUnavailable{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaCoordinationPaused
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="CoordinationPaused",state="violated",tier="coordinator"}
+              or last_over_time(druid_ha_invariant{invariant="CoordinationPaused",state="violated",tier="coordinator"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="CoordinationPaused",tier="coordinator"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="CoordinationPaused",state="unknown",tier="coordinator"}
+                or last_over_time(druid_ha_invariant{invariant="CoordinationPaused",state="unknown",tier="coordinator"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaCoordinationPaused",alertstate="firing",tier="coordinator"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="CoordinationPaused",tier="coordinator"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="CoordinationPaused",tier="coordinator"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 2h
+        labels:
+          severity: warning
+          tier: coordinator
+        annotations:
+          summary: 'The Coordinator is paused, and loads no segments.'
+          description: '{{ $labels.druid_cluster }} has a paused Coordinator.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/CoordinationPaused{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-overlord
     rules:
       - alert: DruidHaNoLeader
@@ -2269,6 +2335,72 @@ groups:
           summary: 'Segments have fewer copies than the rules want.'
           description: '{{ $labels.druid_cluster }} has segments with too few copies.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnderReplicated{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaTierFull
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="TierFull",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="TierFull",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="TierFull",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="TierFull",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="TierFull",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaTierFull",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="TierFull",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="TierFull",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 15m
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A tier of Historicals is nearly full.'
+          description: '{{ $labels.druid_cluster }} has a tier of Historicals that is nearly full.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/TierFull{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNoRoomToHeal
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="NoRoomToHeal",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="NoRoomToHeal",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NoRoomToHeal",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="NoRoomToHeal",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="NoRoomToHeal",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaNoRoomToHeal",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="NoRoomToHeal",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NoRoomToHeal",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 15m
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'The other Historicals could not take the copies of a lost one.'
+          description: '{{ $labels.druid_cluster }} has no room for the copies of a lost Historical.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/NoRoomToHeal{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
           (
@@ -3273,6 +3405,23 @@ groups:
           summary: 'A druidwatch agent does not answer its peer.'
           description: '{{ $labels.node }} does not answer another agent.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/PeerSilent{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaCertificateExpiring
+        expr: |-
+          max by (node) (
+            label_replace(
+              druidwatch_agent_info
+                and on (job, instance) druidwatch_certificates_expiring > 0,
+              "node", "$1", "agent", "(.+)"
+            )
+          )
+        for: 30s
+        labels:
+          severity: warning
+          tier: agent
+        annotations:
+          summary: 'A TLS certificate ends soon.'
+          description: '{{ $labels.node }} needs a certificate that ends soon. Its page names it.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/CertificateExpiring{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-serving
     interval: 30s
     rules:

@@ -36,6 +36,7 @@ constexpr std::array all_routes{
     Route{"/metrics", metrics},
     Route{"/probe", probe},
     Route{"/sd/v1/targets", discovered},
+    Route{"/health/{path}", verdict_as_status},
     Route{"/-/healthy", healthy},
     Route{"/-/ready", ready},
     Route{"/-/reload", reload, "POST"},

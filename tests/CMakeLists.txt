@@ -127,8 +127,9 @@ set(only_for_releases calm calm_databases druid druid_data druid_footprint druid
 set(longer_for_releases failover_managers)
 # Figures are promises of the program as shipped, so they run on that build. What measures wall time runs alone.
 set(measure_time detection start)
-# The sanitizers need file descriptors and system calls of their own, so own_troubles is here, too.
-set(measure_cpu footprint own_troubles)
+# The sanitizers need file descriptors and system calls of their own, so own_troubles is here, too. Nor do they work with
+# libfaketime, which certificates needs.
+set(measure_cpu certificates footprint own_troubles)
 # Two cores are enough for one test of each of these lists at a time. They begin first, because they take longest together.
 set(start_many_jvms bad_targets dashboards druid_audit druid_tls zookeeper_closed zookeeper_remedies)
 set(start_many_databases database_logins failover_managers galera managed_mysql mariadb postgresql_standbys postgresql_traps)

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "invariants/catalog.hpp"
+#include "invariants/certificates.hpp"
 
 namespace druidwatch::alerting {
 namespace {
@@ -56,6 +57,15 @@ AlertInput notifications_failing(const std::string& agent,
         input.state = State::violated;
         input.evidence.push_back({one.url, one.last_error, one.failed_at});
     }
+    return input;
+}
+
+AlertInput certificate_expiring(const std::string& agent, const Certificates& certificates,
+                                WallTime now) {
+    auto verdict = invariants::are_certificates_renewed(certificates, now);
+    auto input = about(agent, "CertificateExpiring", verdict.state == State::violated);
+    input.text = std::move(verdict.text);
+    input.evidence = std::move(verdict.evidence);
     return input;
 }
 

@@ -26,6 +26,10 @@ AlertInput peer_silent(const std::string& peer, const std::string& error, WallTi
 AlertInput notifications_failing(const std::string& agent,
                                  const std::vector<ReceiverStatus>& alertmanagers);
 
+/// For the servers outside of the clusters, such as Alertmanagers.
+AlertInput certificate_expiring(const std::string& agent, const Certificates& certificates,
+                                WallTime now);
+
 /// The last time that the agent could not ask a question for a reason of its own.
 struct LocalFailure {
     std::string text;

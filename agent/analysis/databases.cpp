@@ -185,7 +185,9 @@ std::string description(const DatabaseState& state) {
     } else if (state.standby) {
         said = describe_standby(state);
     } else {
-        said = "read-only, not a standby";
+        said = is_made_read_only(state)
+                   ? "read-only by default_transaction_read_only, not a standby"
+                   : "read-only, not a standby";
     }
     if (!state.standby && state.timeline > 0) said += fmt::format(", timeline {}", state.timeline);
     if (state.current) said += ", log written to " + position(*state.current);
@@ -291,6 +293,7 @@ std::optional<std::vector<std::string>> obstacles_to_promotion(const Facts& fact
         }
         return obstacles;
     }
+    if (is_made_read_only(*state)) return std::vector<std::string>{"is a read-only primary"};
     // In a group whose members all write, each one is a primary already.
     if (state->writable && state->group && state->group->multi_primary) return obstacles;
     if (!state->hidden.empty()) return std::nullopt;

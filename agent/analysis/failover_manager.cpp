@@ -244,6 +244,7 @@ bool may_become_synchronous(const Facts& facts, const DatabaseNode& node) {
 
 std::string_view unwatched_failover(const MetadataView& view) {
     if (view.manager == ManagerKind::repmgr) return "whether repmgr.conf has failover=automatic";
+    if (view.has_standby_at_provider()) return "the provider's standby of the metadata store";
     const bool needs_no_manager = std::ranges::any_of(view.nodes, [](const DatabaseNode& node) {
         const auto* last = node.state.last_answer();
         return last && (last->answer->group || shares_storage(*last->answer));

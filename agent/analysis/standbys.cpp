@@ -127,7 +127,7 @@ std::optional<int> standbys(const Facts& facts) {
 
 std::optional<cluster::Evidence> unwatched_standbys(const MetadataView& view, Monotonic now) {
     const auto* primary = view.primary(now);
-    if (!primary) return {};
+    if (!primary || view.has_standby_at_provider()) return {};
     // A program that only copies the log replays nothing.
     const auto streaming =
         std::ranges::count_if(primary->state.current(now)->clients, [](const auto& client) {

@@ -6,6 +6,7 @@
 
 #include "base/url.hpp"
 #include "cli/terminal.hpp"
+#include "cluster/all_checks.hpp"
 
 namespace druidwatch::cli {
 
@@ -41,6 +42,17 @@ void report_default_config(const Options& options) {
     if (options.config_file.empty() || options.config_file_is_default) {
         print_message(describe_config(options));
     }
+}
+
+std::string lack_of_quickstart(const Options& options, const watch::Snapshot& seen) {
+    if (!options.config_file.empty() || !options.address.empty()) return {};
+    bool has_any_answered = false;
+    cluster::for_each_history(seen.clusters.front().view, [&](const auto&, const auto& history) {
+        has_any_answered |= history.last_answer() != nullptr;
+    });
+    return has_any_answered ? ""
+                            : "no Druid quickstart answers on localhost. Give the URL of a Router, "
+                              "such as http://router:8888, or --config.file";
 }
 
 }  // namespace druidwatch::cli

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "cli/arguments/options.hpp"
+#include "watch/snapshot.hpp"
 
 namespace druidwatch::cli {
 
@@ -19,5 +20,9 @@ std::string describe_config(const Options& options);
 
 /// Prints that line to standard error, unless the user named the file.
 void report_default_config(const Options& options);
+
+/// Says what to give instead, if the command has only tried the quickstart's default addresses, and
+/// found no server there; else an empty text. Druid then probably runs elsewhere.
+std::string lack_of_quickstart(const Options& options, const watch::Snapshot& seen);
 
 }  // namespace druidwatch::cli

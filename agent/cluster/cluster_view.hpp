@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/boxed.hpp"
+#include "base/certificate.hpp"
 #include "cluster/discovery/server_list.hpp"
 #include "cluster/druid/druid_view.hpp"
 #include "cluster/evidence.hpp"
@@ -47,6 +48,7 @@ struct ClusterView {
     std::map<std::string, LostHost> lost_hosts{};  ///< by the name of the host
     CopyOnWrite<ServerList> servers{ServerList()};
     CopyOnWrite<KubernetesView> kubernetes{};  ///< empty if the agent does not ask the API server
+    CopyOnWrite<Certificates> certificates{};  ///< empty without TLS
 
     /// nullptr if the node is no pod.
     const Pod* pod_of(std::string_view node) const {

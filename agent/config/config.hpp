@@ -210,8 +210,9 @@ struct DatabaseTarget {
     bool operator==(const DatabaseTarget&) const = default;
 };
 
-/// `automatic` is `auto` in the file: the agent takes what the database shows.
-enum class ManagerKind { automatic, patroni, repmgr, external };
+/// `automatic` is `auto` in the file: the agent takes what the database shows. A `provider`
+/// also keeps the standby, which nobody else can ask.
+enum class ManagerKind { automatic, patroni, repmgr, external, provider };
 
 /// What promotes a standby when the primary fails.
 struct FailoverManager {

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 
 #include "invariants/addresses.hpp"
+#include "invariants/certificates.hpp"
+#include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
 #include "invariants/ingestion/ingestion.hpp"
 #include "invariants/masters/master.hpp"
@@ -78,7 +80,11 @@ Verdicts rule(const Facts& facts) {
     }
 }
 
+bool has_certificates(const ClusterView& view) { return static_cast<bool>(view.certificates); }
 bool has_store(const ClusterView& view) { return static_cast<bool>(view.metadata); }
+bool needs_standby(const ClusterView& view) {
+    return view.metadata && !view.metadata->has_standby_at_provider();
+}
 bool has_endpoint(const ClusterView& view) { return view.metadata && view.metadata->endpoint; }
 bool has_druid(const ClusterView& view) {
     return view.druid && (!view.druid->masters.empty() || view.zookeeper);
@@ -163,6 +169,14 @@ std::vector<Invariant> of_cluster() {
          .summary = "No node of a Druid cluster answers.",
          .phrase = "is out of reach",
          .rule = rule<unreachable>},
+        {.id = {Tier::cluster, "CertificateExpiring"},
+         .severity = warning,
+         .hold = 30s,
+         .looks_back = 1min,  // after a start, the handshakes come one after the other
+         .summary = "A TLS certificate ends soon.",
+         .phrase = "has a TLS certificate that ends soon",
+         .applies_to = has_certificates,
+         .rule = rule<certificate_expiring>},
     };
 }
 
@@ -321,6 +335,7 @@ std::vector<Invariant> of_metadata() {
          .because_of = {host_of_database, no_primary},
          .summary = "No metadata store standby would be promoted without data loss.",
          .phrase = "has no metadata store standby that can be promoted",
+         .applies_to = needs_standby,
          .rule = rule<metadata::no_failover_candidate>},
         {.id = {Tier::metadata, "ForeignNode"},
          .severity = critical,
@@ -560,11 +575,19 @@ std::vector<Invariant> of_coordinator() {
     rows.push_back({.id = {Tier::coordinator, "SegmentsUnavailable"},
                     .severity = warning,
                     .hold = 15min,
+                    .shortest_hold = data::full_tier_hold,
                     .because_of = {segments_lost, {Tier::coordinator, "DutiesStale"}},
                     .summary = "Segments are not loaded, so queries return less data.",
                     .phrase = "has segments that are not loaded",
                     .applies_to = has_role<Role::coordinator>,
                     .rule = rule<data::segments_not_loaded>});
+    rows.push_back({.id = {Tier::coordinator, "CoordinationPaused"},
+                    .severity = warning,
+                    .hold = 2h,
+                    .summary = "The Coordinator is paused, and loads no segments.",
+                    .phrase = "has a paused Coordinator",
+                    .applies_to = has_role<Role::coordinator>,
+                    .rule = rule<data::coordination_paused>});
     return rows;
 }
 
@@ -637,6 +660,21 @@ std::vector<Invariant> of_historical() {
          .phrase = "has segments with too few copies",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::under_replicated>},
+        {.id = {Tier::historical, "TierFull"},
+         .severity = warning,
+         .hold = 15min,
+         .summary = "A tier of Historicals is nearly full.",
+         .phrase = "has a tier of Historicals that is nearly full",
+         .applies_to = has_role<Role::coordinator>,
+         .rule = rule<data::tier_full>},
+        {.id = {Tier::historical, "NoRoomToHeal"},
+         .severity = warning,
+         .hold = 15min,
+         .because_of = {{Tier::historical, "TierFull"}, {Tier::historical, "NodeDown"}},
+         .summary = "The other Historicals could not take the copies of a lost one.",
+         .phrase = "has no room for the copies of a lost Historical",
+         .applies_to = has_role<Role::coordinator>,
+         .rule = rule<data::no_room_to_heal>},
         host_down_row<host_of_historical>(),
         {.id = {Tier::historical, "NodeDown"},
          .severity = warning,
@@ -834,7 +872,7 @@ std::vector<Invariant> all_rows() {
     return all;
 }
 
-constexpr std::array<AgentAlert, 11> alerts_about_agents{{
+constexpr std::array<AgentAlert, 12> alerts_about_agents{{
     {.name = "Watchdog",
      .severity = none,
      .summary = "druidwatch is alive.",
@@ -878,6 +916,11 @@ constexpr std::array<AgentAlert, 11> alerts_about_agents{{
     {.name = "ConfigurationStale",
      .severity = warning,
      .summary = "A druidwatch agent could not load its new configuration.",
+     .sent_by_agent = true},
+    {.name = "CertificateExpiring",
+     .severity = warning,
+     .hold = 30s,
+     .summary = "A TLS certificate ends soon.",
      .sent_by_agent = true},
     {.name = "PeerSilent",
      .severity = warning,
@@ -945,6 +988,7 @@ const AgentAlert& agent_alert(std::string_view name) {
 
 std::string runbook_of(InvariantId id) {
     if (id.name == host_of_member.name) return "cluster/HostDown";
+    if (id.name == "CertificateExpiring") return "cluster/CertificateExpiring";
     if (id.name == "DataSourceFails") return "broker/DataSourceFails";
     if (id.name == named_stream_stopped.name) return "ingestion/IngestionStopped";
     const bool of_a_role = id.tier == Tier::coordinator || id.tier == Tier::overlord;

@@ -77,7 +77,8 @@ std::vector<Headroom> headroom(const Facts& facts) {
     std::vector<Headroom> tiers;
     if (view.zookeeper)
         tiers.push_back({Tier::zookeeper, of_zookeeper(*facts.ensemble, facts.now)});
-    if (view.metadata) tiers.push_back({Tier::metadata, of_metadata(facts)});
+    if (view.metadata && !view.metadata->has_standby_at_provider())
+        tiers.push_back({Tier::metadata, of_metadata(facts)});
     if (!view.druid) return tiers;
     for (const auto role : cluster::both_roles) {
         if (!view.druid->has(role) && !view.druid->looks_for_masters) continue;

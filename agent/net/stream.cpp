@@ -102,7 +102,7 @@ struct Stream::Impl {
     }
 
     Task<Result<void>> connect_tcp(Endpoint endpoint, Monotonic deadline, os::DescriptorUse use);
-    Task<Result<void>> shake_hands(TlsFiles its_files, std::string its_host, Monotonic deadline);
+    Task<Result<void>> shake_hands(TlsFiles its_files, Endpoint server, Monotonic deadline);
     Task<std::pair<error_code, std::size_t>> read(std::span<char> space);
     void receive(std::shared_ptr<Receiver> receiver);
     void receive_by_tls(std::shared_ptr<Receiver> receiver);
@@ -139,11 +139,11 @@ Task<Result<void>> Stream::Impl::connect_tcp(Endpoint endpoint, Monotonic deadli
         [this](Reason reason, std::string why) { return failure(reason, std::move(why)); });
 }
 
-Task<Result<void>> Stream::Impl::shake_hands(TlsFiles its_files, std::string its_host,
+Task<Result<void>> Stream::Impl::shake_hands(TlsFiles its_files, Endpoint server,
                                              Monotonic deadline) {
     auto made = co_await loop.tls_contexts().of(its_files, deadline);
     if (!made) co_return std::unexpected(failure(made.error().reason, made.error().answer));
-    if (!its_files.server_name.empty()) its_host = its_files.server_name;
+    auto its_host = its_files.server_name.empty() ? server.host : its_files.server_name;
     tls =
         std::make_unique<Tls>(socket, std::move(*made), std::move(its_files), std::move(its_host));
     expect_host(tls->stream.native_handle(), tls->host, tls->files.verify_name);
@@ -151,6 +151,7 @@ Task<Result<void>> Stream::Impl::shake_hands(TlsFiles its_files, std::string its
     error_code error;
     co_await tls->stream.async_handshake(asio::ssl::stream_base::client, to_error(error));
     if (error) co_return std::unexpected(failure(error, &limit));
+    loop.certificates().note(server, handshake_of(tls->stream.native_handle()), loop.now());
     co_return Result<void>{};
 }
 
@@ -201,13 +202,13 @@ Task<Result<Stream>> Stream::connect(Loop& loop, Endpoint endpoint, const TlsFil
     // `tls` may be gone after the first co_await.
     const auto files = tls ? std::optional(*tls) : std::nullopt;
     auto connected = co_await impl->connect_tcp(endpoint, deadline, use);
-    if (connected && files) connected = co_await impl->shake_hands(*files, endpoint.host, deadline);
+    if (connected && files) connected = co_await impl->shake_hands(*files, endpoint, deadline);
     if (!connected) co_return std::unexpected(std::move(connected.error()));
     co_return Stream(std::move(impl));
 }
 
-Task<Result<void>> Stream::start_tls(TlsFiles files, std::string host, Monotonic deadline) {
-    return impl_->shake_hands(std::move(files), std::move(host), deadline);
+Task<Result<void>> Stream::start_tls(TlsFiles files, Endpoint server, Monotonic deadline) {
+    return impl_->shake_hands(std::move(files), std::move(server), deadline);
 }
 
 Task<Result<std::size_t>> Stream::read_some(std::span<char> space, Monotonic deadline) {

@@ -40,8 +40,8 @@ class Stream {
                                         Monotonic deadline, std::string attempted,
                                         os::DescriptorUse use = os::DescriptorUse::question);
 
-    /// Begins TLS on a connection without it. The certificate must be for `host`.
-    Task<Result<void>> start_tls(TlsFiles files, std::string host, Monotonic deadline);
+    /// Begins TLS on a connection without it. The certificate must be for the host of `server`.
+    Task<Result<void>> start_tls(TlsFiles files, Endpoint server, Monotonic deadline);
 
     Stream(Stream&&) noexcept;
     Stream& operator=(Stream&&) noexcept;

@@ -60,6 +60,13 @@ class DatabaseProbe : public Probe {
     /// Call it when the session ends while nothing is being asked.
     void session_lost();
 
+    /// Ends a session with TLS once an hour, so that the next login shows the server's certificate.
+    /// A handshake without a login would count as a failed login (max_connect_errors of MySQL).
+    void close_session_for_handshake(const Endpoint& server) {
+        if (connected() && loop().certificates().take_turn(server, loop().now().mono))
+            close_session();
+    }
+
     bool is_endpoint() const { return kind_ == Kind::endpoint; }
 
   private:

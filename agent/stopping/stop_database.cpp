@@ -147,6 +147,10 @@ void require_promotion(Stop& stop, const DatabaseNode& primary, const Standbys& 
 }
 
 void judge_failover(Stop& stop, const DatabaseNode& primary, const Standbys& standbys) {
+    if (stop.before.store().has_standby_at_provider())
+        return stop.object(
+            {Outcome::unknown, "Only the provider knows whether its standby could take over.",
+             no_writes, "Check the standby in the provider's console.", Risk::single_node, true});
     require_promotion(stop, primary, standbys);
     if (standbys.fit.empty()) return;
     const auto* patroni = standbys.fit.front()->manager.patroni_config.current(stop.now);

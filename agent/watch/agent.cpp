@@ -145,18 +145,20 @@ void Agent::publish(bool changed) {
     next_publication_.reset();
     published_at_ = loop_.now().mono;
     evaluations_published_ = counters_.evaluations;
-    auto snapshot = std::make_shared<Snapshot>(Snapshot{.taken = loop_.now(),
-                                                        .started = started_,
-                                                        .agent = info_.agent,
-                                                        .version = info_.version,
-                                                        .external_url = info_.external_url,
-                                                        .config_file = info_.config_file,
-                                                        .other_alerts = other_alerts(),
-                                                        .maintenance = open_windows_,
-                                                        .counters = counters_,
-                                                        .config_status = config_status_,
-                                                        .peers = peers_.status(),
-                                                        .config = {settings_, &settings_->config}});
+    auto snapshot = std::make_shared<Snapshot>(
+        Snapshot{.taken = loop_.now(),
+                 .started = started_,
+                 .agent = info_.agent,
+                 .version = info_.version,
+                 .external_url = info_.external_url,
+                 .config_file = info_.config_file,
+                 .other_alerts = other_alerts(),
+                 .maintenance = open_windows_,
+                 .counters = counters_,
+                 .config_status = config_status_,
+                 .peers = peers_.status(),
+                 .config = {settings_, &settings_->config},
+                 .other_certificates = loop_.certificates().of_others()});
     snapshot->clusters.reserve(clusters_.size());
     for (auto& cluster : clusters_) {
         // A pause must be recorded before the time that follows it, or a replay lets the holds run.
@@ -309,6 +311,8 @@ std::vector<alerting::AlertInput> Agent::own_alert_inputs() const {
         if (!peer.answers.has_value()) continue;  // not asked yet
         own.push_back(alerting::peer_silent(peer.peer, peer.error, peer.failed_at));
     }
+    own.push_back(alerting::certificate_expiring(info_.agent, loop_.certificates().of_others(),
+                                                 loop_.now().wall));
     alerting::apply_overrides(own, settings_->config.alerting.overrides);
     return own;
 }
@@ -318,6 +322,7 @@ void Agent::work_every_second() {
     post([this] {
         const auto now = loop_.now();
         if (!loop_.start_waiting_work()) local_failure_ = {"it can't start a thread", now};
+        loop_.certificates().forget_old(now.mono);
         const auto forgotten =
             std::erase_if(alerts_of_removed_clusters_, [now](const alerting::Alert& alert) {
                 return now.wall - alert.resolved_at > alerting::Lifecycle::resolved_stays;

@@ -14,6 +14,30 @@ namespace {
 
 constexpr milliseconds names_compared_every{100};
 
+/// Where the agent connects to each server of the cluster, by the server's label.
+std::map<std::string, Endpoint> servers_of(const cluster::ClusterView& view,
+                                           const config::Cluster& config) {
+    std::map<std::string, Endpoint> all;
+    const auto add = [&](const std::string& label, const std::optional<Endpoint>& server) {
+        if (server) all.emplace(label, *server);
+    };
+    for (const auto& one : view.servers->members) add(one.node, Endpoint{one.host, one.port});
+    for (const auto& one : view.servers->databases) {
+        add(one.node, Endpoint{one.host, one.port});
+        if (const auto& manager = config.metadata_store->failover_manager)
+            add("Patroni of " + one.node, endpoint_of_url(url_of_patroni(*manager, one)));
+    }
+    if (view.metadata && view.metadata->endpoint) {
+        for (const auto& one : view.metadata->endpoint->hosts)
+            add(one.node, parse_endpoint(one.node));
+    }
+    if (!view.druid) return all;
+    for_each_kind(*view.druid, [&](const auto& nodes) {
+        for (const auto& one : nodes) add(one.node, endpoint_of_url(one.url));
+    });
+    return all;
+}
+
 }  // namespace
 
 ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shared, Instant starts,
@@ -114,6 +138,7 @@ ChangeKind ClusterMonitor::evaluate() {
     const bool were_compared = are_names_compared();
     look_for_nodes();
     compare_hosts();
+    look_at_certificates();
     const bool has_new_answers =
         std::exchange(has_new_answers_, false) || were_compared != are_names_compared();
     bool has_new_alerts = false;
@@ -173,7 +198,7 @@ void ClusterMonitor::wait_for_deadline() {
 }
 
 void ClusterMonitor::on_deadline() {
-    if (!are_names_compared() ||
+    if (!are_names_compared() || look_at_certificates() ||
         known_->evaluate_again_at(evaluated_at_) <= shared_.loop.now().mono) {
         shared_.due(*this);
         return;
@@ -204,6 +229,18 @@ void ClusterMonitor::look_for_nodes() {
     if (kubernetes_) look_at_pods();
     look_for_servers();
     if (config_.druid) look_for_processes();
+}
+
+bool ClusterMonitor::look_at_certificates() {
+    auto& handshakes = shared_.loop.certificates();
+    const auto version = handshakes.version();
+    if (version == 0 || std::exchange(certificates_as_of_, version) == version) return false;
+    const auto& view = known_->view();
+    auto found = handshakes.of_cluster(servers_of(view, config_));
+    if (view.certificates ? found == *view.certificates : found.ends.empty()) return false;
+    known_->apply(std::move(found), shared_.loop.now());
+    has_new_answers_ = true;
+    return true;
 }
 
 void ClusterMonitor::look_at_pods() {
@@ -313,6 +350,7 @@ void ClusterMonitor::replace_probes(const std::function<bool(const TierProbe&)>&
         return true;
     });
     known_->apply(std::move(input), shared_.loop.now());
+    certificates_as_of_.reset();
     const auto before = probes_.size();
     if (std::ranges::count(probes_, Tier::zookeeper, &TierProbe::tier) == 0)
         add_zookeeper_probes(setup_, probes_);

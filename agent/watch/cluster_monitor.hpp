@@ -72,6 +72,8 @@ class ClusterMonitor {
     void compare_hosts();
     void look_for_nodes();
     void look_at_pods();
+    /// Returns whether they have changed.
+    bool look_at_certificates();
     void look_for_servers();
     void look_for_processes();
     void replace_probes(const std::function<bool(const TierProbe&)>& is_old, Input input);
@@ -103,6 +105,8 @@ class ClusterMonitor {
     Monotonic evaluated_at_;
     Monotonic pauses_noted_until_;
     Monotonic hosts_compared_at_{};
+    std::optional<std::uint64_t>
+        certificates_as_of_;        ///< a version; nullopt after a change of nodes
     bool has_new_answers_ = false;  ///< since then, an answer has come that means something new
     std::shared_ptr<const ClusterSnapshot> snapshot_;
     std::optional<net::Timer> timer_;

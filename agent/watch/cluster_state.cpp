@@ -76,6 +76,12 @@ cluster::Effects ClusterState::take(const cluster::KubernetesView& kubernetes, I
     return {.changed = true};
 }
 
+cluster::Effects ClusterState::take(const Certificates& certificates, Instant) {
+    view_.certificates = {};
+    if (!certificates.ends.empty()) view_.certificates.edit() = certificates;
+    return {.changed = true};
+}
+
 bool ClusterState::evaluate(Instant now) {
     const analysis::Facts facts(view_, now.mono);
     view_.lost_hosts = analysis::lost_hosts(facts);

@@ -82,6 +82,7 @@ class ClusterState {
     cluster::Effects take(const Pause& pause, Instant at);
     cluster::Effects take(const cluster::ServerList& servers, Instant at);
     cluster::Effects take(const cluster::KubernetesView& kubernetes, Instant at);
+    cluster::Effects take(const Certificates& certificates, Instant at);
     void count_failovers();
 
     config::Global global_;

@@ -9,6 +9,7 @@
 #include "analysis/failover_manager.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/supervisors.hpp"
+#include "invariants/data/room.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/queries/data_sources.hpp"
@@ -54,10 +55,12 @@ std::string_view node_kind(Tier tier) {
 /// How many more nodes of each tier may fail: " Spare: 1 ZooKeeper member, no Overlord." Balancers
 /// are left out: one address may move from host to host, so it does not tell what the next failure
 /// does.
-std::string spare_nodes(const std::vector<Headroom>& headroom) {
+std::string spare_nodes(const cluster::ClusterView& view, const std::vector<Headroom>& headroom) {
     std::string text;
     for (const auto& [tier, nodes] : headroom) {
         if (tier == Tier::balancer || !nodes) continue;
+        if (tier == Tier::historical && !invariants::data::can_all_tiers_heal(*view.druid->data))
+            continue;
         text += text.empty() ? " Spare: " : ", ";
         text.append(*nodes > 0 ? std::to_string(*nodes) : "no").append(" ").append(node_kind(tier));
         if (*nodes > 1) text += 's';
@@ -384,7 +387,7 @@ Health health_of(const cluster::ClusterView& view,
     if (const auto wrong = what_is_wrong(input, is_broken ? "" : why)) {
         health.sentence = *wrong;
     } else if (is_proved) {
-        health.sentence = all_is_well(view) + spare_nodes(headroom);
+        health.sentence = all_is_well(view) + spare_nodes(view, headroom);
     } else {
         health.sentence = fmt::format("It is not known whether {} is healthy.{}", view.name, why);
     }

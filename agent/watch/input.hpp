@@ -40,7 +40,7 @@ BOOST_DESCRIBE_STRUCT(Pause, (), (length))
 /// Everything that can change what is known of a cluster. So a replay of these gives the same
 /// alerts.
 using Input = std::variant<cluster::Answer, cluster::NodeList, HostNames, PeerUpdate, Pause,
-                           cluster::ServerList, cluster::KubernetesView>;
+                           cluster::ServerList, cluster::KubernetesView, Certificates>;
 
 struct InputEvent {
     std::string cluster;

@@ -88,13 +88,6 @@ TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target
     return made;
 }
 
-std::string url_of_patroni(const config::FailoverManager& manager,
-                           const cluster::ServerAddress& node) {
-    if (!manager.urls.empty()) return manager.urls[node.line];
-    return (manager.client.tls ? "https://" : "http://") +
-           to_string(Endpoint{node.host, static_cast<std::uint16_t>(manager.port)});
-}
-
 TierProbe probe_of_manager(const ProbeSetup& setup, const config::FailoverManager& manager,
                            std::size_t index) {
     using probes::postgresql::ManagerProbe;
@@ -137,10 +130,19 @@ void add_metadata_probes(const ProbeSetup& setup, TierProbes& probes) {
         probes.push_back(probe_of(setup, store.nodes[server.line], Kind::node, server));
     if (store.endpoint) probes.push_back(probe_of(setup, *store.endpoint, Kind::endpoint));
     const auto manager = store.failover_manager.value_or(config::FailoverManager{});
-    if (store.kind == config::DatabaseKind::mysql || manager.kind == config::ManagerKind::external)
+    if (store.kind == config::DatabaseKind::mysql ||
+        manager.kind == config::ManagerKind::external ||
+        manager.kind == config::ManagerKind::provider)
         return;
     for (std::size_t i = 0; i < servers.size(); ++i)
         probes.push_back(probe_of_manager(setup, manager, i));
+}
+
+std::string url_of_patroni(const config::FailoverManager& manager,
+                           const cluster::ServerAddress& node) {
+    if (!manager.urls.empty()) return manager.urls[node.line];
+    return (manager.client.tls ? "https://" : "http://") +
+           to_string(Endpoint{node.host, static_cast<std::uint16_t>(manager.port)});
 }
 
 TierProbes probes_of_reported_endpoint(const ProbeSetup& setup) {

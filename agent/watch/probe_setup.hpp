@@ -48,6 +48,9 @@ void add_metadata_probes(const ProbeSetup& setup, TierProbes& probes);
 /// Adds a probe for each node of the view that has none in `probes`.
 void add_druid_probes(const ProbeSetup& setup, TierProbes& probes);
 
+std::string url_of_patroni(const config::FailoverManager& manager,
+                           const cluster::ServerAddress& node);
+
 /// Makes one probe for each host in Druid's connectURI. Call it only if the configuration names no
 /// endpoint.
 TierProbes probes_of_reported_endpoint(const ProbeSetup& setup);

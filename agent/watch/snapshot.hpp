@@ -133,6 +133,7 @@ struct Snapshot {
     ConfigStatus config_status{};
     std::vector<PeerStatus> peers{};
     std::shared_ptr<const config::Config> config{};  ///< the configuration in use
+    Certificates other_certificates{};               ///< of servers outside of the clusters
 
     /// All alerts, worst first. Too slow for the loop during a large outage.
     std::vector<std::reference_wrapper<const alerting::Alert>> alerts() const;

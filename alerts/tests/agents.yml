@@ -347,3 +347,22 @@ tests:
               description: watch2:19105 does not answer another agent.
               runbook_url: https://watch1.example/runbooks/agent/PeerSilent
       - {eval_time: 3m30s, alertname: DruidHaPeerSilent}
+
+  - name: CertificateExpiring of an agent fires after 30 s, and ends with the renewal.
+    interval: 30s
+    input_series:
+      - series: druidwatch_agent_info{agent="watch1:19105",external_url="https://watch1.example",job="druidwatch",instance="watch1:19105"}
+        values: 1+0x20
+      - series: druidwatch_certificates_expiring{job="druidwatch",instance="watch1:19105"}
+        values: 0 0 1 2 2 0+0x15
+    alert_rule_test:
+      - {eval_time: 1m, alertname: DruidHaCertificateExpiring}
+      - eval_time: 1m30s
+        alertname: DruidHaCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, tier: agent, node: "watch1:19105"}
+            exp_annotations:
+              summary: A TLS certificate ends soon.
+              description: watch1:19105 needs a certificate that ends soon. Its page names it.
+              runbook_url: https://watch1.example/runbooks/cluster/CertificateExpiring
+      - {eval_time: 2m30s, alertname: DruidHaCertificateExpiring}

@@ -4,7 +4,7 @@
 
 #include <boost/json/serialize.hpp>
 #include <boost/url/pct_string_view.hpp>
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "config/load.hpp"
 #include "exporters/web/api/history_json.hpp"
@@ -103,6 +103,30 @@ Response ready(const Request&, const Context& context, std::string_view) {
                                               cluster.view.name));
     }
     return text_response(200, "druidwatch is ready.\n");
+}
+
+Response verdict_as_status(const Request& request, const Context& context, std::string_view path) {
+    if (!context.snapshot) return ready(request, context, {});
+    if (context.is_too_old()) return healthy(request, context, {});
+    const auto slash = std::min(path.find('/'), path.size());
+    const auto name = decoded(path.substr(0, slash)).value_or("");
+    const auto part_name = path.substr(std::min(slash + 1, path.size()));
+    for (const auto& cluster : context.snapshot->clusters) {
+        if (cluster.view.name != name) continue;
+        const auto& [is_healthy, parts, sentence] = cluster.health;
+        if (part_name.empty())
+            return text_response(is_healthy == true ? 200 : 503, sentence + "\n");
+        const auto part = std::ranges::find(parts, part_name, &watch::Part::name);
+        if (part == parts.end())
+            return error_response(
+                404,
+                fmt::format("a cluster has the parts {}",
+                            fmt::join(parts | std::views::transform(&watch::Part::name), ", ")));
+        return text_response(
+            part->state == watch::PartState::proved ? 200 : 503,
+            fmt::format("{}: {}\n{}\n", part_name, name_of(part->state), sentence));
+    }
+    return error_response(404, fmt::format("no cluster is called {}", name));
 }
 
 Response clusters(const Request&, const Context& context, std::string_view) {

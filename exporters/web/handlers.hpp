@@ -14,6 +14,8 @@ Response page_script(const Request& request, const Context& context, std::string
 Response runbook_style(const Request& request, const Context& context, std::string_view name);
 Response healthy(const Request& request, const Context& context, std::string_view name);
 Response ready(const Request& request, const Context& context, std::string_view name);
+/// `path` is CLUSTER or CLUSTER/PART.
+Response verdict_as_status(const Request& request, const Context& context, std::string_view path);
 Response clusters(const Request& request, const Context& context, std::string_view name);
 Response one_cluster(const Request& request, const Context& context, std::string_view name);
 /// `path` is CLUSTER/nodes/NODE.

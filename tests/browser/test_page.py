@@ -51,6 +51,11 @@ class Tiers(unittest.TestCase):
                 self.assertRegex(card, rf"{name}\s+{state}")
                 self.assertIn(f'state="{state}",supervisor="{name}"}} 1', metrics)
 
+    def test_the_cards_show_what_ends_soon_and_what_is_full(self):
+        with page_of("early-warnings") as (page, _):
+            self.assertRegex(page.text('[aria-label="Certificates"]'), r"(?s)2 seen, the first ends 2026-12-01.*m1:8081\s+ends soon")
+            self.assertRegex(page.text('[aria-label="Historical"]'), r"(?s)No room to heal.*80 % full")
+
     def test_every_node_has_a_shape_and_a_word(self):
         for story in STORIES:
             with self.subTest(story), page_of(story, 100) as (page, _):

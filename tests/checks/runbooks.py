@@ -25,6 +25,7 @@ ENDS = {
     "agent/TargetUnknown": {"longest_after_refusal"},
     "balancer/RoutesToDead": {"newest_failure_within"},
     "balancer/Skewed": {"answered_by"},
+    "cluster/CertificateExpiring": {"handshakes_apart"},
     "cluster/HostDown": {"nodes_start_within"},
     "ingestion/SupervisorLost": {"loss_is_kept"},
     "role/FailedOver": {"flapping_within"},

@@ -125,6 +125,28 @@ TEST_CASE("the agent is healthy from the start until there are no new snapshots"
     CHECK(get("/-/healthy", context).status == 503);
 }
 
+TEST_CASE("only a proof gives the status 200 for a cluster or a part") {
+    auto context = healthy_context();
+    const auto status_of = [&](const std::string& path) { return get("/health/" + path, context).status; };
+    CHECK(get("/health/production", context).body.starts_with("production is healthy."));
+    CHECK(status_of("production") == 200);
+    CHECK(status_of("production/ingestion") == 503);  // not watched
+    CHECK(status_of("production/typo") == 404);
+    CHECK(status_of("typo") == 404);
+    auto snapshot = *context.snapshot;
+    test::change_first_cluster(snapshot, [](auto& cluster) {
+        cluster.health.is_healthy.reset();
+        cluster.health.parts.front().state = watch::PartState::unknown;
+    });
+    context.snapshot = std::make_shared<watch::Snapshot>(snapshot);
+    CHECK(status_of("production") == 503);
+    CHECK(status_of("production/zookeeper") == 503);
+    CHECK(status_of("production/queries") == 200);
+    context.now = context.now + Context::snapshot_too_old + 1s;
+    CHECK(status_of("production/queries") == 503);
+    CHECK(get("/health/production", Context{}).status == 503);
+}
+
 TEST_CASE("if the snapshot is too old, there are only metrics of the agent") {
     auto context = healthy_context();
     CHECK_THAT(get("/metrics", context).body, Contains("druid_ha_node_up{"));

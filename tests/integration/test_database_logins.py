@@ -36,6 +36,13 @@ class Logins(unittest.TestCase):
             self.assertEqual(result.returncode, 1, result.stdout)  # the warning TargetUnknown
             self.assertIn(why, result.stdout)
 
+    def test_a_read_only_postgresql_is_no_refusal_but_an_outage(self):
+        node = PostgreSQL(self.lab, "pg").initialize()
+        node.query("ALTER DATABASE druid SET default_transaction_read_only = on")
+        result = self.check(node, "user=druidwatch")
+        self.assertRegex(result.stdout, "critical: .*default_transaction_read_only=on.*disk is full")
+        self.assertNotIn("does not stream", result.stdout)
+
     def test_postgresql(self):
         node = PostgreSQL(self.lab, "pg").initialize()
         key = node.folder / "both.pem"

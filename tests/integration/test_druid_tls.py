@@ -62,6 +62,19 @@ class DruidByTls(Watched):
         self.see_through("leader", lambda: FAULTS["leader"](self.cluster), self.cluster.repair, must, HOLD + POLL + TIMEOUT + TAKE_OVER,
                          may=[*of_a_slow_failover(self.cluster, "coordinator"), *of_a_slow_failover(self.cluster, "overlord")])
 
+    def test_the_certificate_of_the_process_counts_and_not_its_file(self):
+        def expiring():
+            return [one["holder"] for one in self.agent.clusters()[0]["certificates"] if one["expiring"]]
+
+        router = self.cluster.routers[0]
+        self.cluster.tls.renew(days=365, age=364)
+        router.restart().await_ready()
+        self.cluster.tls.renew(days=1)
+        wait.until(lambda: expiring() == [self.node(router)], FOUND_WITHIN, "only the Router has the old certificate")
+        self.assertIn("cluster CertificateExpiring", self.raised())
+        router.restart().await_ready()
+        wait.until(lambda: not self.raised(), 60, "the warning ends")
+
 
 if __name__ == "__main__":
     unittest.main()

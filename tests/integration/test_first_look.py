@@ -48,6 +48,14 @@ class FirstLook(unittest.TestCase):
         druid.kill()
         self.assertRegex(self.says(3, "check", router), "^DRUID UNKNOWN - .*refused")
 
+    def test_an_address_that_is_only_a_default_is_no_outage(self):
+        (self.lab.folder("conf") / "common.runtime.properties").write_text("druid.zk.service.host=localhost\n")
+        for arguments in (["check", "conf"], ["audit", "conf"], ["check"], ["audit"]):
+            alone = ["unshare", "--net", "--map-root-user", "sh", "-c", 'ip link set lo up; exec "$@"', "sh", default_binary().resolve()]
+            done = subprocess.run([*alone, *arguments], cwd=self.lab.root, capture_output=True, text=True, timeout=60)
+            self.assertEqual(done.returncode, 3, done)
+            self.assertIn("the URL of a Router", done.stdout + done.stderr)
+
     def test_audit_and_run_take_an_address(self):
         druid = self.druid({"druid.discovery.type": "k8s"})
         self.assertIn("The metadata store is Derby", self.says(1, "audit", druid.routers[0]))

@@ -10,7 +10,7 @@ endforeach()
 # a symbol twice, the agent needs one more function of that library: add it here or there.
 set(net http/http_request http/proxy idle_close_detector reason_of resolver rows
         loop/concurrency_limit loop/loop loop/timer_delays loop/timer_wheel loop/waiter
-        tls/system_authorities tls/tls_certificate tls/tls_client tls/tls_contexts tls/tls_hello
+        tls/certificate_log tls/system_authorities tls/tls_certificate tls/tls_client tls/tls_contexts tls/tls_hello
         zookeeper/zookeeper_code)
 list(TRANSFORM net REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/net/\\0.cpp")
 set_source_files_properties(${net} PROPERTIES UNITY_GROUP net)

@@ -126,6 +126,12 @@ AlertingRule configuration_stale() {
                 "{{ $labels.node }} still uses its old configuration. Its log says why.");
 }
 
+AlertingRule certificate_expiring_rule() {
+    return rule("CertificateExpiring", by_node(R"(druidwatch_agent_info
+      and on (job, instance) druidwatch_certificates_expiring > 0)"),
+                "{{ $labels.node }} needs a certificate that ends soon. Its page names it.");
+}
+
 AlertingRule peer_silent() {
     return rule("PeerSilent", by_node("druidwatch_peer_up == 0", "peer"),
                 "{{ $labels.node }} does not answer another agent.");
@@ -159,7 +165,8 @@ std::string agent_rules(std::string_view runbooks, const config::OwnLabels& labe
     for (const auto& alert :
          {watchdog(), no_agent(), agent_down(), agent_stalled(), cluster_lately_unwatched(),
           cluster_long_unwatched(), notifications_failing(), rounds_missed(),
-          resources_exhausted_rule(), history_stopped(), configuration_stale(), peer_silent()}) {
+          resources_exhausted_rule(), history_stopped(), configuration_stale(), peer_silent(),
+          certificate_expiring_rule()}) {
         text += text_of(alert, runbooks, labels);
     }
     return text;

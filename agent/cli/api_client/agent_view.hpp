@@ -56,6 +56,7 @@ struct ApiDruidTier {
     std::string name;
     std::int64_t serving = 0;
     std::optional<std::int64_t> headroom;
+    bool can_heal = true;
 };
 
 struct ApiTier {

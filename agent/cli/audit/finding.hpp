@@ -19,6 +19,7 @@ struct Outcome {
     Compliance compliance = Compliance::unknown;
     std::string text;  ///< a sentence: what is broken, what could not be checked, or how it is kept
     cluster::EvidenceList evidence{};
+    std::string_view remedy{};  ///< a literal, if the usual remedy of the requirement does not fit
 };
 
 /// One requirement of the audit and its result. The texts are literals.

@@ -22,8 +22,19 @@ Outcome without_nodes(const AuditInput& input) {
     }
     if (derby.empty())
         return unknown("No metadata store is configured, so druidwatch can't ask it.");
-    return broken("The metadata store is Derby. It runs inside one Coordinator, and stops with it.",
-                  std::move(derby));
+    return {Compliance::broken,
+            "The metadata store is Derby. It runs inside one Coordinator, and stops with it.",
+            std::move(derby),
+            "Move the metadata to PostgreSQL or MySQL with a standby: see \"Metadata Migration\" "
+            "in Druid's documentation."};
+}
+
+/// The file's word must do, because nobody can ask that standby.
+Outcome left_to_provider(const AuditInput& input) {
+    return by_catalog(
+        input, {{Tier::metadata, "NoPrimary"}},
+        kept("The configuration says that the provider has a standby. It is not watched.",
+             evidence_from_all(*input.view().metadata)));
 }
 
 std::string who_promotes(const cluster::MetadataView& view) {
@@ -42,6 +53,7 @@ std::string who_promotes(const cluster::MetadataView& view) {
 Outcome store_is_replicated(const AuditInput& input) {
     const auto& view = input.view().metadata;
     if (!view) return without_nodes(input);
+    if (view->has_standby_at_provider()) return left_to_provider(input);
     auto evidence = evidence_from_all(*view);
     std::vector<std::string> standbys;
     bool all_report = true;
@@ -67,6 +79,7 @@ Outcome store_is_replicated(const AuditInput& input) {
 Outcome store_can_fail_over(const AuditInput& input) {
     const auto& view = input.view().metadata;
     if (!view) return without_nodes(input);
+    if (view->has_standby_at_provider()) return left_to_provider(input);
     return by_catalog(
         input,
         {{Tier::metadata, "NoPrimary"},

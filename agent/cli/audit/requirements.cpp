@@ -12,6 +12,7 @@ using cluster::Role;
 constexpr std::string_view page = "Druid's documentation, High availability";
 constexpr std::string_view doctor = "Druid's web console, Doctor";
 constexpr std::string_view retention = "Druid's documentation, Retention rules";
+constexpr std::string_view operation = "Faults against which spare nodes do not help";
 
 /// What a document demands of a cluster, and the rule that checks it.
 struct Requirement {
@@ -136,6 +137,16 @@ const std::vector<Requirement>& requirements() {
         {"segments.copies", retention, "Segments have the copies that rules and tiers allow.",
          "See the runbook historical/SegmentsUnderReplicated.", to_see_counts, segments_have_copies,
          may_have_data},
+        {"historical.room", operation,
+         "Each tier has room for new segments, and for the copies of a lost Historical.",
+         "Add a Historical, or load less data: see the runbook historical/TierFull.",
+         to_see_masters, tiers_have_room, are_sizes_known},
+        {"coordinator.unpaused", operation, "The Coordinator is not paused.",
+         "See the runbook role/CoordinationPaused.", to_see_masters, coordination_runs,
+         is_dynamic_config_known},
+        {"all.certificates", operation, "No TLS certificate ends soon.",
+         "Renew it: see the runbook cluster/CertificateExpiring.", "Find out why no node answers.",
+         certificates_last, uses_tls},
     };
     return table;
 }
@@ -149,10 +160,10 @@ ClusterAudit audit_cluster(const watch::ClusterSnapshot& cluster, const AuditAns
     for (const auto& requirement : requirements()) {
         if (requirement.applies && !requirement.applies(input)) continue;
         auto outcome = requirement.rule(input);
-        const auto remedy = outcome.compliance == Compliance::kept ? std::string_view{}
-                            : outcome.compliance == Compliance::broken
-                                ? requirement.remedy_if_broken
-                                : requirement.remedy_if_unknown;
+        const auto remedy =
+            outcome.compliance == Compliance::kept || !outcome.remedy.empty() ? outcome.remedy
+            : outcome.compliance == Compliance::broken ? requirement.remedy_if_broken
+                                                       : requirement.remedy_if_unknown;
         audit.findings.push_back(
             {requirement.id, requirement.source, requirement.text, std::move(outcome), remedy});
     }

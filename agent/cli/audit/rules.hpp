@@ -40,6 +40,14 @@ Outcome has_historicals(const AuditInput& input);
 Outcome segments_are_available(const AuditInput& input);
 Outcome segments_have_copies(const AuditInput& input);
 
+// In operation_rules.cpp, each with the condition under which it applies.
+Outcome certificates_last(const AuditInput& input);
+bool uses_tls(const AuditInput& input);
+Outcome tiers_have_room(const AuditInput& input);
+bool are_sizes_known(const AuditInput& input);
+Outcome coordination_runs(const AuditInput& input);
+bool is_dynamic_config_known(const AuditInput& input);
+
 /// Whether Druid uses ZooKeeper to elect and discover. It may use Kubernetes or Consul instead.
 bool druid_uses_zookeeper(const AuditInput& input);
 bool has_routers(const AuditInput& input);

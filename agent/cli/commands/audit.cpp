@@ -26,6 +26,10 @@ int audit(const Options& options) {
     }
     for (const auto& gap : startup->gaps) print_message(gap);
     const auto snapshot = access.look(*startup, watch::Purpose::command, nothing_is_unclear);
+    if (const auto lack = lack_of_quickstart(options, *snapshot); !lack.empty()) {
+        print_message(lack);
+        return 3;
+    }
     const auto answers =
         access.await(auditing::collect(access.gates(), access.settings(), *snapshot));
     std::vector<auditing::ClusterAudit> audits;

@@ -29,7 +29,9 @@ int check(const Options& given) {
     ClusterAccess access(options);
     const auto startup = prepare(options, &access);
     if (!startup) return tell(nagios_unknown(startup.error()));
-    auto result = nagios_result(*access.look(*startup, watch::Purpose::check, nothing_is_unclear));
+    const auto seen = access.look(*startup, watch::Purpose::check, nothing_is_unclear);
+    const auto lack = lack_of_quickstart(options, *seen);
+    auto result = lack.empty() ? nagios_result(*seen) : nagios_unknown({lack});
     for (const auto& gap : startup->gaps) result.text += "not found: " + gap + "\n";
     result.text += describe_config(options) + "\n";
     return tell(result);

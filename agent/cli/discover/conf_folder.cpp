@@ -18,6 +18,34 @@ constexpr std::array needed_properties{"druid.zk.service.host", "druid.zk.paths.
                                        "druid.discovery.type",
                                        "druid.metadata.storage.connector.connectURI"};
 
+std::set<std::string> files_below(const std::filesystem::path& folder, std::string_view name) {
+    using enum std::filesystem::directory_options;
+    constexpr int max_depth = 5;  // conf/druid/single-server/small/_common
+    std::set<std::string> files;
+    std::error_code error;
+    for (std::filesystem::recursive_directory_iterator
+             entry(folder, follow_directory_symlink | skip_permission_denied, error),
+         end;
+         entry != end; entry.increment(error)) {
+        if (entry.depth() == max_depth) entry.disable_recursion_pending();
+        if (entry->path().filename() == name) files.insert(entry->path());
+    }
+    return files;
+}
+
+/// The start script of Druid's image moves each key that the environment sets from the common file
+/// into the runtime.properties of its service (setKey in druid.sh).
+void add_moved_keys(auto& values, const std::filesystem::path& common) {
+    if (common.parent_path().filename() != "_common") return;
+    for (const auto& name : files_below(common.parent_path().parent_path(), "runtime.properties")) {
+        auto [own, problems] =
+            parse_java_properties(config::read_file(name, cluster::properties_limit).value_or(""));
+        for (const auto* key : needed_properties) {
+            if (own.contains(key)) values.try_emplace(key, own.at(key));
+        }
+    }
+}
+
 config::Parsed<ConfFile> read_conf_file(const std::string& path) {
     const auto complaint = [&](std::string_view what, std::string remedy) {
         return std::unexpected(
@@ -31,6 +59,7 @@ config::Parsed<ConfFile> read_conf_file(const std::string& path) {
     if (!problems.empty())
         return complaint(fmt::format("{}", fmt::join(problems, "; ")),
                          "correct the file, or give the URL of a process");
+    add_moved_keys(values, path);
     if (std::ranges::none_of(needed_properties,
                              [&](const char* key) { return values.contains(key); }))
         return complaint("it names neither ZooKeeper nor the metadata store",
@@ -49,24 +78,8 @@ config::Parsed<ConfFile> read_conf_file(const std::string& path) {
     return file;
 }
 
-std::set<std::string> conf_files_below(const std::filesystem::path& folder) {
-    using enum std::filesystem::directory_options;
-    constexpr int max_depth = 5;  // conf/druid/single-server/small/_common
-    std::set<std::string> files;
-    std::error_code error;
-    for (std::filesystem::recursive_directory_iterator
-             entry(folder, follow_directory_symlink | skip_permission_denied, error),
-         end;
-         entry != end; entry.increment(error)) {
-        if (entry.depth() == max_depth) entry.disable_recursion_pending();
-        if (entry->path().filename() == "common.runtime.properties") files.insert(entry->path());
-    }
-    return files;
-}
-
 bool is_example(const ConfFile& file) {
-    return file.properties.zookeeper == "localhost" && file.properties.storage_type == "derby" &&
-           file.properties.discovery == "curator";
+    return has_default_zookeeper(file) && file.properties.storage_type == "derby";
 }
 
 }  // namespace
@@ -76,7 +89,7 @@ config::Parsed<ConfFile> read_conf(const std::filesystem::path& path) {
     if (!std::filesystem::is_directory(path, error)) return read_conf_file(path);
     std::vector<ConfFile> files;
     std::set<std::string> clusters;
-    for (const auto& name : conf_files_below(path)) {
+    for (const auto& name : files_below(path, "common.runtime.properties")) {
         auto file = read_conf_file(name);
         if (!file) return file;
         if (clusters.insert(describe(file->properties)).second) files.push_back(*std::move(file));

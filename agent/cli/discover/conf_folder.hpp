@@ -14,6 +14,12 @@ struct ConfFile {
     std::vector<Gap> gaps;
 };
 
+/// Whether the file names no ZooKeeper, or that of Druid's examples. Then Druid may get the real
+/// address from elsewhere, so a refusal at this address is no outage.
+inline bool has_default_zookeeper(const ConfFile& file) {
+    return file.properties.zookeeper == "localhost" && file.properties.discovery == "curator";
+}
+
 /// Reads a file of properties, or the common.runtime.properties below a folder. Druid's `conf` has
 /// one for each example set-up. Those that still name localhost and Derby count only if there is no
 /// other.

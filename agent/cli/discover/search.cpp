@@ -54,9 +54,7 @@ class Search {
         if (const auto* process = std::get_if<Process>(&address)) {
             co_await from_process(process->url);
         } else if (const auto* file = std::get_if<ConfFile>(&address)) {
-            found_.gaps = file->gaps;
-            found_.properties_from = ProcessProperties{file->path, file->properties};
-            co_await search_its_zookeeper(file->properties);
+            co_await from_file(*file);
         } else {
             const auto& ensemble = std::get<Ensemble>(address);
             co_await from_zookeeper(ensemble, {});
@@ -66,6 +64,21 @@ class Search {
     }
 
   private:
+    net::Task<void> from_file(ConfFile file) {
+        found_.gaps = file.gaps;
+        found_.properties_from = ProcessProperties{file.path, file.properties};
+        co_await search_its_zookeeper(file.properties);
+        if (!has_default_zookeeper(file) || !found_.asked_members.empty() ||
+            has_member_without_quorum_)
+            co_return;
+        found_.properties_from.reset();
+        found_.gaps = {
+            {file.path +
+                 " has only Druid's default for ZooKeeper, and nothing answers at localhost:2181",
+             "give the URL of a Router, or the files that Druid runs with: its image has them in "
+             "/tmp/conf"}};
+    }
+
     /// People leave out http:// before the address of a process.
     net::Task<void> try_as_process(Endpoint endpoint) {
         const auto url = (found_.client.tls ? "https://" : "http://") + to_string(endpoint);

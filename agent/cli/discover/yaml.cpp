@@ -121,6 +121,15 @@ bool write_zookeeper(Writer& out, const Found& found) {
     return true;
 }
 
+/// Cloud SQL is mostly reached by an IP address, which shows nothing.
+bool is_managed(const Endpoint& server) {
+    constexpr std::string_view marks[] = {
+        ".rds.amazonaws.com", ".rds.cn-",        ".database.azure.com",
+        ".sql.goog",          ".aivencloud.com", ".db.ondigitalocean.com",
+        "cloudsql",           "cloud-sql"};
+    return std::ranges::any_of(marks, [&](auto mark) { return server.host.contains(mark); });
+}
+
 void write_store(Writer& out, const Found& found) {
     if (!found.properties_from) {
         out.comment(2, "metadata_store: no master reported it (see above).");
@@ -145,10 +154,17 @@ void write_store(Writer& out, const Found& found) {
         3, fmt::format("{} connects to {}", found.properties_from->node, reported.connect_uri));
     out.line(3, fmt::format("kind: {}", uri->driver == ConnectUri::Driver::postgresql ? "postgresql"
                                                                                       : "mysql"));
-    out.comment(
-        3,
-        "This is only the address that Druid connects to. Add every standby. If the address is a");
-    out.comment(3, "proxy, or moves to the new primary, write the servers behind it instead.");
+    if (std::ranges::any_of(uri->hosts, is_managed)) {
+        out.comment(
+            3,
+            "This is a managed database. If it has a standby (Multi-AZ, high availability), add:");
+        out.comment(3, "failover_manager: provider");
+    } else {
+        out.comment(3,
+                    "This is only the address that Druid connects to. Add every standby. If the "
+                    "address is a");
+        out.comment(3, "proxy, or moves to the new primary, write the servers behind it instead.");
+    }
     out.line(3, "nodes: " + list_of(nodes));
     out.comment(3,
                 "Create the database user druidwatch first: docs/databases.md lists its grants.");

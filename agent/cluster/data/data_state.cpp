@@ -149,6 +149,7 @@ void DataState::take(const ServersSeen& list, Instant asked) {
         if (std::exchange(server.bytes, bytes) != bytes) server.resized_at = now;
         if (i < list.tiers.size()) server.tier = list.tiers[i];
         if (i < list.priorities.size()) server.priority = list.priorities[i];
+        if (i < list.max_bytes.size()) server.max_bytes = list.max_bytes[i];
         if (server.absence && bytes >= server.absence->bytes) {
             server.absence.reset();
             note_change(now);

@@ -14,6 +14,7 @@ struct DataServer {
     std::string tier;
     std::optional<int> priority{};  ///< older recordings lack it
     std::int64_t bytes = 0;
+    std::int64_t max_bytes = -1;  ///< the Coordinator assigns no more; -1 if not known
     bool is_listed = true;
     Monotonic listing_changed_at{};  ///< when it came or left; the beginning of time if it was in
                                      ///< the first list

@@ -131,17 +131,22 @@ Result<ServersSeen> read(int status, std::string_view body, Permission needed,
     std::vector<std::int64_t> bytes;
     std::vector<std::string> tiers;
     std::vector<int> priorities;
+    std::vector<std::int64_t> max_bytes;
+    const auto size_of = [](const json::value* size) {
+        return size && size->is_int64() ? size->get_int64() : -1;
+    };
     for (const auto& [name, row] : historicals) {
-        const auto* size = row->if_contains(columns.size);
         names.push_back(name);
-        bytes.push_back(size && size->is_int64() ? size->get_int64() : -1);
+        bytes.push_back(size_of(row->if_contains(columns.size)));
         if (bytes.back() == 0) empty.push_back(name);
         if (!is_of_coordinator) continue;
         tiers.push_back(text_of(*row, columns.tier));
         priorities.push_back(priority_of(*row));
+        max_bytes.push_back(size_of(row->if_contains("maxSize")));
     }
-    return ServersSeen{std::move(names), std::move(empty),  std::move(brokers),   std::move(bytes),
-                       std::move(tiers), std::move(others), std::move(priorities)};
+    return ServersSeen{std::move(names),      std::move(empty),    std::move(brokers),
+                       std::move(bytes),      std::move(tiers),    std::move(others),
+                       std::move(priorities), std::move(max_bytes)};
 }
 
 }  // namespace

@@ -54,7 +54,8 @@ struct ServersSeen {
     SharedList<std::string> tiers{};   ///< only the Coordinator reports them
     /// The servers in the Coordinator's list that are no Historicals, such as running tasks.
     SharedList<std::string> others{};
-    SharedList<int> priorities{};  ///< like `tiers`
+    SharedList<int> priorities{};          ///< like `tiers`
+    SharedList<std::int64_t> max_bytes{};  ///< like `tiers`; -1 if not reported
 
     std::int64_t bytes_at(std::size_t index) const {
         return index < bytes.size() ? bytes[index] : -1;
@@ -62,7 +63,7 @@ struct ServersSeen {
     bool operator==(const ServersSeen&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ServersSeen, (),
-                      (historicals, empty, brokers, bytes, tiers, others, priorities))
+                      (historicals, empty, brokers, bytes, tiers, others, priorities, max_bytes))
 
 /// The sizes are left out, because they change with each new segment.
 inline bool same_meaning(const ServersSeen& a, const ServersSeen& b) {

@@ -235,6 +235,11 @@ inline bool may_be_promoted(const DatabaseState& state) {
            state.druid_sessions != 0;
 }
 
+/// Whether this is a primary of PostgreSQL with default_transaction_read_only=on.
+inline bool is_made_read_only(const DatabaseState& state) {
+    return state.product == Product::postgresql && !state.standby && !state.writable;
+}
+
 /// Whether it is not known if commits wait. PostgreSQL shows that only to users with a grant, and
 /// MySQL to all.
 inline bool hides_commits(const DatabaseState& state) {

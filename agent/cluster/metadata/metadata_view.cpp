@@ -498,7 +498,8 @@ void MetadataView::note_primary(const DatabaseNode& node,
     // A primary that restarts is the same node on the same timeline, so its log goes on.
     const bool is_another =
         head_ && head_->node != node.node && !is_same_server(head_->state, state);
-    if (is_another || (head_ && !same_log(head_->state, state))) {
+    if (is_another || (head_ && !same_log(head_->state, state)) ||
+        may_provider_have_failed_over(observation)) {
         if (!all_write && was_known && !is_same_node_again(node, state))
             note_failover(node, observation);
         positions.forget();
@@ -531,6 +532,18 @@ void MetadataView::confirm_guessed_primary(Monotonic now) {
         const auto* state = node.state.current(now);
         return node.node == head_->node || (state && !state->writable && is_streaming(*state));
     });
+}
+
+/// A provider's standby has a copy of the disk, so its promotion looks like a restart. The identity
+/// of PostgreSQL has the start time. For MySQL, only the time without an answer shows it.
+bool MetadataView::may_provider_have_failed_over(
+    const Observation<DatabaseState>& observation) const {
+    constexpr auto shortest_failover = 10s;
+    if (!has_standby_at_provider() || !head_) return false;
+    if (!is_same_server(head_->state, *observation.answer)) return true;
+    return observation.answer->product != Product::postgresql && interruption &&
+           interruption->since > head_->at.mono &&
+           observation.answered.mono - interruption->since >= shortest_failover;
 }
 
 void MetadataView::note_failover(const DatabaseNode& node,

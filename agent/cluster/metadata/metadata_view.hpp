@@ -213,6 +213,8 @@ struct MetadataView {
     /// it means something new.
     bool record(std::size_t index, Observation<DatabaseState> observation);
 
+    bool has_standby_at_provider() const { return manager == config::ManagerKind::provider; }
+
     /// Whether a standby is behind by more than `factor` times the limit. If it is delayed on
     /// purpose, it may be behind by that delay in addition, and by any number of bytes.
     bool lags(const DatabaseNode& node, int factor) const;
@@ -258,6 +260,7 @@ struct MetadataView {
     void note_interruption(DatabaseNode& node, const Observation<DatabaseState>& observation);
     void note_manager(const DatabaseState& state);
     bool is_same_node_again(const DatabaseNode& node, const DatabaseState& state) const;
+    bool may_provider_have_failed_over(const Observation<DatabaseState>& observation) const;
     void confirm_guessed_primary(Monotonic now);
     void note_failover(const DatabaseNode& node, const Observation<DatabaseState>& observation);
     Lag lag_of(const DatabaseState& standby, Monotonic now) const;

@@ -99,14 +99,17 @@ Codec<FailoverManager> failover_manager_section() {
     const auto kinds = one_of<ManagerKind>({{"auto", ManagerKind::automatic},
                                             {"patroni", ManagerKind::patroni},
                                             {"repmgr", ManagerKind::repmgr},
-                                            {"external", ManagerKind::external}});
+                                            {"external", ManagerKind::external},
+                                            {"provider", ManagerKind::provider}});
 
     Section<FailoverManager> section{
         "a kind, or a map with kind, port and tls",
         {key("kind", &FailoverManager::kind, kinds,
              "`auto` finds Patroni and repmgr where the database shows them. `external` says that "
-             "something else does the failover, such as a cloud service, an operator or a person. "
-             "Then the agent asks no manager."),
+             "something else does the failover, such as an operator or a person. "
+             "Then the agent asks no manager. `provider` says that a cloud service keeps a standby "
+             "behind one address, as RDS Multi-AZ and Cloud SQL do. Then the agent expects no "
+             "standby."),
          key("port", &FailoverManager::port, count(1, 65535),
              "The port of Patroni's REST API on the host of each node. With `tls`, the agent uses "
              "https."),

@@ -6,6 +6,7 @@
 #include "analysis/historicals.hpp"
 #include "analysis/limited_brokers.hpp"
 #include "cluster/data/count_schedule.hpp"
+#include "invariants/data/room.hpp"
 
 namespace druidwatch::invariants::data {
 
@@ -285,6 +286,11 @@ Verdict segments_not_loaded(const ClusterView& view, Monotonic now) {
                    : waits_for_run(fmt::format("the rules want more segments of {}", unclear), view,
                                    now);
     }
+    if (const auto full = full_tiers_of(data, &DataSource::is_stalled); !full.empty())
+        return violated(
+                   fmt::format("Segments of {} are not loaded.{} {}", stalled, full, short_results),
+                   evidence_of_counts(view, now))
+            .after(full_tier_hold);
     // Overshadowed segments count until the Coordinator marks them as unused. A new leader waits 15
     // minutes with that, after its start delay. The hold covers the rest.
     const auto& failovers = view.druid->history_of(Role::coordinator).failovers;
@@ -322,8 +328,9 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
     return violated(
         fmt::format(
             "Segments of {} have fewer copies than the rules want, and the Coordinator "
-            "does not load them.{}",
+            "does not load them.{}{}",
             enumerate_some(stalled),
+            full_tiers_of(data, [](const DataSource& one) { return one.missing_copies > 0; }),
             absent.empty() ? "" : fmt::format(" Copies were on {}.", name_servers(view, absent))),
         evidence_of_counts(view, now));
 }

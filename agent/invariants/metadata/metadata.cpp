@@ -56,10 +56,14 @@ Claims claims_beside(const MetadataView& view, const DatabaseNode& node,
 }
 
 /// "pg2 is the primary now. Before, it was pg1."
-std::string change_of_primary(const cluster::DatabaseFailover& failover) {
+std::string change_of_primary(const MetadataView& view, const cluster::DatabaseFailover& failover) {
     if (failover.from != failover.to) {
         return fmt::format("{} is the primary now. Before, it was {}.", failover.to, failover.from);
     }
+    if (view.has_standby_at_provider())
+        return fmt::format(
+            "{} is writable again, probably after a failover or a restart by its provider.",
+            failover.to);
     return fmt::format("A standby was promoted, and is now the primary at {}.", failover.to);
 }
 
@@ -225,8 +229,8 @@ Verdict no_failover_candidate(const Facts& facts) {
         std::string text = "No node is a standby, so the metadata store can't fail over.";
         if (view.nodes.size() == 1) {
             text +=
-                " If your provider does the failover behind one address, set `severity: info` for "
-                "this alert in `alerting.overrides`.";
+                " If your provider keeps a standby behind this address, write `failover_manager: "
+                "provider`.";
         }
         return violated(std::move(text), evidence_from_all(view));
     }
@@ -278,8 +282,8 @@ Verdict failed_over(const MetadataView& view, Monotonic now) {
     if (view.failovers.empty()) return holds();
     const auto& last = view.failovers.front();
     if (now - last.first_proof_of_new.mono > event_lasts) return holds();
-    return violated(fmt::format("{} No primary was seen for {}; {}. {}", change_of_primary(last),
-                                human(last.gap()),
+    return violated(fmt::format("{} No primary was seen for {}; {}. {}",
+                                change_of_primary(view, last), human(last.gap()),
                                 cluster::describe_loss(last.lost_bytes, last.lost_transactions),
                                 outage_of_druid(view, last)),
                     {{last.from, "writable, for the last time", last.last_proof_of_old.wall},

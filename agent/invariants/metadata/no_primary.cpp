@@ -120,6 +120,13 @@ Service primary(const Facts& facts) {
             "GLOBAL read_only = OFF`.",
             read_only->node);
     }
+    for (const auto& node : view.nodes) {
+        if (const auto* state = node.state.current(now); state && is_made_read_only(*state))
+            service.says.down += fmt::format(
+                " The primary {} has default_transaction_read_only=on. Managed services set that "
+                "when the disk is full: check its free space first.",
+                node.node);
+    }
     return service;
 }
 

@@ -31,9 +31,11 @@ boost::system::error_code error_of_openssl(std::string_view text) {
 
 }  // namespace
 
-CurlConnection::CurlConnection(std::shared_ptr<CurlMulti> multi, Stream stream, TlsContext tls)
+CurlConnection::CurlConnection(std::shared_ptr<CurlMulti> multi, Stream stream, TlsContext tls,
+                               std::function<void(const Handshake&)> on_handshake)
     : multi_(std::move(multi)),
       tls_(std::move(tls)),
+      on_handshake_(std::move(on_handshake)),
       descriptor_(stream.release()),
       socket_(multi_->adopt(descriptor_, easy_)) {
     for (const auto part : {CURL_LOCK_DATA_CONNECT, CURL_LOCK_DATA_DNS})
@@ -83,7 +85,7 @@ void CurlConnection::set_callbacks() {
         });
     set(
         CURLOPT_HEADERFUNCTION, +[](char*, std::size_t, std::size_t count, void* data) {
-            if (self(data).header_bytes_ == 0) self(data).note_certificate();
+            self(data).note_certificate();
             return (self(data).header_bytes_ += count) > max_header_bytes ? 0 : count;
         });
 }
@@ -99,12 +101,16 @@ bool CurlConnection::take(std::string_view bytes) {
     return body_.append(bytes).size() <= max_body_;
 }
 
-/// libcurl shows its connection only during a transfer.
+/// libcurl shows its connection only during a transfer. A proxy's answer to CONNECT comes before
+/// the handshake with the server.
 void CurlConnection::note_certificate() {
+    if (!on_handshake_ || info(CURLINFO_RESPONSE_CODE) == 0) return;
     const curl_tlssessioninfo* session = nullptr;
     curl_easy_getinfo(easy_, CURLINFO_TLS_SSL_PTR, &session);
-    if (session && session->backend == CURLSSLBACKEND_OPENSSL && session->internals)
-        certificate_end = end_of_certificates(static_cast<const SSL*>(session->internals));
+    if (!session || session->backend != CURLSSLBACKEND_OPENSSL || !session->internals) return;
+    auto* tls = static_cast<SSL*>(session->internals);
+    certificate_end = end_of_certificates(tls);
+    std::exchange(on_handshake_, nullptr)(handshake_of(tls));
 }
 
 long CurlConnection::info(CURLINFO what) const {

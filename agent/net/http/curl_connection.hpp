@@ -13,8 +13,9 @@ namespace druidwatch::net {
 class CurlConnection final : public HttpConnection {
   public:
     /// `stream` leads to the proxy, if there is one. `tls` is nullptr if neither that nor the
-    /// server uses https.
-    CurlConnection(std::shared_ptr<CurlMulti> multi, Stream stream, TlsContext tls);
+    /// server uses https. `on_handshake` is called at most once, and may be empty.
+    CurlConnection(std::shared_ptr<CurlMulti> multi, Stream stream, TlsContext tls,
+                   std::function<void(const Handshake&)> on_handshake);
     ~CurlConnection() override { close(); }
 
     void start(std::move_only_function<void()> on_idle_closed) override {
@@ -48,6 +49,7 @@ class CurlConnection final : public HttpConnection {
 
     std::shared_ptr<CurlMulti> multi_;
     TlsContext tls_;
+    std::function<void(const Handshake&)> on_handshake_;
     CURLSH* cache_ = curl_share_init();  ///< keeps this connection apart from all others
     CURL* easy_ = curl_easy_init();
     int descriptor_;

@@ -275,6 +275,9 @@ Task<Result<HttpResponse>> HttpClient::Impl::ask_each_address(PendingRequest& pe
 
 Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask_address(PendingRequest& pending,
                                                               boost::asio::ip::address address) {
+    if (pending.is_https() &&
+        loop_.certificates().take_turn(pending.origin->host, loop_.now().mono))
+        pending.origin->close_idle();
     const auto first_choice =
         pending.request.new_connection ? Connection::single : Connection::kept;
     pending.may_be_dying = pending.origin->close_detector.has_unexplained_close();
@@ -372,7 +375,7 @@ Task<Result<std::shared_ptr<HttpConnection>>> HttpClient::Impl::begin_http(Pendi
     if (pending.origin->is_lean) {
         if (pending.is_https()) {
             const auto started =
-                co_await stream.start_tls(tls, pending.origin->host.host, pending.deadline);
+                co_await stream.start_tls(tls, pending.origin->host, pending.deadline);
             if (!started) co_return std::unexpected(started.error());
         }
         co_return std::make_shared<LeanConnection>(loop_, std::move(stream));
@@ -383,7 +386,13 @@ Task<Result<std::shared_ptr<HttpConnection>>> HttpClient::Impl::begin_http(Pendi
         context = co_await loop_.tls_contexts().of(tls, pending.deadline);
     if (!context) co_return std::unexpected(context.error());
     if (!curl_) curl_ = std::make_shared<CurlMulti>(loop_);
-    co_return std::make_shared<CurlConnection>(curl_, std::move(stream), *std::move(context));
+    std::function<void(const Handshake&)> on_handshake;
+    if (pending.is_https())
+        on_handshake = [&loop = loop_, server = pending.origin->host](const Handshake& seen) {
+            loop.certificates().note(server, seen, loop.now());
+        };
+    co_return std::make_shared<CurlConnection>(curl_, std::move(stream), *std::move(context),
+                                               std::move(on_handshake));
 }
 
 std::shared_ptr<Origin> HttpClient::Impl::origin(const HttpRequest& request) {

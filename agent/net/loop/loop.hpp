@@ -93,6 +93,7 @@ class Loop {
     Resolver& resolver() { return resolver_; }
     Background& background() { return background_; }
     TlsContexts& tls_contexts() { return tls_contexts_; }
+    CertificateLog& certificates() { return certificates_; }
     const os::Log& log() const { return log_; }
 
   private:
@@ -112,6 +113,7 @@ class Loop {
     Background look_ups_;
     Resolver resolver_;
     TlsContexts tls_contexts_{wheel_, background_};
+    CertificateLog certificates_;
     Tasks tasks_;
     /// Asio refers to the signal of a task until the task's last handler has returned.
     std::shared_ptr<TaskHandle::Running> last_ended_;

@@ -26,6 +26,9 @@ struct MariadbTarget {
     std::string application_name;
     std::string address{};  ///< where to connect instead of the host; the certificate must still
                             ///< have the host
+
+    /// Where the agent connects.
+    Endpoint server() const { return {address.empty() ? endpoint.host : address, endpoint.port}; }
 };
 
 /// The results of the statements of a batch, in their order. A statement that fails ends the batch:

@@ -5,12 +5,12 @@
 
 #include <errmsg.h>
 #include <fmt/format.h>
+#include <ma_pvio.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 namespace druidwatch::net {
 
-#ifdef MARIADB_TLS_VERIFY_OK  // Connector/C 3.4 and later
 namespace {
 
 /// The first members of the struct MARIADB_TLS in ma_tls.h. We can't include ma_tls.h, because it
@@ -20,6 +20,24 @@ struct LibraryTls {
     void* transport;
     SSL* ssl;
 };
+
+}  // namespace
+
+/// No function of Connector/C 3.3 gives the certificate. The pointers that lead back show that the
+/// loaded library has the layout of the headers.
+SSL* tls_of(MYSQL* session) {
+    const auto* transport = session->net.pvio;
+    if (!transport || transport->mysql != session || !transport->ctls) return nullptr;
+    const char* library = "";
+    mariadb_get_infov(session, MARIADB_TLS_LIBRARY, &library);
+    const auto* tls = static_cast<const LibraryTls*>(transport->ctls);
+    return std::string_view(library).starts_with("OpenSSL 3") && tls->transport == transport
+               ? tls->ssl
+               : nullptr;
+}
+
+#ifdef MARIADB_TLS_VERIFY_OK  // Connector/C 3.4 and later
+namespace {
 
 int reject(MYSQL* session, std::string_view why) {
     const auto description = fmt::format("TLS/SSL error: {}", why);

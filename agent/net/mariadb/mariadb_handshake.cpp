@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 
 #include "net/first_address.hpp"
+#include "net/mariadb/mariadb_certificate.hpp"
 #include "net/mariadb/mariadb_options.hpp"
 #include "net/mariadb/mariadb_session.hpp"
 #include "net/session_use.hpp"
@@ -123,6 +124,8 @@ Task<Result<void>> MariadbConnection::Impl::log_in(std::shared_ptr<Login> login)
     }
     use.answer_complete();
     established_ = true;
+    loop_.certificates().note(login->target.server(), handshake_of(tls_of(session_.get())),
+                              loop_.now());
     watch_idle();
     co_return Result<void>{};
 }

@@ -46,6 +46,10 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
         return session_ && !awaits_answer_ && PQstatus(session_.get()) == CONNECTION_OK;
     }
     void close();
+    void note_handshake(const Endpoint& server) {
+        auto* tls = static_cast<SSL*>(PQsslStruct(session_.get(), "OpenSSL"));
+        loop_.certificates().note(server, handshake_of(tls), loop_.now());
+    }
 
     std::function<void()> on_lost;
 
@@ -207,7 +211,7 @@ Task<Result<void>> PostgresConnection::Impl::connect(PostgresTarget target, Mono
     target_ = to_string(target.endpoint);
     begin("connect", deadline);
     co_return co_await connect_to_first(
-        loop_, target.address.empty() ? target.endpoint.host : target.address, deadline,
+        loop_, target.server().host, deadline,
         [&](const auto& address) { return connect_to(target, address); },
         [this](Reason reason, std::string why) { return failure(reason, std::move(why)); });
 }
@@ -426,6 +430,7 @@ Task<Result<void>> PostgresConnection::connect(PostgresTarget target, Monotonic 
     const auto impl = impl_;
     auto connected = co_await impl->connect(target, deadline);
     if (!connected) remove_secret(connected.error().answer, target.password);
+    if (connected) impl->note_handshake(target.server());
     co_return connected;
 }
 

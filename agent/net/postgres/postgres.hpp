@@ -26,6 +26,9 @@ struct PostgresTarget {
     std::string application_name;
     std::string address{};  ///< where to connect instead of the host; the certificate must still
                             ///< have the host
+
+    /// Where the agent connects.
+    Endpoint server() const { return {address.empty() ? endpoint.host : address, endpoint.port}; }
 };
 
 /// Removes libpq's PG* variables from the environment, because connection parameters can't overrule

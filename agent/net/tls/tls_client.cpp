@@ -8,6 +8,7 @@
 #include <openssl/ui.h>
 #include <openssl/x509v3.h>
 
+#include "base/answer_text.hpp"
 #include "config/pem.hpp"
 #include "net/tls/system_authorities.hpp"
 #include "net/tls/tls_certificate.hpp"
@@ -52,6 +53,29 @@ bool about_our_certificate(int reason) {
         default:
             return false;
     }
+}
+
+/// A certificate without an end has the year 9999, which `WallTime` can't hold.
+WallTime wall_time_of(const ASN1_TIME* time) {
+    constexpr seconds latest = std::chrono::years(200);
+    std::tm date{};
+    if (ASN1_TIME_to_tm(time, &date) != 1) return WallTime(latest);
+    return WallTime(std::clamp(seconds(timegm(&date)), 0s, latest));
+}
+
+CertificateDates dates_of(const X509* certificate) {
+    std::array<char, 65> name{};
+    X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, name.data(),
+                              name.size());
+    return {name.front() == '\0' ? "without a name" : excerpt(name.data()),
+            wall_time_of(X509_get0_notBefore(certificate)),
+            wall_time_of(X509_get0_notAfter(certificate))};
+}
+
+std::vector<CertificateDates> dates_of(const STACK_OF(X509) * chain) {
+    std::vector<CertificateDates> all(static_cast<std::size_t>(std::max(0, sk_X509_num(chain))));
+    for (int i = 0; auto& one : all) one = dates_of(sk_X509_value(chain, i++));
+    return all;
 }
 
 }  // namespace
@@ -112,15 +136,23 @@ void copy_certificates(const TlsContext& from, SSL_CTX* to) {
 WallTime end_of_certificates(const SSL* tls) {
     auto end = WallTime::max();
     if (SSL_get_verify_mode(tls) == SSL_VERIFY_NONE) return end;
-    const auto* chain = SSL_get0_verified_chain(tls);
-    for (int i = 0; i < sk_X509_num(chain); ++i) {
-        std::tm date{};
-        if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &date) != 1) continue;
-        // A certificate without an end has the year 9999, which `WallTime` can't hold.
-        const seconds since_1970(timegm(&date));
-        if (since_1970 < std::chrono::years(200)) end = std::min(end, WallTime(since_1970));
-    }
+    for (const auto& one : dates_of(SSL_get0_verified_chain(tls))) end = std::min(end, one.to);
     return end;
+}
+
+Handshake handshake_of(SSL* tls) {
+    if (!tls) return {};
+    // The verified chain also has the CA, and lacks what the server sends without need.
+    const auto* verified =
+        SSL_get_verify_result(tls) == X509_V_OK ? SSL_get0_verified_chain(tls) : nullptr;
+    Handshake handshake{dates_of(verified ? verified : SSL_get_peer_cert_chain(tls))};
+    if (const auto* own = SSL_get_certificate(tls)) {
+        STACK_OF(X509)* authorities = nullptr;
+        SSL_get0_chain_certs(tls, static_cast<void*>(&authorities));
+        handshake.own = dates_of(authorities);
+        handshake.own.insert(handshake.own.begin(), dates_of(own));
+    }
+    return handshake;
 }
 
 Reason reason_of_verification(long verified, const TlsFiles& files) {

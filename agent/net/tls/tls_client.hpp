@@ -8,6 +8,7 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "net/tls/certificate_log.hpp"
 #include "net/tls/tls_files.hpp"
 
 namespace boost::asio::ssl {
@@ -38,6 +39,9 @@ void copy_certificates(const TlsContext& from, ssl_ctx_st* to);
 /// When the first certificate of the server's chain expires; the end of time if the chain was not
 /// verified. Call it after the handshake.
 WallTime end_of_certificates(const ssl_st* tls);
+
+/// Call it after the handshake. `tls` may be nullptr.
+Handshake handshake_of(ssl_st* tls);
 
 /// Whose fault a failed handshake is. `verified` is OpenSSL's result about the server's chain.
 Reason reason_of_verification(long verified, const TlsFiles& files);

@@ -81,6 +81,7 @@ LoginTrace NodeProbe::trace_of_login() const {
 }
 
 net::Task<Result<cluster::DatabaseState>> NodeProbe::read_state(Instant& asked, Monotonic until) {
+    close_session_for_handshake(settings_.target.server());
     const bool held = session_.connected();
     auto reported = co_await read_on_session(asked, until);
     // A session that was kept for long may have ended unnoticed, so a new one is worth a try.

@@ -42,6 +42,7 @@ NodeProbe::NodeProbe(ProbeContext context, Settings settings)
 }
 
 net::Task<Result<cluster::DatabaseState>> NodeProbe::read_state(Instant& asked, Monotonic until) {
+    close_session_for_handshake(settings_.target.server());
     const auto rows = co_await statement(asked, until);
     if (!rows) co_return std::unexpected(rows.error());
     auto state = parse_node_state(*rows);

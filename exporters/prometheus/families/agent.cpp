@@ -61,6 +61,28 @@ Subject agent_metrics() {
                          samples.add({}, to_seconds(snapshot.config_status.reloaded.value_or(
                                              snapshot.started.wall)));
                      }},
+                {.name = "druidwatch_certificate_expiry_timestamp_seconds",
+                 .unit = "seconds",
+                 .labels = {"holder", "side"},
+                 .help = "The earliest end in the chain of a server outside of the clusters, such "
+                         "as an Alertmanager, or of the agent's certificate for it.",
+                 .absent = "without TLS",
+                 .sample =
+                     [](const Scrape& scrape, Samples& samples) {
+                         for (const auto& one : scrape.snapshot.other_certificates.ends)
+                             samples.add({one.holder, one.side()},
+                                         static_cast<double>(one.first_end));
+                     }},
+                {.name = "druidwatch_certificates_expiring",
+                 .unit = "certificates",
+                 .help = "How many certificates outside of the clusters should have been renewed "
+                         "by now.",
+                 .sample =
+                     [](const Scrape& scrape, Samples& samples) {
+                         samples.add({}, static_cast<double>(std::ranges::count_if(
+                                             scrape.snapshot.other_certificates.ends,
+                                             &CertificateEnd::is_expiring)));
+                     }},
                 {.name = "druidwatch_peer_up",
                  .unit = "0 or 1",
                  .labels = {"peer"},

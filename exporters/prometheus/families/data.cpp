@@ -1,5 +1,6 @@
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
+#include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
 
 namespace druidwatch::exporters {
@@ -8,6 +9,7 @@ namespace {
 
 using cluster::DataSource;
 using invariants::data::DataTier;
+using invariants::data::TierRoom;
 
 /// One value for each data source, while the count is valid.
 auto per_data_source(auto value) {
@@ -25,6 +27,15 @@ auto per_data_tier(auto value) {
         if (!druid || invariants::data::why_count_is_stale(*druid, cluster.now)) return;
         for (const auto& tier : invariants::data::data_tiers(cluster.facts))
             samples.add({cluster.name(), tier.name}, std::invoke(value, tier));
+    });
+}
+
+auto per_tier_room(double TierRoom::* value) {
+    return each_cluster([value](const ClusterScrape& cluster, Samples& samples) {
+        const auto& druid = cluster.view().druid;
+        if (!druid || invariants::data::why_count_is_stale(*druid, cluster.now)) return;
+        for (const auto& [tier, room] : invariants::data::room_of_tiers(*druid->data))
+            samples.add({cluster.name(), tier}, room.*value);
     });
 }
 
@@ -87,6 +98,26 @@ Subject data_metrics() {
                          "copy. Negative if segments were lost.",
                  .absent = "while it is not known, or if no rule uses the tier",
                  .sample = per_data_tier(&DataTier::headroom)},
+                {.name = "druid_ha_tier_used_bytes",
+                 .unit = "bytes",
+                 .labels = of_druid_tier,
+                 .help = "Size of the segments on the Historicals of a tier of Druid, without "
+                         "clones and decommissioning servers.",
+                 .absent = stale,
+                 .sample = per_tier_room(&TierRoom::used)},
+                {.name = "druid_ha_tier_capacity_bytes",
+                 .unit = "bytes",
+                 .labels = of_druid_tier,
+                 .help = "Sum of `maxSize` of the Historicals of a tier of Druid, without clones "
+                         "and decommissioning servers.",
+                 .absent = stale,
+                 .sample = per_tier_room(&TierRoom::capacity)},
+                {.name = "druid_ha_tier_lacking_bytes",
+                 .unit = "bytes",
+                 .labels = of_druid_tier,
+                 .help = "Room that the other Historicals lack for the copies of the largest one.",
+                 .absent = stale,
+                 .sample = per_tier_room(&TierRoom::lacking)},
             },
     };
 }

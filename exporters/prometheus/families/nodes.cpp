@@ -38,6 +38,12 @@ void last_answers(const ClusterScrape& cluster, Tier tier, const NodeRow& row, S
     }
 }
 
+void certificate_ends(const ClusterScrape& cluster, Samples& samples) {
+    if (!cluster.view().certificates) return;
+    for (const auto& one : cluster.view().certificates->ends)
+        samples.add({cluster.name(), one.holder, one.side()}, static_cast<double>(one.first_end));
+}
+
 /// Whether the process is announced by any of its names.
 std::optional<bool> is_announced(const cluster::ZooKeeperView& zookeeper,
                                  const cluster::Process& process, Monotonic now) {
@@ -99,6 +105,13 @@ Subject node_metrics() {
                  .absent = "while the announcements can't be read, or if it was never announced by "
                            "a known name",
                  .sample = each_cluster(announced_nodes)},
+                {.name = "druid_ha_certificate_expiry_timestamp_seconds",
+                 .unit = "seconds",
+                 .labels = {"druid_cluster", "holder", "side"},
+                 .help = "The earliest end in the chain of a node (side `server`), or of the "
+                         "agent's own certificate (`client`).",
+                 .absent = "without TLS",
+                 .sample = each_cluster(certificate_ends)},
             },
     };
 }

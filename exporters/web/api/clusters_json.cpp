@@ -7,6 +7,7 @@
 #include "exporters/rows/node_rows.hpp"
 #include "exporters/web/api/json_parts.hpp"
 #include "exporters/web/api/remedies.hpp"
+#include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
 #include "stopping/advice.hpp"
 
@@ -59,11 +60,17 @@ bool in_maintenance(const watch::Snapshot& snapshot, const std::string& cluster,
 
 void add_data_tiers(json::object& historicals, const analysis::Facts& facts) {
     json::array tiers;
-    for (const auto& tier : invariants::data::data_tiers(facts))
-        tiers.push_back(json::object{{"name", tier.name},
-                                     {"serving", tier.serving},
-
-                                     {"headroom", number_or_null(tier.headroom)}});
+    const auto rooms = invariants::data::room_of_tiers(*facts.druid().data);
+    for (const auto& tier : invariants::data::data_tiers(facts)) {
+        json::object object{{"name", tier.name},
+                            {"serving", tier.serving},
+                            {"headroom", number_or_null(tier.headroom)}};
+        if (const auto room = rooms.find(tier.name); room != rooms.end()) {
+            object["used_ratio"] = room->second.share();
+            object["can_heal"] = room->second.lacking == 0;
+        }
+        tiers.push_back(std::move(object));
+    }
     historicals["druid_tiers"] = std::move(tiers);
     if (const auto at = facts.druid().data->counted_at)
         historicals["counted_at"] = rfc3339(at->wall);
@@ -113,6 +120,18 @@ json::array supervisors_json(const cluster::ClusterView& view, Monotonic now) {
             {"proved_at", time_or_null(stream ? stream->proved_at() : std::nullopt)},
             {"stalled_at", time_or_null(stream ? stream->stalled_at() : std::nullopt)}});
     }
+    return array;
+}
+
+json::array certificates_json(const cluster::ClusterView& view) {
+    json::array array;
+    if (!view.certificates) return array;
+    const auto time_of = [](std::int64_t at) { return rfc3339(WallTime(seconds(at))); };
+    for (const auto& one : view.certificates->ends)
+        array.push_back(json::object{{"holder", one.holder},
+                                     {"side", one.side()},
+                                     {"ends_at", time_of(one.first_end)},
+                                     {"expiring", one.is_expiring()}});
     return array;
 }
 
@@ -186,6 +205,7 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
             {"headroom", headroom_json(cluster)},
             {"tiers", tiers_json(snapshot, cluster)},
             {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
+            {"certificates", certificates_json(cluster.view)},
             {"invariants", invariants_json(cluster)},
             {"refused_questions", refused_questions_json(cluster, snapshot.taken.mono)}};
 }

@@ -3,7 +3,7 @@
 const TIERS = {
   zookeeper: "ZooKeeper", metadata: "Metadata store", master: "Masters",
   coordinator: "Coordinator", overlord: "Overlord", ingestion: "Ingestion", historical: "Historical",
-  broker: "Broker", balancer: "Balancer", router: "Router", cluster: "Cluster", agent: "Agent",
+  broker: "Broker", balancer: "Balancer", router: "Router", cluster: "Cluster", agent: "Agent", certificates: "Certificates",
 };
 
 /** state of the API → class, shape and word; whatever is not known is hatched. */
@@ -22,17 +22,26 @@ const STATES = {
   lost: ["down", "down", "lost"],
   suspended: ["suspended", "paused", "suspended"],
   not_watched: ["unknown", "unknown", "not watched"],
+  // Of certificates.
+  expiring: ["degraded", "degraded", "ends soon"],
 };
 
 const MAY_STOP = {yes: "may stop", not_now: "don't stop now", no: "don't stop"};
 
 const LONG_TIER = 10;  // nodes; a longer list scrolls, and starts with those that do not serve
 
-/** The tiers of the API, and a card that lists the supervisors like nodes. */
-function cardsOf({tiers, supervisors = []}) {
-  const nodes = supervisors.map(({id, state, note}) => ({node: id, state, note}));
-  return nodes.length ? [...tiers, {tier: "ingestion", headroom: null, nodes}] : tiers;
+/** The tiers of the API, and cards that list the supervisors and the expiring certificates like nodes. */
+function cardsOf({tiers, supervisors = [], certificates = []}) {
+  const streams = supervisors.map(({id, state, note}) => ({node: id, state, note}));
+  const expiring = certificates.filter((each) => each.expiring).map(({holder, side, ends_at}) =>
+    ({node: side === "client" ? `this agent (${holder})` : holder, state: "expiring", note: endOf(ends_at)}));
+  const cards = [...tiers];
+  if (streams.length) cards.push({tier: "ingestion", headroom: null, nodes: streams});
+  if (certificates.length) cards.push({tier: "certificates", headroom: null, nodes: expiring, certificates});
+  return cards;
 }
+
+const endOf = (time) => `${time.slice(0, 10)} ${time.slice(11, 16)} UTC`;
 
 function inOrder({tier, nodes}) {
   const serves = (node) => ["up", "leading", "reading"].includes(node.state);
@@ -60,9 +69,10 @@ function shortNames(nodes) {
 
 const SEVERITY_SHAPES = {critical: "cross", warning: "warning", info: "info"};
 
-function roomOf({tier, headroom}) {
+function roomOf({tier, headroom, druid_tiers = []}) {
   if (headroom === null) return ["?", "spare: unknown"];
   if (headroom < 0) return tier === "historical" ? ["Lost", "segments"] : ["Stopped", "serving"];
+  if (druid_tiers.some((each) => each.can_heal === false)) return ["No", "room to heal"];
   return [headroom === 0 ? "No" : String(headroom), "spare"];
 }
 
@@ -101,15 +111,20 @@ function dataLines(tier) {
   if (tier.tier === "ingestion") {
     return [`${tier.nodes.filter((node) => node.state === "reading").length} of ${tier.nodes.length} supervisors read`];
   }
-  const lines = (tier.druid_tiers ?? []).map(({name, serving, headroom}) => {
-    const spare = headroom === null ? "" : `, ${roomOf({tier: tier.tier, headroom}).join(" ").toLowerCase()}`;
-    return `${name}: ${serving} serving${spare}`;
+  if (tier.certificates) {
+    return [`${tier.certificates.length} seen, the first ends ${endOf(tier.certificates.map((each) => each.ends_at).sort()[0])}`];
+  }
+  const lines = (tier.druid_tiers ?? []).map((each) => {
+    const {name, serving, headroom, used_ratio} = each;
+    const spare = headroom === null ? "" : `, ${roomOf({tier: tier.tier, headroom, druid_tiers: [each]}).join(" ").toLowerCase()}`;
+    const full = used_ratio === undefined ? "" : `, ${Math.floor(100 * used_ratio)} % full`;
+    return `${name}: ${serving} serving${spare}${full}`;
   });
   return tier.counted_at ? [...lines, `segments counted at ${clockTime(Date.parse(tier.counted_at))}`] : lines;
 }
 
 /** The warning about a stream has the tier `overlord`, because only one severity belongs to a tier and a name. */
-const cardOf = (alert) => alert.alert === "DruidHaIngestionStopped" ? "ingestion" : alert.tier;
+const cardOf = (alert) => ({DruidHaIngestionStopped: "ingestion", DruidHaCertificateExpiring: "certificates"})[alert.alert] ?? alert.tier;
 
 function drawTier(card, cluster, tier, alerts) {
   const worst = alerts.find((each) => cardOf(each) === tier.tier && each.state === "firing" &&
@@ -132,7 +147,7 @@ function drawTier(card, cluster, tier, alerts) {
   setText(card.querySelector(".room b"), count);
   setText(card.querySelector(".room span"), least && tier.headroom > 0 ? `${words}, the fewest` : words);
   reconcile(part(card, "druid-tiers"), dataLines(tier), String, () => element("li"), setText);
-  const hasDetail = tier.tier !== "ingestion";
+  const hasDetail = !["ingestion", "certificates"].includes(tier.tier);
   const names = shortNames(hasDetail ? tier.nodes : []);
   reconcile(part(card, "nodes"), inOrder(tier), (node) => node.node, () => makeNode(cluster, hasDetail),
             (item, node) => drawNode(item, node, names.get(node.node) ?? node.node));

@@ -135,4 +135,22 @@ TEST_CASE("Percona XtraDB Cluster is well, whichever member a proxy leads to") {
     CHECK(complaints_about(member("b"), member("a")).empty());
 }
 
+TEST_CASE("a provider's standby is not missed, and its failover is measured") {
+    Scene scene;
+    auto& store = *scene.view().metadata;
+    store.nodes.pop_back();
+    store.manager = config::ManagerKind::provider;
+    auto only = primary_state("pg1", 0x3000000, 1);
+    only.product = GENERATE(Product::postgresql, Product::mysql);
+    only.druid_sessions = 8;
+    scene.at(1s).says_database("pg1", only).at(3s).fails_database("pg1", Reason::timed_out);
+    scene.at(5s).says_database("pg1", only).endpoint_leads_to("pg1");
+    CHECK(complaints(scene).empty());
+    scene.at(7s).fails_database("pg1", Reason::timed_out);
+    if (only.product == Product::postgresql) only.identity += "-later";
+    scene.at(65s).says_database("pg1", only).at(67s).says_database("pg1", only);
+    REQUIRE(store.failovers.size() == 1);
+    CHECK(store.failovers.front().gap() == 1min);
+}
+
 }  // namespace test_managed_stores

@@ -170,6 +170,7 @@ TEST_CASE("an expired certificate is noticed, although a connection was kept") {
         const auto url = fmt::format("https://localhost:{}/", server.endpoint().port);
         REQUIRE(co_await get(client, url, files));
         CHECK((co_await get(client, url, files)).value().reused_connection);
+        CHECK(loop.certificates().of_others().ends.at(0).is_expiring());
         co_await loop.wheel().sleep_until(loop.in(3100ms));
         const auto late = co_await get(client, url, files);
         REQUIRE(!late);

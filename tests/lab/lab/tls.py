@@ -15,19 +15,21 @@ class Certificate:
 class Authority(Certificate):
     """A certificate authority, which signs certificates for 127.0.0.1 and localhost."""
 
-    def __init__(self, lab, name="authority"):
+    def __init__(self, lab, name="authority", days=2):
         self.folder = lab.folder(name)
         super().__init__(self.folder, "authority")
-        _openssl("req", "-x509", *_NEW_KEY, "-keyout", self.key, "-out", self.pem, "-days", 2, "-subj", f"/CN={name} of the lab",
+        _openssl("req", "-x509", *_NEW_KEY, "-keyout", self.key, "-out", self.pem, "-days", days, "-subj", f"/CN={name} of the lab",
                  "-addext", "keyUsage=critical,keyCertSign,cRLSign")  # Python 3.13 requires this
 
-    def sign(self, name, days=2, addresses="IP:127.0.0.1,DNS:localhost"):
+    def sign(self, name, days=2, addresses="IP:127.0.0.1,DNS:localhost", age=0):
+        """`age`: for how many of its `days` it has been valid already."""
         made = Certificate(self.folder, name)
         request, names = self.folder / f"{name}.csr", self.folder / "names"
         names.write_text(f"subjectAltName={addresses}\nauthorityKeyIdentifier=keyid\n")
         _openssl("req", *_NEW_KEY, "-keyout", made.key, "-out", request, "-subj", f"/CN={name}")
-        _openssl("x509", "-req", "-in", request, "-CA", self.pem, "-CAkey", self.key, "-CAcreateserial", "-days", days,
-                 "-extfile", names, "-out", made.pem)
+        clock = ("faketime", "-f", f"-{age}d") if age else ()
+        _run(*clock, "openssl", "x509", "-req", "-in", request, "-CA", self.pem, "-CAkey", self.key, "-CAcreateserial", "-days", days,
+             "-extfile", names, "-out", made.pem)
         made.both.write_text(made.key.read_text() + made.pem.read_text())
         return made
 
@@ -61,9 +63,7 @@ class DruidTls:
         self.authority, self.client = authority, authority.sign("client")
         self.context = _context(authority, self.client)
         own, trusted = authority.folder / "druid.p12", authority.folder / "trusted.p12"
-        server = authority.sign("druid")
-        _openssl("pkcs12", "-export", "-in", server.pem, "-inkey", server.key, "-name", "druid", "-passout", f"pass:{_PASSWORD}",
-                 "-out", own)
+        self.renew()
         # Java trusts an authority only if the file marks it as trusted, and openssl 3.0 can't write that mark.
         _run("keytool", "-importcert", "-noprompt", "-alias", "authority", "-file", authority.pem, "-storetype", "PKCS12",
              "-storepass", _PASSWORD, "-keystore", trusted)
@@ -72,6 +72,12 @@ class DruidTls:
                   "trustStorePath": trusted, "trustStoreType": "PKCS12", "trustStorePassword": _PASSWORD}
         self.properties = {"druid.enableTlsPort": "true", "druid.server.https.requireClientCertificate": "true",
                            **{f"druid.{side}.https.{name}": value for side in ("server", "client") for name, value in stores.items()}}
+
+    def renew(self, **dates):
+        """Writes the key store. A process reads it only when it starts."""
+        server = self.authority.sign("druid", **dates)
+        _openssl("pkcs12", "-export", "-in", server.pem, "-inkey", server.key, "-name", "druid", "-passout", f"pass:{_PASSWORD}",
+                 "-out", self.authority.folder / "druid.p12")
 
     def section(self):
         """The section `tls` of druidwatch's configuration."""

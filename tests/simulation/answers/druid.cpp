@@ -82,7 +82,7 @@ std::string servers_of_coordinator(const World& world, Indexes listed) {
             R"({{"host":"{}","type":"historical","tier":"{}","currSize":{},"maxSize":{}}})",
             server->own_name(), segments.hot()[server->index] ? "hot" : "cold",
             segments.count_on(server->index),
-            world.setup.has_free_disks ? 1000 : segments.count_on(server->index)));
+            server->defect == Defect::full_cache ? segments.count_on(server->index) : 1000));
     }
     if (segments.is_streaming)
         rows.emplace_back(R"({"host":"w1:8091","type":"indexer-executor","tier":"_default_tier"})");
@@ -101,6 +101,7 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
         return fmt::format(
             "{{{}}}",
             fmt::join(each_of(world, Kind::historical, run.historicals, R"("{}":{{}})"), ","));
+    if (path == "config" && druid.is_paused) return R"({"pauseCoordination":true})";
     if (path == "duties")
         return fmt::format(
             R"({{"dutyGroups":[{{"name":"HistoricalManagementDuties","period":"PT{}S","lastRunEnd":"{}"}}]}})",

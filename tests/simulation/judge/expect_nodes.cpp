@@ -85,6 +85,20 @@ void expect_of_data(Expectations& alerts) {
                 [&, listed] { return druid.segments.lack_copies(listed()); });
     alerts.must("coordinator SegmentsUnavailable", 21min, by_count,
                 [&] { return druid.segments.is_any_corrupt(); });
+    const auto with_room = [&] {
+        return count_if(world.all(Kind::historical),
+                        [](const Server* its) { return its->defect != Defect::full_cache; });
+    };
+    alerts.must("historical TierFull", 16min, by_count, [=] { return with_room() == 0; });
+    alerts.must("historical NoRoomToHeal", 16min, by_count, [&, with_room] {
+        return with_room() <= 1 && world.setup.hot_historicals() > world.setup.copies;
+    });
+    alerts.must("coordinator CoordinationPaused", 121min, by_count,
+                [&] { return druid.is_paused; });
+    alerts.may("cluster CertificateExpiring", [&] {
+        return any_of(world.servers,
+                      [](const Server* its) { return its->defect == Defect::old_certificate; });
+    });
 }
 
 bool says_nothing(const World& world, const Server& server) {

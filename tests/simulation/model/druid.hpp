@@ -42,6 +42,7 @@ class Druid {
     std::uint64_t changes() const;
 
     bool has_workers = true;
+    bool is_paused = false;  ///< what the dynamic configuration says
     Segments segments;
     Supervisor supervisor;
 

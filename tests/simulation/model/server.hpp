@@ -99,6 +99,8 @@ enum class Defect {
     not_in_balancer,
     unchecked_by_balancer,
     not_in_file,
+    full_cache,
+    old_certificate,
 };
 
 /// One process of the simulated cluster, its host, and the network around it.

@@ -60,7 +60,8 @@ struct Setup {
     std::size_t copies = 2;  ///< of each segment, in the hot tier
     /// The last Historical has one more copy of each segment, in a tier that the Brokers ignore.
     bool has_cold_tier = false;
-    bool has_free_disks = false;   ///< only then does the Coordinator replace a lost copy
+    bool has_free_disks = false;  ///< only then does the Coordinator replace a lost copy
+    bool has_tls = false;  ///< each new HTTP connection shows a certificate; nothing is encrypted
     bool has_supervisor = false;   ///< it reads a stream into the data source
     bool shares_machines = false;  ///< zk1, db1, m1 and so on are on the machine node1
     bool is_on_kubernetes = false;

@@ -71,23 +71,26 @@ std::vector<Key> keys_of(Scenario& scenario) {
                            one.kind == Kind::member ? Choices(up_to_five) : up_to_three));
         keys.push_back(key(fmt::format("file {}", one.key), setup.has_key[one.kind], yes_no));
     }
-    keys.insert(
-        keys.end(),
-        {key("cluster copies", setup.copies, Choices(up_to_three).first(3)),
-         key("cluster cold_tier", setup.has_cold_tier, yes_no),
-         key("cluster free_disks", setup.has_free_disks, yes_no),
-         key("cluster supervisor", setup.has_supervisor, yes_no),
-         key("file data_sources", setup.names_data_source, yes_no),
-         key("cluster store", setup.store, store_words),
-         key("cluster session_timeout", setup.session_timeout),
-         key("cluster only_srvr", setup.allows_only_srvr, yes_no),
-         key("cluster shared_machines", setup.shares_machines, yes_no),
-         key("cluster kubernetes", setup.is_on_kubernetes, yes_no),
-         key("cluster management_proxy", setup.has_management_proxy, yes_no),
-         key("file peers", setup.has_second_agent, yes_no), key("play capture", play.capture),
-         key("play agent_starts", play.agent_starts), key("play until", play.until),
-         key("play timing", play.timing), key("play show", play.show, shown_words),
-         key("play judge", play.is_judged, yes_no), key("play replay", play.is_replayed, yes_no)});
+    keys.insert(keys.end(), {key("cluster copies", setup.copies, Choices(up_to_three).first(3)),
+                             key("cluster cold_tier", setup.has_cold_tier, yes_no),
+                             key("cluster free_disks", setup.has_free_disks, yes_no),
+                             key("cluster tls", setup.has_tls, yes_no),
+                             key("cluster supervisor", setup.has_supervisor, yes_no),
+                             key("file data_sources", setup.names_data_source, yes_no),
+                             key("cluster store", setup.store, store_words),
+                             key("cluster session_timeout", setup.session_timeout),
+                             key("cluster only_srvr", setup.allows_only_srvr, yes_no),
+                             key("cluster shared_machines", setup.shares_machines, yes_no),
+                             key("cluster kubernetes", setup.is_on_kubernetes, yes_no),
+                             key("cluster management_proxy", setup.has_management_proxy, yes_no),
+                             key("file peers", setup.has_second_agent, yes_no),
+                             key("play capture", play.capture),
+                             key("play agent_starts", play.agent_starts),
+                             key("play until", play.until),
+                             key("play timing", play.timing),
+                             key("play show", play.show, shown_words),
+                             key("play judge", play.is_judged, yes_no),
+                             key("play replay", play.is_replayed, yes_no)});
     return keys;
 }
 

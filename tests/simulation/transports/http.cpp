@@ -54,6 +54,7 @@ class HttpClient::Impl {
     }
 
     Task<Result<HttpResponse>> ask(Origin& origin, const HttpRequest& request, Monotonic deadline) {
+        if (loop_.certificates().take_turn(origin.endpoint, loop_.now().mono)) origin.idle.clear();
         const bool is_reused = !request.new_connection && !origin.idle.empty();
         Result<Network::Connection> connection;
         if (is_reused) {
@@ -63,6 +64,7 @@ class HttpClient::Impl {
             connection = co_await network_.connect(loop_, origin.endpoint, deadline);
         }
         if (!connection) co_return std::unexpected(connection.error());
+        if (!is_reused && network_.world.setup.has_tls) shake_hands(origin, *connection->server);
 
         Exchange exchange{request, {path_of_url(request.url), request.body}, network_.world.now};
         simulation::HttpAnswer response;
@@ -83,6 +85,13 @@ class HttpClient::Impl {
         auto failed = simulation::failure(has_ended ? Reason::reset : Reason::timed_out);
         failed.error().was_accepted = !has_ended && !is_reused;
         co_return failed;
+    }
+
+    void shake_hands(const Origin& origin, const simulation::Server& server) {
+        const auto days = server.defect == simulation::Defect::old_certificate ? 7 : 300;
+        const WallTime end = simulation::story_begins + days * 24h;
+        loop_.certificates().note(origin.endpoint, {{{server.name, end - 365 * 24h, end}}},
+                                  loop_.now());
     }
 
     struct Exchange {

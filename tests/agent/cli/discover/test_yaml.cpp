@@ -143,4 +143,13 @@ TEST_CASE(
     CHECK(config_of(found, "druid").value().clusters.at(0).zookeeper);
 }
 
+TEST_CASE("the name of a managed database suggests the key for its provider") {
+    auto found = whole();
+    CHECK(!yaml_of(found, "druid").contains("provider"));
+    found.properties_from->properties.connect_uri = "jdbc:mysql://d.x1.eu-west-1.rds.amazonaws.com/druid";
+    auto text = yaml_of(found, "druid");
+    text.erase(text.find("# failover_manager"), 2);
+    CHECK(loaded(text).clusters.at(0).metadata_store->failover_manager->kind == config::ManagerKind::provider);
+}
+
 }  // namespace test_yaml
