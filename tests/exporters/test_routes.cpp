@@ -127,7 +127,9 @@ TEST_CASE("the agent is healthy from the start until there are no new snapshots"
 
 TEST_CASE("only a proof gives the status 200 for a cluster or a part") {
     auto context = healthy_context();
-    const auto status_of = [&](const std::string& path) { return get("/health/" + path, context).status; };
+    const auto status_of = [&](const std::string& path) {
+        return get("/health/" + path, context).status;
+    };
     CHECK(get("/health/production", context).body.starts_with("production is healthy."));
     CHECK(status_of("production") == 200);
     CHECK(status_of("production/ingestion") == 503);  // not watched

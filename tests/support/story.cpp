@@ -129,11 +129,13 @@ void stream_is_stopped(Scene& scene, seconds at) {
 void early_warnings(Scene& scene, seconds at) {
     nothing_new(scene, at);
     const std::int64_t end = (scene.view().started.wall + 7 * 24h).time_since_epoch() / 1s;
-    scene.view().certificates.edit().ends = {{"m1:8081", false, end, end}, {"m2:8081", false, 2 * end}};
+    scene.view().certificates.edit().ends = {{"m1:8081", false, end, end},
+                                             {"m2:8081", false, 2 * end}};
     auto& data = scene.view().druid->data.edit();
     data.sources["events"].rules = {{.is_forever = true, .copies = {{"hot", 2}}}};
     for (const auto* name : {"h1:8083", "h2:8083", "h3:8083"})
-        data.servers[name] = {.tier = "hot", .bytes = 800'000'000'000, .max_bytes = 1'000'000'000'000};
+        data.servers[name] = {
+            .tier = "hot", .bytes = 800'000'000'000, .max_bytes = 1'000'000'000'000};
 }
 
 watch::ClusterSnapshot evaluated(const cluster::ClusterView& view,

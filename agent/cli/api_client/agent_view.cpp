@@ -60,7 +60,8 @@ ApiNode read_node(const json::object& object) {
 
 ApiDruidTier read_druid_tier(const json::object& object) {
     return {text_of(object, "name"), maybe_count_of(object, "serving").value_or(0),
-            maybe_count_of(object, "headroom"), !object.contains("can_heal") || object.at("can_heal") == true};
+            maybe_count_of(object, "headroom"),
+            !object.contains("can_heal") || object.at("can_heal") == true};
 }
 
 ApiTier read_tier(const json::object& object) {

@@ -64,7 +64,8 @@ Row row_of(const ApiNode& node, WallTime now) {
 
 Row row_of(const ApiDruidTier& tier) {
     const bool has_loss = tier.headroom.value_or(0) < 0;
-    const auto spare = tier.can_heal ? "spare: " + describe_headroom(tier.headroom) : "no room to heal";
+    const auto spare =
+        tier.can_heal ? "spare: " + describe_headroom(tier.headroom) : "no room to heal";
     return {{"", "", without_control_characters(tier.name), fmt::format("{} serving", tier.serving),
              has_loss ? "segments lost" : spare}};
 }

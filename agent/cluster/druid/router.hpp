@@ -83,6 +83,7 @@ inline constexpr Check<Router, QueryResult> router_query{{.tier = Tier::router,
                                                           .title = "SELECT 1",
                                                           .interval = &config::Poll::broker_query,
                                                           .request = select_one_request,
+                                                          .schedule = Schedule::by_probe,
                                                           .is_optional = true},
                                                          stored_in<&Router::query>,
                                                          parse_select_one};

@@ -30,7 +30,7 @@ BalancerProbe::BalancerProbe(ProbeContext context, std::shared_ptr<Dependencies>
 
 net::Task<void> BalancerProbe::ask_query(Round& round) {
     if (has_routers_) co_return;
-    co_await run(checks::balancer_query, round);
+    co_await query_through(checks::balancer_query, round);
     // A balancer takes its Brokers in turn. If two agents are its only clients, each `answered_by`
     // may reach the same Broker. Two in a row reach two Brokers.
     if (round.began < next_pair_at_) co_return;
@@ -50,9 +50,7 @@ net::Task<void> BalancerProbe::ask_readiness(Round& round) {
 net::Task<void> BalancerProbe::ask_routers(Round& round) {
     const auto& readiness = checks::balancer_readiness;
     const bool is_sent = !gate().are_queries_held_back();
-    const auto query =
-        observe(*co_await send(checks::balancer_query), checks::balancer_query.parse);
-    report(checks::balancer_query, round, query);
+    const auto query = co_await query_through(checks::balancer_query, round);
     const bool is_without_sql = query.answer && *query.answer != cluster::QueryResult::answered;
     if (is_sent && !round.missed && !is_without_sql)
         co_return report(readiness, round, as_readiness(query));

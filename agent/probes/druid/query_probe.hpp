@@ -27,11 +27,27 @@ class QueryProbe : public HttpProbe {
     /// Returns nullopt while an earlier query is slow. Then `poller` soon begins another round.
     net::Task<std::optional<HttpExchange>> send_query(cluster::CheckRequest what, Poller& poller);
 
+    /// Sends `SELECT 1` through a Router or a load balancer, and returns the last answer. Both take
+    /// their Brokers in turn, so with a second client, each query of this agent may reach the same
+    /// broken Broker. That is why the first error of a series is followed by a second query at
+    /// once.
+    template <class Node>
+    net::Task<cluster::Observation<cluster::QueryResult>> query_through(
+        const cluster::Check<Node, cluster::QueryResult>& check, Round& round) {
+        for (;;) {
+            auto seen = observe(*co_await send(check), check.parse);
+            report(check, round, seen);
+            const bool is_error = !seen.answer && seen.answer.error().http_status >= 500;
+            if (std::exchange(was_error_, is_error) || !is_error) co_return seen;
+        }
+    }
+
   private:
     net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> query_data_sources(
         cluster::CheckRequest what);
 
     Poller* queries_ = nullptr;
+    bool was_error_ = false;  ///< the last answer in `query_through`
 };
 
 /// Also compares a Broker's tables with the data sources of its segments.

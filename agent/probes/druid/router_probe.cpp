@@ -7,6 +7,9 @@ using cluster::Role;
 RouterProbe::RouterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                          const cluster::Router& node)
     : QueryProbe(std::move(context), std::move(dependencies), node, checks::router_data_sources) {
+    poll(checks::router_query, [this](Round& round) -> net::Task<void> {
+        co_await query_through(checks::router_query, round);
+    });
     poll(checks::router_health, [this](Round& round) { return ask_health(round); });
     poll(*routed_.front(), [this](Round& round) { return ask_routed_leaders(round); });
 }

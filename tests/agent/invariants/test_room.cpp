@@ -11,10 +11,14 @@ TEST_CASE("a tier needs room for new segments, and for the copies of its largest
     auto scene = healthy();
     auto& data = scene.view().druid->data.edit();
     data.sources["events"].rules = {{.is_forever = true, .copies = {{"hot", 2}}}};
-    for (const auto* name : {"a", "b", "c"}) data.servers[name] = {.tier = "hot", .bytes = 7000, .max_bytes = 10'000};
-    const auto heals = [&] { return state(scene, Tier::historical, "NoRoomToHeal") == State::holds; };
+    for (const auto* name : {"a", "b", "c"})
+        data.servers[name] = {.tier = "hot", .bytes = 7000, .max_bytes = 10'000};
+    const auto heals = [&] {
+        return state(scene, Tier::historical, "NoRoomToHeal") == State::holds;
+    };
     CHECK(state(scene, Tier::historical, "TierFull") == State::holds);
-    CHECK(judged(scene, Tier::historical, "NoRoomToHeal").text == "The tier hot is 70 % full. If a is lost, the others lack 1 kB for its copies.");
+    CHECK(judged(scene, Tier::historical, "NoRoomToHeal").text ==
+          "The tier hot is 70 % full. If a is lost, the others lack 1 kB for its copies.");
     SECTION("two Historicals with two copies have nothing to heal") {
         data.servers.erase("c");
         CHECK(heals());

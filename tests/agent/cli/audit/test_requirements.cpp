@@ -81,7 +81,8 @@ TEST_CASE("without a configured metadata store the result is unknown, unless mas
     CHECK(test::find(test::audit(scene, answers), "metadata.failover").outcome.compliance ==
           Compliance::unknown);
     process_in(answers, "m1").properties.answer->storage_type = "derby";
-    CHECK(test::find(test::audit(scene, answers), "metadata.failover").remedy.contains("to PostgreSQL or MySQL"));
+    CHECK(test::find(test::audit(scene, answers), "metadata.failover")
+              .remedy.contains("to PostgreSQL or MySQL"));
     CHECK(test::find(test::audit(scene, answers), "metadata.failover").outcome.compliance ==
           Compliance::broken);
 }

@@ -58,7 +58,8 @@ TEST_CASE("of Druid's example set-ups, the one that was edited counts") {
 
 TEST_CASE("Druid's image moves keys into the file of its service") {
     const test::TemporaryFolder folder;
-    for (const auto* name : {"_common", "query/router"}) std::filesystem::create_directories(folder / name);
+    for (const auto* name : {"_common", "query/router"})
+        std::filesystem::create_directories(folder / name);
     folder.write("_common/common.runtime.properties", "druid.zk.paths.base=/druid");
     CHECK(has_default_zookeeper(read_conf(folder.path()).value()));
     folder.write("query/router/runtime.properties", "druid.zk.service.host=zk1");

@@ -146,10 +146,12 @@ TEST_CASE(
 TEST_CASE("the name of a managed database suggests the key for its provider") {
     auto found = whole();
     CHECK(!yaml_of(found, "druid").contains("provider"));
-    found.properties_from->properties.connect_uri = "jdbc:mysql://d.x1.eu-west-1.rds.amazonaws.com/druid";
+    found.properties_from->properties.connect_uri =
+        "jdbc:mysql://d.x1.eu-west-1.rds.amazonaws.com/druid";
     auto text = yaml_of(found, "druid");
     text.erase(text.find("# failover_manager"), 2);
-    CHECK(loaded(text).clusters.at(0).metadata_store->failover_manager->kind == config::ManagerKind::provider);
+    CHECK(loaded(text).clusters.at(0).metadata_store->failover_manager->kind ==
+          config::ManagerKind::provider);
 }
 
 }  // namespace test_yaml

@@ -40,7 +40,8 @@ TEST_CASE("a certificate warns by a share of its lifetime, unless it is renewed 
 
 TEST_CASE("a CA warns although the server's own certificate ends earlier") {
     CertificateLog log;
-    const Handshake seen{{{"m1", start.wall, start.wall + days(1)}, {"root", start.wall - days(999), start.wall + days(9)}}};
+    const Handshake seen{{{"m1", start.wall, start.wall + days(1)},
+                          {"root", start.wall - days(999), start.wall + days(9)}}};
     log.note(server, seen, start);
     const auto end = log.of_cluster({{"pod:8281", server}}).ends.at(0);
     CHECK(end.holder == "pod:8281");
