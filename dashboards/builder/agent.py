@@ -103,6 +103,7 @@ def telling() -> Section:
                              "instance") for fate in ("written", "dropped"))
     loaded = over("min", of_agents("druidwatch_config_last_reload_successful"), "instance")
     peers = over("min", of_agents("druidwatch_peer_up"), "instance", "peer")
+    ends = over("min", of_agents("druidwatch_certificate_expiry_timestamp_seconds"), "holder")
     return Section("Alertmanager, the other agent, history", (
         Timeline(title="Alertmanagers take alerts", description="Whether each Alertmanager took "
                  "what it was last sent. The agent sends all alerts to each of them.",
@@ -130,6 +131,8 @@ def telling() -> Section:
                  "of all answers can be written. Empty if no storage is configured.",
                  queries=(Query(history, "{{instance}}: history"), Query(recording, "{{instance}}: recording")),
                  states=YES, height=6),
+        trend("Time until a certificate ends", "Of servers outside of the clusters, such as Alertmanager. Empty without TLS.",
+              f"{ends} - time()", "{{holder}}", Unit.SECONDS, height=6),
     ))
 
 

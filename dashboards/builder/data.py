@@ -10,6 +10,7 @@ def panel(title: str, description: str, worst: str, metric: str, label: str, uni
 
 def data() -> Section:
     counted = over("max", of_cluster("druid_ha_segments_counted_timestamp_seconds"), "druid_cluster")
+    used, capacity = (over("max", of_cluster(f"druid_ha_tier_{name}_bytes"), "druid_tier") for name in ("used", "capacity"))
     return Section("Segments and Historicals", (
         panel("Loaded segments", "Share of the used segments that a server has. Rules without copies lower it, too.",
               "min", "druid_ha_segments_loaded_ratio", "datasource", Unit.RATIO),
@@ -22,4 +23,7 @@ def data() -> Section:
               "min", "druid_ha_data_headroom", "druid_tier"),
         trend("Age of the last count", "The agent asks for a count when a Historical leaves. Otherwise it waits longer if the cluster has "
               "more segments.", f"time() - {counted}", "age", Unit.SECONDS, width=8, height=7),
+        trend("How full each tier is", "At 90 %, TierFull fires.", f"{used} / {capacity}", "{{druid_tier}}", Unit.RATIO, height=7),
+        trend("Room that is lacking to heal", "For the copies of the largest Historical of a tier. Above 0, NoRoomToHeal fires.",
+              over("max", of_cluster("druid_ha_tier_lacking_bytes"), "druid_tier"), "{{druid_tier}}", Unit.BYTES, height=7),
     ))

@@ -45,6 +45,7 @@ def nodes() -> Section:
     quiet = over("max", of_cluster("druid_ha_last_answer_timestamp_seconds", tier=DRUID), "tier",
                  "node")
     announced = over("max", of_cluster("druid_ha_node_announced", tier=DRUID), "tier", "node")
+    first_end = over("min", of_cluster("druid_ha_certificate_expiry_timestamp_seconds"), "side")
     return Section("Nodes", (
         Timeline(title="State", description="The result of all questions to a node. A silent "
                  "node may be alive.", queries=(Query(states, "{{tier}} {{node}}"),),
@@ -55,6 +56,8 @@ def nodes() -> Section:
               columns=(Column("tier", "Tier", width=100), Column("node", "Node"),
                        Column("Value #A", "Last answer", Unit.SINCE),
                        Column("Value #B", "Announced", states=YES, width=95))),
+        trend("Time until the first certificate ends", "Of the cluster's servers, and of the agent as their client. Empty without TLS.",
+              f"{first_end} - time()", "{{side}}", Unit.SECONDS, width=24, height=6),
     ))
 
 

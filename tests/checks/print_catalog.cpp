@@ -35,7 +35,7 @@ boost::json::object reported(const Invariant& row) {
 
 boost::json::object reported(const AgentAlert& alert) {
     return {{"tier", "agent"},
-            {"runbook", fmt::format("agent/{}", alert.name)},
+            {"runbook", invariants::runbook_of({Tier::agent, alert.name})},
             {"severity", name_of(alert.severity)},
             {"hold", seconds_of(alert.hold)},
             {"lasts", boost::json::array()},

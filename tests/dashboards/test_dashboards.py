@@ -26,6 +26,7 @@ NOT_SHOWN = {
     "probe_success": "of /probe, which is a scrape of its own",
     "probe_duration_seconds": "of /probe, which is a scrape of its own",
     "druidwatch_config_last_reload_success_timestamp_seconds": "whether the newest reading succeeded is what matters",
+    "druidwatch_certificates_expiring": "for the rules of Prometheus",
     "druid_ha_alert_kept": "for the rules of Prometheus",
     "druid_ha_alert_in_maintenance": "a violated invariant is shown as one, whoever is not to be woken by it",
     "druid_ha_node_up": "druid_ha_node_state tells the same and more",

@@ -42,6 +42,7 @@ TEST_CASE("every route that an error names has an answer") {
         const auto name = path.find("{name}");
         if (name != std::string::npos) path.replace(name, 6, "production");
         if (path.ends_with("{node}")) path.replace(path.find('{'), 6, "m1:8081");
+        if (path == "/health/{path}") path = "/health/production";
         if (path.ends_with("{path}")) path.replace(path.find('{'), 6, "role/NoLeader");
         CAPTURE(path);
         // These need a target, an archive, a recording, a configuration or a POST.

@@ -33,7 +33,9 @@ class Certificates(unittest.TestCase):
     def watch(self, alerting=None, **sections):
         [library] = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
         file = {"clusters": [{"name": "lab", **sections}], "alerting": {"overrides": [{"alert": ALERT, "hold": "2s"}], **(alerting or {})}}
-        variables = {"LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": str(self.clock), "FAKETIME_CACHE_DURATION": "1"}
+        # jemalloc reads the clock when it starts, and libfaketime calls malloc then. So the usual malloc and new come first.
+        variables = {"LD_PRELOAD": f"{library} libc.so.6 libstdc++.so.6", "FAKETIME_TIMESTAMP_FILE": str(self.clock),
+                     "FAKETIME_CACHE_DURATION": "1"}
         self.agent = Agent(self.lab, yaml.dump(file), variables=variables).start().await_ready()
 
     def watch_database(self, node, kind, words):
@@ -71,10 +73,12 @@ class Certificates(unittest.TestCase):
         node.configure(ssl="on", ssl_cert_file=file, ssl_key_file=file, log_connections="on").restart().await_ready()
         self.watch_database(node, "postgresql", f"sslmode=verify-full sslrootcert={self.authority.pem}")
         audit = subprocess.run([self.agent.binary, "audit", f"--config.file={self.agent.config_file}"], capture_output=True, text=True)
-        self.assertRegex(audit.stdout, "broken +No TLS certificate ends soon")
+        self.assertRegex(audit.stdout, "BROKEN +No TLS certificate ends soon")
         self.assert_renewal_is_seen_after_an_hour(node, lambda: install(NEW),
                                                   lambda: node.log_tail(1000).count("authorized: user=druidwatch"))
-        self.assertNotRegex(node.log_tail(1000).partition("user=druidwatch")[2], "FATAL|could not|SSL error")
+        since_renewal = node.log_tail(1000).rpartition("SIGHUP")[2]  # the lab's own psql leaves a handshake unfinished
+        self.assertIn("user=druidwatch", since_renewal)
+        self.assertNotRegex(since_renewal, "FATAL|could not|SSL error")
 
     def test_mariadb(self):
         file = self.authority.sign("mariadb", **OLD).both

@@ -23,6 +23,7 @@ CLUSTER = "production"
 NOT_HERE = {
     "druid_ha_metadata_group_": "groups are MySQL's and MariaDB's",
     "druid_ha_replication_lag_transactions": "PostgreSQL counts bytes",
+    "_certificate_expiry_": "it has no TLS",
     **dict.fromkeys(("druid_ha_segments_loaded", "druid_ha_segments_unavailable", "druid_ha_segment_copies", "druid_ha_data_headroom"),
                     "it has no segments; test_druid_data.py asks these"),
     **dict.fromkeys(("druid_ha_supervisor_", "druid_ha_ingestion_"), "it has no streams; test_dashboards_in_trouble.py asks these"),

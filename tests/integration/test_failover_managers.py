@@ -320,6 +320,7 @@ class OkToStop(Managed):
     @on("repmgr-one", partial(Repmgr, standbys=2))
     def test_repmgr_with_one_of_two_voters(self):
         self.assertIn("no other database node may fail", self.ask(YES, self.standby))
+        self.store.daemons[1].kill()  # as on a lost host. A repmgrd that lives takes its dead node out of the voters.
         self.stop(NO, self.primary, self.standby)
 
 

@@ -1,5 +1,4 @@
-// A node's detail, in a dialog over the page: each question that it is asked, renewed while it is
-// open, and as text for a ticket.
+// A node's detail, in a dialog: the newest answer of each check, also as text for a ticket.
 
 const NODE_RENEWED_MS = 2000;
 

@@ -16,13 +16,12 @@ const STATES = {
   silent: ["unknown", "unknown", "silent"],
   not_allowed: ["unknown", "unknown", "access denied"],
   unknown: ["unknown", "unknown", "unknown"],
-  // Of supervisors.
+  // Of supervisors and certificates.
   reading: ["serving", "serving", "reading"],
   stopped: ["down", "down", "stopped"],
   lost: ["down", "down", "lost"],
   suspended: ["suspended", "paused", "suspended"],
   not_watched: ["unknown", "unknown", "not watched"],
-  // Of certificates.
   expiring: ["degraded", "degraded", "ends soon"],
 };
 
@@ -30,18 +29,22 @@ const MAY_STOP = {yes: "may stop", not_now: "don't stop now", no: "don't stop"};
 
 const LONG_TIER = 10;  // nodes; a longer list scrolls, and starts with those that do not serve
 
-/** The tiers of the API, and cards that list the supervisors and the expiring certificates like nodes. */
+/** The tiers of the API, and cards for supervisors and certificates. */
 function cardsOf({tiers, supervisors = [], certificates = []}) {
-  const streams = supervisors.map(({id, state, note}) => ({node: id, state, note}));
-  const expiring = certificates.filter((each) => each.expiring).map(({holder, side, ends_at}) =>
-    ({node: side === "client" ? `this agent (${holder})` : holder, state: "expiring", note: endOf(ends_at)}));
   const cards = [...tiers];
-  if (streams.length) cards.push({tier: "ingestion", headroom: null, nodes: streams});
-  if (certificates.length) cards.push({tier: "certificates", headroom: null, nodes: expiring, certificates});
+  if (supervisors.length) {
+    const nodes = supervisors.map(({id, state, note}) => ({node: id, state, note}));
+    const line = `${nodes.filter((node) => node.state === "reading").length} of ${nodes.length} supervisors read`;
+    cards.push({tier: "ingestion", headroom: null, nodes, line});
+  }
+  if (certificates.length) {
+    const nodes = certificates.filter((each) => each.expiring)
+      .map((each) => ({node: each.holder, state: "expiring", note: `${each.side}, ${utc(each.ends_at)}`}));
+    const line = `${certificates.length} seen, the first ends ${utc(certificates.map((each) => each.ends_at).sort()[0])}`;
+    cards.push({tier: "certificates", headroom: null, nodes, line});
+  }
   return cards;
 }
-
-const endOf = (time) => `${time.slice(0, 10)} ${time.slice(11, 16)} UTC`;
 
 function inOrder({tier, nodes}) {
   const serves = (node) => ["up", "leading", "reading"].includes(node.state);
@@ -52,10 +55,7 @@ function inOrder({tier, nodes}) {
 
 const LONG_NAME = 24;  // characters; in Kubernetes, a name takes five lines of a card
 
-/**
- * How the card calls each node: host:port. Leaves out the domain of a long name, if the name without
- * it belongs to one node only.
- */
+/** Leaves out the domain of a long name, if the rest belongs to one node only. */
 function shortNames(nodes) {
   const hostOf = (node) => node.length > LONG_NAME && node.match(/^[a-z][^.:]*(?=\.)/i)?.[0];
   const times = new Map();
@@ -91,7 +91,7 @@ function isLeast(cluster, tier) {
 }
 
 function tierClass(cluster, tier, worst) {
-  if ((worst && worst.severity === "critical") || (tier.headroom ?? 0) < 0) return "broken";
+  if (worst?.severity === "critical" || (tier.headroom ?? 0) < 0) return "broken";
   const unsure = tier.nodes.some((node) => STATES[node.state][0] === "unknown");
   if (hasRoom(cluster, tier) ? tier.headroom === null : unsure) return "unsure";
   return worst || (tier.headroom === 0 && needsSpare(tier)) ? "tight" : "fine";
@@ -108,12 +108,7 @@ function makeTier() {
 
 /** A line for each of Druid's tiers of Historicals, and the time of the last count. */
 function dataLines(tier) {
-  if (tier.tier === "ingestion") {
-    return [`${tier.nodes.filter((node) => node.state === "reading").length} of ${tier.nodes.length} supervisors read`];
-  }
-  if (tier.certificates) {
-    return [`${tier.certificates.length} seen, the first ends ${endOf(tier.certificates.map((each) => each.ends_at).sort()[0])}`];
-  }
+  if (tier.line) return [tier.line];
   const lines = (tier.druid_tiers ?? []).map((each) => {
     const {name, serving, headroom, used_ratio} = each;
     const spare = headroom === null ? "" : `, ${roomOf({tier: tier.tier, headroom, druid_tiers: [each]}).join(" ").toLowerCase()}`;
@@ -131,8 +126,8 @@ function drawTier(card, cluster, tier, alerts) {
                                       each.severity !== "info");
   const least = isLeast(cluster, tier);
   card.className = `tier ${tierClass(cluster, tier, worst)}${least ? " least" : ""}`;
-  card.setAttribute("aria-label", TIERS[tier.tier] || tier.tier);
-  setText(card.querySelector("h3"), TIERS[tier.tier] || tier.tier);
+  card.setAttribute("aria-label", TIERS[tier.tier]);
+  setText(card.querySelector("h3"), TIERS[tier.tier]);
 
   const trouble = part(card, "trouble");
   trouble.hidden = !worst;
@@ -147,7 +142,7 @@ function drawTier(card, cluster, tier, alerts) {
   setText(card.querySelector(".room b"), count);
   setText(card.querySelector(".room span"), least && tier.headroom > 0 ? `${words}, the fewest` : words);
   reconcile(part(card, "druid-tiers"), dataLines(tier), String, () => element("li"), setText);
-  const hasDetail = !["ingestion", "certificates"].includes(tier.tier);
+  const hasDetail = !tier.line;
   const names = shortNames(hasDetail ? tier.nodes : []);
   reconcile(part(card, "nodes"), inOrder(tier), (node) => node.node, () => makeNode(cluster, hasDetail),
             (item, node) => drawNode(item, node, names.get(node.node) ?? node.node));
@@ -173,8 +168,7 @@ function makeNode(cluster, hasDetail) {
 function drawNode(item, row, name) {
   const node = item.firstChild;
   const [className, mark, word] = STATES[row.state] || STATES.unknown;
-  const untrue = row.note.startsWith("false");
-  node.className = `node ${className}${untrue ? " false" : ""}`;
+  node.className = `node ${className}${row.note.startsWith("false") ? " false" : ""}`;
   setShape(part(node, "shape"), row.in_maintenance ? "paused" : mark);
   setAddress(part(node, "name"), name);
   node.title = row.node;

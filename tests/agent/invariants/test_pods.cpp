@@ -62,6 +62,8 @@ TEST_CASE("a refusal at a guessed port proves nothing") {
         add_pod(scene.fails_master(name, Reason::refused), name, Tier::master, PodState::ready);
     for (const auto* name : {"zk1", "zk2", "zk3"})
         add_pod(scene.fails_session(name, Reason::refused), name, Tier::zookeeper, PodState::ready);
+    for (const auto* name : {"zk1", "zk2", "zk3"})
+        scene.at(1s).fails_session(name, Reason::refused).fails_ruok(name, Reason::refused);
     for (const bool is_guessed : {false, true}) {
         for (auto& pod : scene.view().kubernetes.edit().pods) pod.is_port_guessed = is_guessed;
         const auto expected = is_guessed ? State::unknown : State::violated;

@@ -46,7 +46,7 @@ void enrich_zookeeper(test::Scene& scene) {
 
 void enrich_data(test::Scene& scene) {
     auto& data = scene.view().druid->data.edit();
-    data.servers["h1:8083"].tier = "hot";
+    data.servers["h1:8083"] = {.tier = "hot", .bytes = 10, .max_bytes = 100};
     data.sources["events"] = {
         .rules = {{.copies = {{"hot", 1}}}}, .unavailable = 0, .missing_copies = 0};
     scene.answers_as_leader("m1", cluster::Role::overlord, {.workers = 2, .usable_workers = 1});
@@ -63,6 +63,8 @@ watch::Snapshot all_there_is() {
     enrich_databases(scene);
     enrich_zookeeper(scene);
     enrich_data(scene);
+    scene.view().certificates.edit().ends = {{.holder = "m1:8081", .first_end = 1}};
+    snapshot.other_certificates.ends = {{.holder = "watch2:19105", .first_end = 1}};
     test::change_first_cluster(snapshot, [&](auto& cluster) { cluster.view = scene.view(); });
     snapshot.other_alerts.push_back({.key = {"production", Tier::broker, "NodeDown", "b1:8082"}});
     snapshot.history = history::HistoryStatus{.written = 3};

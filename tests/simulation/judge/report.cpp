@@ -15,6 +15,11 @@ const std::map<std::string, std::string_view> never_demanded{
     {"master HostIsLocalhost", "it only reads a property"},
     {"balancer SinglePoint", "it only counts addresses, and waits for an hour"},
     {"agent AddressOfOthers", "it is about a mistake in the file"},
+    // scenarios/early_warnings.txt has these.
+    {"cluster CertificateExpiring", "its end may take an hour"},
+    {"coordinator CoordinationPaused", "it waits for two hours"},
+    {"historical TierFull", "it waits for 15 minutes"},
+    {"historical NoRoomToHeal", "it waits for 15 minutes"},
 };
 
 }  // namespace

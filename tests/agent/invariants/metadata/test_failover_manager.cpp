@@ -131,7 +131,7 @@ TEST_CASE("the answers of Patroni are read, and nonsense is no answer") {
 
     CHECK(cluster::parse_patroni_config(
               200, R"({"synchronous_mode":"Quorum","maximum_lag_on_failover":"7"})") ==
-          cluster::PatroniConfig{7, true});
+          cluster::PatroniConfig{.max_lag = 7, .is_synchronous = true, .is_quorum = true});
     CHECK(cluster::parse_patroni_config(200, R"({"synchronous_mode":"off"})") ==
           cluster::PatroniConfig{});
     CHECK(!cluster::parse_patroni_config(200, R"({"password":"secret)")

@@ -109,7 +109,7 @@ TEST_CASE("only the leading Coordinator is asked for duties and servers") {
         const auto groups = co_await stage.duties.next();
         CHECK(groups.answer == cluster::Duties{{{"x", 5s, ""}}});
         const auto seen = co_await stage.servers.next();
-        CHECK(seen.answer == cluster::ServersSeen{{"h1:8083"}, {}, {}, {-1}, {""}, {}, {0}});
+        CHECK(seen.answer == cluster::ServersSeen{{"h1:8083"}, {}, {}, {-1}, {""}, {}, {0}, {-1}});
     });
     CHECK(stage.master->asked(coordinator + "cluster") == 0);
 }

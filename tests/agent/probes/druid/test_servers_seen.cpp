@@ -19,14 +19,21 @@ Result<ServersSeen> coordinator_sees(const std::string& fixture) {
 }  // namespace
 
 TEST_CASE("a Coordinator lists Historicals and other servers with segments") {
-    CHECK(
-        coordinator_sees("healthy33.leader.coordinator-servers_simple") ==
-        ServersSeen{{"127.0.0.1:18083"}, {"127.0.0.1:18083"}, {}, {0}, {"_default_tier"}, {}, {0}});
+    CHECK(coordinator_sees("healthy33.leader.coordinator-servers_simple") ==
+          ServersSeen{{"127.0.0.1:18083"},
+                      {"127.0.0.1:18083"},
+                      {},
+                      {0},
+                      {"_default_tier"},
+                      {},
+                      {0},
+                      {1'000'000'000}});
     CHECK(coordinator_sees("healthy37.leader.coordinator-servers_simple") == ServersSeen{});
     CHECK(parse_coordinator_servers(200, R"([{"host":"h2:8083","type":"historical"},)"
                                          R"({"host":"h1:8083","type":"historical"},)"
                                          R"({"host":"mm:8100","type":"indexer-executor"}])") ==
-          ServersSeen{{"h1:8083", "h2:8083"}, {}, {}, {-1, -1}, {"", ""}, {"mm:8100"}, {0, 0}});
+          ServersSeen{
+              {"h1:8083", "h2:8083"}, {}, {}, {-1, -1}, {"", ""}, {"mm:8100"}, {0, 0}, {-1, -1}});
 }
 
 TEST_CASE("a Broker lists the same servers, in any order, and all Brokers") {
