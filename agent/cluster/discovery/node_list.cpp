@@ -131,6 +131,9 @@ NodeList NodeChanges::applied_to(NodeList list) const {
     }
     std::ranges::copy(aliases, std::back_inserter(list.aliases));
     std::ranges::copy(out_of_reach, std::back_inserter(list.out_of_reach));
+    // A process that starts answers before it is announced, so it may have been taken for an alias.
+    std::erase_if(list.aliases,
+                  [&](const auto& alias) { return list.find(alias.tier, alias.node) != nullptr; });
     // If none of the processes is left that an alias has led to, the agent asks the alias again.
     const auto is_needed = [&](const ListedNode& alias) { return !watched.contains(alias.tier); };
     std::ranges::copy_if(list.aliases, std::back_inserter(list.processes), is_needed);
