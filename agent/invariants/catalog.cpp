@@ -174,7 +174,7 @@ std::vector<Invariant> of_cluster() {
          .hold = 30s,
          .looks_back = 1min,  // after a start, the handshakes come one after the other
          .summary = "A TLS certificate ends soon.",
-         .phrase = "has a TLS certificate that ends soon",
+         .phrase = "needs a new TLS certificate",
          .applies_to = has_certificates,
          .rule = rule<certificate_expiring>},
     };

@@ -70,9 +70,9 @@ function shortNames(nodes) {
 const SEVERITY_SHAPES = {critical: "cross", warning: "warning", info: "info"};
 
 function roomOf({tier, headroom, druid_tiers = []}) {
-  if (headroom === null) return ["?", "spare: unknown"];
   if (headroom < 0) return tier === "historical" ? ["Lost", "segments"] : ["Stopped", "serving"];
   if (druid_tiers.some((each) => each.can_heal === false)) return ["No", "room to heal"];
+  if (headroom === null) return ["?", "spare: unknown"];
   return [headroom === 0 ? "No" : String(headroom), "spare"];
 }
 

@@ -82,7 +82,7 @@ groups:
           tier: cluster
         annotations:
           summary: 'A TLS certificate ends soon.'
-          description: '{{ $labels.druid_cluster }} has a TLS certificate that ends soon.'
+          description: '{{ $labels.druid_cluster }} needs a new TLS certificate.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/CertificateExpiring{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-zookeeper
     rules:
