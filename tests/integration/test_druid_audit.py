@@ -57,7 +57,7 @@ class Whole(Audited):
         self.begin(DruidCluster(historical=True))
         answers, status, document = self.await_answers({})
         self.assertEqual(status, 0)
-        self.assertEqual(len(answers), 23)
+        self.assertEqual(len(answers), 25)
         for sentence in document["sentences"]:
             self.assertTrue(sentence["evidence"], sentence)
             self.assertFalse(sentence["remedy"], sentence)
@@ -66,7 +66,7 @@ class Whole(Audited):
         told = druidwatch("audit", f"--config.file={self.config}")
         print(told.stdout, flush=True)
         self.assertEqual(told.returncode, 0, told.stdout)
-        self.assertIn("lab: 23 kept, 0 broken, 0 unknown.", told.stdout)
+        self.assertIn("lab: 25 kept, 0 broken, 0 unknown.", told.stdout)
 
         for address in (self.cluster.masters[1].url, *self.not_masters()):
             with self.subTest(address=address):

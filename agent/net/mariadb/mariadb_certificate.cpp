@@ -29,7 +29,7 @@ SSL* tls_of(MYSQL* session) {
     const auto* transport = session->net.pvio;
     if (!transport || transport->mysql != session || !transport->ctls) return nullptr;
     const char* library = "";
-    mariadb_get_infov(session, MARIADB_TLS_LIBRARY, &library);
+    mariadb_get_infov(session, MARIADB_TLS_LIBRARY, static_cast<void*>(&library));
     const auto* tls = static_cast<const LibraryTls*>(transport->ctls);
     return std::string_view(library).starts_with("OpenSSL 3") && tls->transport == transport
                ? tls->ssl
