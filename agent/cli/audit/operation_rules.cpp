@@ -40,13 +40,25 @@ Outcome tiers_have_room(const AuditInput& input) {
     std::vector<std::string> shares;
     for (const auto& [tier, room] : invariants::data::room_of_tiers(*input.view().druid->data))
         shares.push_back(fmt::format("{} is {} % full", tier, std::floor(100 * room.share())));
+    const auto text = analysis::enumerate(shares);
+    cluster::EvidenceList evidence;
+    for (const auto& master : input.view().druid->masters) {
+        if (const auto* seen = master.servers.last_answer())
+            evidence.push_back(analysis::said(master.node, *seen, text));
+    }
     return by_catalog(input, {{Tier::historical, "TierFull"}, {Tier::historical, "NoRoomToHeal"}},
-                      kept(analysis::enumerate(shares) + ".", {}));
+                      kept(text + ".", std::move(evidence)));
 }
 
 Outcome coordination_runs(const AuditInput& input) {
+    cluster::EvidenceList evidence;
+    for (const auto& master : input.view().druid->masters) {
+        if (const auto* seen = master.dynamic_config.last_answer())
+            evidence.push_back(analysis::said(
+                master.node, *seen, fmt::format("pauseCoordination: {}", seen->answer->is_paused)));
+    }
     return by_catalog(input, {{Tier::coordinator, "CoordinationPaused"}},
-                      kept("pauseCoordination is off.", {}));
+                      kept("pauseCoordination is off.", std::move(evidence)));
 }
 
 }  // namespace druidwatch::cli::auditing
