@@ -33,8 +33,8 @@ CertificateEnd end_of_chain(const std::vector<CertificateDates>& chain, WallTime
     return end;
 }
 
-/// Only a handshake can start a warning. So one is left out if the next can then come right when a
-/// renewal is due.
+/// Only a handshake can start a warning. So if a renewal is due in 90 minutes, the next handshake
+/// comes then. Handshakes after 60 and 120 minutes would warn half an hour late.
 WallTime::duration pause_after(const Handshake& handshake, WallTime now) {
     constexpr auto hour = CertificateLog::handshakes_apart;
     for (const auto* chain : {&handshake.server, &handshake.own}) {
