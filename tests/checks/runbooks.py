@@ -1,5 +1,5 @@
-"""Checks that every alert has its runbook, that runbooks and rules name only what exists, and that the times in runbooks are the
-product's own: python3 runbooks.py [--write] [PROGRAM].
+"""Checks that every alert has a runbook in the common form, that runbooks and rules name only what exists, and that the times in runbooks
+are the product's own: python3 runbooks.py [--write] [PROGRAM].
 
 PROGRAM is print_catalog of some build; without it, that of build/dev. --write writes the list of alerts in alerts/runbooks/README.md.
 """
@@ -7,6 +7,7 @@ import json
 import re
 import subprocess
 import sys
+import textwrap
 from pathlib import Path
 from typing import NamedTuple
 
@@ -16,8 +17,19 @@ RUNBOOKS = "alerts/runbooks"
 INDEX = "README.md"
 HEAD_OF_LIST = "| alert | tier | severity | fires after | what is wrong |"
 METRICS = "exporters/prometheus/METRICS.md"
-HEADINGS = ["First", "Never", "How it ends", "What it means", "How it was proved"]
-COMMAND_WITHIN = 10  # lines: on a small terminal a person sees the first command without scrolling
+HEADINGS = ["Diagnosis and repair", "Never", "How it ends", "What it means", "How it was proved"]
+COMMAND_WITHIN = 12  # lines: on a small terminal a person sees the first command without scrolling
+LONGEST_FIRST_STEP = 110  # characters: the agent prints this sentence in chat messages, in `check` and on the status page
+
+STEP = re.compile(r"\d+\. (?:\*\*(?P<purpose>\S.*?)\*\*(?= |$))?")
+MARKUP = re.compile(r"[`<>*|&]|\]\(|://")
+EXAMPLE_HOST = re.compile(r"\b(?:(?:zk|pg|db|master|broker|historical|router|lb|watch|am|node|druidwatch-)\d|\w+-vip|\w+\.example)\b")
+BLOCK = re.compile(r"^(?P<indent> *)```(?P<language>\w*)\n(?P<code>(?:(?! *```).*\n)*)(?P=indent)```$", re.MULTILINE)
+STOPS = re.compile(r"""\b(?: systemctl\ (?:restart|stop|kill)\ (?!druidwatch|haproxy|nginx|keepalived|pgbouncer)
+                          | kubectl\ .*\b(?:delete\ pods?|rollout\ restart|drain)\ (?!(?:\w+/)?druidwatch)
+                          | (?:pg_ctl|pg_ctlcluster|patronictl|zkServer\.sh)\ .*\b(?:restart|stop)\b
+                          | (?<!systemctl\ )p?kill\ (?!-CONT) )""", re.VERBOSE)
+ASKS = re.compile(r"\s*druidwatch ok-to-stop --url=\S+ [^;&|\n]+\n")
 
 # Times in "How it ends" that are no interval of `poll` and not in the catalog, by the constant that has them.
 ENDS = {
@@ -157,10 +169,55 @@ def how_it_is_built(name, text):
         yield f"1: its headings are not {', '.join(HEADINGS)}, each once and in that order"
 
 
-def first_command(text):
-    lines = text.splitlines()[:COMMAND_WITHIN]
-    if not any(re.match(r"\d+\. `", line) for line in lines):
-        yield f"1: no command stands within the first {COMMAND_WITHIN} lines, as `1. `command`` below First"
+def line_of(text, position):
+    return text.count("\n", 0, position) + 1
+
+
+def how_steps_begin(text):
+    steps = [(number, found) for number, line in enumerate(text.splitlines(), 1) if (found := STEP.match(line))]
+    for number, step in steps:
+        purpose = step["purpose"] or ""
+        if not purpose.endswith(".") or ". " in purpose:
+            yield f"{number}: the step does not begin with its purpose as one bold sentence on one line"
+    number, first = next(((number, step["purpose"] or "") for number, step in steps if step[0].startswith("1. ")), (0, ""))
+    if not number:
+        yield "1: there is no step 1"
+    if len(first) > LONGEST_FIRST_STEP:
+        yield f"{number}: the purpose of step 1 has more than {LONGEST_FIRST_STEP} characters"
+    if found := MARKUP.search(first) or EXAMPLE_HOST.search(first):
+        yield f"{number}: the purpose of step 1 is printed alone as plain text, and must not have {found[0]}"
+
+
+def how_commands_stand(text):
+    blocks = list(BLOCK.finditer(text))
+    if text.count("```") != 2 * len(blocks):
+        yield "1: a fenced block is not closed"
+    if not blocks or line_of(text, blocks[0].start()) > COMMAND_WITHIN:
+        yield f"1: no fenced block begins within the first {COMMAND_WITHIN} lines"
+    for block in blocks:
+        number = line_of(text, block.start())
+        if block["language"] not in ("sh", "sql"):
+            yield f"{number}: the block is neither sh nor sql"
+        if text.endswith(("\n\n", "```\n"), 0, block.start()):
+            yield f"{number}: the block does not follow a line that introduces it"
+        if re.search(r"^ *\$ |<\w+>", block["code"], re.MULTILINE):
+            yield f"{number}: the block can't be copied: it has a prompt or a <placeholder>"
+        elif block["language"] == "sh":
+            parsed = subprocess.run(["bash", "-n"], input=textwrap.dedent(block["code"]), check=False, capture_output=True, text=True)
+            if parsed.returncode:
+                yield f"{number}: bash does not accept the block: {parsed.stderr.splitlines()[0]}"
+
+
+def stops_without_asking(text):
+    """Operators jump between steps, so only an ok-to-stop in the same step counts."""
+    has_asked, previous_end = False, 0
+    for block in BLOCK.finditer(text):
+        *earlier_steps, introduction = re.split(r"\n(?:\d+\.|##) ", text[previous_end:block.start()])
+        has_asked = bool(ASKS.fullmatch(block["code"])) or (has_asked and not earlier_steps)
+        is_dead_pod = "CrashLoopBackOff" in introduction and "delete pod" in block["code"]
+        if block["language"] == "sh" and STOPS.search(block["code"]) and not (has_asked or is_dead_pod):
+            yield f"{line_of(text, block.start())}: the block stops a node, but no earlier block of its step asks druidwatch ok-to-stop"
+        previous_end = block.end()
 
 
 def what_times_it_tells(page, text, lasts, poll, constants, patience):
@@ -203,7 +260,8 @@ def objections(root, rows):
             if row is None or path.parent.parent != home or path.suffix != ".md":
                 yield f"{file}: the catalog has no such row"
             yield from (f"{file}:{trouble}" for trouble in how_it_is_built(path.stem, text))
-            yield from (f"{file}:{trouble}" for trouble in first_command(text))
+            for check in (how_steps_begin, how_commands_stand, stops_without_asking):
+                yield from (f"{file}:{trouble}" for trouble in check(text))
             yield from (f"{file}:{trouble}" for trouble in what_times_it_tells(
                 f"{path.parent.name}/{path.stem}", text, row.lasts if row else (), poll, constants, patience))
         yield from (f"{file}:{trouble}" for trouble in what_it_names(path, text, rows, known_metrics))

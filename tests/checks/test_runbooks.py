@@ -11,11 +11,23 @@ PRINTED = """\
 {"tier":"overlord","runbook":"role/FailedOver","severity":"info","hold":0,"lasts":[900],"summary":"Two Overlords lead."}
 """
 METRICS = "| `druid_ha_headroom` | gauge | … |\n| `druid_ha_failover_duration_seconds` | histogram | … |\n"
+PURPOSE = "**Find out which members still serve.**"
+COMMAND = "echo ruok | nc zk1 2181"
+ASK = "druidwatch ok-to-stop --url=http://watch1:19105 zk1:2181"
+RESTART = "ssh zk1 systemctl restart zookeeper"
+
+
+def block(command):
+    return f"   ```sh\n   {command}\n   ```\n"
+
+
+def step(number, *commands):
+    return f"{number}. {PURPOSE}\n" + "   Then:\n".join(map(block, commands))
 
 
 def runbook(title, body=""):
     first, *others = (f"## {heading}\n\n" for heading in runbooks.HEADINGS)
-    return f"# {title}\n\n{body}\n\n{first}1. `echo ruok | nc zk1 2181`\n\n" + "".join(others)
+    return f"# {title}\n\n{body}\n\n{first}{step(1, COMMAND)}\n" + "".join(others)
 
 
 class Runbooks(unittest.TestCase):
@@ -29,7 +41,7 @@ class Runbooks(unittest.TestCase):
         self.program.chmod(0o755)
         self.write(runbooks.METRICS, METRICS)
         self.lost = self.write("alerts/runbooks/zookeeper/QuorumLost.md", runbook(
-            "DruidHaQuorumLost", "See [down](MemberDown.md#first), DruidHaMemberDown, `druid_ha_headroom`."))
+            "DruidHaQuorumLost", "See [down](MemberDown.md#never), DruidHaMemberDown, `druid_ha_headroom`."))
         self.down = self.write("alerts/runbooks/zookeeper/MemberDown.md", runbook(
             "DruidHaMemberDown (zookeeper)", "https://x.example/a, [b](https://x.example/b), druidwatch, druid_cluster"))
         self.over = self.write("alerts/runbooks/role/FailedOver.md", runbook("DruidHaFailedOver"))
@@ -110,16 +122,16 @@ The end.
 
     def test_a_heading_that_is_missing_or_out_of_order(self):
         self.replace(self.lost, "## Never\n", "")
-        self.assert_objects("QuorumLost.md:1: its headings are not First, Never")
+        self.assert_objects("QuorumLost.md:1: its headings are not Diagnosis and repair, Never")
         self.replace(self.lost, "## How it ends\n", "## How it ends\n\n## Never\n")
-        self.assert_objects("QuorumLost.md:1: its headings are not First, Never")
+        self.assert_objects("QuorumLost.md:1: its headings are not Diagnosis and repair, Never")
 
     def test_another_alerts_title(self):
         self.replace(self.lost, "# DruidHaQuorumLost", "# DruidHaMemberDown")
         self.assert_objects("QuorumLost.md:1: the title is not `# DruidHaQuorumLost`")
 
     def test_a_link_that_leads_nowhere(self):
-        self.replace(self.lost, "(MemberDown.md#first)", "(../metadata/NodeDown.md#first)")
+        self.replace(self.lost, "(MemberDown.md#never)", "(../metadata/NodeDown.md#never)")
         self.assert_objects("QuorumLost.md:3: the link to ../metadata/NodeDown.md leads nowhere")
 
     def test_the_index_has_the_list_of_the_catalog(self):
@@ -130,9 +142,60 @@ The end.
         self.assertEqual(self.main("--write"), 0)
         self.assertEqual(self.index.read_text(), right)
 
+    def assert_change_objects(self, old, new, *because):
+        right = self.lost.read_text()
+        with self.subTest(new):
+            self.replace(self.lost, old, new)
+            self.assert_objects(*because)
+        self.lost.write_text(right)
+
+    def assert_steps_object(self, steps, *because):
+        self.assert_change_objects("\n## Never", f"{steps}\n## Never", *because)
+
     def test_a_first_command_that_is_too_far_down(self):
-        self.replace(self.lost, "\n\n## First", "\n.\n.\n.\n.\n\n## First")
-        self.assert_objects("QuorumLost.md:1: no command stands within the first 10 lines")
+        self.assert_change_objects(PURPOSE, PURPOSE + "\n   More." * 4)
+        self.assert_change_objects(PURPOSE, PURPOSE + "\n   More." * 5, "no fenced block begins within the first 12 lines")
+        self.assert_change_objects(block(COMMAND), f"   `{COMMAND}`\n", "no fenced block begins")
+
+    def test_each_step_begins_with_one_bold_sentence(self):
+        self.assert_steps_object("2. **Read `zoo.cfg` on zk1.** Then **wait**.\n")
+        for wrong in ("Wait.", "Now **wait.**", "**Wait**", "**Wait. Look.**", "**Wait and\n   look.**"):
+            self.assert_steps_object(f"2. {wrong}\n", "QuorumLost.md:11: the step does not begin with its purpose")
+
+    def test_the_first_step_can_be_printed_alone(self):
+        self.assert_change_objects("1. ", "2. ", "there is no step 1")
+        self.assert_change_objects(PURPOSE, f"**{'a' * 109}.** Ask `zk1`:")
+        self.assert_change_objects(PURPOSE, f"**{'a' * 110}.**", "more than 110 characters")
+        for wrong in (*"`<>*|&", "[this](MemberDown.md)", "http://a", "zk1", "pg-vip", "brokers.example", "druidwatch-0"):
+            self.assert_change_objects(PURPOSE, f"**Check {wrong} now.**", "QuorumLost.md:7: the purpose of step 1 is printed alone")
+
+    def test_a_block_in_another_form(self):
+        self.assert_change_objects("```sh", "```", "neither sh nor sql")
+        self.assert_change_objects(PURPOSE, PURPOSE + "\n", "does not follow a line that introduces it")
+        self.assert_steps_object("   Then:\n   ```sh\n   date\n", "not closed")
+
+    def test_a_command_that_can_not_be_copied(self):
+        self.assert_change_objects(COMMAND, "echo 'ruok", "QuorumLost.md:8: bash does not accept")
+        for wrong in ("$ date", "jstat <pid> 1000"):
+            self.assert_change_objects(COMMAND, wrong, "can't be copied")
+        self.assert_change_objects(f"sh\n   {COMMAND}", "sql\n   select pg_reload_conf();")
+
+    def test_commands_are_not_run(self):
+        self.assert_change_objects(COMMAND, f"touch {self.root}/ran")
+        self.assertFalse((self.root / "ran").exists())
+
+    def test_a_step_asks_before_it_stops_a_node(self):
+        for stop in (RESTART, "systemctl stop postgresql", "kubectl -n druid delete pod zk1", "kill -9 PID", "pg_ctl -m fast stop"):
+            self.assert_steps_object(step(2, stop), "QuorumLost.md:12: the block stops a node")
+            self.assert_steps_object(step(2, ASK, COMMAND, stop))
+
+    def test_asking_elsewhere_does_not_count(self):
+        for steps in (step(2, RESTART, ASK), step(2, ASK) + step(3, RESTART), step(2, f"{ASK}; {RESTART}")):
+            self.assert_steps_object(steps, "the block stops a node")
+
+    def test_the_agent_and_dead_processes_need_no_asking(self):
+        self.assert_steps_object(step(2, "systemctl restart druidwatch", "kubectl delete pod druidwatch-0", "systemctl start zookeeper"))
+        self.assert_steps_object("   To end the wait of CrashLoopBackOff:\n" + block("kubectl delete pod zk1"))
 
     def test_times_are_those_of_the_product(self):
         self.write("agent/config/config.hpp", "PollInterval zookeeper_member{10s, 1s};\n")
