@@ -50,7 +50,7 @@ druidwatch_embed(druidwatch_exporters embedded_page exporters/web/page
 druidwatch_embed(druidwatch_exporters embedded_api exporters/web/api openapi.json)
 file(GLOB_RECURSE runbooks CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/alerts/runbooks
      alerts/runbooks/*.md)
-druidwatch_embed(druidwatch_exporters embedded_runbooks alerts/runbooks ${runbooks})
+druidwatch_embed(druidwatch_alerting embedded_runbooks alerts/runbooks ${runbooks})
 add_module(cli agent/cli NEEDS exporters LINK Boost::program_options RARE *.cpp)
 configure_file(cmake/version.hpp.in generated/version.hpp @ONLY)
 target_include_directories(druidwatch_cli PUBLIC ${PROJECT_BINARY_DIR})

@@ -81,7 +81,7 @@ groups:
           severity: warning
           tier: cluster
         annotations:
-          summary: 'A TLS certificate ends soon.'
+          summary: 'A TLS certificate expires soon.'
           description: '{{ $labels.druid_cluster }} needs a new TLS certificate.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/CertificateExpiring{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-zookeeper
@@ -514,8 +514,8 @@ groups:
           severity: critical
           tier: metadata
         annotations:
-          summary: 'The metadata store has no primary, because Patroni has lost its store.'
-          description: '{{ $labels.druid_cluster }} has no metadata store primary, because Patroni has lost its store.'
+          summary: 'The metadata store has no primary, because Patroni can''t reach its DCS (etcd, Consul, ...).'
+          description: '{{ $labels.druid_cluster }} has no metadata store primary, because Patroni can''t reach its DCS.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ManagerStoreLost{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoPrimary
         expr: |-
@@ -2299,7 +2299,7 @@ groups:
           severity: critical
           tier: historical
         annotations:
-          summary: 'Segments were lost with a Historical, so queries return less data.'
+          summary: 'A Historical with the only loaded replica of some segments is down, so queries return less data.'
           description: '{{ $labels.druid_cluster }} has lost segments with a Historical.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnavailable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSegmentsUnderReplicated
@@ -2332,8 +2332,8 @@ groups:
           severity: warning
           tier: historical
         annotations:
-          summary: 'Segments have fewer copies than the rules want.'
-          description: '{{ $labels.druid_cluster }} has segments with too few copies.'
+          summary: 'Segments have fewer replicas than the load rules demand.'
+          description: '{{ $labels.druid_cluster }} has segments with too few replicas.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnderReplicated{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaTierFull
         expr: |-
@@ -2398,8 +2398,8 @@ groups:
           severity: warning
           tier: historical
         annotations:
-          summary: 'The other Historicals could not take the copies of a lost one.'
-          description: '{{ $labels.druid_cluster }} has no room for the copies of a lost Historical.'
+          summary: 'The other Historicals have no room for the segments of a lost Historical.'
+          description: '{{ $labels.druid_cluster }} has no room for the segments of a lost Historical.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/NoRoomToHeal{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
@@ -3165,8 +3165,8 @@ groups:
           severity: warning
           tier: agent
         annotations:
-          summary: 'A node can be watched only in part.'
-          description: '{{ $labels.druid_cluster }} has a node that can be watched only in part: {{ $labels.node }}.'
+          summary: 'Some checks of a node can''t run.'
+          description: '{{ $labels.druid_cluster }} has a node on which some checks can''t run: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/TargetUnknown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaAddressOfOthers
         expr: |-
@@ -3198,8 +3198,8 @@ groups:
           severity: info
           tier: agent
         annotations:
-          summary: 'A configured address leads to other nodes.'
-          description: '{{ $labels.druid_cluster }} has a configured address that leads to other nodes: {{ $labels.node }}.'
+          summary: 'A configured address is a proxy, not a Druid process.'
+          description: '{{ $labels.druid_cluster }} has a configured address that is a proxy: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/AddressOfOthers{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-agents
     rules:
@@ -3317,7 +3317,7 @@ groups:
           severity: warning
           tier: agent
         annotations:
-          summary: 'A druidwatch agent can''t send alerts to an Alertmanager.'
+          summary: 'A druidwatch agent can''t send alerts to an Alertmanager or a webhook.'
           description: '{{ $labels.node }} has alerts that an Alertmanager does not accept.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/NotificationsFailing{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRoundsMissed
@@ -3336,8 +3336,8 @@ groups:
           severity: warning
           tier: agent
         annotations:
-          summary: 'A druidwatch agent skips many of its questions.'
-          description: '{{ $labels.node }} skipped more than 5 % of its questions.'
+          summary: 'A druidwatch agent skips many of its checks.'
+          description: '{{ $labels.node }} skipped more than 5 % of its checks.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/RoundsMissed{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaResourcesExhausted
         expr: |-
@@ -3353,8 +3353,8 @@ groups:
           severity: warning
           tier: agent
         annotations:
-          summary: 'A druidwatch agent lacks the resources to ask its questions.'
-          description: '{{ $labels.node }} can''t ask all its questions, so it may miss an outage. Its page says why.'
+          summary: 'A druidwatch agent lacks the resources to run its checks.'
+          description: '{{ $labels.node }} can''t run all its checks, so it may miss an outage. Its page says why.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/ResourcesExhausted{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHistoryStopped
         expr: |-
@@ -3419,7 +3419,7 @@ groups:
           severity: warning
           tier: agent
         annotations:
-          summary: 'A TLS certificate ends soon.'
+          summary: 'A TLS certificate expires soon.'
           description: '{{ $labels.node }} needs a certificate that ends soon. Its page names it.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/CertificateExpiring{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-serving

@@ -1,5 +1,5 @@
 # druidwatch_embed(TARGET FUNCTION FOLDER FILES): FILES of FOLDER become FUNCTION() of
-# exporters/web/embedded.hpp, each named by its place there. Its scripts become one, page.js, in the
+# base/embedded.hpp, each named by its place there. Its scripts become one, page.js, in the
 # order given; Markdown is named without its ending. As a script (cmake -P), this file writes that
 # source.
 function(druidwatch_embed target function folder)
@@ -34,9 +34,9 @@ if(CMAKE_SCRIPT_MODE_FILE STREQUAL CMAKE_CURRENT_LIST_FILE)
     string(SHA256 hash "${body}")
     string(APPEND entries "    {\"${name}\", R\"embedded(${body})embedded\", \"${hash}\"},\n")
   endforeach()
-  file(WRITE ${OUTPUT} "#include \"exporters/web/embedded.hpp\"
+  file(WRITE ${OUTPUT} "#include \"base/embedded.hpp\"
 
-namespace druidwatch::exporters {
+namespace druidwatch {
 namespace {
 
 constexpr EmbeddedFile ${FUNCTION}_files[] = {
@@ -46,6 +46,6 @@ ${entries}};
 
 std::span<const EmbeddedFile> ${FUNCTION}() { return ${FUNCTION}_files; }
 
-}  // namespace druidwatch::exporters
+}  // namespace druidwatch
 ")
 endif()

@@ -25,9 +25,10 @@ clusters:
 #      load_balancers: [http://brokers.example:8082]
 #      basic_auth: {username: monitor, password_file: druid.password}
 
-# Nobody is told of an alert until an Alertmanager is named here.
+# Nobody gets an alert until you name an Alertmanager or a webhook. `druidwatch test-alert` tries them.
 #alerting:
 #  alertmanagers: [http://alertmanager1:9093, http://alertmanager2:9093]
+#  webhooks: [{url_file: slack.url}]
 #  heartbeat: {url_file: heartbeat.url}
 
 storage:

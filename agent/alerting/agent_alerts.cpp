@@ -76,8 +76,8 @@ AlertInput resources_exhausted(const std::string& agent, const std::optional<Loc
     if (!last || now - last->at.mono > 5s) return about(agent, "ResourcesExhausted", false);
     auto input = about(agent, "ResourcesExhausted", true);
     input.keep_firing = 30s;
-    input.text = fmt::format("{} can't ask all its questions, so it may miss an outage: {}", agent,
-                             last->text);
+    input.text =
+        fmt::format("{} can't run all its checks, so it may miss an outage: {}", agent, last->text);
     input.evidence.push_back({agent, last->text, last->at.wall});
     return input;
 }

@@ -35,7 +35,7 @@ bool fires_without_proof(const Alert& alert) {
     return alert.state == AlertState::firing && !alert.violated_now;
 }
 
-LabelSet labels_of(const Alert& alert) {
+LabelSet labels_of(const Alert& alert, const LabelSet& own) {
     LabelSet labels{
         {"alertname", invariants::alert_name(alert.key.name)},
         {"severity", std::string(invariants::name_of(alert.severity))},
@@ -43,6 +43,7 @@ LabelSet labels_of(const Alert& alert) {
     };
     if (!alert.key.cluster.empty()) labels.emplace("druid_cluster", alert.key.cluster);
     if (!alert.key.node.empty()) labels.emplace("node", alert.key.node);
+    labels.insert(own.begin(), own.end());
     return labels;
 }
 

@@ -68,8 +68,9 @@ bool is_watchdog(const Alert& alert);
 /// Whether the alert fires although nothing proves it now.
 bool fires_without_proof(const Alert& alert);
 
-/// The labels that identify the alert: alertname, severity, druid_cluster, tier, node.
-LabelSet labels_of(const Alert& alert);
+/// The labels that identify the alert: alertname, severity, druid_cluster, tier, node, and the
+/// operator's `own` labels.
+LabelSet labels_of(const Alert& alert, const LabelSet& own = {});
 
 /// Whether this agent sends the alert to Alertmanager as firing.
 bool is_sent_as_firing(const Alert& alert);

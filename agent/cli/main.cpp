@@ -92,6 +92,8 @@ int main(int argc, char** argv) {
             return record(options);
         case Command::test_alert:
             return test_alert(options);
+        case Command::runbook:
+            return runbook(options);
         case Command::rules:
             return rules(options);
         case Command::config_check:

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <set>
 
+#include <boost/algorithm/string/erase.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "alerting/alert_inputs.hpp"
 #include "alerting/maintenance.hpp"
+#include "alerting/runbooks.hpp"
 #include "cli/terminal.hpp"
 
 namespace druidwatch::cli {
@@ -22,10 +24,15 @@ struct ProvedText {
     cluster::EvidenceList evidence;
 };
 
+struct Fault {
+    alerting::AlertInput input;
+    bool in_maintenance = false;
+};
+
 struct Findings {
     int critical = 0;
     int warning = 0;
-    std::vector<ProvedText> faults;
+    std::vector<Fault> faults;        ///< what a person should look at first comes first
     std::vector<ProvedText> unknown;  ///< what could not be checked, each reason once
     bool lacks_proof = false;         ///< a verdict or the health of a cluster is not known
 };
@@ -44,7 +51,7 @@ void add(Findings& findings, const alerting::AlertInput& input, bool in_maintena
     if (input.state == State::holds || severity == Severity::none) return;
     if (in_maintenance) {
         if (input.state == State::violated) {
-            findings.faults.push_back({"in maintenance: " + input.text, input.evidence});
+            findings.faults.push_back({input, true});
         }
         return;
     }
@@ -59,8 +66,7 @@ void add(Findings& findings, const alerting::AlertInput& input, bool in_maintena
     if (severity == Severity::critical) ++findings.critical;
     if (severity == Severity::warning) ++findings.warning;
     if (severity > Severity::warning) return;
-    findings.faults.push_back(
-        {fmt::format("{}: {}", name_of(severity), input.text), input.evidence});
+    findings.faults.push_back({input});
 }
 
 Findings find(const watch::Snapshot& snapshot) {
@@ -79,6 +85,11 @@ Findings find(const watch::Snapshot& snapshot) {
         }
         if (!cluster.health.is_healthy.has_value() && !is_excused) findings.lacks_proof = true;
     }
+    std::ranges::sort(findings.faults, {}, [](const Fault& fault) {
+        const auto& key = fault.input.key;
+        return std::tuple(fault.in_maintenance, fault.input.severity, !fault.input.cause.empty(),
+                          invariants::find({key.tier, key.name}), key);
+    });
     return findings;
 }
 
@@ -89,19 +100,36 @@ std::string one_line(std::string_view text) {
     return line;
 }
 
-/// Writes all findings. One answer can prove several of them, but is written only once.
-std::string text_of_findings(const Findings& findings) {
+/// "critical: DruidHaNoLeader (overlord): No Overlord says that it leads."
+std::string fault_line(const Fault& fault, bool names_cluster) {
+    const auto& key = fault.input.key;
+    return fmt::format("{}: {} ({}{}): {}",
+                       fault.in_maintenance ? "in maintenance" : name_of(fault.input.severity),
+                       invariants::alert_name(key.name), names_cluster ? key.cluster + ", " : "",
+                       name_of(key.tier), fault.input.text);
+}
+
+/// Writes all findings. An answer or a runbook can belong to several, but is written only once.
+std::string text_of_findings(const Findings& findings, bool names_clusters) {
     std::string text;
-    std::set<std::string> answers;
-    const auto write = [&](std::string_view prefix, const ProvedText& finding) {
-        text += one_line(fmt::format("{}{}", prefix, finding.text)) + "\n";
-        for (const auto& [who, said, at] : finding.evidence) {
-            const auto answer = one_line(fmt::format("  {}: {}", who, said)) + "\n";
-            if (answers.insert(answer).second) text += answer;
-        }
+    std::set<std::string> details;
+    const auto write_once = [&](const std::string& detail) {
+        if (details.insert(detail).second) text += "  " + one_line(detail) + "\n";
     };
-    for (const auto& fault : findings.faults) write("", fault);
-    for (const auto& reason : findings.unknown) write("unknown: ", reason);
+    const auto write_evidence = [&](const cluster::EvidenceList& evidence) {
+        for (const auto& [who, said, at] : evidence) write_once(fmt::format("{}: {}", who, said));
+    };
+    for (const auto& fault : findings.faults) {
+        const auto& key = fault.input.key;
+        text += one_line(fault_line(fault, names_clusters)) + "\n";
+        write_once(fmt::format("First: {} All steps: druidwatch runbook {}", first_step(key),
+                               invariants::runbook_of({key.tier, key.name})));
+        write_evidence(fault.input.evidence);
+    }
+    for (const auto& reason : findings.unknown) {
+        text += one_line("unknown: " + reason.text) + "\n";
+        write_evidence(reason.evidence);
+    }
     return text;
 }
 
@@ -129,8 +157,10 @@ NagiosResult nagios_result(const watch::Snapshot& snapshot) {
                                               : 0;
     constexpr std::string_view description[] = {"OK", "WARNING", "CRITICAL", "UNKNOWN"};
     std::vector<std::string> sentences;
+    // `check` has only watched for some seconds, so it does not know the age of a fault.
     for (const auto& cluster : snapshot.clusters)
-        sentences.push_back(one_line(cluster.health.sentence));
+        sentences.push_back(
+            one_line(boost::erase_last_copy(cluster.health.sentence, cluster.health.fault_age)));
     // Nagios shows only the first line, so that line must say what is unknown.
     const auto reason = findings.unknown.empty() ? "" : one_line(findings.unknown.front().text);
     if (status == 3 &&
@@ -138,7 +168,7 @@ NagiosResult nagios_result(const watch::Snapshot& snapshot) {
         sentences.insert(sentences.begin(), "Not everything could be checked: " + reason);
     auto text = fmt::format("DRUID {} - {} | {}\n", description[status], fmt::join(sentences, " "),
                             perfdata(snapshot));
-    text += text_of_findings(findings);
+    text += text_of_findings(findings, snapshot.clusters.size() > 1);
     return {status, std::move(text)};
 }
 

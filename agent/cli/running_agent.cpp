@@ -116,6 +116,7 @@ class RunningAgent {
     void set_receivers(const watch::Settings& settings);
     std::unique_ptr<alerting::Heartbeat> heartbeat_of(const watch::Settings& settings);
     void await_hangup();
+    net::Task<void> stop();
     std::unique_ptr<exporters::WebServer> serve();
     watch::Listeners listeners();
     std::shared_ptr<probes::LoginMemory> remembered_logins();
@@ -227,7 +228,7 @@ std::unique_ptr<exporters::WebServer> RunningAgent::serve() {
 
 void RunningAgent::run() {
     end_signals_.async_wait([this](const boost::system::error_code& error, int) {
-        if (!error) loop_.stop();
+        if (!error) loop_.spawn(stop());
     });
     await_hangup();
     agent_.start();
@@ -245,6 +246,15 @@ void RunningAgent::run() {
     // Alerts that fire are not resolved now: they expire, or another agent goes on sending them.
     log_.info("stopped");
     web_->stop();
+}
+
+net::Task<void> RunningAgent::stop() {
+    end_signals_.async_wait([this](const boost::system::error_code& error, int) {
+        if (!error) loop_.stop();
+    });
+    // Without storage, the next start repeats its messages anyway.
+    if (settings_->config.storage) co_await webhooks_.finish();
+    loop_.stop();
 }
 
 void RunningAgent::await_hangup() {
@@ -349,9 +359,8 @@ void RunningAgent::use_secrets(const watch::SettingsPtr& of, watch::Secrets secr
 
 void RunningAgent::set_receivers(const watch::Settings& settings) {
     const auto& alerting = settings.config.alerting;
-    const config::OwnLabels labels(settings.config);
-    webhooks_.set_targets(watch::webhooks_of(alerting, settings.secrets), labels);
-    alertmanagers_.set_labels(labels);
+    webhooks_.set_targets(watch::webhooks_of(alerting, settings.secrets), settings.config);
+    alertmanagers_.set_labels(config::OwnLabels(settings.config));
     alertmanagers_.set_resolve_delay(alerting.resolve_delay);
     alertmanagers_.set_alertmanagers(
         alerting.alertmanagers,

@@ -84,7 +84,7 @@ std::expected<Startup, std::vector<std::string>> prepare(const Options& options,
     const auto now = system_now().wall;
     for (const auto& errors :
          {errors_of(*file, secrets->warnings), unusable_parts(*file, secrets->values, now),
-          probable_mistakes(*file, now)}) {
+          probable_mistakes(*file, secrets->values, now)}) {
         std::ranges::copy(lines_of(errors), std::back_inserter(startup.warnings));
     }
     startup.secrets = *std::move(secrets);

@@ -89,6 +89,7 @@ struct Tls {
     std::string server_name{};  ///< empty: the host that is asked
     bool insecure_skip_verify = false;
     bool verify_name = true;
+    std::optional<int> min_version{};  ///< as TLS numbers it: 0x304 is TLS 1.3
 
     bool operator==(const Tls&) const = default;
 };
@@ -327,12 +328,13 @@ struct Maintenance {
     bool operator==(const Maintenance&) const = default;
 };
 
-enum class WebhookFormat { alertmanager, slack };
+enum class WebhookFormat { alertmanager, slack, mattermost, discord, google_chat, teams };
 
 struct Webhook {
     std::string url_file;
-    WebhookFormat format = WebhookFormat::alertmanager;
+    std::optional<WebhookFormat> format{};  ///< empty: the URL decides
     std::string min_severity = "warning";
+    bool send_resolved = true;
     Client client{};
 
     bool operator==(const Webhook&) const = default;

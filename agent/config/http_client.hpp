@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "config/error.hpp"
+#include "config/yaml/document.hpp"
 
 namespace druidwatch::config {
 
@@ -19,5 +19,9 @@ std::expected<Client, std::vector<ConfigError>> load_http_client(const std::stri
 
 /// Writes the keys that differ from those of `defaults`; empty if there are none.
 std::string client_as_yaml(const Client& client, const Client& defaults);
+
+/// Finds keys that have no effect where they stand. They are warnings and not errors, because
+/// released versions have accepted them.
+std::vector<ConfigError> unused_http_keys(const std::string& file, const Value& document);
 
 }  // namespace druidwatch::config

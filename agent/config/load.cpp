@@ -51,8 +51,7 @@ std::optional<Config> parse_leniently(std::string_view text, Problems& problems)
 }
 
 std::expected<ConfigFile, std::vector<ConfigError>> load_config_file(const std::string& path) {
-    // One byte more than the limit is enough to see that the file is too large.
-    const auto text = read_file(path, max_text_bytes + 1);
+    const auto text = read_file(path, max_text_bytes);
     if (text) return parse_file(*text, path);
     return std::unexpected(std::vector<ConfigError>{
         {path, 0, 0, "can't be read: " + std::generic_category().message(text.error()),

@@ -11,7 +11,7 @@
 namespace druidwatch::config {
 namespace {
 
-constexpr std::size_t enough_bytes = 64 << 10;
+constexpr std::size_t enough_bytes = 16 << 20;
 
 enum class Kind { der_certificate, der_key, pkcs12 };
 

@@ -5,7 +5,8 @@
 
 namespace druidwatch::config {
 
-/// Reads the file, but no more than `most_bytes` of it. Returns `errno` if it can't be read.
+/// Reads the whole file. Returns `errno` if it can't be read, and EFBIG if it has more than
+/// `most_bytes`.
 std::expected<std::string, int> read_file(const std::string& path, std::size_t most_bytes);
 
 }  // namespace druidwatch::config

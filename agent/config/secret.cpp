@@ -127,12 +127,12 @@ Complaint why_unreadable(const std::string& path, int error) {
 
 Parsed<Secret> read_secret(const std::string& path) {
     if (path.starts_with("env:")) return from_environment(path.substr(4));
-    const auto text = read_file(path, max_secret_bytes + 1);
-    if (!text) return std::unexpected(why_unreadable(path, text.error()));
-    if (text->size() > max_secret_bytes) {
+    const auto text = read_file(path, max_secret_bytes);
+    if (!text && text.error() == EFBIG) {
         return complain(fmt::format("{} is too large for a secret", path),
                         "write the path of another file");
     }
+    if (!text) return std::unexpected(why_unreadable(path, text.error()));
     auto secret = clean_secret(*text, path);
     if (!secret) return std::unexpected(std::move(secret.error()));
     return Secret{*std::move(secret), too_open(path)};

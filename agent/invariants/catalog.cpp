@@ -173,7 +173,7 @@ std::vector<Invariant> of_cluster() {
          .severity = warning,
          .hold = 30s,
          .looks_back = 1min,  // after a start, the handshakes come one after the other
-         .summary = "A TLS certificate ends soon.",
+         .summary = "A TLS certificate expires soon.",
          .phrase = "needs a new TLS certificate",
          .applies_to = has_certificates,
          .rule = rule<certificate_expiring>},
@@ -278,8 +278,9 @@ std::vector<Invariant> of_metadata() {
          .severity = critical,
          .hold = 5s,
          .because_of = {quorum_lost},
-         .summary = "The metadata store has no primary, because Patroni has lost its store.",
-         .phrase = "has no metadata store primary, because Patroni has lost its store",
+         .summary = "The metadata store has no primary, because Patroni can't reach its DCS (etcd, "
+                    "Consul, ...).",
+         .phrase = "has no metadata store primary, because Patroni can't reach its DCS",
          .rule = rule<metadata::manager_store_lost>},
         {.id = no_primary,
          .severity = critical,
@@ -648,7 +649,8 @@ std::vector<Invariant> of_historical() {
         {.id = segments_lost,
          .severity = critical,
          .hold = 15s,
-         .summary = "Segments were lost with a Historical, so queries return less data.",
+         .summary = "A Historical with the only loaded replica of some segments is down, so "
+                    "queries return less data.",
          .phrase = "has lost segments with a Historical",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::segments_lost>},
@@ -656,8 +658,8 @@ std::vector<Invariant> of_historical() {
          .severity = warning,
          .hold = 15min,
          .because_of = {segments_lost, {Tier::historical, "NodeDown"}},
-         .summary = "Segments have fewer copies than the rules want.",
-         .phrase = "has segments with too few copies",
+         .summary = "Segments have fewer replicas than the load rules demand.",
+         .phrase = "has segments with too few replicas",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::under_replicated>},
         {.id = {Tier::historical, "TierFull"},
@@ -671,8 +673,8 @@ std::vector<Invariant> of_historical() {
          .severity = warning,
          .hold = 15min,
          .because_of = {{Tier::historical, "TierFull"}, {Tier::historical, "NodeDown"}},
-         .summary = "The other Historicals could not take the copies of a lost one.",
-         .phrase = "has no room for the copies of a lost Historical",
+         .summary = "The other Historicals have no room for the segments of a lost Historical.",
+         .phrase = "has no room for the segments of a lost Historical",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::no_room_to_heal>},
         host_down_row<host_of_historical>(),
@@ -849,15 +851,15 @@ std::vector<Invariant> of_the_agents_view() {
          .hold = 5min,
          .of_a_node = true,
          .because_of = {out_of_reach},
-         .summary = "A node can be watched only in part.",
-         .phrase = "has a node that can be watched only in part",
+         .summary = "Some checks of a node can't run.",
+         .phrase = "has a node on which some checks can't run",
          .rule = rule<target_unknown>},
         {.id = {Tier::agent, "AddressOfOthers"},
          .severity = info,
          .hold = 5min,
          .of_a_node = true,
-         .summary = "A configured address leads to other nodes.",
-         .phrase = "has a configured address that leads to other nodes",
+         .summary = "A configured address is a proxy, not a Druid process.",
+         .phrase = "has a configured address that is a proxy",
          .rule = rule<address_of_others>},
     };
 }
@@ -898,16 +900,16 @@ constexpr std::array<AgentAlert, 12> alerts_about_agents{{
     {.name = "NotificationsFailing",
      .severity = warning,
      .hold = 5min,
-     .summary = "A druidwatch agent can't send alerts to an Alertmanager.",
+     .summary = "A druidwatch agent can't send alerts to an Alertmanager or a webhook.",
      .sent_by_agent = true},
     {.name = "RoundsMissed",
      .severity = warning,
      .hold = 10min,
-     .summary = "A druidwatch agent skips many of its questions."},
+     .summary = "A druidwatch agent skips many of its checks."},
     {.name = "ResourcesExhausted",
      .severity = warning,
      .hold = 10s,
-     .summary = "A druidwatch agent lacks the resources to ask its questions.",
+     .summary = "A druidwatch agent lacks the resources to run its checks.",
      .sent_by_agent = true},
     {.name = "HistoryStopped",
      .severity = warning,
@@ -920,7 +922,7 @@ constexpr std::array<AgentAlert, 12> alerts_about_agents{{
     {.name = "CertificateExpiring",
      .severity = warning,
      .hold = 30s,
-     .summary = "A TLS certificate ends soon.",
+     .summary = "A TLS certificate expires soon.",
      .sent_by_agent = true},
     {.name = "PeerSilent",
      .severity = warning,
@@ -967,11 +969,34 @@ const Invariant* find(InvariantId id) {
     return row == rows.end() ? nullptr : &*row;
 }
 
+namespace {
+
+/// The reverse of `to_string`; nullptr if the catalog has no such row.
+const Invariant* row_named(std::string_view text) {
+    const auto space = text.find(' ');
+    const auto tier = parse_tier(text.substr(0, space));
+    return tier ? find({*tier, text.substr(space + 1)}) : nullptr;
+}
+
+/// Whether the tier needs what has failed: its host, ZooKeeper, the metadata store or the masters.
+bool depends_on(Tier tier, InvariantId failed) {
+    if (failed.name == host_of_member.name) return true;
+    return failed.tier != tier && (failed.tier == Tier::zookeeper ||
+                                   failed.tier == Tier::metadata || failed.tier == Tier::master);
+}
+
+}  // namespace
+
 std::string describe_cause(std::string_view cause) {
-    const auto space = cause.find(' ');
-    const auto tier = parse_tier(cause.substr(0, space));
-    const auto* row = tier ? find({*tier, cause.substr(space + 1)}) : nullptr;
+    const auto* row = row_named(cause);
     return row ? row->summary : std::string(cause);
+}
+
+std::string describe_related(Tier tier, std::string_view cause) {
+    if (cause.empty()) return {};
+    const auto* row = row_named(cause);
+    return (row && depends_on(tier, row->id) ? "Probable cause: " : "Part of this incident: ") +
+           describe_cause(cause);
 }
 
 bool on_the_same_node(const Invariant& row, const Invariant& cause) {

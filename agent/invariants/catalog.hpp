@@ -78,6 +78,11 @@ const Invariant* find(InvariantId id);
 /// catalog does not have stays as it is.
 std::string describe_cause(std::string_view cause);
 
+/// How an alert of this tier relates to the alert that inhibits it: "Probable cause: ZooKeeper
+/// can't write." But lost segments inhibit the alert about their Historical, and are not its cause.
+/// Then the text begins with "Part of this incident". Empty if `cause` is empty.
+std::string describe_related(Tier tier, std::string_view cause);
+
 /// Whether `cause` explains `row` only if both are about the same node. A standby that does not
 /// replicate explains its own lag, but not the lag of another standby.
 bool on_the_same_node(const Invariant& row, const Invariant& cause);

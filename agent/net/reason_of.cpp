@@ -51,7 +51,7 @@ Reason reason_of(const boost::system::error_code& error) {
 // The caller sets the deadline first and reads the clock a moment later. So a limit of 2 s arrives
 // here as 1.9996 s, and rounding up gives 2 s again.
 std::string timeout_text(std::chrono::nanoseconds allowed) {
-    if (allowed <= 0ns) return "timed out before the question was sent";
+    if (allowed <= 0ns) return "timed out before the request was sent";
     return "timed out after " + human(std::chrono::ceil<milliseconds>(allowed));
 }
 

@@ -71,6 +71,7 @@ bool Probe::measure(std::string_view id, Round& round, Monotonic asked, Monotoni
         if (failure->attempted.empty()) failure->attempted = id;
         if (failure->target.empty()) failure->target = target_;
         report.failure = failure->reason;
+        report.error = failure->answer;
         // A request of an earlier round still hangs. That round has measured it.
         if (asked < round.began) report.duration = {};
     }

@@ -26,7 +26,7 @@ struct ProbeReport {
     std::string_view target;
     std::chrono::nanoseconds duration;
     std::optional<Reason> failure;
-    std::string_view error{};  ///< the text of a local failure
+    std::string_view error{};  ///< the text of the failure
 };
 
 using ProbeMeter = std::function<void(const ProbeReport&)>;

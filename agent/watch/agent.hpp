@@ -8,7 +8,7 @@
 #include "alerting/delivery/alertmanager.hpp"
 #include "alerting/delivery/heartbeat.hpp"
 #include "alerting/delivery/sent_by_peers.hpp"
-#include "alerting/delivery/webhooks.hpp"
+#include "alerting/webhooks/webhooks.hpp"
 #include "history/history_writer.hpp"
 #include "net/http/http.hpp"
 #include "net/loop/loop.hpp"

@@ -180,7 +180,8 @@ void ClusterMonitor::log_failure(const probes::ProbeReport& report) const {
                              {{"cluster", name()},
                               {"node", std::string(report.target)},
                               {"question", fmt::format("{} {}", report.tier, report.check)},
-                              {"reason", std::string(name_of(*report.failure))}});
+                              {"reason", std::string(name_of(*report.failure))},
+                              {"error", std::string(report.error)}});
 }
 
 void ClusterMonitor::renew_snapshot() {

@@ -274,7 +274,8 @@ bool lacks_witness(const Alert& alert, const HealthInput& input) {
 
 /// Names the worst thing that may be true: a critical fault, a silent service, a warning, or a
 /// critical alert that still fires. `doubt` is empty, or says which proof is missing.
-std::optional<std::string> what_is_wrong(const HealthInput& input, const std::string& doubt) {
+std::optional<std::string> what_is_wrong(const HealthInput& input, const std::string& doubt,
+                                         std::string& fault_age) {
     const auto& alerts = input.alerts;
     const auto& name = input.view.name;
     const auto worst = std::ranges::find_if(alerts, [&](const Alert& alert) {
@@ -285,8 +286,8 @@ std::optional<std::string> what_is_wrong(const HealthInput& input, const std::st
     if (const auto* silence = is_outage_proved ? nullptr : silent_service(input))
         return fmt::format("{} may have an outage. {}", name, silence->text);
     if (worst != alerts.end()) {
-        const auto fault = fmt::format("{} {}, for {}.", name, phrase_of(*worst),
-                                       human(input.now.wall - worst->violated_since));
+        fault_age = ", for " + human(input.now.wall - worst->violated_since);
+        const auto fault = fmt::format("{} {}{}.", name, phrase_of(*worst), fault_age);
         // A missing proof may hide an outage. That is worse than a gap in what the agent sees.
         if (worst->key.tier == Tier::agent && !doubt.empty())
             return fmt::format("It is not known whether {} is healthy.{} {}", name, doubt, fault);
@@ -384,7 +385,7 @@ Health health_of(const cluster::ClusterView& view,
     }
     if (is_broken || is_proved) health.is_healthy = !is_broken;
 
-    if (const auto wrong = what_is_wrong(input, is_broken ? "" : why)) {
+    if (const auto wrong = what_is_wrong(input, is_broken ? "" : why, health.fault_age)) {
         health.sentence = *wrong;
     } else if (is_proved) {
         health.sentence = all_is_well(view) + spare_nodes(view, headroom);

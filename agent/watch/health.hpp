@@ -36,6 +36,8 @@ struct Health {
     /// What a person reads first: whether the cluster works, what is wrong and for how long, how
     /// many more failures it survives, and what is not watched.
     std::string sentence;
+    std::string
+        fault_age{};  ///< a part of the sentence, ", for 14 s"; empty if it has no such part
 };
 
 /// `alerts` are the cluster's own, worst first.

@@ -228,7 +228,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, tier: agent, node: "watch1:19105"}
             exp_annotations:
-              summary: A druidwatch agent can't send alerts to an Alertmanager.
+              summary: A druidwatch agent can't send alerts to an Alertmanager or a webhook.
               description: watch1:19105 has alerts that an Alertmanager does not accept.
               runbook_url: https://watch1.example/runbooks/agent/NotificationsFailing
       - {eval_time: 12m, alertname: DruidHaNotificationsFailing}
@@ -247,12 +247,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, tier: agent, node: "watch1:19105"}
             exp_annotations:
-              summary: A druidwatch agent lacks the resources to ask its questions.
-              description: watch1:19105 can't ask all its questions, so it may miss an outage. Its page says why.
+              summary: A druidwatch agent lacks the resources to run its checks.
+              description: watch1:19105 can't run all its checks, so it may miss an outage. Its page says why.
               runbook_url: https://watch1.example/runbooks/agent/ResourcesExhausted
       - {eval_time: 9m, alertname: DruidHaResourcesExhausted}
 
-  - name: RoundsMissed fires if an agent skips more than 5 % of its questions for ten minutes.
+  - name: RoundsMissed fires if an agent skips more than 5 % of its checks for ten minutes.
     interval: 30s
     input_series:
       - series: druidwatch_agent_info{agent="watch1:19105",external_url="https://watch1.example",job="druidwatch",instance="watch1:19105"}
@@ -274,8 +274,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, tier: agent, node: "watch1:19105"}
             exp_annotations:
-              summary: A druidwatch agent skips many of its questions.
-              description: watch1:19105 skipped more than 5 % of its questions.
+              summary: A druidwatch agent skips many of its checks.
+              description: watch1:19105 skipped more than 5 % of its checks.
               runbook_url: https://watch1.example/runbooks/agent/RoundsMissed
       - {eval_time: 22m, alertname: DruidHaRoundsMissed}
 
@@ -362,7 +362,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, tier: agent, node: "watch1:19105"}
             exp_annotations:
-              summary: A TLS certificate ends soon.
+              summary: A TLS certificate expires soon.
               description: watch1:19105 needs a certificate that ends soon. Its page names it.
               runbook_url: https://watch1.example/runbooks/cluster/CertificateExpiring
       - {eval_time: 2m30s, alertname: DruidHaCertificateExpiring}

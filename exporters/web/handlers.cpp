@@ -6,11 +6,11 @@
 #include <boost/url/pct_string_view.hpp>
 #include <fmt/ranges.h>
 
+#include "base/embedded.hpp"
 #include "config/load.hpp"
 #include "exporters/web/api/history_json.hpp"
 #include "exporters/web/api/history_query.hpp"
 #include "exporters/web/api/node_json.hpp"
-#include "exporters/web/embedded.hpp"
 #include "exporters/web/history_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
 
@@ -113,7 +113,7 @@ Response verdict_as_status(const Request& request, const Context& context, std::
     const auto part_name = path.substr(std::min(slash + 1, path.size()));
     for (const auto& cluster : context.snapshot->clusters) {
         if (cluster.view.name != name) continue;
-        const auto& [is_healthy, parts, sentence] = cluster.health;
+        const auto& [is_healthy, parts, sentence, fault_age] = cluster.health;
         if (part_name.empty())
             return text_response(is_healthy == true ? 200 : 503, sentence + "\n");
         const auto part = std::ranges::find(parts, part_name, &watch::Part::name);

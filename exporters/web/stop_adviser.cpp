@@ -10,7 +10,7 @@ namespace druidwatch::exporters {
 boost::asio::awaitable<Response> StopAdviser::answer(stopping::Request asked,
                                                      std::function<bool()> has_left) {
     if (under_way_ >= at_once)
-        co_return error_response(503, "too many questions at once: try again later");
+        co_return error_response(503, "too many requests at once: try again later");
     const Counted counted(under_way_);
     const auto advice = co_await on_agent_loop<stopping::Advice>(
         loop_, std::bind_front(&StopAdviser::advise, this, asked), has_left);

@@ -2,7 +2,7 @@
 
 _druidwatch() {
     local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}
-    local commands="run check status audit discover drill replay record ok-to-stop test-alert rules version"
+    local commands="run check status audit discover drill replay record ok-to-stop test-alert runbook rules version"
     local every="--log.level= --log.format= --version --help"
     local configured="--config.file= --config.check --config.syntax-only"
     local served="--config.auto-reload --web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="

@@ -72,7 +72,7 @@ class AlertmanagerConfig(unittest.TestCase):
         self.assertEqual(self.rendered(told, "title"), "[FIRING:1] production: A master is down: m2:8081")
         self.assertEqual(self.rendered(told, "page"), "http://watch1:19105")
         self.assertEqual(self.rendered(told, "text").strip(), "\n".join((
-            "2 alerts", "warning DruidHaNodeDown: Master m2:8081 is down.", "Probable cause: zookeeper QuorumLost",
+            "2 alerts", "warning DruidHaNodeDown: Master m2:8081 is down.", "Part of this incident: zookeeper QuorumLost",
             "Since: 2026-11-24T08:14:30.000Z", "What to do: http://watch1:19105/runbooks/master/NodeDown", "",
             "warning DruidHaNodeDown, resolved: It was.")))
 

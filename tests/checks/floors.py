@@ -35,7 +35,7 @@ APART = ("exporters/prometheus/", "exporters/web/")
 # Only these places may have an HTTP client: the gate for Druid, and the code for other servers. So no request to Druid misses the gate.
 HTTP_CLIENT = re.compile(r"\b(HttpClient|HttpTarget)\b")
 WITH_HTTP_CLIENT = tuple(f"agent/{place}" for place in (
-    "net/", "probes/gate/", "probes/http_", "probes/kubernetes/", "probes/postgresql/", "probes/zookeeper/", "alerting/delivery/",
+    "net/", "probes/gate/", "probes/http_", "probes/kubernetes/", "probes/postgresql/", "probes/zookeeper/", "alerting/",
     "watch/agent.", "watch/local_agent.", "watch/cluster_monitor.hpp", "watch/probe_setup.hpp", "watch/zookeeper_probes.", "watch/peers/",
     "cli/running_agent.", "cli/api_client/", "cli/commands/test_alert."))
 

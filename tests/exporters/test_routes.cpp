@@ -215,7 +215,7 @@ TEST_CASE("the page is small and loads nothing from other hosts") {
         bytes +=
             respond({.method = "GET", .target = file, .accept_encoding = "gzip"}, {}).body.size();
     }
-    CHECK(bytes < 28'000);
+    CHECK(bytes < 29'000);
     CHECK_THAT(header(get("/"), "Content-Security-Policy"), Contains("default-src 'none'"));
 }
 

@@ -73,7 +73,7 @@ class Certificates(unittest.TestCase):
         node.configure(ssl="on", ssl_cert_file=file, ssl_key_file=file, log_connections="on").restart().await_ready()
         self.watch_database(node, "postgresql", f"sslmode=verify-full sslrootcert={self.authority.pem}")
         audit = subprocess.run([self.agent.binary, "audit", f"--config.file={self.agent.config_file}"], capture_output=True, text=True)
-        self.assertRegex(audit.stdout, "BROKEN +No TLS certificate ends soon")
+        self.assertRegex(audit.stdout, "FAILED +No TLS certificate ends soon")
         self.assert_renewal_is_seen_after_an_hour(node, lambda: install(NEW),
                                                   lambda: node.log_tail(1000).count("authorized: user=druidwatch"))
         since_renewal = node.log_tail(1000).rpartition("SIGHUP")[2]  # the lab's own psql leaves a handshake unfinished

@@ -78,7 +78,7 @@ class Commands(Watched):
         broken = self.run_command("status")
         self.assertEqual(broken.returncode, 1, broken.stdout)
         self.assertRegex(broken.stdout, rf"{member.address} +○ down")
-        self.assertRegex(broken.stdout, rf"✕ warning {MEMBER_DOWN}, zookeeper {member.address}, firing since ")
+        self.assertRegex(broken.stdout, rf"✕ warning {MEMBER_DOWN}, zookeeper {member.address}, firing; fault since ")
         told = json.loads(self.run_command("status", "--format=json").stdout)
         self.assertEqual(told["status"], 1)
         self.assertIn(member.address, [alert["node"] for alert in told["alerts"] if alert["alert"] == MEMBER_DOWN])

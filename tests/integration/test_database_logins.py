@@ -63,7 +63,7 @@ class Logins(unittest.TestCase):
         self.assertIn('identity="druidwatch"', node.log.read_text())
 
         node.query("ALTER DATABASE druid ALLOW_CONNECTIONS false")
-        self.assertIn("critical: Druid connects to", self.check(node, "user=old").stdout)
+        self.assertIn("critical: DruidHaEndpointNotPrimary (metadata): Druid connects to", self.check(node, "user=old").stdout)
 
     def test_mariadb(self):
         key = self.lab.root / "both.pem"

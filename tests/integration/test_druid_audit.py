@@ -66,7 +66,7 @@ class Whole(Audited):
         told = druidwatch("audit", f"--config.file={self.config}")
         print(told.stdout, flush=True)
         self.assertEqual(told.returncode, 0, told.stdout)
-        self.assertIn("lab: 25 kept, 0 broken, 0 unknown.", told.stdout)
+        self.assertIn("lab: 25 passed, 0 failed, 0 unknown.", told.stdout)
 
         for address in (self.cluster.masters[1].url, *self.not_masters()):
             with self.subTest(address=address):

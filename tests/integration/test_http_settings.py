@@ -7,7 +7,7 @@ import os
 import re
 import subprocess
 import unittest
-from urllib.parse import parse_qsl, unquote_plus
+from urllib.parse import parse_qsl, quote, unquote_plus, urlencode
 
 from lab import ask
 from lab.agent import default_binary, password_file
@@ -28,7 +28,9 @@ def has_signature_of_aws(request):
     scope, names, signature = re.fullmatch(r"AWS4-HMAC-SHA256 Credential=KEY/(\d{8}/eu-west-1/aps/aws4_request), "
                                            r"SignedHeaders=(\S+), Signature=(\w+)", request.headers["Authorization"]).groups()
     headers = {name.lower(): value for name, value in request.headers.items()}
-    canonical = "\n".join([request.method, *request.path.partition("?")[::2], *(f"{name}:{headers[name]}" for name in names.split(";")),
+    path, _, query = request.path.partition("?")
+    query = urlencode(sorted(parse_qsl(query, keep_blank_values=True)), quote_via=quote)
+    canonical = "\n".join([request.method, quote(path), query, *(f"{name}:{headers[name]}" for name in names.split(";")),
                            "", names, hashlib.sha256(request.body).hexdigest()])
     key = f"AWS4{SECRET}".encode()
     signed = ["AWS4-HMAC-SHA256", headers["x-amz-date"], scope, hashlib.sha256(canonical.encode()).hexdigest()]
@@ -85,7 +87,9 @@ class HttpSettings(unittest.TestCase):
                             ("rejected by the SOCKS5", target.url, {"proxy_url": f"socks5://user:wrong@{socks.address}"}),
                             ("set ca_file", target.url, proxies[1]),
                             ("^ok", target.url, {"proxy_url": closed, "no_proxy": "127.0.0.0/8"}),
-                            ("the proxy .* refused", target.url, {"proxy_from_environment": True}, ("HTTP_PROXY", closed)),
+                            ("the proxy .* refused", "http://am.invalid:9093", {"proxy_from_environment": True}, ("HTTP_PROXY", closed)),
+                            ("^ok", target.url, {"proxy_from_environment": True}, ("HTTP_PROXY", closed)),
+                            ("^ok", target.url, {"proxy_url": closed, "no_proxy": ".example"}),
                             ("^ok", target.url, {}, ("http_proxy", closed)))
         agent = self.watch({"lab": {"brokers": druid.brokers, **by_socks}, "other": {"brokers": druid.brokers, **proxies[0]}})
         wait.let_pass(2)  # for further requests, which must pass the proxy, too
@@ -111,15 +115,26 @@ class HttpSettings(unittest.TestCase):
         self.assertEqual({name for name in clusters if broker_of(agent, name)["state"] != "up"},
                          {name for name in clusters if "wrong" in name})
 
+    def test_min_version_refuses_an_older_tls(self):
+        authority = Authority(self.lab)
+        old = Gateway(self.lab, "old", "/usr/sbin/haproxy -db -n 100 -f {file}",
+                      f"listen tls\n mode http\n bind 127.0.0.1:{{port}} ssl ssl-max-ver TLSv1.2 crt {authority.sign('old').both}\n"
+                      " http-request return status 200\n").start().await_ready()
+        self.assert_results(*((result, f"https://{old.address}", {"tls_config": {"ca_file": str(authority.pem), "min_version": version}})
+                              for result, version in (("^ok", "TLS12"), ("^FAILED.*version", "TLS13"))))
+
     def test_headers_redirects_and_signatures(self):
         elsewhere = self.enterContext(Webhook(self.lab, "elsewhere"))
         moved = self.enterContext(Webhook(self.lab, "moved", lambda _: (308, b"", {"Location": elsewhere.url})))
         aws = self.enterContext(Webhook(self.lab, "aws", lambda request: 200 if has_signature_of_aws(request) else 403))
+        redirect_in_aws = self.enterContext(Webhook(self.lab, "query", lambda request: aws.status(request) if "team" in request.path
+                                                    else (308, b"", {"Location": "/?team=a+b/c&env"})))
         client = {"authorization": {"credentials_file": self.secret},
                   "http_headers": {"X-Scope-OrgID": {"values": ["one"]}, "X-Key": {"files": [self.secret]}}}
         keys = {"region": "eu-west-1", "access_key": "KEY", "secret_key_file": self.secret, "session_token_file": self.secret}
         self.assert_results(("^ok", moved.url, client), ("HTTP 308", moved.url, client | {"follow_redirects": False}),
-                            ("^ok", aws.url, {"sigv4": keys}),
+                            ("^ok", aws.url, {"sigv4": keys}), ("^ok", aws.url + "my%20alerts", {"http_config": {"sigv4": keys}}),
+                            ("^ok", redirect_in_aws.url, {"sigv4": keys}),
                             ("HTTP 403", aws.url, {"sigv4": keys | {"secret_key_file": "env:KEY"}}, ("KEY", "wrong")))
         sent = {"Authorization": f"Bearer {SECRET}", "X-Scope-OrgID": "one", "X-Key": SECRET}
         self.assertLessEqual(sent.items(), moved.received[0].headers.items())

@@ -3,8 +3,9 @@ import json
 import subprocess
 import unittest
 
-from lab.agent import password_file
+from lab.agent import default_binary, password_file
 from lab.alertmanager import Alertmanager
+from lab.standin_chats import CHATS, StandInChat
 from lab.standin_druid import StandInDruid
 from lab.webhook import Webhook
 from stage import Agent, Lab, wait
@@ -72,6 +73,56 @@ class Webhooks(unittest.TestCase):
                                   "exp_samples": [{"labels": '{druid_cluster="eu",team="data"}', "value": 1},
                                                   {"labels": '{druid_cluster="us",team="platform"}', "value": 1}]}]}]}))
         subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=self.agent.folder, check=True)
+
+
+class Receivers(unittest.TestCase):
+    def setUp(self):
+        self.lab = self.enterContext(Lab())
+
+    def configuration(self, webhooks, name="eu"):
+        return json.dumps({
+            "clusters": [{"name": name, "druid": {"brokers": [f"http://127.0.0.1:{self.lab.port('closed')}"]}}],
+            "storage": {"path": str(self.lab.folder("storage"))},
+            "alerting": {"webhooks": [{"url_file": str(password_file(self.lab.root, url, f"{number}.url")), "format": kind}
+                                      for number, (url, kind) in enumerate(webhooks)]}})
+
+    def send_test(self, webhooks):
+        return subprocess.run([default_binary(), "test-alert", "--config.file=/dev/stdin"], input=self.configuration(webhooks),
+                              capture_output=True, text=True)
+
+    def test_each_chat_posts_its_own_format_at_the_largest_size(self):
+        chats = [self.enterContext(StandInChat(self.lab, name)) for name in CHATS]
+        wrong = self.send_test([(chat.url, "alertmanager") for chat in chats]).stdout
+        self.assertEqual((wrong.count("check that `format` fits"), wrong.count("202 only means queued")), (4, 1), wrong)
+        right = self.send_test([(chat.url, chat.name) for chat in chats])
+        self.assertEqual(right.returncode, 0, right.stdout)
+        for chat in chats:
+            firing, resolved = chat.posted
+            self.assertIn("[FIRING] eu: This is a test", firing)
+            self.assertGreater(len(firing), 1980)
+            self.assertIn("[RESOLVED]", resolved)
+
+    def test_a_restart_awaits_a_slow_answer_and_a_renamed_cluster_resolves(self):
+        arrived = []
+
+        def answer(request):
+            arrived.append(request)
+            if len(arrived) == 1:
+                return 429, b"", {"Retry-After": 4}
+            wait.let_pass(3 if len(arrived) == 2 else 0)
+            return 200, b"x" * 70_000, {}
+
+        webhooks = [(self.enterContext(Webhook(self.lab, status=answer)).url, "alertmanager")]
+        agent = Agent(self.lab, self.configuration(webhooks)).start().await_ready()
+        wait.until(lambda: len(arrived) == 2, SOON, "the second try")
+        self.assertGreaterEqual(arrived[1].at - arrived[0].at, 4)
+        agent.terminate()
+        agent.start().await_ready()
+        wait.let_pass(8)  # a repetition would come in this time
+        agent.reload(self.configuration(webhooks, "europe"))
+        wait.until(lambda: len(arrived) >= 4, SOON, "the alert with the new name")
+        self.assertEqual([(one.json["groupLabels"]["druid_cluster"], one.json["status"]) for one in arrived[1:]],
+                         [("eu", "firing"), ("eu", "resolved"), ("europe", "firing")])
 
 
 if __name__ == "__main__":

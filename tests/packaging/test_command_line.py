@@ -33,7 +33,9 @@ def commands():
 
 
 def flags(*command):
-    """The flags in a help text, with "=" if they take a value."""
+    """The flags in a help text, with "=" if they take a value. Without a command: those of all commands."""
+    if not command:
+        return set().union(*map(flags, commands()))
     return set(re.findall(rf"^  (?:-h, )?({FLAG}=?)", help_of(*command), re.MULTILINE))
 
 

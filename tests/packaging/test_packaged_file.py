@@ -16,7 +16,7 @@ class PackagedFile(unittest.TestCase):
         uncommented = head + clusters + re.sub(r"^#(?! [A-Z])", "", rest, flags=re.MULTILINE)
         with tempfile.TemporaryDirectory() as name:
             folder = Path(name)
-            for secret in ("metadata.password", "druid.password", "heartbeat.url"):
+            for secret in ("metadata.password", "druid.password", "slack.url", "heartbeat.url"):
                 (folder / secret).write_text("https://heartbeat.invalid/secret", encoding="utf-8")
             (folder / "druidwatch.yml").write_text(uncommented, encoding="utf-8")
             checked = subprocess.run([default_binary(), "--config.check", f"--config.file={folder / 'druidwatch.yml'}"],

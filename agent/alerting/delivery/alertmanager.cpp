@@ -129,6 +129,7 @@ class AlertmanagerClient::AlertmanagerSender {
         request.content_type = "application/json";
         request.body = alertmanager_payload(batch, links_, now);
         request.deadline = deadline;
+        request.needs_only_status = true;
         request.credentials = credentials_;
         return request;
     }

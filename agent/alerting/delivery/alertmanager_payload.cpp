@@ -7,6 +7,7 @@
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
 
+#include "alerting/runbooks.hpp"
 #include "base/utf8.hpp"
 
 namespace druidwatch::alerting {
@@ -50,9 +51,11 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
         {"evidence", lines_of(alert.evidence)},
         {"probable_cause", alert.probable_cause},
         {"probable_cause_text", invariants::describe_cause(alert.probable_cause)},
+        {"related", invariants::describe_related(alert.key.tier, alert.probable_cause)},
         {"agent", links.agent}};
     if (!is_watchdog(alert)) {
         annotations.emplace("violated_since", rfc3339(alert.violated_since));
+        annotations.emplace("first_step", first_step(alert.key));
     }
     if (!links.runbooks.empty()) {
         const auto runbook = invariants::runbook_of({alert.key.tier, alert.key.name});
@@ -76,8 +79,7 @@ json::object alert_object(const Alert& alert, const AgentLinks& links, WallTime 
     // Alertmanager refuses an alert that ends before it starts. That could happen if the clock was
     // set back.
     const auto starts = std::min({alert.firing_since, now, ends});
-    auto labels = links.labels.of(alert.key.cluster);
-    labels.merge(labels_of(alert));
+    const auto labels = labels_of(alert, links.labels.of(alert.key.cluster));
     json::object object{{"labels", object_of(labels)},
                         {"annotations", object_of(annotations_of(alert, links))},
                         {"startsAt", rfc3339(starts)},

@@ -28,8 +28,8 @@ std::string link_to_runbook(std::string_view runbooks, std::string_view runbook)
 /// cannot resolve its alerts, so they must expire.
 inline constexpr milliseconds ends_ahead = 4min;
 
-/// summary, description, runbook_url, evidence, probable_cause, probable_cause_text, violated_since
-/// and agent; without those that are empty.
+/// summary, description, first_step, runbook_url, evidence, related, probable_cause,
+/// probable_cause_text, violated_since and agent; without those that are empty.
 std::map<std::string, std::string> annotations_of(const Alert& alert, const AgentLinks& links);
 
 /// The body of POST /api/v2/alerts, for alerts that fire or have resolved. `now` is the time by

@@ -41,6 +41,7 @@ class Heartbeat::Sender {
                 net::HttpRequest request;
                 request.url = self->url_;
                 request.deadline = deadline;
+                request.needs_only_status = true;
                 request.credentials = self->credentials_;
                 const auto response = co_await self->http_.send(std::move(request));
                 self->finish(response);
@@ -63,11 +64,11 @@ class Heartbeat::Sender {
         const bool arrived = response && response->status / 100 == 2;
         schedule_.report_delivery(arrived, loop_.now().mono);
         ++(arrived ? status_.sent : status_.failed);
-        // The failure's own text has the path of the URL. Who knows the path can fake the
-        // heartbeat.
+        // The body and `Failure::attempted` may have the path of the URL. Who knows the path can
+        // fake the heartbeat.
         auto error = arrived    ? std::string{}
                      : response ? fmt::format("HTTP {}", response->status)
-                                : std::string(name_of(response.error().reason));
+                                : response.error().answer;
         if (!arrived && error != status_.last_error) {
             loop_.log().warn("the heartbeat does not arrive", {{"error", error}});
         }

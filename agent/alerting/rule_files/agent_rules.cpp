@@ -104,13 +104,13 @@ AlertingRule rounds_missed() {
       rate(druidwatch_missed_rounds_total[5m]) / rate(druidwatch_probes_total[5m]) > 0.05
     )
       * on (job, instance) group_left (agent) druidwatch_agent_info)"),
-                "{{ $labels.node }} skipped more than 5 % of its questions.");
+                "{{ $labels.node }} skipped more than 5 % of its checks.");
 }
 
 AlertingRule resources_exhausted_rule() {
     return rule("ResourcesExhausted", by_node(R"(druidwatch_agent_info
     and on (job, instance) rate(druidwatch_probe_failures_total{reason="local"}[2m]) > 0.5)"),
-                "{{ $labels.node }} can't ask all its questions, so it may miss an outage. Its "
+                "{{ $labels.node }} can't run all its checks, so it may miss an outage. Its "
                 "page says why.");
 }
 

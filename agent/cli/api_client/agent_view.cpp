@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "cli/api_client/reading.hpp"
+#include "invariants/catalog.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -42,7 +43,8 @@ ApiAlert read_alert(const json::object& object) {
             .description = text_of(object, "description"),
             .cause = text_of(object, "probable_cause"),
             .runbook_url = text_of(object, "runbook_url"),
-            .evidence = each_of(object, "evidence", read_witness)};
+            .evidence = each_of(object, "evidence", read_witness),
+            .first_step = object.contains("first_step") ? text_of(object, "first_step") : ""};
 }
 
 ApiNode read_node(const json::object& object) {
@@ -166,6 +168,10 @@ int exit_status(const AgentView& view) {
     if (unhealthy || fires("critical")) return 2;
     if (fires("warning")) return 1;
     return unclear ? 3 : 0;
+}
+
+std::string ApiAlert::related() const {
+    return invariants::describe_related(parse_tier(tier).value_or(Tier::agent), cause);
 }
 
 std::string alert_id(const ApiAlert& alert) {

@@ -36,7 +36,10 @@ struct ApiAlert {
     std::string cause;  ///< empty if no other alert is the cause
     std::string runbook_url;
     std::vector<ApiWitness> evidence;
+    std::string first_step{};  ///< empty from an older agent
 
+    /// `cause` in words.
+    std::string related() const;
     bool is_open() const { return state != "resolved"; }
     bool is_firing() const { return state == "firing"; }
 };

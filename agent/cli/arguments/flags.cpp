@@ -26,7 +26,8 @@ constexpr std::array commands{
         "run", Command::run,
         "Watches the clusters, sends alerts and serves the status page. The default.",
         "[ADDRESS] [FLAGS]",
-        "Asks every node of the configured clusters, raises alerts in Alertmanager, and serves the "
+        "Asks every node of the configured clusters, sends alerts to Alertmanagers and webhooks, "
+        "and serves the "
         "page, metrics and API. Exit status: 0 if you stopped it, 1 if it could not start."},
     NamedCommand{"check", Command::check,
                  "Checks everything once, and ends with an exit status for Nagios.",
@@ -44,7 +45,7 @@ constexpr std::array commands{
     NamedCommand{"audit", Command::audit,
                  "Compares a cluster with Druid's documentation of high availability.",
                  "[ADDRESS] [FLAGS]",
-                 "Exit status: 0 the cluster has everything, 1 something is broken, 3 something "
+                 "Exit status: 0 all requirements passed, 1 a requirement failed, 3 something "
                  "could not be checked.",
                  3},
     NamedCommand{"discover", Command::discover,
@@ -57,14 +58,14 @@ constexpr std::array commands{
                  "still wrong, 3 the agent does not answer.",
                  3},
     NamedCommand{
-        "replay", Command::replay, "Shows what happened, by what an agent has recorded.",
+        "replay", Command::replay, "Shows the alerts and events of a past time, from a recording.",
         "SOURCE [FLAGS]",
         "SOURCE is a running agent, such as http://localhost:19105, a file that `record` has "
         "saved, or the folder `recording` in storage.path. With --config.file, it shows which "
         "alerts would have been different with that configuration. Exit status: 0, or 1 if "
         "the recording can't be read, is damaged, or has nothing of that time."},
     NamedCommand{"record", Command::record,
-                 "Saves what a running agent was told, for example for a bug report.", "[FLAGS]",
+                 "Exports recorded check results, for example for a bug report.", "[FLAGS]",
                  "Exit status: 0, or 1 if the agent has no recording of that time."},
     NamedCommand{
         "ok-to-stop", Command::ok_to_stop,
@@ -74,9 +75,12 @@ constexpr std::array commands{
         "Exit status: 0 yes, 1 not now, 2 no, 3 unknown or a mistake.",
         3},
     NamedCommand{"test-alert", Command::test_alert,
-                 "Sends a harmless alert and its end to each receiver.", "[FLAGS]",
+                 "Sends a test alert to each receiver, and resolves it.", "[FLAGS]",
                  "The alert DruidHaTest has the labels of a cluster. It goes to every Alertmanager "
                  "and every webhook of the configuration. Exit status: 0 if all took it, else 1."},
+    NamedCommand{"runbook", Command::runbook, "Prints what to do about an alert.", "[NAME]",
+                 "NAME is as `check` prints it, such as role/NoLeader. Without a name, it prints "
+                 "the list of all alerts. Exit status: 0, or 1 if there is no such runbook."},
     NamedCommand{"rules", Command::rules,
                  "Prints rules for Prometheus, or a configuration for Alertmanager.", "[FLAGS]",
                  "The rules follow the overrides and the failover_budget of the configuration. "
@@ -154,7 +158,7 @@ constexpr std::array known_flags{
     Flag{"wait", "DURATION", "Asks again until the answer is yes, for this time at most.",
          advising},
     Flag{"accept", "RISK",
-         "Allows a harm: single-copy, single-node, failover, commit-wait, tasks, sticky-balancer "
+         "Accepts a risk: single-copy, single-node, failover, commit-wait, tasks, sticky-balancer "
          "or other-parts.",
          advising, true},
     Flag{"plan", "", "Prints a safe order for restarting all nodes.", advising},

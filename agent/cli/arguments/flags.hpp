@@ -19,6 +19,7 @@ enum class Command {
     replay,
     record,
     test_alert,
+    runbook,
     rules,
     version,
     config_check,

@@ -24,9 +24,7 @@ std::string help_of_all() {
     for (const auto& known : named_commands()) {
         text += fmt::format("  {:<12}{}\n", known.name, known.help);
     }
-    text += "\n`druidwatch COMMAND --help` explains one command. All flags:\n";
-    for (const auto& flag : all_flags()) text += flag_line(flag);
-    return text;
+    return text + "\n`druidwatch COMMAND --help` explains one command and its flags.\n";
 }
 
 }  // namespace

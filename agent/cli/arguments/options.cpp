@@ -428,6 +428,10 @@ std::optional<std::string> read_words(std::span<const std::string> words, Comman
         if (command == Command::replay && agent) options.address = *agent;
         words = words.subspan(1);
     }
+    if (command == Command::runbook && !is_empty) {
+        options.runbook = words.front();
+        words = words.subspan(1);
+    }
     if (words.empty()) return {};
     return fmt::format("unexpected word `{}` after the command: {}", words.front(),
                        remedy_for(words.front(), command));

@@ -53,7 +53,8 @@ struct Options {
     bool anonymous = false;
     std::optional<std::string> cluster_name{};
     invariants::Severity severity = invariants::Severity::warning;  ///< for `test-alert`
-    std::string stop_query{};  ///< the question of `ok-to-stop`, as the API takes it
+    std::string stop_query{};        ///< the question of `ok-to-stop`, as the API takes it
+    std::string runbook = "README";  ///< the name of the runbook to print
     bool has_url = false;
     milliseconds wait{};
     os::LogLevel log_level = os::LogLevel::info;

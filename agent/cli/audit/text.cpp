@@ -32,9 +32,9 @@ std::vector<Line> lines_of(const cluster::EvidenceList& evidence) {
 std::string_view mark_of(Compliance compliance) {
     switch (compliance) {
         case Compliance::kept:
-            return "kept   ";
+            return "passed ";
         case Compliance::broken:
-            return "BROKEN ";
+            return "FAILED ";
         case Compliance::unknown:
             return "unknown";
     }
@@ -65,7 +65,7 @@ std::string text_of(const stopping::Part& loss) {
 }
 
 std::string text_of(const ClusterAudit& audit) {
-    auto text = fmt::format("{}: {} kept, {} broken, {} unknown.\n", audit.cluster,
+    auto text = fmt::format("{}: {} passed, {} failed, {} unknown.\n", audit.cluster,
                             audit.count(Compliance::kept), audit.count(Compliance::broken),
                             audit.count(Compliance::unknown));
     std::string_view source;

@@ -57,7 +57,7 @@ class AlertTest {
     }
 
   private:
-    /// A remark, or the error.
+    /// What follows "took the alert", or the error.
     using Sent = std::expected<std::string, std::string>;
 
     void start(std::string name, net::Task<Sent> task) {
@@ -68,9 +68,8 @@ class AlertTest {
     net::Task<void> report(std::string name, net::Task<Sent> task) {
         const auto sent = co_await std::move(task);
         has_failed_ = has_failed_ || !sent;
-        fmt::print(
-            "{:6}  {}: {}\n", sent ? "ok" : "FAILED", name,
-            without_control_characters(sent ? "took the alert and its end" + *sent : sent.error()));
+        fmt::print("{:6}  {}: {}\n", sent ? "ok" : "FAILED", name,
+                   without_control_characters(sent ? "took the alert" + *sent : sent.error()));
         if (--running_ == 0) loop_.stop();
     }
 
@@ -96,7 +95,8 @@ class AlertTest {
                  .body = alertmanager_payload(std::span(&alert, 1), links_, now),
                  .content_type = "application/json",
                  .deadline = look.deadline,
-                 .credentials = credentials});
+                 .credentials = credentials,
+                 .needs_only_status = true});
             if (!response) co_return std::unexpected(response.error().answer);
             if (response->status / 100 != 2)
                 co_return std::unexpected(
@@ -106,20 +106,37 @@ class AlertTest {
             co_await loop_.wheel().sleep_until(loop_.in(2s));  // for its notification
             route = describe_route(co_await http_.send(look));
         }
-        co_return route;
+        co_return " and its end" + route;
     }
 
+    /// Sends the alert at the largest size, and then resolves it.
     net::Task<Sent> to_webhook(alerting::WebhookTarget target) {
-        alerting::Notification message{alert_.key.cluster, {alert_}};
-        for (const auto state : {alerting::AlertState::firing, alerting::AlertState::resolved}) {
-            message.news.front().state = state;
-            message.news.front().resolved_at = loop_.now().wall;
-            const auto error = webhook_error(
-                target,
-                co_await http_.send(webhook_request(target, message, links_, loop_.now().wall)));
-            if (!error.empty()) co_return std::unexpected(error);
+        using enum alerting::SendResult::Outcome;
+        const auto& cluster = alert_.key.cluster;
+        const auto now = loop_.now().wall;
+        const auto spacing = outbox_settings(target, links_).spacing;
+        alerting::Notification message{cluster,
+                                       {{alert_, labels_of(alert_, links_.labels.of(cluster))}}};
+        std::string remark;
+        auto response = co_await http_.send(largest_request(target, message, links_, now));
+        if (result_of(target, response).outcome == content_refused) {
+            remark = "; it refuses the largest message, so the agent will split long messages";
+            co_await loop_.wheel().sleep_until(loop_.in(spacing));
+            response = co_await http_.send(webhook_request(target, message, links_, now));
         }
-        co_return "";
+        if (result_of(target, response).outcome == delivered && target.settings.send_resolved) {
+            message.news.front().state = alerting::AlertState::resolved;
+            message.news.front().resolved_at = now;
+            co_await loop_.wheel().sleep_until(loop_.in(spacing));
+            response = co_await http_.send(webhook_request(target, message, links_, now));
+            remark.insert(0, " and its end");
+        }
+        const auto result = result_of(target, response);
+        if (result.outcome == content_refused)
+            co_return std::unexpected(result.error + "; check that `format` fits this service");
+        if (result.outcome != delivered) co_return std::unexpected(result.error);
+        if (response->status == 202) remark += "; HTTP 202 only means queued, so check the arrival";
+        co_return remark;
     }
 
     const Startup& startup_;

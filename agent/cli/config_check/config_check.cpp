@@ -100,7 +100,7 @@ std::string summary_of(const config::Config& config, WallTime now) {
     const auto alertmanagers = config.alerting.alertmanagers.size();
     const auto webhooks = config.alerting.webhooks.size();
     if (alertmanagers + webhooks == 0)
-        text += "  no alerts are sent: alerting.alertmanagers is missing\n";
+        text += "  no alerts are sent: add alerting.webhooks or alerting.alertmanagers\n";
     if (alertmanagers > 0)
         text += fmt::format("  alerts are sent to {}\n", count(alertmanagers, "Alertmanager"));
     if (webhooks > 0) text += fmt::format("  alerts are sent to {}\n", count(webhooks, "webhook"));
@@ -179,8 +179,9 @@ ConfigCheck check_clusters(const std::string& path) {
     std::ranges::move(hidden_files(path, path, file->document), std::back_inserter(errors));
     if (!errors.empty()) return not_ok(std::move(errors));
     auto text = fmt::format("{}: ok\n{}", path, summary_of(file->config, now));
-    for (const auto& some : {errors_of(*file, secrets->warnings), probable_mistakes(*file, now),
-                             windows_that_are_over(*file, now), warnings}) {
+    for (const auto& some :
+         {errors_of(*file, secrets->warnings), probable_mistakes(*file, secrets->values, now),
+          windows_that_are_over(*file, now), warnings}) {
         for (const auto& line : lines_of(some)) text += fmt::format("  warning: {}\n", line);
     }
     return {true, std::move(text)};

@@ -14,12 +14,14 @@
 #include "cli/config_check/certificate_dates.hpp"
 #include "cli/config_check/unusable_matches.hpp"
 #include "config/conninfo.hpp"
+#include "config/http_client.hpp"
 #include "config/named_file.hpp"
 #include "config/secret.hpp"
 #include "config/yaml/codecs.hpp"
 #include "net/postgres/postgres_parameters.hpp"
 #include "net/tls/tls_client.hpp"
 #include "probes/kubernetes/api_access.hpp"
+#include "watch/reload/credentials.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -372,8 +374,16 @@ std::vector<ConfigError> unusable_parts(const ConfigFile& file, const watch::Sec
     return unusable;
 }
 
-std::vector<ConfigError> probable_mistakes(const ConfigFile& file, WallTime now) {
+std::vector<ConfigError> probable_mistakes(const ConfigFile& file, const watch::Secrets& secrets,
+                                           WallTime now) {
     auto mistakes = idle_matches(file, now);
+    std::ranges::move(config::unused_http_keys(file.name, file.document),
+                      std::back_inserter(mistakes));
+    for (const auto& webhook : watch::webhooks_of(file.config.alerting, secrets)) {
+        if (const auto mistake = webhook.format_mistake())
+            mistakes.push_back(config::error_of_named_file(file.name, file.document,
+                                                           webhook.settings.url_file, *mistake));
+    }
     std::ranges::move(replaced_overrides(file), std::back_inserter(mistakes));
     std::ranges::move(mistakes_in_ports(file), std::back_inserter(mistakes));
     std::ranges::move(files_in_working_folder(file), std::back_inserter(mistakes));

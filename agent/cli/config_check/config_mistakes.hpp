@@ -17,9 +17,10 @@ std::vector<config::ConfigError> unusable_parts(const config::ConfigFile& file,
                                                 const watch::Secrets& secrets, WallTime now);
 
 /// Finds what is probably a mistake: one node that is listed twice or in two clusters, an override
-/// without effect, a missing or wrong port, and a folder for the history that this user can't write
-/// to. `--config.check` prints these as warnings.
-std::vector<config::ConfigError> probable_mistakes(const config::ConfigFile& file, WallTime now);
+/// or a key without effect, a webhook's wrong format, a missing or wrong port, and a folder for the
+/// history that this user can't write to. `--config.check` prints these as warnings.
+std::vector<config::ConfigError> probable_mistakes(const config::ConfigFile& file,
+                                                   const watch::Secrets& secrets, WallTime now);
 
 /// Finds maintenance windows that are over: perhaps their year is wrong. The agent itself does not
 /// log them, because many people leave old windows in the file.

@@ -34,16 +34,22 @@ std::set<std::string> files_below(const std::filesystem::path& folder, std::stri
 }
 
 /// The start script of Druid's image moves each key that the environment sets from the common file
-/// into the runtime.properties of its service (setKey in druid.sh).
-void add_moved_keys(auto& values, const std::filesystem::path& common) {
-    if (common.parent_path().filename() != "_common") return;
+/// into the runtime.properties of its service (setKey in druid.sh). Returns the files that can't be
+/// read.
+std::vector<std::string> add_moved_keys(auto& values, const std::filesystem::path& common) {
+    std::vector<std::string> unread;
+    if (common.parent_path().filename() != "_common") return unread;
     for (const auto& name : files_below(common.parent_path().parent_path(), "runtime.properties")) {
-        auto [own, problems] =
-            parse_java_properties(config::read_file(name, cluster::properties_limit).value_or(""));
+        const auto text = config::read_file(name, cluster::properties_limit);
+        if (!text)
+            unread.push_back(std::string(name) + ": " +
+                             std::generic_category().message(text.error()));
+        auto [own, problems] = parse_java_properties(text.value_or(""));
         for (const auto* key : needed_properties) {
             if (own.contains(key)) values.try_emplace(key, own.at(key));
         }
     }
+    return unread;
 }
 
 config::Parsed<ConfFile> read_conf_file(const std::string& path) {
@@ -59,7 +65,7 @@ config::Parsed<ConfFile> read_conf_file(const std::string& path) {
     if (!problems.empty())
         return complaint(fmt::format("{}", fmt::join(problems, "; ")),
                          "correct the file, or give the URL of a process");
-    add_moved_keys(values, path);
+    const auto unread = add_moved_keys(values, path);
     if (std::ranges::none_of(needed_properties,
                              [&](const char* key) { return values.contains(key); }))
         return complaint("it names neither ZooKeeper nor the metadata store",
@@ -69,6 +75,7 @@ config::Parsed<ConfFile> read_conf_file(const std::string& path) {
     boost::json::object all;
     for (const auto& [key, value] : values) all[key] = value;
     ConfFile file{.path = path, .properties = cluster::properties_of(all)};
+    for (const auto& error : unread) file.gaps.push_back({error, "its keys are not used"});
     for (const auto* key : needed_properties) {
         if (values[key].contains("${"))
             file.gaps.push_back(

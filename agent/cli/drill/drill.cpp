@@ -120,6 +120,7 @@ void Drill::open_or_close(const AgentView& view) {
         }
         opening->description = alert->description;
         opening->cause = alert->cause;
+        opening->related = alert->related();
         if (alert->is_firing() && !opening->fired_at) {
             opening->fired_at = view.taken;
             news_.push_back("fires: " + id);

@@ -17,6 +17,7 @@ struct DrillAlert {
     WallTime since;
     std::optional<WallTime> fired_at;  ///< nullopt if it ended before its hold was over
     std::optional<WallTime> over_at;   ///< nullopt while it lasts
+    std::string related{};             ///< `cause` in words
 };
 
 /// Whether a cluster is healthy, and the sentence that says so.

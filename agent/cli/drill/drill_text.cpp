@@ -5,7 +5,6 @@
 
 #include "cli/drill/drill_report.hpp"
 #include "cli/terminal.hpp"
-#include "invariants/catalog.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -27,8 +26,7 @@ std::string line_of(const DrillReport& report, const DrillAlert& alert) {
     if (alert.fired_at) line += ", fired " + after(report, *alert.fired_at);
     line += ", " + describe_end(report, alert) + "\n";
     line += "      " + alert.description + "\n";
-    if (!alert.cause.empty())
-        line += "      cause: " + invariants::describe_cause(alert.cause) + "\n";
+    if (!alert.cause.empty()) line += "      " + alert.related + "\n";
     return line;
 }
 
@@ -126,7 +124,7 @@ std::string drill_text(const DrillReport& report) {
                             fmt::join(report.before, "; "));
     }
     if (report.unanswered > 0) {
-        text += fmt::format("Questions that the agent did not answer: {}\n", report.unanswered);
+        text += fmt::format("Requests that the agent did not answer: {}\n", report.unanswered);
     }
     if (!report.first_sign) return clean(text + "Nothing was detected.\n");
     text += fmt::format("First sign: {}\n", rfc3339(*report.first_sign));

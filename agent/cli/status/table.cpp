@@ -103,7 +103,8 @@ std::vector<Row> rows_of(const ApiCluster& cluster, WallTime now) {
         if (rows.size() == first)
             rows.push_back({{"", "", is_long ? "all are up" : "no node known"}});
         rows[first][0] = without_control_characters(tier.tier);
-        rows[first][1] = describe_headroom(tier.headroom);
+        // A cluster works without Routers, so the agent counts no spare ones.
+        rows[first][1] = tier.tier == "router" ? "-" : describe_headroom(tier.headroom);
     }
     add_supervisors(cluster.supervisors, now, rows);
     return rows;

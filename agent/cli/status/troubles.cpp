@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "cli/status/parts.hpp"
-#include "invariants/catalog.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -15,7 +14,7 @@ std::string_view mark_of(const ApiAlert& alert) {
     return alert.severity == "critical" || alert.severity == "warning" ? "✕" : "·";
 }
 
-/// "✕ critical DruidHaNoLeader, overlord, firing since 2026-..., for 14 s"
+/// "✕ critical DruidHaNoLeader, overlord, firing; fault since 2026-..., for 14 s"
 std::string headline(const ApiAlert& alert, WallTime now) {
     auto place = alert.tier;
     if (!alert.node.empty()) place += " " + alert.node;
@@ -23,8 +22,8 @@ std::string headline(const ApiAlert& alert, WallTime now) {
     const auto for_how_long = human(std::max(end - alert.since, WallTime::duration::zero()));
     const auto* maintenance = alert.in_maintenance ? ", in maintenance" : "";
     return without_control_characters(fmt::format(
-        "{} {} {}, {}, {} since {}, for {}{}", mark_of(alert), alert.severity, alert.name, place,
-        alert.state, rfc3339(alert.since), for_how_long, maintenance));
+        "{} {} {}, {}, {}; fault since {}, for {}{}", mark_of(alert), alert.severity, alert.name,
+        place, alert.state, rfc3339(alert.since), for_how_long, maintenance));
 }
 
 std::string reported_of(const ApiAlert& alert, WallTime now, const Look& look) {
@@ -32,8 +31,9 @@ std::string reported_of(const ApiAlert& alert, WallTime now, const Look& look) {
                         colour_of_severity(alert.severity), look) +
                 "\n";
     text += indented(alert.description, Colour::none, look);
-    if (!alert.cause.empty())
-        text += indented("cause: " + invariants::describe_cause(alert.cause), Colour::none, look);
+    if (!alert.first_step.empty())
+        text += indented("First: " + alert.first_step, Colour::none, look);
+    if (!alert.cause.empty()) text += indented(alert.related(), Colour::none, look);
     for (const auto& [who, said, at] : alert.evidence) {
         text += indented(fmt::format("{}: {} ({})", who, said, rfc3339(at)), Colour::none, look);
     }
@@ -87,12 +87,13 @@ std::vector<ApiRefusal> with_joined_questions(const std::vector<ApiRefusal>& ref
 
 std::string alert_list(const AgentView& view, std::string_view cluster, const Look& look) {
     std::string causes;
-    std::string consequences;
+    std::string others;
     for (const auto& alert : view.alerts) {
         if (alert.cluster != cluster || !alert.is_open() || alert.name == watchdog_alert) continue;
-        (alert.cause.empty() ? causes : consequences) += reported_of(alert, view.taken, look);
+        (alert.cause.empty() && alert.severity != "info" ? causes : others) +=
+            reported_of(alert, view.taken, look);
     }
-    const auto text = causes + consequences;
+    const auto text = causes + others;
     return text.empty() ? text : painted("What is wrong", Colour::bold, look) + "\n" + text;
 }
 

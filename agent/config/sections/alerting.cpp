@@ -40,13 +40,21 @@ Codec<Webhook> webhook_section() {
         {required(key("url_file", &Webhook::url_file, secret_file(),
                       "The file with the URL. Anybody who knows it can send messages.")),
          key("format", &Webhook::format,
-             one_of<WebhookFormat>(
-                 {{"alertmanager", WebhookFormat::alertmanager}, {"slack", WebhookFormat::slack}}),
-             "The JSON of Alertmanager's webhooks, or a message for Slack."),
+             one_of<WebhookFormat>({{"alertmanager", WebhookFormat::alertmanager},
+                                    {"slack", WebhookFormat::slack},
+                                    {"mattermost", WebhookFormat::mattermost},
+                                    {"discord", WebhookFormat::discord},
+                                    {"google_chat", WebhookFormat::google_chat},
+                                    {"teams", WebhookFormat::teams}}),
+             "The JSON of Alertmanager's webhooks, or a message for a chat. Without this key, the "
+             "agent recognizes the URLs of Slack, Discord and Google Chat, and else uses "
+             "`alertmanager`."),
          key("min_severity", &Webhook::min_severity,
              one_of<std::string>(
                  {{"critical", "critical"}, {"warning", "warning"}, {"info", "info"}}),
-             "The least severity that is sent.")}};
+             "The least severity that is sent."),
+         key("send_resolved", &Webhook::send_resolved, boolean(),
+             "Whether the webhook gets a message when an alert resolves.")}};
     return map_of(with_keys(std::move(section), &Webhook::client, client_keys()));
 }
 
@@ -131,7 +139,7 @@ Codec<Alerting> alerting_section() {
          key("external_labels", &Alerting::external_labels, labels(),
              "Labels for all alerts, metrics and rules."),
          key("heartbeat", &Alerting::heartbeat, heartbeat_section(),
-             "A URL that the agent calls as long as it completes its rounds of questions."),
+             "A URL that the agent calls as long as it completes its rounds of checks."),
          key("peers", &Alerting::peers, urls({"/metrics"}),
              "The other agents that watch the same clusters."),
          key("peers_client", &Alerting::peers_client, map_of(client_keys()),

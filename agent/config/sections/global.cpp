@@ -26,7 +26,7 @@ Key<Poll> interval_key(std::string name, PollInterval Poll::* member, std::strin
 
 Codec<Poll> poll_section() {
     return map_of(Section<Poll>{
-        "a map with a duration for each kind of question, such as {master: 1s}",
+        "a map with a duration for each kind of check, such as {master: 1s}",
         {interval_key("zookeeper_session", &Poll::zookeeper_session,
                       "Opens a new session, each time with the next member of the ensemble."),
          interval_key("zookeeper_member", &Poll::zookeeper_member,
@@ -92,7 +92,7 @@ Codec<Global> global_section() {
         {key("poll_timeout", &Global::poll_timeout, duration(100ms, 1min),
              "How long an answer may take, with name look-up, connection, TLS and body."),
          failover_budget(),
-         key("poll", &Global::poll, poll_section(), "How often each question is asked.")}});
+         key("poll", &Global::poll, poll_section(), "How often each check runs.")}});
 }
 
 }  // namespace druidwatch::config

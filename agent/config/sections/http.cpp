@@ -86,6 +86,9 @@ Codec<OAuth2> oauth2_section() {
          required(
              key("client_secret_file", &OAuth2::client_secret_file, secret_file(), "Its secret.")),
          required(key("token_url", &OAuth2::token_url, token_url(), "The token service.")),
+         read_only_key<OAuth2>(
+             "grant_type", one_of<bool>({{"client_credentials", true}}), [](OAuth2&, bool) {},
+             "The only grant that the agent has."),
          key("scopes", &OAuth2::scopes, list_of(one_line(), std::identity()),
              "The scopes to ask for."),
          key("endpoint_params", &OAuth2::endpoint_params,
@@ -141,11 +144,11 @@ Codec<std::map<std::string, Header>> http_headers() {
                  scalar_codec<std::string>("a name", parse, std::identity()), map_of(header));
 }
 
-}  // namespace
-
-Section<Client> client_keys() {
+Section<Client> keys_of_http_config() {
     auto check = [](const Client&, const Value& map, Problems& problems) {
-        allow_one_of({"basic_auth", "authorization", "oauth2", "sigv4", "kerberos"}, map, problems);
+        allow_one_of(
+            {"basic_auth", "authorization", "bearer_token_file", "oauth2", "sigv4", "kerberos"},
+            map, problems);
         allow_one_of({"tls", "tls_config"}, map, problems);
     };
     Section<Client> section{
@@ -154,6 +157,12 @@ Section<Client> client_keys() {
              "The agent's user and password."),
          key("authorization", &Client::authorization, authorization_section(),
              "A token instead of a user."),
+         read_only_key<Client>(
+             "bearer_token_file", secret_file(),
+             [](Client& client, const std::string& file) {
+                 client.authorization = {.credentials_file = file};
+             },
+             "The older name of `authorization.credentials_file` in Prometheus."),
          key("oauth2", &Client::oauth2, oauth2_section(), "Gets tokens with client credentials."),
          key("sigv4", &Client::sigv4, sigv4_section(), "Signs each request for AWS."),
          key("kerberos", &Client::kerberos, kerberos_section(),
@@ -165,12 +174,36 @@ Section<Client> client_keys() {
                                         "The same as `tls`. This is the name in Prometheus.")),
          key("http_headers", &Client::http_headers, http_headers(),
              "More headers. Each has a list `values`, or a list `files` with secrets."),
+         read_only_key<Client>(
+             "enable_http2", boolean(), [](Client&, bool) {},
+             "Both values allow HTTP/1.1, which the agent always uses."),
          key("follow_redirects", &Client::follow_redirects, boolean(),
              "Without this key, the agent follows 301, 307 and 308. With `true` also 302 and 303, "
              "which may lead to a login page. It never follows a redirect of Druid, or one from "
              "https to http. Another server gets no login and no header.")},
         check};
     return with_keys(std::move(section), &Client::proxy, proxy_keys());
+}
+
+}  // namespace
+
+Section<Client> client_keys() {
+    static const auto nested = map_of(keys_of_http_config());
+    auto section = keys_of_http_config();
+    section.keys.push_back(read_only_key<Client>(
+        "http_config", nested, [](Client& client, const Client& read) { client = read; },
+        "All keys of this table may stand below this key instead, as in Alertmanager."));
+    section.check = [own = section.check](Client& client, const Value& map, Problems& problems) {
+        own(client, map, problems);
+        if (!map.find("http_config")) return;
+        for (const auto& key : nested.keys) {
+            if (const auto* beside = map.find(key.name))
+                problems.add(beside->place,
+                             fmt::format("`{}` stands beside `http_config`", key.name),
+                             "move it into `http_config`");
+        }
+    };
+    return section;
 }
 
 }  // namespace druidwatch::config

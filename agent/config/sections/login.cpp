@@ -63,6 +63,10 @@ Codec<Tls> tls_section() {
         key("verify_name", &Tls::verify_name, boolean(),
             "With `false`, the agent accepts every certificate of its CAs, whatever name it has. "
             "This is for servers that announce IP addresses. It needs `ca_file`."));
+    keys.push_back(key(
+        "min_version", &Tls::min_version,
+        one_of<int>({{"TLS10", 0x301}, {"TLS11", 0x302}, {"TLS12", 0x303}, {"TLS13", 0x304}}),
+        "The oldest version of TLS that the agent accepts. It can't lower the system's limit."));
     return map_of(Section<Tls>{
         "a map with ca_file, cert_file, key_file, server_name and insecure_skip_verify",
         std::move(keys), check_tls});

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "config/yaml/foreign_keys.hpp"
 #include "config/yaml/nearest.hpp"
 
 namespace druidwatch::config {
@@ -66,8 +67,9 @@ std::vector<const Value*> match_keys(const Value& map, std::span<const KeyDescri
     for (const auto& entry : map.entries) {
         const auto name = std::ranges::find(names, entry.key);
         if (name == names.end()) {
+            const auto advice = advice_for_foreign_key(entry.key, names);
             problems.add(entry.place, fmt::format("unknown key `{}`", entry.key),
-                         did_you_mean(entry.key, names));
+                         advice ? std::string(*advice) : did_you_mean(entry.key, names));
             continue;
         }
         auto& value = found[static_cast<std::size_t>(name - names.begin())];

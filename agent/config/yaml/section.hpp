@@ -74,6 +74,17 @@ Key<T> another_name(std::string name, Key<T> key) {
     return key;
 }
 
+/// A key of Prometheus that has no member of its own. `use` gets its value. The agent never writes
+/// this key.
+template <class T, class M, class Use>
+Key<T> read_only_key(std::string name, Codec<M> codec, Use use, std::string help) {
+    return {{std::move(name), codec.expected, {}, std::move(help)},
+            [read = codec.read, use](T& owner, const Value& value, Problems& problems) {
+                if (const auto read_value = read(value, problems)) use(owner, *read_value);
+            },
+            [](const T&) -> std::optional<Value> { return {}; }};
+}
+
 /// Adds the keys of an `Inner`, which stand in the same map of the file.
 template <class T, class Inner>
 Section<T> with_keys(Section<T> section, Inner T::* member, const Section<Inner>& inner) {

@@ -5,6 +5,7 @@
 
 #include "base/answer_text.hpp"
 #include "base/url.hpp"
+#include "net/http/sigv4.hpp"
 
 namespace druidwatch::net {
 
@@ -140,6 +141,19 @@ void CurlConnection::set_route(const HttpRequest& request, const HttpCredentials
         set(option, tls.verify && tls.verify_name ? 2L : 0L);
 }
 
+void CurlConnection::set_url(const std::string& url, const HttpCredentials& credentials) {
+    const auto [to_sign, to_send] =
+        credentials.sigv4.empty() ? SignableUrl{url, url} : signable_url(url);
+    set(CURLOPT_URL, to_sign.c_str());
+    set(CURLOPT_REQUEST_TARGET, nullptr);
+    if (to_send == to_sign) return;
+    // Without a tunnel, a proxy needs the whole URL.
+    const bool is_for_proxy =
+        url.starts_with("http:") && credentials.proxies.for_url(url).starts_with("http");
+    const auto target = is_for_proxy ? to_send : std::string(path_of_url(to_send));
+    set(CURLOPT_REQUEST_TARGET, target.c_str());
+}
+
 void CurlConnection::set_request(const HttpRequest& request, const HttpCredentials& credentials,
                                  const Endpoint& host) {
     auto url = request.url;
@@ -151,7 +165,7 @@ void CurlConnection::set_request(const HttpRequest& request, const HttpCredentia
                         path_of_url(url));
         headers.push_back("Host: " + to_string(host));
     }
-    set(CURLOPT_URL, url.c_str());
+    set_url(url, credentials);
     // Also for a GET. Otherwise libcurl would sign the body of the request before, which is freed.
     set(CURLOPT_POSTFIELDSIZE, std::ssize(request.body));
     set(CURLOPT_POSTFIELDS, request.body.c_str());
@@ -183,6 +197,12 @@ Task<Result<HttpResponse>> CurlConnection::ask(const HttpRequest& request, const
     multi_->watch_idle(socket_.lock(), nullptr);
     const auto code = co_await multi_->perform(easy_, deadline);
     if (auto failure = failure_of_proxy()) co_return std::unexpected(*std::move(failure));
+    const bool has_status = header_bytes_ > 0 && info(CURLINFO_RESPONSE_CODE) >= 200;
+    if (code != CURLE_OK && has_status && request.needs_only_status) {
+        auto answer = response();
+        close();
+        co_return answer;
+    }
     if (code != CURLE_OK) co_return std::unexpected(failure_of(code, credentials.tls, host.host));
     if (const auto socket = socket_.lock()) {
         multi_->watch_idle(socket, [this] {
@@ -203,12 +223,14 @@ HttpResponse CurlConnection::response() {
     };
     const seconds date(curl_getdate(header("Date"), nullptr));
     const bool is_possible = date > 0s && date < std::chrono::years(200);
+    curl_off_t retry_after = 0;
+    curl_easy_getinfo(easy_, CURLINFO_RETRY_AFTER, &retry_after);
     return {.status = static_cast<int>(info(CURLINFO_RESPONSE_CODE)),
             .body = std::exchange(body_, {}),
             .location = header("Location"),
             .content_type = header("Content-Type"),
             .date = is_possible ? std::optional<WallTime>(date) : std::nullopt,
-            .retry_after = seconds(to_integer<int>(header("Retry-After")).value_or(0))};
+            .retry_after = std::clamp<seconds>(seconds(retry_after), 0s, 24h)};
 }
 
 /// A proxy that does not let the agent through says nothing about the server.

@@ -41,6 +41,7 @@ class CurlConnection final : public HttpConnection {
     void note_certificate();
     void set_route(const HttpRequest& request, const HttpCredentials& credentials,
                    const Endpoint& host);
+    void set_url(const std::string& url, const HttpCredentials& credentials);
     void set_request(const HttpRequest& request, const HttpCredentials& credentials,
                      const Endpoint& host);
     HttpResponse response();

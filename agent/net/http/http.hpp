@@ -40,6 +40,8 @@ struct HttpRequest {
     /// Gets the body of a 200 in parts, as it comes, without a limit. It returns false to end the
     /// request, which then fails. Not for polls. Set `new_connection`, or a retry may repeat parts.
     std::function<bool(std::string_view)> take_body{};
+    /// The status is the answer, even if the body is too large or never ends. Not for polls.
+    bool needs_only_status = false;
 };
 
 struct HttpResponse {

@@ -29,7 +29,6 @@ struct HttpAnswerReader::Impl {
 
     void begin() {
         parser.emplace();
-        parser->eager(true);
         parser->header_limit(max_header_bytes);
         parser->body_limit(max_body);
         parser->skip(without_body);
@@ -78,9 +77,13 @@ std::optional<Result<HttpResponse>> HttpAnswerReader::take(std::string_view byte
     if (!joined.empty()) bytes = joined;
     while (!bytes.empty()) {
         boost::system::error_code error;
+        const bool is_header = !parser->is_header_done();
         const auto used = parser->put(boost::asio::buffer(bytes.data(), bytes.size()), error);
         bytes.remove_prefix(used);
         if (error && error != http::error::need_more) return impl_->failure_of(error);
+        // Beast limits a single header field, but not their number.
+        if (is_header && (impl_->header_bytes += used) > max_header_bytes)
+            return impl_->failure_of(http::error::header_limit);
         if (parser->is_done()) {
             const bool is_final = parser->get().result_int() >= 200;
             if (is_final) {
@@ -91,11 +94,6 @@ std::optional<Result<HttpResponse>> HttpAnswerReader::take(std::string_view byte
             }
             impl_->begin();  // such as 100 Continue, which comes before the answer
             continue;
-        }
-        // Beast limits a single header field, but not their number.
-        if (!parser->is_header_done()) impl_->header_bytes += used;
-        if (impl_->header_bytes > max_header_bytes) {
-            return impl_->failure_of(http::error::header_limit);
         }
         if (used == 0) break;
     }

@@ -48,13 +48,14 @@ Proxies Proxies::from_environment() {
     const auto url = [](const std::string& text) {
         return text.empty() || text.contains("://") ? text : "http://" + text;
     };
-    return {url(variable("HTTP_PROXY")), url(variable("HTTPS_PROXY")), variable("NO_PROXY")};
+    return {url(variable("HTTP_PROXY")), url(variable("HTTPS_PROXY")),
+            variable("NO_PROXY") + ",localhost"};
 }
 
 std::string_view Proxies::for_url(std::string_view url) const {
     const auto& proxy = url.starts_with("https:") ? for_https : for_http;
     const auto server = proxy.empty() ? std::nullopt : endpoint_of_url(url);
-    if (!server) return {};
+    if (!server || (!no_proxy.empty() && is_loopback(server->host))) return {};
     for (const auto entry : std::views::split(no_proxy, ',')) {
         if (matches(trimmed({entry.begin(), entry.end()}), *server)) return {};
     }

@@ -18,7 +18,7 @@ struct Proxies {
     /// Reads HTTP_PROXY, HTTPS_PROXY and NO_PROXY, or else these names in lower case.
     static Proxies from_environment();
 
-    /// Empty: no proxy.
+    /// Empty: no proxy. As in Prometheus, loopback has none with `no_proxy` or the environment.
     std::string_view for_url(std::string_view url) const;
 
     bool operator==(const Proxies&) const = default;

@@ -78,6 +78,11 @@ std::vector<CertificateDates> dates_of(const STACK_OF(X509) * chain) {
     return all;
 }
 
+void raise_min_version(SSL_CTX* context, long version) {
+    if (version > SSL_CTX_get_min_proto_version(context))
+        SSL_CTX_set_min_proto_version(context, version);
+}
+
 }  // namespace
 
 void never_ask_for_pass_phrases() { UI_set_default_method(UI_null()); }
@@ -106,6 +111,7 @@ std::expected<TlsContext, std::string> make_tls_context(const TlsFiles& files) {
             return std::unexpected(*std::move(trouble));
         }
     }
+    raise_min_version(context->native_handle(), files.min_version);
     context->set_verify_mode(files.verify ? asio::ssl::verify_peer : asio::ssl::verify_none);
     return context;
 }
@@ -125,6 +131,7 @@ void expect_host(SSL* tls, std::string host, bool verify_name) {
 
 void copy_certificates(const TlsContext& from, SSL_CTX* to) {
     auto* context = from->native_handle();
+    raise_min_version(to, SSL_CTX_get_min_proto_version(context));
     SSL_CTX_set1_cert_store(to, SSL_CTX_get_cert_store(context));
     auto* certificate = SSL_CTX_get0_certificate(context);
     if (!certificate) return;

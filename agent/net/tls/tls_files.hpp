@@ -15,6 +15,7 @@ struct TlsFiles {
     std::string server_name{};
     bool verify = true;
     bool verify_name = true;  ///< false: only the chain is checked
+    int min_version = 0;      ///< as TLS numbers it: 0x304 is TLS 1.3; 0: that of the system
 
     // The PEM texts instead of files, as a kubeconfig has them.
     std::string ca_text{};

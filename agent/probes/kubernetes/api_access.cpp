@@ -52,6 +52,16 @@ std::string setting(const Value* map, std::string_view key) {
     return value ? value->text : "";
 }
 
+bool is_set(const Value* map, std::string_view key) {
+    const auto* value = map ? map->find(key) : nullptr;
+    return value && value->kind != Value::Kind::null;
+}
+
+bool is_true(const Value* map, std::string_view key) {
+    config::Problems ignored("");
+    return is_set(map, key) && config::boolean().read(*map->find(key), ignored) == true;
+}
+
 /// The context, cluster or user with this name; nullptr if there is none.
 const Value* entry_of(const Value& file, const std::string& kind, const std::string& name) {
     const auto* list = file.find(kind + "s");
@@ -90,7 +100,7 @@ Access by_kubeconfig(const std::string& path, std::string context_name) {
     const auto url = config::parse_url(setting(server, "server"));
     if (!url)
         return fails(fmt::format("the context `{}` is missing, or has no server", context_name));
-    if (user && (user->find("exec") || user->find("auth-provider")))
+    if (is_set(user, "exec") || is_set(user, "auth-provider"))
         return fails("the agent runs no login plugin: use a token or a client certificate");
     const auto path_of = [&](const Value* map, std::string_view key) {
         const auto written = setting(map, key);
@@ -103,7 +113,7 @@ Access by_kubeconfig(const std::string& path, std::string context_name) {
         .cert_file = path_of(user, "client-certificate"),
         .key_file = path_of(user, "client-key"),
         .server_name = setting(server, "tls-server-name"),
-        .verify = setting(server, "insecure-skip-tls-verify") != "true",
+        .verify = !is_true(server, "insecure-skip-tls-verify"),
         .ca_text = pem_from_base64(setting(server, "certificate-authority-data")),
         .cert_text = pem_from_base64(setting(user, "client-certificate-data")),
         .key_text = pem_from_base64(setting(user, "client-key-data"))};

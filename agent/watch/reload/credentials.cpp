@@ -33,8 +33,13 @@ net::OAuth2Login login_of(const config::OAuth2& oauth2, const Secrets& secrets) 
 }  // namespace
 
 net::TlsFiles files_of(const config::Tls& tls) {
-    return {tls.ca_file,    tls.cert_file, tls.key_file, tls.server_name, !tls.insecure_skip_verify,
-            tls.verify_name};
+    return {tls.ca_file,
+            tls.cert_file,
+            tls.key_file,
+            tls.server_name,
+            !tls.insecure_skip_verify,
+            tls.verify_name,
+            tls.min_version.value_or(0)};
 }
 
 std::shared_ptr<const net::HttpCredentials> credentials_of(const config::Client& client,

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "alerting/delivery/webhook_request.hpp"
+#include "alerting/webhooks/webhook_request.hpp"
 #include "config/config.hpp"
 #include "net/http/http.hpp"
 #include "watch/reload/secrets.hpp"

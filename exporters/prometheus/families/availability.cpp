@@ -140,8 +140,8 @@ Subject availability_metrics() {
                 {.name = "druid_ha_watch_complete",
                  .unit = "0 or 1",
                  .labels = of_cluster,
-                 .help = "Whether the agent has asked every question at least once since it "
-                         "started. Questions that it does not always ask do not count.",
+                 .help = "Whether the agent has run every check at least once since it "
+                         "started. Checks that it does not always run do not count.",
                  .sample = per_cluster([](const ClusterScrape& cluster) -> double {
                      return cluster.snapshot.complete ? 1 : 0;
                  })},

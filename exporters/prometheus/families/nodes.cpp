@@ -95,7 +95,7 @@ Subject node_metrics() {
                 {.name = "druid_ha_last_answer_timestamp_seconds",
                  .unit = "seconds",
                  .labels = of_node_in_tier,
-                 .help = "When a node, or Druid's database address, last answered any question.",
+                 .help = "When a node, or Druid's database address, last answered any check.",
                  .absent = "before the first answer",
                  .sample = each_row(last_answers)},
                 {.name = "druid_ha_node_announced",

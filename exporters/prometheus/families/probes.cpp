@@ -37,7 +37,7 @@ Subject watched_probe_metrics() {
                  .kind = Kind::histogram,
                  .unit = "seconds",
                  .labels = {"druid_cluster", "question", "tier"},
-                 .help = "How long the answer to a question took, from asking it.",
+                 .help = "How long the answer to a check took.",
                  .absent = "before the first answer",
                  .sample = durations},
             }};
@@ -45,20 +45,20 @@ Subject watched_probe_metrics() {
 
 Subject probe_metrics() {
     return {
-        .title = "Questions",
+        .title = "Checks",
         .about = About::agent,
         .families =
             {
                 {.name = "druidwatch_probes_total",
                  .kind = Kind::counter,
-                 .unit = "questions",
-                 .help = "Questions asked.",
+                 .unit = "checks",
+                 .help = "Checks that have run.",
                  .sample = count_of(&watch::Counters::probes)},
                 {.name = "druidwatch_probe_failures_total",
                  .kind = Kind::counter,
-                 .unit = "questions",
+                 .unit = "checks",
                  .labels = {"reason"},
-                 .help = "Questions that got no answer, by reason.",
+                 .help = "Checks that got no answer, by reason.",
                  .sample = failures},
                 {.name = "druidwatch_missed_rounds_total",
                  .kind = Kind::counter,

@@ -30,7 +30,7 @@ LoadedAccess load_access(const std::string& path) {
         return loaded;
     };
     // One byte more than the parser accepts is enough to see that the file is too large.
-    const auto text = config::read_file(path, config::max_text_bytes + 1);
+    const auto text = config::read_file(path, config::max_text_bytes);
     if (!text) {
         return fail({fmt::format("{}: can't be read: {}", path,
                                  std::generic_category().message(text.error()))});

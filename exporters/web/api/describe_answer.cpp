@@ -24,7 +24,7 @@ std::string describe(const cluster::ServerState& state) {
     if (state.outstanding_requests) {
         description += fmt::format(", {} requests wait", *state.outstanding_requests);
     }
-    return description + fmt::format(" (told by {})", state.told_by);
+    return description + fmt::format(" (from {})", state.told_by);
 }
 
 std::string describe(const cluster::Membership& membership) {

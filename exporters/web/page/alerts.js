@@ -42,7 +42,7 @@ function makeAlert() {
   const table = element("table", "evidence");
   table.append(element("tbody"));
   proof.append(element("summary"), table);
-  item.append(head, element("p", "description"), element("p", "cause"), proof,
+  item.append(head, element("p", "description"), element("p", "first-step"), element("p", "cause"), proof,
               element("ul", "consequences"));
   return item;
 }
@@ -78,9 +78,11 @@ function drawAlert(item, tree, isConsequence) {
   setLink(part(item, "runbook"), alert.runbook_url, title);
   setLink(part(item, "silence"), alert.silence_url, title);
   setText(part(item, "description"), alert.description);
+  part(item, "first-step").hidden = isConsequence || alert.state === "resolved";
+  setText(part(item, "first-step"), `First: ${alert.first_step}`);
   const cause = part(item, "cause");
   cause.hidden = isConsequence || !alert.probable_cause;
-  setText(cause, `Probable cause: ${alert.probable_cause_text}`);
+  setText(cause, alert.related);
   const proof = part(item, "proof");
   if (!proof.dataset.drawn) proof.open = !isConsequence && alert.evidence.length <= EVIDENCE_OPEN;  // from then on as a person leaves it
   proof.dataset.drawn = "yes";
@@ -135,7 +137,11 @@ function drawAlerts(list, trees, isConsequence = false) {
 function drawWrong(cluster, alerts) {
   const wrong = alerts.filter((each) => each.state !== "resolved");
   const over = alerts.filter((each) => each.state === "resolved");
-  drawAlerts(byId("alerts"), asTrees(wrong));
+  const trees = asTrees(wrong);
+  drawAlerts(byId("alerts"), trees);
+  const worst = trees.find(({alert}) => alert.druid_cluster && alert.severity !== "info")?.alert;
+  byId("first-step").hidden = !worst;
+  if (worst) setText(byId("first-step"), `First: ${worst.first_step}`);
   drawAlerts(byId("resolved-alerts"), over.map((alert) => ({alert, consequences: []})));
   byId("resolved").hidden = over.length === 0;
   setText(byId("resolved-title"), `Recently resolved (${over.length})`);

@@ -144,11 +144,9 @@ function draw() {
   announce(cluster, alerts);
 }
 
-const narrow = matchMedia("(max-width: 40rem)");
-
-/** On a phone, shows the alerts above the tiers, so that nobody must scroll to them. */
+/** Shows the alerts above the tiers, so that nobody must scroll to them. */
 function arrange(alerts) {
-  const urgent = narrow.matches && alerts.some((each) => each.state !== "resolved");
+  const urgent = alerts.some((each) => each.state !== "resolved" && each.severity !== "info");
   const [first, second] = urgent ? ["wrong", "tiers-section"] : ["tiers-section", "wrong"];
   if (byId(first).nextElementSibling !== byId(second)) byId(second).before(byId(first));
 }
@@ -271,7 +269,6 @@ try { kept = localStorage.theme || ""; } catch { /* the same */ }
 setTheme(kept in THEMES ? kept : "");
 byId("theme").addEventListener("click", nextTheme);
 window.addEventListener("hashchange", chooseByHash);
-narrow.addEventListener("change", () => { if (shown) draw(); });
 chooseByHash();
 document.addEventListener("visibilitychange", listen);
 renew();

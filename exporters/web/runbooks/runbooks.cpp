@@ -1,22 +1,19 @@
+#include "alerting/runbooks.hpp"
+
 #include <algorithm>
 #include <optional>
 
 #include <fmt/format.h>
 
-#include "exporters/web/embedded.hpp"
 #include "exporters/web/handlers.hpp"
 #include "exporters/web/runbooks/markdown.hpp"
-#include "invariants/catalog.hpp"
 
 namespace druidwatch::exporters {
 namespace {
 
 constexpr std::string_view index_name = "README";
 
-const EmbeddedFile* find_runbook(std::string_view name) {
-    const auto found = std::ranges::find(embedded_runbooks(), name, &EmbeddedFile::name);
-    return found == embedded_runbooks().end() ? nullptr : &*found;
-}
+using alerting::find_runbook;
 
 /// The title: "Runbooks" for "# Runbooks\n...".
 std::string_view title_of(std::string_view text) {
@@ -109,15 +106,8 @@ Response runbook(const Request& request, const Context& context, std::string_vie
         if (!named_text) return moved_to("./");
         return answer(*find_runbook(index_name), true, "../");
     }
-    const auto slash = path.find('/');
-    if (slash != path.npos && path.find('/', slash + 1) == path.npos) {
-        const auto tier = parse_tier(path.substr(0, slash));  // `role` is none
-        const auto place =
-            tier ? invariants::runbook_of({*tier, path.substr(slash + 1)}) : std::string(path);
-        if (const auto* found = find_runbook(place)) {
-            return answer(*found, named_text || wants_text(request.accept), "../../");
-        }
-    }
+    if (const auto* found = find_runbook(path))
+        return answer(*found, named_text || wants_text(request.accept), "../../");
     return error_response(404, fmt::format("there is no runbook {}; all are listed at {}/runbooks/",
                                            path, context.route_prefix));
 }

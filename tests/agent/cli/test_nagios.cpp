@@ -36,7 +36,10 @@ TEST_CASE("a fault sets the status by its severity, and is printed with its evid
     // A | in an answer would begin performance data.
     const auto critical = cli::nagios_result(with(Tier::zookeeper, "QuorumLost", State::violated));
     CHECK(critical.status == 2);
-    CHECK(critical.text.ends_with("critical: What is so.\n  zk1:2181: a / b=1\n"));
+    CHECK(
+        critical.text.ends_with("\ncritical: DruidHaQuorumLost (zookeeper): What is so.\n  First: "
+                                "Find out which ZooKeeper members still serve. All steps: "
+                                "druidwatch runbook zookeeper/QuorumLost\n  zk1:2181: a / b=1\n"));
     CHECK(cli::nagios_result(with(Tier::broker, "NodeDown", State::violated)).status == 1);
     CHECK(cli::nagios_result(with(Tier::overlord, "FailedOver", State::violated)).status == 0);
 }
@@ -45,8 +48,19 @@ TEST_CASE("an answer that proves several faults is printed once") {
     auto snapshot = with(Tier::zookeeper, "QuorumLost", State::violated);
     const auto other = with(Tier::broker, "NodeDown", State::violated);
     snapshot.clusters.push_back(other.clusters[0]);
-    CHECK(cli::nagios_result(snapshot).text.ends_with(
-        "critical: What is so.\n  zk1:2181: a / b=1\nwarning: What is so.\n"));
+    const auto text = cli::nagios_result(snapshot).text;
+    CHECK(text.contains("a / b=1\nwarning: DruidHaNodeDown (production, broker): What is so.\n"));
+    CHECK(text.ends_with("runbook broker/NodeDown\n"));
+}
+
+TEST_CASE("the worst fault comes first, and the first line gives it no age") {
+    auto snapshot = with(Tier::broker, "NodeDown", State::violated);
+    auto other = with(Tier::zookeeper, "QuorumLost", State::violated).clusters[0];
+    other.health = {.sentence = "eu has no quorum, for 4.0 s.", .fault_age = ", for 4.0 s"};
+    snapshot.clusters.push_back(other);
+    const auto text = cli::nagios_result(snapshot).text;
+    CHECK(text.contains("eu has no quorum. |"));
+    CHECK(text.find("\ncritical") == text.find('\n'));
 }
 
 TEST_CASE("an override changes the severity, and `none` turns the check off") {
@@ -72,7 +86,7 @@ TEST_CASE("a fault in maintenance is printed, but does not change the status") {
     snapshot.config = std::make_shared<const config::Config>(std::move(config));
     const auto result = cli::nagios_result(snapshot);
     CHECK(result.status == 0);
-    CHECK(result.text.ends_with("in maintenance: What is so.\n  zk1:2181: a / b=1\n"));
+    CHECK(result.text.contains("in maintenance: DruidHaNodeDown (broker): What is so.\n"));
     snapshot.taken.wall += 1h;
     CHECK(cli::nagios_result(snapshot).status == 1);
 }

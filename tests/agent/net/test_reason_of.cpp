@@ -27,7 +27,7 @@ TEST_CASE("the text of a timeout has whole milliseconds, rounded up") {
     CHECK(timeout_text(2s) == "timed out after 2 s");
     CHECK(timeout_text(299ms + 1us) == "timed out after 300 ms");
     CHECK(timeout_text(1999600us) == "timed out after 2 s");
-    CHECK(timeout_text(-158ms) == "timed out before the question was sent");
+    CHECK(timeout_text(-158ms) == "timed out before the request was sent");
 }
 
 TEST_CASE("the end of a stream is `closed`, also if TLS was not ended properly") {

@@ -37,8 +37,9 @@ def headline(alert):
 
 def details(alert):
     lines = [_wrapped("", alert.get("description") or alert.get("summary") or "")]
-    if cause := alert.get("probable_cause"):
-        lines.append(_wrapped("because of", cause))
+    if step := alert.get("first_step"):
+        lines.append(_wrapped("First", step))
+    lines.append(_wrapped("", alert.get("related") or ""))
     for evidence in alert.get("evidence") or []:
         lines.append(_wrapped("evidence", f"{evidence.get('who', '')}: {evidence.get('said', '')}  {evidence.get('at', '')}"))
     return "\n".join(filter(str.strip, lines))

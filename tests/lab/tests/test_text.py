@@ -30,7 +30,7 @@ class Report(unittest.TestCase):
         self.assertNotIn("because", text)
 
     def test_a_cause_is_named(self):
-        self.assertIn("because of: DruidHaNoneServing", table([{**self.ALERT, "probable_cause": "DruidHaNoneServing"}]))
+        self.assertIn("Probable cause: A host.", table([{**self.ALERT, "related": "Probable cause: A host."}]))
 
     def test_what_wakes_people_comes_first(self):
         text = table([self.ALERT, {**self.ALERT, "alert": "DruidHaNoneServing", "severity": "critical"}])

@@ -13,6 +13,7 @@ securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 {{- define "druidwatch.pod" -}}
 {{- $values := .Values -}}
 serviceAccountName: {{ include "druidwatch.serviceAccount" . }}
+terminationGracePeriodSeconds: 80  # the agent waits up to 65 s for the answer of a webhook
 automountServiceAccountToken: {{ $values.serviceAccount.mountToken }}
 {{ include "druidwatch.placement" . }}
 {{- with $values.extraInitContainers }}

@@ -78,7 +78,8 @@ TEST_CASE("the error of a heartbeat does not contain its URL") {
     CHECK(scene.heartbeat->status().last_error == "HTTP 500");
     scene.listener->behave(Manner::talks_garbage);
     REQUIRE(scene.until([&] { return scene.heartbeat->status().failed == 2; }));
-    CHECK(scene.heartbeat->status().last_error == "protocol");
+    CHECK(scene.heartbeat->status().last_error ==
+          "no answer in HTTP: Received HTTP/0.9 when not allowed");
 }
 
 }  // namespace test_heartbeat

@@ -5,12 +5,14 @@ namespace test_help {
 
 using namespace druidwatch::cli;
 
-TEST_CASE("the help lists every command and every flag") {
-    const auto help = help_text();
+TEST_CASE("the help lists every command, and the commands list every flag") {
+    auto help = help_text();
+    CHECK_FALSE(help.contains("--config.file"));
     for (const auto& command : named_commands()) {
         CAPTURE(command.name);
         CHECK(help.find("\n  " + std::string(command.name) + " ") != std::string::npos);
     }
+    for (const auto& command : named_commands()) help += help_text(command.command);
     for (const auto& flag : all_flags()) {
         CAPTURE(flag.name);
         CHECK(help.find("--" + std::string(flag.name)) != std::string::npos);

@@ -32,15 +32,15 @@ std::vector<ClusterAudit> two_requirements() {
 TEST_CASE(
     "the text lists requirements below their source, and joins nodes that gave the same answer") {
     CHECK(text_of(two_requirements()) ==
-          "production: 1 kept, 1 broken, 0 unknown.\n"
+          "production: 1 passed, 1 failed, 0 unknown.\n"
           "\n"
           "The page\n"
-          "  kept     Several Brokers run.\n"
+          "  passed   Several Brokers run.\n"
           "           There are 2.\n"
           "             b1, b2: ready\n"
           "\n"
           "The Doctor\n"
-          "  BROKEN   The time zone is UTC.\n"
+          "  FAILED   The time zone is UTC.\n"
           "           b1 runs elsewhere.\n"
           "             b1: CET\n"
           "           Remedy: Start it with UTC.\n");

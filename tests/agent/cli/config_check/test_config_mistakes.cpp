@@ -42,7 +42,9 @@ class Written {
     std::vector<std::string> unusable(const watch::Secrets& secrets = {}, WallTime at = now) const {
         return lines(cli::unusable_parts(file_, secrets, at));
     }
-    std::vector<std::string> mistakes() const { return lines(cli::probable_mistakes(file_, now)); }
+    std::vector<std::string> mistakes() const {
+        return lines(cli::probable_mistakes(file_, {}, now));
+    }
     std::vector<std::string> secret_errors() const {
         const auto secrets = watch::read_secrets(file_.config);
         REQUIRE(!secrets);

@@ -232,7 +232,7 @@ TEST_CASE("the report counts how often the agent did not answer") {
     Drill drill(agent.view());
     drill.count_missing_answer();
     drill.count_missing_answer();
-    CHECK(has(drill_text(drill.report()), "Questions that the agent did not answer: 2\n"));
+    CHECK(has(drill_text(drill.report()), "Requests that the agent did not answer: 2\n"));
 }
 
 }  // namespace test_drill

@@ -38,17 +38,18 @@ TEST_CASE(
 
 TEST_CASE("a cause stands above its consequence, with evidence and runbook") {
     const auto screen = screen_of();
-    CHECK(has(screen,
-              "What is wrong\n"
-              "✕ critical DruidHaQuorumLost, zookeeper, firing since 2026-11-24T02:59:46.000Z, "
-              "for 14 s\n"
-              "    No quorum is left.\n"
-              "    zk2:2181: refused (2026-11-24T02:59:59.000Z)\n"
-              "    runbook: https://runbooks.example/zookeeper/QuorumLost\n"
-              "✕ warning DruidHaNodeDown, overlord m2:8090, firing since "
-              "2026-11-24T02:59:30.000Z, for 30 s\n"
-              "    m2:8090 is down.\n"
-              "    cause: ZooKeeper can't write.\n"));
+    CHECK(has(
+        screen,
+        "What is wrong\n"
+        "✕ critical DruidHaQuorumLost, zookeeper, firing; fault since 2026-11-24T02:59:46.000Z, "
+        "for 14 s\n"
+        "    No quorum is left.\n"
+        "    zk2:2181: refused (2026-11-24T02:59:59.000Z)\n"
+        "    runbook: https://runbooks.example/zookeeper/QuorumLost\n"
+        "✕ warning DruidHaNodeDown, overlord m2:8090, firing; fault since "
+        "2026-11-24T02:59:30.000Z, for 30 s\n"
+        "    m2:8090 is down.\n"
+        "    Probable cause: ZooKeeper can't write.\n"));
     CHECK(!has(screen, "DruidHaNoLeader"));
 }
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 
+#include "base/embedded.hpp"
 #include "exporters/routes.hpp"
-#include "exporters/web/embedded.hpp"
 #include "invariants/catalog.hpp"
 #include "support/catch.hpp"
 
@@ -50,7 +50,7 @@ TEST_CASE("every link of every runbook leads to a page") {
             to = to.starts_with("../") ? "/runbooks/" + to.substr(3)
                                        : (file.name == "README" ? "/runbooks/" : folder) + to;
             CAPTURE(std::string(file.name), to);
-            const auto status = get(to).status;
+            const auto status = get(to.substr(0, to.find('#'))).status;
             CHECK((status == 200 || status == 308));
         }
     }

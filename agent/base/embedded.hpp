@@ -3,7 +3,7 @@
 #include <span>
 #include <string_view>
 
-namespace druidwatch::exporters {
+namespace druidwatch {
 
 /// A file of the repository that cmake/embed.cmake has put into the binary.
 struct EmbeddedFile {
@@ -21,4 +21,4 @@ std::span<const EmbeddedFile> embedded_api();
 /// The files of alerts/runbooks. Their names have no ".md": "role/NoLeader". The index is "README".
 std::span<const EmbeddedFile> embedded_runbooks();
 
-}  // namespace druidwatch::exporters
+}  // namespace druidwatch

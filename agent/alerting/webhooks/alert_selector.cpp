@@ -1,0 +1,67 @@
+#include "alerting/webhooks/alert_selector.hpp"
+
+#include <algorithm>
+
+#include "invariants/catalog.hpp"
+
+namespace druidwatch::alerting {
+
+namespace {
+
+using invariants::Severity;
+
+/// Finds the alerts that may have caused another one.
+class Causes {
+  public:
+    Causes(std::span<const Alert> alerts, Severity least) {
+        for (const auto& alert : alerts) {
+            if (!alert.in_maintenance && alert.severity <= std::min(least, Severity::warning))
+                by_row_[{alert.key.tier, alert.key.name}].push_back(&alert);
+        }
+    }
+
+    /// A warning never stands for a critical alert.
+    bool has(const Alert& alert, AlertState state) {
+        const auto* row = invariants::find({alert.key.tier, alert.key.name});
+        return row && std::ranges::any_of(row->because_of, [&](invariants::InvariantId id) {
+                   const bool needs_same_node =
+                       invariants::on_the_same_node(*row, *invariants::find(id));
+                   return std::ranges::any_of(by_row_[id], [&](const Alert* cause) {
+                       return cause->state == state && cause->severity <= alert.severity &&
+                              (!needs_same_node || cause->key.node == alert.key.node);
+                   });
+               });
+    }
+
+  private:
+    std::map<invariants::InvariantId, std::vector<const Alert*>> by_row_;
+};
+
+}  // namespace
+
+std::set<AlertKey> AlertSelector::select(std::span<const Alert> alerts, Severity least,
+                                         Monotonic now) {
+    Causes causes(alerts, least);
+    auto before = std::exchange(waits_, {});
+    std::set<AlertKey> selected;
+    std::set<AlertKey> batch;
+    bool is_batch_due = false;
+    for (const auto& alert : alerts) {
+        if (!is_sent_as_firing(alert) || alert.severity > least) continue;
+        auto& wait = waits_[alert.key] = before.try_emplace(alert.key, Wait{now}).first->second;
+        // An alert that is only kept after its end stays a consequence.
+        if (causes.has(alert, AlertState::firing) || (alert.kept && now < wait.inhibited_until))
+            wait.inhibited_until = now + recovery;
+        if (now < wait.inhibited_until ||
+            (now < wait.fired + cause_awaited && causes.has(alert, AlertState::pending)))
+            continue;
+        (wait.is_over ? selected : batch).insert(alert.key);
+        if (!wait.is_over && now >= wait.fired + group_wait) is_batch_due = true;
+    }
+    if (!is_batch_due) return selected;
+    for (const auto& key : batch) waits_[key].is_over = true;
+    selected.merge(batch);
+    return selected;
+}
+
+}  // namespace druidwatch::alerting

@@ -1,0 +1,239 @@
+#include "alerting/webhooks/webhook_outbox.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+namespace druidwatch::alerting {
+
+namespace {
+
+/// `alert_object` writes no end that lies in the future.
+constexpr auto ends_when_sent = WallTime::max();
+
+/// Urgent alerts have messages of their own, which wait for the answer to no other message.
+bool is_urgent(const Alert& alert) {
+    return alert.state == AlertState::firing && alert.severity == invariants::Severity::critical;
+}
+
+/// 1 s, 2 s, 4 s, and so on.
+milliseconds pause_after(int failures) {
+    return std::min<milliseconds>(1s * (1 << std::min(failures - 1, 5)),
+                                  WebhookOutbox::longest_retry);
+}
+
+/// Removes alerts from the end of the list until `fits` is true, or only `least` are left.
+void shorten(std::vector<NotifiedAlert>& list, std::ptrdiff_t least, const auto& fits) {
+    if (fits()) return;
+    const auto all = list;
+    const auto keep = [&](std::ptrdiff_t count) { list.assign(all.begin(), all.begin() + count); };
+    const auto counts = std::views::iota(least + 1, std::ssize(all) + 1);
+    const auto too_many = std::ranges::partition_point(counts, [&](std::ptrdiff_t count) {
+        keep(count);
+        return fits();
+    });
+    keep(too_many == counts.end() ? std::ssize(all) : *too_many - 1);
+}
+
+}  // namespace
+
+void WebhookOutbox::Entry::resolve(WallTime at, bool is_withdrawn) {
+    if (alert.state == AlertState::resolved) return;
+    alert.state = AlertState::resolved;
+    alert.resolved_at = at;
+    alert.is_withdrawn = is_withdrawn;
+}
+
+bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> alerts,
+                           const LabelSet& own_labels, Monotonic now) {
+    auto& state = clusters_[cluster];
+    const auto selected = state.selector.select(alerts, settings_.least, now);
+    std::map<AlertKey, const Alert*> current;
+    std::set<LabelSet> firing;
+    for (const auto& alert : alerts) {
+        current[alert.key] = &alert;
+        if (alert.state != AlertState::firing) continue;
+        auto labels = labels_of(alert, own_labels);
+        // Neither an inhibition nor a maintenance window resolves an alert that was sent.
+        const bool was_sent = state.entries.contains(labels) && state.entries[labels].may_be_open();
+        if (!was_sent && !selected.contains(alert.key)) continue;
+        state.entries[labels].alert = {alert, labels};
+        firing.insert(std::move(labels));
+    }
+    for (auto& [labels, entry] : state.entries) {
+        if (firing.contains(labels)) continue;
+        const auto* alert = current[entry.alert.key];
+        const bool has_resolved = alert && alert->state == AlertState::resolved;
+        const bool has_other_labels = alert && alert->state == AlertState::firing;
+        entry.resolve(has_resolved ? alert->resolved_at : ends_when_sent, has_other_labels);
+    }
+    return forget_finished(state);
+}
+
+void WebhookOutbox::keep_only(const std::set<std::string>& clusters) {
+    for (auto& [name, cluster] : clusters_) {
+        if (clusters.contains(name)) continue;
+        for (auto& [labels, entry] : cluster.entries) entry.resolve(ends_when_sent, true);
+        cluster.selector = {};
+        forget_finished(cluster);
+    }
+}
+
+bool WebhookOutbox::forget_finished(Cluster& cluster) const {
+    const auto count = std::erase_if(cluster.entries, [this](const auto& item) {
+        const Entry& entry = item.second;
+        return entry.alert.state == AlertState::resolved && !entry.is_being_sent &&
+               entry.open_repetitions == 0 && (!entry.differs() || !settings_.sends_resolved);
+    });
+    return count > 0;
+}
+
+void WebhookOutbox::forget_failures() {
+    for (auto& [name, cluster] : clusters_) {
+        for (auto& [labels, entry] : cluster.entries) entry.attempts = {};
+    }
+}
+
+std::optional<Monotonic> WebhookOutbox::due_at(const Entry& entry) const {
+    // The receiver could process two open requests about one alert in the wrong order.
+    if (!entry.differs() || entry.is_being_sent || entry.open_repetitions > 0) return {};
+    if (has_ordinary_request_ && !is_urgent(entry.alert)) return {};
+    const auto spacing = std::max(settings_.spacing, has_open_requests() ? careful_spacing : 0ms);
+    return std::max({entry.attempts.not_before, paused_until_, last_request_ + spacing});
+}
+
+std::optional<Monotonic> WebhookOutbox::next_due() const {
+    std::optional<Monotonic> first;
+    for (const auto& [name, cluster] : clusters_) {
+        for (const auto& [labels, entry] : cluster.entries) {
+            if (const auto due = due_at(entry)) first = std::min(*due, first.value_or(*due));
+        }
+    }
+    return first;
+}
+
+/// The most urgent alert that is due, and the alerts that may share its message. A new alert never
+/// joins alerts that have failed, because they may be the reason.
+std::vector<const WebhookOutbox::Entry*> WebhookOutbox::most_urgent(Monotonic now) const {
+    std::vector<const Entry*> due;
+    for (const auto& [name, cluster] : clusters_) {
+        for (const auto& [labels, entry] : cluster.entries) {
+            if (const auto at = due_at(entry); at && *at <= now) due.push_back(&entry);
+        }
+    }
+    if (due.empty()) return due;
+    const auto group = [](const Entry* entry) {
+        return std::tuple(!is_urgent(entry->alert), entry->attempts.not_before,
+                          entry->attempts.most_alerts, std::string_view(entry->alert.key.cluster));
+    };
+    const auto first = group(std::ranges::min(due, {}, group));
+    std::erase_if(due, [&](const Entry* entry) { return group(entry) != first; });
+    std::ranges::sort(due, {}, [](const Entry* entry) {
+        const auto& key = entry->alert.key;
+        // The catalog begins with the tiers that the others need.
+        return std::tuple(entry->alert.state, entry->alert.severity,
+                          invariants::find({key.tier, key.name}), key);
+    });
+    return due;
+}
+
+Notification WebhookOutbox::compose(const std::vector<const Entry*>& entries) const {
+    const auto most_alerts = entries.front()->attempts.most_alerts;
+    Notification message{.cluster = entries.front()->alert.key.cluster};
+    const auto fits = [&] { return settings_.fits(message); };
+    for (const auto* entry : entries) {
+        message.news.push_back(entry->alert);
+        if (message.news.size() >= most_alerts) break;
+    }
+    shorten(message.news, 1, fits);
+    message.is_brief = most_alerts == 0 || !fits();
+
+    std::ptrdiff_t firing = 0;
+    const bool may_repeat = settings_.repeats_firing && most_alerts == unlimited;
+    for (const auto& [labels, entry] : clusters_.at(message.cluster).entries) {
+        if (entry.alert.state != AlertState::firing) continue;
+        ++firing;
+        if (may_repeat && !entry.differs() && !entry.is_being_sent &&
+            entry.attempts.most_alerts == unlimited)
+            message.still_firing.push_back(entry.alert);
+    }
+    shorten(message.still_firing, 0, fits);
+    firing -= std::ranges::count(message.news, AlertState::firing, &Alert::state);
+    message.left_out = static_cast<std::size_t>(firing) - message.still_firing.size();
+    return message;
+}
+
+std::optional<Notification> WebhookOutbox::take(Monotonic now) {
+    const auto due = most_urgent(now);
+    if (due.empty()) return {};
+    auto message = compose(due);
+    auto& entries = clusters_.at(message.cluster).entries;
+    for (const auto& alert : message.news) entries.at(alert.labels).is_being_sent = true;
+    for (const auto& alert : message.still_firing) ++entries.at(alert.labels).open_repetitions;
+    ++open_requests_;
+    if (!is_urgent(message.news.front())) has_ordinary_request_ = true;
+    last_request_ = now;
+    return message;
+}
+
+void WebhookOutbox::report(const Notification& sent, const SendResult& result, Monotonic now) {
+    using enum SendResult::Outcome;
+    const auto outcome = result.outcome;
+    --open_requests_;
+    if (!is_urgent(sent.news.front())) has_ordinary_request_ = false;
+    auto& cluster = clusters_.at(sent.cluster);
+    for (const auto& alert : sent.still_firing) --cluster.entries.at(alert.labels).open_repetitions;
+    for (const auto& alert : sent.news) {
+        auto& entry = cluster.entries.at(alert.labels);
+        auto& attempts = entry.attempts;
+        entry.is_being_sent = false;
+        if (outcome == delivered) {
+            entry.at_receiver = alert.state;
+            attempts = {.most_alerts = attempts.most_alerts};
+        } else if (outcome == content_refused && attempts.most_alerts > 0) {
+            attempts.most_alerts = sent.news.size() / (sent.still_firing.empty() ? 2 : 1);
+            attempts.not_before = now;
+        } else {
+            if (outcome == uncertain) entry.at_receiver.reset();
+            attempts.not_before = now + pause_after(++attempts.failures);
+            if (outcome == throttled) paused_until_ = std::max(paused_until_, attempts.not_before);
+        }
+    }
+    if (outcome != delivered)
+        paused_until_ =
+            std::max({paused_until_, last_request_ + careful_spacing, now + result.retry_after});
+    forget_finished(cluster);
+}
+
+std::size_t WebhookOutbox::waiting() const {
+    std::ptrdiff_t count = 0;
+    for (const auto& [name, cluster] : clusters_)
+        count += std::ranges::count_if(cluster.entries | std::views::values, &Entry::differs);
+    return static_cast<std::size_t>(count);
+}
+
+bool WebhookOutbox::has_failed_alerts() const {
+    for (const auto& [name, cluster] : clusters_) {
+        for (const auto& [labels, entry] : cluster.entries) {
+            if (entry.differs() && entry.attempts.failures > 0) return true;
+        }
+    }
+    return false;
+}
+
+std::vector<WebhookOutbox::OpenAlert> WebhookOutbox::open_alerts(const std::string& cluster) const {
+    std::vector<OpenAlert> open;
+    for (const auto& [labels, entry] : clusters_.at(cluster).entries) {
+        if (entry.may_be_open())
+            open.push_back({entry.alert, entry.at_receiver.has_value() && !entry.is_being_sent});
+    }
+    return open;
+}
+
+void WebhookOutbox::restore(const OpenAlert& open) {
+    auto& entry = clusters_[open.alert.key.cluster].entries[open.alert.labels];
+    entry.alert = open.alert;
+    entry.alert.state = AlertState::firing;  // until `update` or `keep_only` says otherwise
+    entry.at_receiver = open.is_confirmed ? std::optional(AlertState::firing) : std::nullopt;
+}
+
+}  // namespace druidwatch::alerting

@@ -1,0 +1,119 @@
+#pragma once
+
+#include <functional>
+#include <limits>
+#include <optional>
+
+#include "alerting/webhooks/alert_selector.hpp"
+#include "alerting/webhooks/notification.hpp"
+
+namespace druidwatch::alerting {
+
+/// What became of one message.
+struct SendResult {
+    enum class Outcome {
+        delivered,
+        content_refused,  ///< a smaller message may be accepted
+        throttled,        ///< all messages must wait
+        not_delivered,
+        uncertain,  ///< the receiver may have processed the message, as after a timeout
+    };
+
+    Outcome outcome = Outcome::delivered;
+    seconds retry_after{};
+    std::string error{};  ///< for people; never has the URL
+};
+
+/// Decides which message one webhook gets next, and when. It does no I/O.
+///
+/// It keeps no queue of messages. For each alert, it compares the current state with the state at
+/// the receiver, and the differences make the next message. So no message can block the others, and
+/// a receiver that was down gets nothing that is out of date.
+class WebhookOutbox {
+  public:
+    static constexpr milliseconds longest_retry = 30s;
+    /// The least time between two requests while the receiver is slow or fails.
+    static constexpr milliseconds careful_spacing = 1s;
+
+    struct Settings {
+        invariants::Severity least = invariants::Severity::warning;
+        bool sends_resolved = true;
+        bool repeats_firing = false;  ///< whether messages have `still_firing`
+        milliseconds spacing{0};      ///< the service's rate, as the time between two requests
+        std::function<bool(const Notification&)> fits;  ///< the service's size limit
+    };
+
+    /// An alert that may be open at the receiver.
+    struct OpenAlert {
+        NotifiedAlert alert;
+        bool is_confirmed = true;
+    };
+
+    void configure(Settings settings) { settings_ = std::move(settings); }
+    /// For a corrected URL or format: what has failed is due at once, in its full size.
+    void forget_failures();
+
+    /// Takes the current alerts of one cluster, and the operator's labels for them. Call it every
+    /// second. Returns true if it has forgotten an alert.
+    bool update(const std::string& cluster, std::span<const Alert> alerts,
+                const LabelSet& own_labels, Monotonic now);
+    /// Resolves the alerts of all other clusters. At a webhook, an alert never expires.
+    void keep_only(const std::set<std::string>& clusters);
+
+    /// When `take` has a message, unless something changes.
+    std::optional<Monotonic> next_due() const;
+    /// The most urgent message that is due. The caller sends it, and then calls `report`.
+    std::optional<Notification> take(Monotonic now);
+    void report(const Notification& sent, const SendResult& result, Monotonic now);
+
+    /// The number of alerts whose current state the receiver has not confirmed.
+    std::size_t waiting() const;
+    bool has_failed_alerts() const;
+    bool has_open_requests() const { return open_requests_ > 0; }
+
+    /// What `restore` needs after a restart. Store it after `take` and `report`, and if `update`
+    /// returns true.
+    std::vector<OpenAlert> open_alerts(const std::string& cluster) const;
+    void restore(const OpenAlert& open);
+
+  private:
+    static constexpr auto unlimited = std::numeric_limits<std::size_t>::max();
+
+    struct Attempts {
+        int failures = 0;
+        Monotonic not_before{};
+        std::size_t most_alerts = unlimited;  ///< in one message; 0: only this alert, and brief
+    };
+
+    struct Entry {
+        NotifiedAlert alert;
+        /// Empty: not known. An alert that was never sent counts as resolved.
+        std::optional<AlertState> at_receiver = AlertState::resolved;
+        Attempts attempts{};
+        bool is_being_sent = false;  ///< as news
+        int open_repetitions = 0;    ///< open requests that have the alert in `still_firing`
+
+        bool differs() const { return at_receiver != alert.state; }
+        bool may_be_open() const { return is_being_sent || at_receiver != AlertState::resolved; }
+        void resolve(WallTime at, bool is_withdrawn);
+    };
+
+    struct Cluster {
+        AlertSelector selector;
+        std::map<LabelSet, Entry> entries;
+    };
+
+    std::optional<Monotonic> due_at(const Entry& entry) const;
+    std::vector<const Entry*> most_urgent(Monotonic now) const;
+    Notification compose(const std::vector<const Entry*>& entries) const;
+    bool forget_finished(Cluster& cluster) const;
+
+    Settings settings_;
+    std::map<std::string, Cluster> clusters_;
+    int open_requests_ = 0;
+    bool has_ordinary_request_ = false;  ///< an open request without urgent alerts
+    Monotonic last_request_{};
+    Monotonic paused_until_{};
+};
+
+}  // namespace druidwatch::alerting
