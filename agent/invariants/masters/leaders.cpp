@@ -219,7 +219,10 @@ Verdict no_standby(const Facts& facts, Role role) {
     add_latch(evidence, view, role);
     if (!unclear.empty())
         return unknown(fmt::format("It is not known whether {} can take over.", enumerate(unclear)),
-                       std::move(evidence));
+                       std::move(evidence))
+            .ending_alert(std::ranges::all_of(view.druid->masters, [&](const auto& one) {
+                return may_lack_role(facts, role, one);
+            }));
     if (!replaced.empty())
         return unknown(fmt::format("A new master may have replaced {}.", enumerate(replaced)),
                        std::move(evidence));
