@@ -44,7 +44,7 @@ class HAProxy(Server):
 
 class Balancer(HAProxy):
     """Spreads HTTP requests over the `backends` that pass the `check`; over all if there is no `check`. A backend is anything with a
-    name and a port. With `tls`, it connects to them by TLS, with the lab's certificate."""
+    name, a port and perhaps an `ip`. With `tls`, it connects to them by TLS, with the lab's certificate."""
 
     failed_checks = 2  # after so many, one each second, a backend gets no more requests
 
@@ -68,7 +68,8 @@ class Balancer(HAProxy):
 
     def configuration(self):
         checked = " check" if self.check else ""
-        servers = "".join(f"  server {backend.name} 127.0.0.1:{backend.port}{self.way}{checked}\n" for backend in self.backends)
+        servers = "".join(f"  server {backend.name} {getattr(backend, 'ip', '127.0.0.1')}:{backend.port}{self.way}{checked}\n"
+                          for backend in self.backends)
         check = f"  option httpchk GET {self.check}\n  http-check expect status 200\n" if self.check else ""
         return HTTP_DEFAULTS + f"""\
   option redispatch
