@@ -53,6 +53,10 @@ endif()
 
 # Asio keeps two coroutine frames for later use, but a probe needs ten. jemalloc does that faster.
 add_compile_definitions(BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING)
+# Otherwise each frame comes from aligned_alloc, for which jemalloc has no fast path. `new` aligns enough.
+add_compile_definitions(BOOST_ASIO_DISABLE_STD_ALIGNED_ALLOC BOOST_ASIO_DISABLE_BOOST_ALIGN)
+# A check calls `new`, `delete` and memcpy very often. This saves a jump in each call.
+add_compile_options(-fno-plt)
 
 add_compile_definitions(
   BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED FMT_SHARED)

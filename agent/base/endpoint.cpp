@@ -6,6 +6,7 @@
 
 #include <arpa/inet.h>
 #include <boost/url/grammar/ci_string.hpp>
+#include <fmt/format.h>
 
 #include "base/text.hpp"
 #include "base/url.hpp"
@@ -117,9 +118,10 @@ bool is_numeric(std::string_view host) {
 bool is_loopback(std::string_view host) { return is_localhost(host) || host.starts_with("127."); }
 
 std::string to_string(const Endpoint& endpoint) {
-    const auto port = std::to_string(endpoint.port);
-    return endpoint.host.contains(':') ? "[" + endpoint.host + "]:" + port
-                                       : endpoint.host + ":" + port;
+    const fmt::format_int digits(endpoint.port);
+    const std::string_view port(digits.data(), digits.size());
+    return endpoint.host.contains(':') ? concatenate("[", endpoint.host, "]:", port)
+                                       : concatenate(endpoint.host, ":", port);
 }
 
 std::optional<Endpoint> parse_endpoint(std::string_view text,

@@ -30,4 +30,13 @@ inline void sort_without_doubles(std::vector<std::string>& names) {
     names.erase(repeated.begin(), repeated.end());
 }
 
+/// Joins texts with one allocation. For code that runs for each check: `+` and `fmt::format` are
+/// slower.
+std::string concatenate(const auto&... parts) {
+    std::string text;
+    text.reserve((std::string_view(parts).size() + ...));
+    (text.append(parts), ...);
+    return text;
+}
+
 }  // namespace druidwatch

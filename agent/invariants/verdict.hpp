@@ -96,6 +96,7 @@ template <class Evaluate>
 Verdicts evaluate_each_master(const cluster::ClusterView& view, cluster::Role role,
                               Evaluate evaluate) {
     Verdicts all;
+    all.reserve(view.druid->masters.size());
     for (const auto& master : view.druid->masters) {
         if (master.role(role)) all.push_back(evaluate(master).of(master.node));
     }

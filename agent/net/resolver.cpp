@@ -51,7 +51,9 @@ std::optional<Addresses> addresses_without_look_up(const std::string& host) {
         return Addresses{asio::ip::address_v4::loopback(), asio::ip::address_v6::loopback()};
     }
     boost::system::error_code error;
-    const auto address = asio::ip::make_address(host, error);
+    const auto address = host.contains(':')
+                             ? asio::ip::address(asio::ip::make_address_v6(host, error))
+                             : asio::ip::make_address_v4(host, error);
     if (error) return {};
     return Addresses{address};
 }

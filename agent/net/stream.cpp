@@ -1,8 +1,8 @@
 #include "net/stream.hpp"
 
-#include <array>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ssl/context.hpp>
@@ -66,7 +66,6 @@ struct Stream::Impl {
         TlsFiles files;
         TlsContext context;
         asio::ssl::stream<tcp::socket&> stream;
-        std::array<char, 2048> received{};  ///< for `receive_by_tls`
     };
 
     Impl(Loop& its_loop, std::string its_target, std::string what)
@@ -104,14 +103,14 @@ struct Stream::Impl {
     Task<Result<void>> connect_tcp(Endpoint endpoint, Monotonic deadline, os::DescriptorUse use);
     Task<Result<void>> shake_hands(TlsFiles its_files, Endpoint server, Monotonic deadline);
     Task<std::pair<error_code, std::size_t>> read(std::span<char> space);
-    void receive(std::shared_ptr<Receiver> receiver);
-    void receive_by_tls(std::shared_ptr<Receiver> receiver);
+    void receive(std::shared_ptr<Receiver> receiver, bool expects_more = false);
 
     Loop& loop;
     std::string target;
     std::string attempted;
     tcp::socket socket;
     std::unique_ptr<Tls> tls;
+    std::vector<char> received;  ///< for `receive`
     Monotonic begun;
     Monotonic last_deadline;
     bool closed = false;
@@ -167,27 +166,22 @@ Task<std::pair<error_code, std::size_t>> Stream::Impl::read(std::span<char> spac
     co_return std::pair(error, count);
 }
 
-/// Waits first and reads then, so that an idle connection needs no buffer.
-void Stream::Impl::receive(std::shared_ptr<Receiver> receiver) {
-    socket.async_wait(
-        tcp::socket::wait_read, [this, receiver = std::move(receiver)](error_code error) mutable {
-            char bytes[16 * 1024];
-            const auto count = error ? 0 : socket.read_some(asio::buffer(bytes), error);
-            if (error && error != asio::error::would_block)
-                return receiver->take_end(failure(error, nullptr));
-            if (count > 0) receiver->take({bytes, count});
-            receive(std::move(receiver));
-        });
-}
-
-void Stream::Impl::receive_by_tls(std::shared_ptr<Receiver> receiver) {
+/// Thousands of connections are idle, so the buffer is large only during a long answer.
+/// `async_wait` would need no buffer, but Asio calls epoll_ctl for each wait.
+void Stream::Impl::receive(std::shared_ptr<Receiver> receiver, bool expects_more) {
+    const std::size_t size = expects_more ? 16 << 10 : 384;
+    if (received.size() != size) received = std::vector<char>(size);
     auto take = [this, receiver = std::move(receiver)](error_code error,
                                                        std::size_t count) mutable {
         if (error) return receiver->take_end(failure(error, nullptr));
-        receiver->take({tls->received.data(), count});
-        receive_by_tls(std::move(receiver));
+        receiver->take({received.data(), count});
+        receive(std::move(receiver), count == received.size());
     };
-    tls->stream.async_read_some(asio::buffer(tls->received), std::move(take));
+    if (tls) {
+        tls->stream.async_read_some(asio::buffer(received), std::move(take));
+    } else {
+        socket.async_read_some(asio::buffer(received), std::move(take));
+    }
 }
 
 Stream::Stream(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -218,13 +212,7 @@ Task<Result<std::size_t>> Stream::read_some(std::span<char> space, Monotonic dea
     co_return count;
 }
 
-void Stream::read_into(std::shared_ptr<Receiver> receiver) {
-    if (impl_->tls) {
-        impl_->receive_by_tls(std::move(receiver));
-    } else {
-        impl_->receive(std::move(receiver));
-    }
-}
+void Stream::read_into(std::shared_ptr<Receiver> receiver) { impl_->receive(std::move(receiver)); }
 
 Task<Result<void>> Stream::write_all(std::string_view bytes, Monotonic deadline) {
     const Impl::Limit limit(*impl_, deadline);
@@ -233,7 +221,10 @@ Task<Result<void>> Stream::write_all(std::string_view bytes, Monotonic deadline)
     if (impl_->tls) {
         co_await asio::async_write(impl_->tls->stream, buffer, to_error(error));
     } else {
-        co_await asio::async_write(impl_->socket, buffer, to_error(error));
+        // The kernel nearly always takes all bytes at once. That needs no turn of the loop.
+        const auto rest = buffer + impl_->socket.write_some(buffer, error);
+        if (rest.size() > 0 && (!error || error == asio::error::would_block))
+            co_await asio::async_write(impl_->socket, rest, to_error(error));
     }
     if (error) co_return std::unexpected(impl_->failure(error, &limit));
     co_return Result<void>{};

@@ -1,7 +1,6 @@
 #include "probes/http_exchange.hpp"
 
-#include <fmt/format.h>
-
+#include "base/text.hpp"
 #include "base/url.hpp"
 #include "net/loop/loop.hpp"
 
@@ -12,7 +11,7 @@ net::HttpRequest HttpTarget::get(std::string_view path, milliseconds deadline) c
 }
 
 std::string attempted_by(const net::HttpRequest& request) {
-    return fmt::format("{} {}", request.method, path_of_url(request.url));
+    return concatenate(request.method, " ", path_of_url(request.url));
 }
 
 net::Task<HttpExchange> exchange(net::Loop& loop, net::HttpClient& client,

@@ -172,7 +172,7 @@ void ClusterState::count_answer(const probes::ProbeReport& report) {
     if (!was_asked) return;
     auto& all = counters_.answer_times;
     auto of_check = std::ranges::find_if(all, [&](const AnswerTimes& one) {
-        return one.check == report.check && one.tier == report.tier;
+        return one.tier == report.tier && one.check == report.check;
     });
     if (of_check == all.end()) {
         all.reserve(all.size() + 1);  // saves memory: a new check is rare

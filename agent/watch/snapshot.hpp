@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include <boost/container/static_vector.hpp>
 #include <boost/iterator/indirect_iterator.hpp>
 
 #include "alerting/delivery/receiver_status.hpp"
@@ -24,7 +25,7 @@ namespace druidwatch::watch {
 /// bounds[i].
 struct Histogram {
     std::span<const double> bounds;  ///< a constant: seconds, ascending, without +Inf
-    std::vector<std::uint64_t> counts;
+    boost::container::static_vector<std::uint64_t, 13> counts;  ///< each snapshot copies them
     std::uint64_t total = 0;
     double sum = 0;  ///< seconds
 

@@ -1,6 +1,7 @@
 #include "exporters/prometheus/family.hpp"
 
 #include <algorithm>
+#include <ostream>
 #include <stdexcept>
 #include <utility>
 
@@ -8,6 +9,29 @@
 #include <prometheus/text_serializer.h>
 
 namespace druidwatch::exporters {
+
+namespace {
+
+/// Collects what prometheus-cpp writes. The library writes each character of a label separately,
+/// and std::stringbuf is slow with that.
+class TextBuffer : public std::streambuf {
+  public:
+    std::string_view text() const { return {text_.data(), text_.size()}; }
+
+  private:
+    std::streamsize xsputn(const char* bytes, std::streamsize count) override {
+        count == 1 ? text_.push_back(*bytes) : text_.append(bytes, bytes + count);
+        return count;
+    }
+    int_type overflow(int_type byte) override {
+        text_.push_back(traits_type::to_char_type(byte));
+        return byte;
+    }
+
+    fmt::basic_memory_buffer<char, 32 << 10> text_;
+};
+
+}  // namespace
 
 std::string_view name_of(Kind kind) {
     switch (kind) {
@@ -92,8 +116,10 @@ void Samples::add_states(LabelValues before, std::span<const std::string_view> s
 void Samples::flush() {
     if (count_ == 0) return;
     part_.front().metric.resize(std::exchange(count_, 0));
-    const auto text = prometheus::TextSerializer().Serialize(part_);
-    std::string_view lines = text;
+    TextBuffer buffer;
+    std::ostream stream(&buffer);
+    prometheus::TextSerializer().Serialize(stream, part_);
+    auto lines = buffer.text();
     // HELP and TYPE may stand only once.
     while (!is_first_part_ && lines.starts_with('#')) lines.remove_prefix(lines.find('\n') + 1);
     is_first_part_ = false;

@@ -177,8 +177,11 @@ bool DruidView::has_several_claimants(Monotonic now) const {
 }
 
 std::string DruidView::named_by(std::string_view url) const {
+    const auto endpoint = endpoint_of_url(url);
+    if (!endpoint) return std::string(url);
+    const auto name = to_string(*endpoint);
     const auto master =
-        std::ranges::find_if(masters, [&](const Master& one) { return one.is_at(url); });
+        std::ranges::find_if(masters, [&](const Master& one) { return one.is_called(name); });
     return master != masters.end() ? master->node : std::string(url);
 }
 

@@ -53,6 +53,8 @@ namespace {
 
 /// Whether the body says {"leader":true}, or {"leader":false} if `leads` is false.
 bool says_leader(std::string_view body, bool leads) {
+    // Druid writes exactly this, and the agent reads it for each master every second.
+    if (body == (leads ? R"({"leader":true})" : R"({"leader":false})")) return true;
     const auto document = parse_json(body);
     const auto* object = document.if_object();
     const auto* word = object ? object->if_contains("leader") : nullptr;

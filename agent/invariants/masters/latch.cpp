@@ -115,8 +115,8 @@ Verdict redirect_of(const ClusterView& view, Role role, const Master& standby,
     }
     const auto leaders_url = url_in_latch(view, role, leader, now);
     const auto& location = seen->answer->location;
-    const bool is_of_a_known_master = view.druid->named_by(location) != location;
-    if (!location.empty() && !is_of_a_known_master && !knows_name_of(leader, leaders_url)) {
+    const auto is_of_a_known_master = [&] { return view.druid->named_by(location) != location; };
+    if (!location.empty() && !knows_name_of(leader, leaders_url) && !is_of_a_known_master()) {
         return unknown(fmt::format("{} redirects to {}, which may be another name of {}.",
                                    standby.node, location, leader.node));
     }
@@ -167,6 +167,7 @@ Verdict candidacy_of(const ClusterView& view, Role role, const Master& master, M
 Verdict leaders_disagree(const Facts& facts, Role role) {
     const auto& view = facts.view;
     std::vector<std::string> named;
+    std::string_view last_url;
     // In this time, each master has named its leader again and again. It may be empty.
     auto settled_from = Monotonic::min();
     auto settled_until = Monotonic::max();
@@ -178,6 +179,7 @@ Verdict leaders_disagree(const Facts& facts, Role role) {
         const auto since = names_one_leader_since(answers->leader);
         settled_from = std::max(settled_from, since.value_or(Monotonic::max()));
         settled_until = std::min(settled_until, answers->leader.newest()->answered.mono);
+        if (std::exchange(last_url, newest->url) == newest->url) continue;
         auto leader = view.druid->named_by(newest->url);
         if (std::ranges::find(named, leader) == named.end()) named.push_back(std::move(leader));
     }

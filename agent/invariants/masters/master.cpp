@@ -94,12 +94,22 @@ OneZooKeeper by_leaders(const ClusterView& view, Monotonic now) {
     return all_say ? OneZooKeeper::yes : OneZooKeeper::unclear;
 }
 
+OneZooKeeper use_one_zookeeper(const ClusterView& view, Monotonic now) {
+    const bool one_latch = std::ranges::all_of(
+        view.druid->masters, [&](const Master& one) { return stands_in_latch(view, one, now); });
+    return one_latch ? OneZooKeeper::yes : by_leaders(view, now);
+}
+
 struct Reported {
     const Master* master;
     const cluster::Observation<DruidProperties>* seen;
 };
 
 bool differ(const std::vector<Reported>& all, const Property& property) {
+    const auto as_written = [&](const Reported& one) -> const std::string& {
+        return *one.seen->answer.*property.text;
+    };
+    if (std::ranges::adjacent_find(all, std::not_equal_to(), as_written) == all.end()) return false;
     std::set<std::string> values;
     for (const auto& one : all) {
         const auto value = property.read(*one.seen->answer);
@@ -200,9 +210,7 @@ Verdict configuration_diverges(const ClusterView& view, Monotonic now) {
     std::vector<Reported> reported;
     reported.reserve(view.druid->masters.size());
     std::vector<std::string> unreported;
-    bool one_latch = true;
     for (const auto& master : view.druid->masters) {
-        one_latch = one_latch && stands_in_latch(view, master, now);
         const auto* seen = master.properties.evidence(now);
         if (seen && seen->answer) {
             reported.push_back({&master, seen});
@@ -210,13 +218,14 @@ Verdict configuration_diverges(const ClusterView& view, Monotonic now) {
             unreported.push_back(master.node);
         }
     }
-    const auto one_zookeeper = one_latch ? OneZooKeeper::yes : by_leaders(view, now);
     bool unclear = false;
     std::vector<std::string> names;
     EvidenceList evidence;
     for (const auto& property : common) {
         if (!differ(reported, property)) continue;
-        if (property.of_zookeeper && one_zookeeper != OneZooKeeper::no) {
+        const auto one_zookeeper =
+            property.of_zookeeper ? use_one_zookeeper(view, now) : OneZooKeeper::no;
+        if (one_zookeeper != OneZooKeeper::no) {
             unclear = unclear || one_zookeeper == OneZooKeeper::unclear;
             continue;
         }

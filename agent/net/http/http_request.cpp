@@ -5,6 +5,7 @@
 #include <openssl/evp.h>
 
 #include "base/secrets.hpp"
+#include "base/text.hpp"
 #include "base/url.hpp"
 
 namespace druidwatch::net {
@@ -29,33 +30,33 @@ std::string login_of(const HttpRequest& request) {
 
 /// Returns the host for the header `Host`, which has no port if that is the usual one.
 std::string host_header(const HttpRequest& request, const Endpoint& host) {
-    const auto whole = to_string(host);
+    auto whole = to_string(host);
     const bool is_usual = host.port == (request.url.starts_with("https:") ? 443 : 80);
-    return is_usual ? whole.substr(0, whole.rfind(':')) : whole;
+    if (is_usual) whole.erase(whole.rfind(':'));
+    return whole;
 }
 
 }  // namespace
 
 std::string write_request(const HttpRequest& request, const Endpoint& host) {
     const auto written = path_of_url(request.url);
-    auto path = std::string(written.substr(0, written.find('#')));
-    if (!path.starts_with('/')) path.insert(path.begin(), '/');
-    const auto named = host_header(request, host);
-    auto text =
-        fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: druidwatch\r\nAccept: */*\r\n",
-                    request.method, path, named);
+    const auto path = written.substr(0, written.find('#'));
+    std::string more_headers;
     const auto add = [&](std::string_view name, std::string_view value) {
-        text.append(name).append(": ").append(value).append("\r\n");
+        more_headers.append(name).append(": ").append(value).append("\r\n");
     };
     if (const auto login = login_of(request); !login.empty()) {
         add("Authorization", "Basic " + to_base64(login));
     }
-    for (const auto& header : request.headers) text.append(header).append("\r\n");
+    for (const auto& header : request.headers) more_headers.append(header).append("\r\n");
     if (!request.content_type.empty()) add("Content-Type", request.content_type);
     if (!request.body.empty() || request.method == "POST") {
         add("Content-Length", std::to_string(request.body.size()));
     }
-    return text.append("\r\n").append(request.body);
+    return concatenate(request.method, path.starts_with('/') ? " " : " /", path,
+                       " HTTP/1.1\r\nHost: ", host_header(request, host),
+                       "\r\nUser-Agent: druidwatch\r\nAccept: */*\r\n", more_headers, "\r\n",
+                       request.body);
 }
 
 std::string origin_of_url(std::string_view url) {

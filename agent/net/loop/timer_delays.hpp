@@ -36,6 +36,12 @@ class TimerDelays {
     /// As of the last timer, because each round asks this.
     bool is_overloaded() const { return is_overloaded_; }
 
+    /// Says that a request has failed, perhaps only because of this process.
+    void note_missed_answer(Monotonic now) { missed_answer_at_ = now; }
+    /// Whether this process must do less: it is late most of the time, or it is overloaded and has
+    /// missed an answer lately. While all nodes answer, some busy seconds do no harm.
+    bool needs_spare_time() const { return needs_spare_time_; }
+
   private:
     struct Delay {
         Monotonic from;
@@ -44,7 +50,9 @@ class TimerDelays {
 
     std::deque<Delay> delays_;
     std::optional<Monotonic> due_;
+    std::optional<Monotonic> missed_answer_at_;
     bool is_overloaded_ = false;
+    bool needs_spare_time_ = false;
 };
 
 }  // namespace druidwatch::net

@@ -29,6 +29,7 @@ class TimerWheel {
     Instant now() const { return clock_(); }
 
     const TimerDelays& delays() const { return delays_; }
+    TimerDelays& delays() { return delays_; }
 
   private:
     friend class Timer;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/endpoint.hpp"
+#include "base/text.hpp"
 #include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/master.hpp"
 #include "probes/gate/gates.hpp"
@@ -58,10 +59,12 @@ Gate::Gate(Gates& gates, std::string url)
 
 net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions options) {
     if (what.cost == Cost::query_of_data)
-        co_return co_await send_query_of_data(caller, what, std::move(options));
-    if (what.cost != Cost::from_memory)
-        co_return co_await send_blocking(caller, what, std::move(options));
+        return send_query_of_data(caller, what, std::move(options));
+    if (what.cost != Cost::from_memory) return send_blocking(caller, what, std::move(options));
+    return send_quick(caller, what, std::move(options));
+}
 
+net::Task<Passage> Gate::send_quick(const Caller& caller, CheckRequest what, SendOptions options) {
     if (!what.sql.empty() && !queries_) queries_ = std::make_unique<QueryLimiter>(gates_.loop());
     auto request = request_for(caller, what, std::move(options));
     auto paused = pause_of_login(caller, what, request);
@@ -77,8 +80,11 @@ net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions opt
     auto went = co_await std::move(sending);
     if (!paused) note_answer_to_login(caller, what, went);
     if (!what.needs_login) {
-        if (!caller.credentials || caller.credentials->proxies.for_url(url_).empty())
-            co_await scheme_.explain(url_, went);
+        if (went.response) {
+            scheme_.note_answer(went.answered.mono);
+        } else if (!caller.credentials || caller.credentials->proxies.for_url(url_).empty()) {
+            co_await scheme_.explain(url_, went.response.error());
+        }
         note_liveness(caller.sender, went.response.has_value());
     }
     co_return went;
@@ -87,7 +93,7 @@ net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions opt
 net::HttpRequest Gate::request_for(const Caller& caller, const CheckRequest& what,
                                    SendOptions options) {
     const bool is_poll = caller.sender == Sender::poll;
-    net::HttpRequest request{.url = url_ + std::string(what.sql.empty() ? what.path : sql_path),
+    net::HttpRequest request{.url = concatenate(url_, what.sql.empty() ? what.path : sql_path),
                              .deadline = options.timeout,
                              .max_body = what.max_body,
                              .new_connection = options.new_connection || !is_poll,

@@ -83,6 +83,8 @@ class Gate {
     void note_answer_to_login(const Caller& caller, const cluster::CheckRequest& what,
                               const HttpExchange& went) const;
 
+    net::Task<Passage> send_quick(const Caller& caller, cluster::CheckRequest what,
+                                  SendOptions options);
     net::Task<Passage> send_query_of_data(const Caller& caller, cluster::CheckRequest what,
                                           SendOptions options);
     net::Task<Passage> send_blocking(Caller& caller, cluster::CheckRequest what,

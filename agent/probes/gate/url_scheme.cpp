@@ -34,21 +34,16 @@ bool may_be_wrong_scheme(Reason reason) {
 
 }  // namespace
 
-net::Task<void> UrlScheme::explain(const std::string& url, HttpExchange& went) {
+net::Task<void> UrlScheme::explain(const std::string& url, Failure& failure) {
     const auto now = loop_.now().mono;
-    if (went.response) {
-        understood_at_ = now;
-        co_return;
-    }
     const bool is_trusted = understood_at_ && now - *understood_at_ < trusted_for;
-    if (is_trusted || !may_be_wrong_scheme(went.response.error().reason)) co_return;
+    if (is_trusted || !may_be_wrong_scheme(failure.reason)) co_return;
     if (now >= next_look_) {
         next_look_ = now + look_every;
         speaks_tls_ = co_await speaks_tls(loop_, url);
     }
     const bool is_https = url.starts_with("https:");
     if (!speaks_tls_ || *speaks_tls_ == is_https) co_return;
-    auto& failure = went.response.error();
     failure.reason = Reason::tls;
     failure.answer = is_https
                          ? "it does not speak TLS: write http:// instead of https:// in its URL"

@@ -21,9 +21,10 @@ class UrlScheme {
 
     explicit UrlScheme(net::Loop& loop) : loop_(loop) {}
 
-    /// Call it after each request to `url`. If the scheme is wrong, it changes the failure of the
-    /// request, so that the failure says what to write.
-    net::Task<void> explain(const std::string& url, HttpExchange& went);
+    void note_answer(Monotonic at) { understood_at_ = at; }
+    /// Call it after each failed request to `url`. If the scheme is wrong, it changes the failure
+    /// of the request, so that the failure says what to write.
+    net::Task<void> explain(const std::string& url, Failure& failure);
 
   private:
     net::Loop& loop_;

@@ -103,4 +103,17 @@ TEST_CASE("an alarm for a time that has passed is due now, and not late") {
     });
 }
 
+TEST_CASE("some busy seconds cost rounds only after a missed answer") {
+    TimerDelays delays;
+    delays.due(start);
+    delays.ran(start + 3s);
+    CHECK_FALSE(delays.needs_spare_time());
+    SECTION("an answer is missed") { delays.note_missed_answer(start + 3s); }
+    SECTION("the delay goes on") { delays.due(start + 3s); }
+    delays.ran(start + 7s);
+    CHECK(delays.needs_spare_time());
+    delays.ran(start + 20s);
+    CHECK_FALSE(delays.needs_spare_time());
+}
+
 }  // namespace test_timer_delays

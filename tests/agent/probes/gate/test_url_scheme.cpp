@@ -25,8 +25,8 @@ net::Task<void> serve_tls(net::ScriptedServer::Socket& socket, int) {
 net::Task<Failure> failure_of(net::Loop& loop, UrlScheme& scheme, const std::string& url) {
     net::HttpClient client(loop);
     auto went = co_await exchange(loop, client, {.url = url + "/status/health", .deadline = 10s});
-    co_await scheme.explain(url, went);
     REQUIRE(!went.response);
+    co_await scheme.explain(url, went.response.error());
     co_return went.response.error();
 }
 
@@ -65,8 +65,7 @@ TEST_CASE("a process that answered lately and hangs up now has no wrong URL") {
     net::ScriptedServer server(loop, serve_tls);
     net::run(loop, [&]() -> net::Task<void> {
         UrlScheme scheme(loop);
-        HttpExchange answered{.response = net::HttpResponse{.status = 200}};
-        co_await scheme.explain(server.url(""), answered);
+        scheme.note_answer(loop.now().mono);
         const auto failure = co_await failure_of(loop, scheme, server.url(""));
         CHECK(is_disconnect(failure.reason));
     });
