@@ -17,6 +17,7 @@
 #include <sys/socket.h>
 
 #include "base/url.hpp"
+#include "exporters/prometheus/text_cache.hpp"
 #include "exporters/web/history_lookup.hpp"
 #include "exporters/web/http/connection.hpp"
 #include "exporters/web/http/listen_address.hpp"
@@ -178,7 +179,8 @@ class WebServer::Impl {
                 .history = settings_.history.get(),
                 .recording = settings_.recording.get(),
                 .reload = settings_.reload.get(),
-                .adviser = settings_.adviser.get()};
+                .adviser = settings_.adviser.get(),
+                .metrics_cache = &metrics_cache_};
     }
 
     EventHub::Event joined(const EventFeed& feed) {
@@ -232,6 +234,7 @@ class WebServer::Impl {
     }
 
     WebSettings settings_;
+    mutable TextCache metrics_cache_;
     std::string prefix_;
     watch::SnapshotBoard& board_;
     Clock clock_;

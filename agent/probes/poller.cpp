@@ -54,7 +54,6 @@ net::Task<void> Poller::run_round(std::shared_ptr<void> /*owner*/) {
     // Without spare time, it could never tell a silent node from its own delay.
     if (loop_.wheel().delays().needs_spare_time()) cadence_.skip_round_before(round.began + 1s);
     if (round.missed) {
-        loop_.wheel().delays().note_missed_answer(loop_.now().mono);
         cadence_.count_missed_round();
         cadence_.due_by(loop_.in(retry));
     }

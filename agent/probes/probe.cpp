@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "cluster/probe_status.hpp"
+
 namespace druidwatch::probes {
 namespace {
 
@@ -62,6 +64,9 @@ bool Probe::measure(std::string_view id, Round& round, Monotonic asked, Monotoni
     if (stopped_) return false;
     ProbeReport report{tier_, id, target_, ended - asked, {}};
     if (failure) {
+        const auto status = cluster::probe_status_of(failure->reason);
+        if (status == cluster::ProbeStatus::silent || status == cluster::ProbeStatus::down)
+            loop().wheel().delays().note_missing_answer(ended);
         if (loop().may_have_missed(*failure, asked, ended)) {
             round.missed = true;
             if (failure->reason == Reason::local && context_.meter)

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <prometheus/text_serializer.h>
 
+#include "exporters/prometheus/text_cache.hpp"
+
 namespace druidwatch::exporters {
 
 namespace {
@@ -16,7 +18,7 @@ namespace {
 /// and std::stringbuf is slow with that.
 class TextBuffer : public std::streambuf {
   public:
-    std::string_view text() const { return {text_.data(), text_.size()}; }
+    std::string text() const { return {text_.data(), text_.size()}; }
 
   private:
     std::streamsize xsputn(const char* bytes, std::streamsize count) override {
@@ -45,8 +47,9 @@ std::string_view name_of(Kind kind) {
     std::unreachable();
 }
 
-Samples::Samples(const Family& declared, const config::OwnLabels& own, const TakeLines& take)
-    : declared_(declared), own_(own), take_(take) {
+Samples::Samples(const Family& declared, const config::OwnLabels& own, const TakeLines& take,
+                 TextCache* cache)
+    : declared_(declared), own_(own), take_(take), cache_(cache) {
     using Type = prometheus::MetricType;
     auto& family = part_.front();
     family.name = declared.name;
@@ -116,10 +119,14 @@ void Samples::add_states(LabelValues before, std::span<const std::string_view> s
 void Samples::flush() {
     if (count_ == 0) return;
     part_.front().metric.resize(std::exchange(count_, 0));
-    TextBuffer buffer;
-    std::ostream stream(&buffer);
-    prometheus::TextSerializer().Serialize(stream, part_);
-    auto lines = buffer.text();
+    const auto write = [this] {
+        TextBuffer buffer;
+        std::ostream stream(&buffer);
+        prometheus::TextSerializer().Serialize(stream, part_);
+        return buffer.text();
+    };
+    const auto text = cache_ ? cache_->text_of(part_.front(), write) : write();
+    std::string_view lines = text;
     // HELP and TYPE may stand only once.
     while (!is_first_part_ && lines.starts_with('#')) lines.remove_prefix(lines.find('\n') + 1);
     is_first_part_ = false;

@@ -16,6 +16,7 @@ namespace druidwatch::exporters {
 
 struct Scrape;
 class Samples;
+class TextCache;
 
 enum class Kind { gauge, counter, histogram };
 
@@ -43,8 +44,9 @@ using TakeLines = std::function<void(std::string_view)>;
 /// parts and uses their objects again, so memory does not grow with the number of series.
 class Samples {
   public:
-    /// All three must outlive this object.
-    Samples(const Family& declared, const config::OwnLabels& own, const TakeLines& take);
+    /// All arguments must outlive this object.
+    Samples(const Family& declared, const config::OwnLabels& own, const TakeLines& take,
+            TextCache* cache = nullptr);
 
     /// Passes on what was added since the last part. Call it after the last series.
     void flush();
@@ -75,6 +77,7 @@ class Samples {
     const Family& declared_;
     const config::OwnLabels& own_;
     const TakeLines& take_;
+    TextCache* cache_;
     std::vector<prometheus::MetricFamily> part_{1};
     std::size_t count_ = 0;  ///< of the series in this part
     bool is_first_part_ = true;

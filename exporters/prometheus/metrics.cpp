@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "exporters/prometheus/subjects.hpp"
+#include "exporters/prometheus/text_cache.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -23,13 +24,14 @@ std::vector<Declared> families_by_name() {
 
 /// Writes the families for which `is_wanted(about, family)` is true.
 template <class IsWanted>
-void write_families(const Scrape& scrape, IsWanted is_wanted, const TakeLines& take) {
+void write_families(const Scrape& scrape, IsWanted is_wanted, const TakeLines& take,
+                    TextCache* cache = nullptr) {
     static const auto all = families_by_name();
     const auto& config = scrape.snapshot.config;
     const auto own = config ? config::OwnLabels(*config) : config::OwnLabels();
     for (const auto& [about, family] : all) {
         if (!is_wanted(about, *family)) continue;
-        Samples samples(*family, own, take);
+        Samples samples(*family, own, take, cache);
         family->sample(scrape, samples);
         samples.flush();
     }
@@ -54,10 +56,12 @@ bool needs_one_node(const Family& declared) {
 }  // namespace
 
 void write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
-                   const TakeLines& take) {
+                   const TakeLines& take, TextCache* cache) {
     auto scrape = scrape_of(snapshot);
     scrape.usage = usage;
-    write_families(scrape, [](About about, const Family&) { return about != About::probe; }, take);
+    write_families(
+        scrape, [](About about, const Family&) { return about != About::probe; }, take, cache);
+    if (cache) cache->end_scrape();
 }
 
 std::string write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {

@@ -15,7 +15,7 @@ namespace druidwatch::exporters {
 std::string write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage);
 /// The same, in parts.
 void write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
-                   const TakeLines& take);
+                   const TakeLines& take, TextCache* cache = nullptr);
 
 /// Writes only the metrics of the agent and its process. Use this if the snapshot is too old,
 /// because its values about the clusters may be wrong by then.

@@ -75,12 +75,14 @@ boost::asio::awaitable<Response> probed(ProbeRunner& runner, ProbeRequest reques
 
 /// Compresses the metrics while they are written. As one text, they would need several MB for each
 /// thousand nodes.
-Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {
+Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
+                            TextCache* cache) {
     constexpr std::size_t usual_bytes_of_a_cluster = 12 * 1024;
     Gzip packer(snapshot.clusters.size() * usual_bytes_of_a_cluster);
-    write_metrics(snapshot, usage, [&](std::string_view lines) {
+    const auto pack = [&](std::string_view lines) {
         packer.add(is_utf8(lines) ? lines : as_utf8(std::string(lines)));
-    });
+    };
+    write_metrics(snapshot, usage, pack, cache);
     return {.content_type = type_of_metrics,
             .body = std::move(packer).finish(),
             .headers = {{"Vary", "Accept-Encoding"}, {"Content-Encoding", "gzip"}},
@@ -92,7 +94,7 @@ Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage&
 Response metrics(const Request& request, const Context& context, std::string_view) {
     const auto usage = context.usage();
     if (context.snapshot && !context.is_too_old() && accepts_gzip(request.accept_encoding)) {
-        return compressed_metrics(*context.snapshot, usage);
+        return compressed_metrics(*context.snapshot, usage, context.metrics_cache);
     }
     auto text = !context.snapshot      ? write_process_metrics(usage)
                 : context.is_too_old() ? write_agent_metrics(*context.snapshot, usage)

@@ -10,9 +10,8 @@ void TimerDelays::ran(Monotonic now) {
     const auto due = std::exchange(due_, {});
     if (due && now > *due + tolerance) delays_.push_back({*due, now});
     while (!delays_.empty() && delays_.front().to + kept < now) delays_.pop_front();
-    const auto late = late_time(now - 10s, now);
-    is_overloaded_ = late > 2s;
-    needs_spare_time_ = late > 6s || (is_overloaded_ && missed_answer_at_ > now - kept);
+    is_overloaded_ = 5 * late_time(now - 10s, now) > 10s;
+    needs_spare_time_ = is_overloaded_ && answer_missed_at_ > now - 10s;
 }
 
 std::chrono::nanoseconds TimerDelays::late_time(Monotonic from, Monotonic to,

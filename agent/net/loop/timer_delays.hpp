@@ -36,10 +36,10 @@ class TimerDelays {
     /// As of the last timer, because each round asks this.
     bool is_overloaded() const { return is_overloaded_; }
 
-    /// Says that a request has failed, perhaps only because of this process.
-    void note_missed_answer(Monotonic now) { missed_answer_at_ = now; }
-    /// Whether this process must do less: it is late most of the time, or it is overloaded and has
-    /// missed an answer lately. While all nodes answer, some busy seconds do no harm.
+    /// Says that a node has not answered.
+    void note_missing_answer(Monotonic now) { answer_missed_at_ = now; }
+    /// Whether this process is overloaded while answers are missing. As long as all nodes answer,
+    /// being late does no harm.
     bool needs_spare_time() const { return needs_spare_time_; }
 
   private:
@@ -50,7 +50,7 @@ class TimerDelays {
 
     std::deque<Delay> delays_;
     std::optional<Monotonic> due_;
-    std::optional<Monotonic> missed_answer_at_;
+    std::optional<Monotonic> answer_missed_at_;
     bool is_overloaded_ = false;
     bool needs_spare_time_ = false;
 };

@@ -5,6 +5,7 @@
 #include "exporters/process_usage.hpp"
 #include "exporters/prometheus/family.hpp"
 #include "exporters/prometheus/metrics.hpp"
+#include "exporters/prometheus/text_cache.hpp"
 #include "support/catch.hpp"
 #include "support/story.hpp"
 
@@ -256,6 +257,30 @@ TEST_CASE("a series has the operator's labels, and its own come first") {
 m{druid_cluster="eu",version="1",team="data"} 1
 m{druid_cluster="us",version="1",team="all"} 1
 )");
+}
+
+TEST_CASE("the cache changes no scrape while a fault begins") {
+    TextCache cache;
+    for (const auto* name : {"two-leaders", "quorum-lost", "stopped-stream"}) {
+        auto story = test::story(name);
+        for (auto at = test::story_breaks - 4s; at < test::story_breaks + 20s; ++at) {
+            const auto snapshot = story.until(at).snapshot();
+            std::string text;
+            write_metrics(snapshot, {}, [&](std::string_view lines) { text += lines; }, &cache);
+            REQUIRE(text == write_metrics(snapshot, {}));
+        }
+    }
+}
+
+TEST_CASE("the cache keeps unchanged series, until a scrape does not have them") {
+    TextCache cache;
+    int written = 0;
+    std::string texts;
+    for (const auto* name : {"a", "a", "a", "a", "b", "a"}) {
+        texts += cache.text_of({.name = name}, [&] { return std::to_string(++written); });
+        cache.end_scrape();
+    }
+    CHECK(texts == "122234");
 }
 
 }  // namespace test_metrics

@@ -1,4 +1,5 @@
 """Runs a server inside the test process that keeps every HTTP request, with its time."""
+import contextlib
 import http.server
 import json
 import threading
@@ -51,6 +52,10 @@ class Webhook:
                     self.send_header(*header)
                 self.end_headers()
                 self.wfile.write(body)
+
+            def handle(self):
+                with contextlib.suppress(ConnectionError):  # a client that is killed
+                    super().handle()
 
             do_GET = do_POST = do_PUT = answer
 

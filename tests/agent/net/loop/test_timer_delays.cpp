@@ -108,8 +108,7 @@ TEST_CASE("some busy seconds cost rounds only after a missed answer") {
     delays.due(start);
     delays.ran(start + 3s);
     CHECK_FALSE(delays.needs_spare_time());
-    SECTION("an answer is missed") { delays.note_missed_answer(start + 3s); }
-    SECTION("the delay goes on") { delays.due(start + 3s); }
+    delays.note_missing_answer(start + 3s);
     delays.ran(start + 7s);
     CHECK(delays.needs_spare_time());
     delays.ran(start + 20s);
