@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(druidwatch VERSION 0.2.0 LANGUAGES CXX
+project(druidwatch VERSION 0.3.0 LANGUAGES CXX
         DESCRIPTION "Watches the high availability of Apache Druid clusters")
 
 include(cmake/toolchain.cmake)
@@ -44,13 +44,9 @@ if(TARGET PkgConfig::libisal)
   target_link_libraries(druidwatch_exporters PRIVATE PkgConfig::libisal)
   target_compile_definitions(druidwatch_exporters PRIVATE DRUIDWATCH_ISAL)
 endif()
-druidwatch_embed(druidwatch_exporters embedded_page exporters/web/page
-                 index.html page.css runbook.css elements.js time.js node.js tiers.js alerts.js
-                 unchecked.js lanes.js timeline.js past.js page.js)
+druidwatch_embed(druidwatch_exporters embedded_page exporters/web/page *.html *.css *.js)
 druidwatch_embed(druidwatch_exporters embedded_api exporters/web/api openapi.json)
-file(GLOB_RECURSE runbooks CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/alerts/runbooks
-     alerts/runbooks/*.md)
-druidwatch_embed(druidwatch_alerting embedded_runbooks alerts/runbooks ${runbooks})
+druidwatch_embed(druidwatch_alerting embedded_runbooks alerts/runbooks *.md)
 add_module(cli agent/cli NEEDS exporters LINK Boost::program_options RARE *.cpp)
 configure_file(cmake/version.hpp.in generated/version.hpp @ONLY)
 target_include_directories(druidwatch_cli PUBLIC ${PROJECT_BINARY_DIR})

@@ -1,10 +1,10 @@
-# druidwatch_embed(TARGET FUNCTION FOLDER FILES): FILES of FOLDER become FUNCTION() of
-# base/embedded.hpp, each named by its place there. Its scripts become one, page.js, in the
-# order given; Markdown is named without its ending. As a script (cmake -P), this file writes that
-# source.
+# druidwatch_embed(TARGET FUNCTION FOLDER PATTERN...): the matching files below FOLDER become FUNCTION() of
+# base/embedded.hpp, each named by its place there. Markdown is named without its ending. As a script
+# (cmake -P), this file writes that source.
 function(druidwatch_embed target function folder)
   set(output ${PROJECT_BINARY_DIR}/${function}.cpp)
-  list(TRANSFORM ARGN PREPEND ${PROJECT_SOURCE_DIR}/${folder}/ OUTPUT_VARIABLE inputs)
+  list(TRANSFORM ARGN PREPEND ${PROJECT_SOURCE_DIR}/${folder}/ OUTPUT_VARIABLE patterns)
+  file(GLOB_RECURSE inputs CONFIGURE_DEPENDS ${patterns})
   add_custom_command(
     OUTPUT ${output}
     COMMAND ${CMAKE_COMMAND} "-DFOLDER=${PROJECT_SOURCE_DIR}/${folder}" "-DINPUTS=${inputs}"
@@ -13,6 +13,8 @@ function(druidwatch_embed target function folder)
     DEPENDS ${inputs} ${PROJECT_SOURCE_DIR}/cmake/embed.cmake
     VERBATIM)
   target_sources(${target} PRIVATE ${output})
+  # So a changed runbook does not compile the whole module again.
+  set_source_files_properties(${output} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
 
 if(CMAKE_SCRIPT_MODE_FILE STREQUAL CMAKE_CURRENT_LIST_FILE)
@@ -22,15 +24,6 @@ if(CMAKE_SCRIPT_MODE_FILE STREQUAL CMAKE_CURRENT_LIST_FILE)
     file(RELATIVE_PATH name ${FOLDER} ${input})
     string(REGEX REPLACE "\\.md$" "" name ${name})
     file(READ ${input} body)
-    if(name MATCHES "\\.js$")
-      string(APPEND script "${body}\n")
-      set(name page.js)
-      set(body "${script}")
-      list(GET INPUTS -1 last)
-      if(NOT input STREQUAL last)
-        continue()
-      endif()
-    endif()
     string(SHA256 hash "${body}")
     string(APPEND entries "    {\"${name}\", R\"embedded(${body})embedded\", \"${hash}\"},\n")
   endforeach()

@@ -30,6 +30,7 @@ constexpr std::array all_routes{
     Route{"/", page},
     Route{"/page.css", page_style},
     Route{"/page.js", page_script},
+    Route{"/modules/{name}", page_script},
     Route{"/runbook.css", runbook_style},
     Route{"/runbooks/", runbook_index},
     Route{"/runbooks/{path}", runbook},

@@ -33,8 +33,9 @@ Response response_of(const EmbeddedFile& file, std::string_view content_type) {
 }
 
 Response page_file(std::string_view name, std::string_view content_type) {
-    return response_of(*std::ranges::find(embedded_page(), name, &EmbeddedFile::name),
-                       content_type);
+    const auto file = std::ranges::find(embedded_page(), name, &EmbeddedFile::name);
+    if (file == embedded_page().end()) return error_response(404, "the page has no such file");
+    return response_of(*file, content_type);
 }
 
 /// nullopt if the percent-encoding is not valid.
@@ -81,8 +82,9 @@ Response page_style(const Request&, const Context&, std::string_view) {
     return page_file("page.css", "text/css; charset=utf-8");
 }
 
-Response page_script(const Request&, const Context&, std::string_view) {
-    return page_file("page.js", "text/javascript; charset=utf-8");
+Response page_script(const Request&, const Context&, std::string_view name) {
+    return page_file(name.empty() ? "page.js" : fmt::format("modules/{}", name),
+                     "text/javascript; charset=utf-8");
 }
 
 Response runbook_style(const Request&, const Context&, std::string_view) {

@@ -56,12 +56,20 @@ class PageServer:
         self.stop()
 
 
+# What tests may look at. `open` adds the page's state and its clock.
+SEEN = """globalThis.seen = {};
+    globalThis.EventSource = class extends EventSource {
+        constructor(url) { super(url); seen.stream = this; }
+    };"""
+
+
 class Browser:
     """One tab. `run` evaluates JavaScript in it, `wait` until that is true."""
 
     def __init__(self):
         self.context = _chromium().new_context(timezone_id="Europe/Berlin")
         self.context.set_default_timeout(wait.SERVER_SECONDS * 1000)
+        self.context.add_init_script(SEEN)
         self.page = self.context.new_page()
         self.requested, self.complaints = [], []
         self.page.on("request", lambda request: self.requested.append(request.url))
@@ -86,6 +94,10 @@ class Browser:
                                 reduced_motion="reduce" if reduced_motion else "no-preference")
         self.page.goto(url)
         self.wait("!document.body.classList.contains('waiting')")
+        self.run("""(async () => {
+            seen.state = await import('./modules/state.js');
+            seen.clock = (await import('./modules/time.js')).clock;
+        })()""")
 
     def resize(self, width, height):
         self.page.set_viewport_size({"width": width, "height": height})

@@ -24,7 +24,7 @@ class Axe(unittest.TestCase):
                             page.open(server.url, **window)
                             page.run("document.querySelectorAll('details').forEach((each) =>"
                                      " { each.open = true; })")
-                            page.wait("day.cluster !== null")
+                            page.wait("performance.getEntriesByType('resource').some((one) => one.name.includes('/history'))")
                             self.assertEqual(axe.complaints(page), [])
 
     def test_finds_nothing_on_a_stale_page_nor_in_a_nodes_detail(self):

@@ -42,14 +42,15 @@ class NodeDetail(unittest.TestCase):
             page.run("document.querySelector('#copy').focus()")
             page.press("Enter")
             page.wait("document.querySelector('#copied').innerText === 'Copied.'")
-            text = page.run("nodeText()")
+            page.run("navigator.clipboard.writeText = async (text) => { seen.copied = text; }, document.querySelector('#copy').click()")
+            text = page.run("seen.copied")
             self.assertRegex(text, r"^zk2:2181 of production, as watch1:19105 saw it at 2026-")
             self.assertRegex(text, r"zookeeper new session: failed: question on zk2:2181: refused")
             self.assertRegex(text, r"failed \d+× \(refused\), 2026-11-24 00:01:00 UTC to ")
 
     def test_of_a_node_that_is_gone_says_so(self):
         with page_of("healthy") as (page, _):
-            page.run("openNode('production', 'gone:1')")
+            page.run("import('./modules/node.js').then((node) => node.openNode('production', 'gone:1'))")
             page.wait("document.querySelector('#node-trouble').innerText.includes('does not watch')")
 
 

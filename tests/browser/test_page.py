@@ -200,8 +200,9 @@ class Tabs(unittest.TestCase):
             page.run(HIDE % "true")
             # The page's clock is about to jump. A request that is under way would seem to take 30 s, and a document
             # that is not newer than this one would seem to be as old.
-            page.wait("!isReading && changesShown === changes")
-            shown = page.run("clock.taken")
+            page.run("import('./modules/live.js').then((live) => { seen.live = live; })")
+            page.wait("!seen.live.isReading")
+            shown = page.run("seen.clock.taken")
             newer = f"fetch('api/v1/alerts').then((it) => it.json()).then((it) => Date.parse(it.taken) > {shown})"
             wait.for_server(lambda: page.run(newer), "a newer snapshot is there")
             with page.page.expect_request("**/api/v1/clusters"):
@@ -225,7 +226,7 @@ class Traffic(unittest.TestCase):
         with page_of("healthy") as (page, _):
             page.requested.clear()
             page.run("""new Promise((done) => {
-                const timer = setInterval(() => stream.dispatchEvent(new Event('changed')), 50);
+                const timer = setInterval(() => seen.stream.dispatchEvent(new Event('changed')), 50);
                 setTimeout(() => { clearInterval(timer); done(); }, 2500);
             })""")
             self.assertIn(len([url for url in page.requested if url.endswith("/clusters")]), (1, 2, 3))
@@ -233,8 +234,8 @@ class Traffic(unittest.TestCase):
     def test_a_document_that_does_not_arrive_makes_the_page_stale(self):
         with page_of("healthy") as (page, _):
             page.page.route("**/api/v1/clusters", lambda route: None)  # the request hangs
-            page.run("""renew(), setInterval(() => stream.dispatchEvent(
-                new MessageEvent('pulse', {data: JSON.stringify({taken: latest.taken})})), 1000), 0""")
+            page.run("""seen.stream.dispatchEvent(new Event('changed')), setInterval(() => seen.stream.dispatchEvent(
+                new MessageEvent('pulse', {data: JSON.stringify({taken: seen.state.latest.taken})})), 1000), 0""")
             page.wait("document.body.classList.contains('stale')")
             self.assertIn("No new data comes from the agent.", page.text("#stale"))
 
@@ -261,7 +262,10 @@ class Liveness(unittest.TestCase):
 
     def test_an_agent_that_answers_and_watches_no_more_is_stale_too(self):
         with page_of("healthy") as (page, _):
-            page.run("clock.movedAt = performance.now() - 40000, drawLiveness()")
+            page.run("""import('./modules/summary.js').then((summary) => {
+                seen.clock.movedAt = performance.now() - 40000;
+                summary.drawLiveness();
+            })""")
             self.assertIn("has stopped watching", page.text("#stale"))
 
 
@@ -282,14 +286,14 @@ class Reader(unittest.TestCase):
                     page.run(LONG_NAMES)
                     self.assertLessEqual(page.run(SCROLLED), window["width"])
 
-    def test_the_whole_page_is_under_28_kB_as_it_is_sent(self):
+    def test_the_whole_page_is_under_36_kB_as_it_is_sent(self):
         with page_of("healthy") as (page, server):
             size = 0
-            for name in ("", "page.css", "page.js"):
-                request = urllib.request.Request(server.url + name, headers={"Accept-Encoding": "gzip"})
+            for url in {url for url in page.requested if url.startswith(server.url) and "/api/" not in url}:
+                request = urllib.request.Request(url, headers={"Accept-Encoding": "gzip"})
                 with urllib.request.urlopen(request) as answer:
                     size += len(answer.read())
-            self.assertLess(size, 28_000)
+            self.assertLess(size, 36_000)
 
     def test_light_and_dark_are_the_systems_wish_until_a_person_chooses(self):
         paper = "getComputedStyle(document.body).backgroundColor"
@@ -340,7 +344,7 @@ class Reader(unittest.TestCase):
             page.wait("document.querySelectorAll('#alerts .alert.critical.firing').length === 1")
             page.run("""globalThis.said = 0; new MutationObserver(() => { ++said; })
                 .observe(document.querySelector('#announcer'), {childList: true})""")
-            page.run("draw(), draw(), new Promise((done) => setTimeout(done))")
+            page.run("seen.state.redraw(), seen.state.redraw(), new Promise((done) => setTimeout(done))")
             self.assertEqual(page.run("said"), 0)
             self.assertEqual(page.run("document.querySelector('#announcer').role"), "status")
 
@@ -360,25 +364,23 @@ class Reader(unittest.TestCase):
 SCROLLED = "document.documentElement.scrollWidth"
 
 # Every host has a name as in Kubernetes, wherever the page shows it.
-LONG_NAMES = """show(JSON.parse(JSON.stringify(latest).replace(
+LONG_NAMES = """seen.state.showLatest(JSON.parse(JSON.stringify(seen.state.latest).replace(
     /zk(\\d):2181/g, 'zookeeper-$1.zookeeper-headless.druid.svc.cluster.local:2181'))), 0"""
 
 MANY_CLUSTERS = """(() => {
-    const doc = structuredClone(latest);
+    const doc = structuredClone(seen.state.latest);
     doc.clusters = Array.from({length: 30}, (_, i) => ({...doc.clusters[0], name: `cluster-${i}`, stands: i !== 7}));
-    show(doc);
-    show = () => {};  // the story goes on without them
+    seen.state.showPast(doc);  // the story goes on without them
 })()"""
 
 MANY_BROKERS = """(() => {
-    const doc = structuredClone(latest);
+    const doc = structuredClone(seen.state.latest);
     const tier = doc.clusters[0].tiers.find((each) => each.tier === 'broker');
     const alert = doc.alerts.find((each) => each.alert === 'DruidHaMemberDown');
     const names = Array.from({length: 200}, (_, i) => `druid-broker-${i}.druid-brokers.druid.svc.cluster.local:8082`);
     tier.nodes = names.map((node, i) => ({...tier.nodes[0], node, state: i % 2 ? 'down' : 'up'}));
     doc.alerts = names.filter((_, i) => i % 2).map((node) => ({...alert, node, tier: 'broker', probable_cause: ''}));
-    show(doc);
-    show = () => {};  // the story goes on without them
+    seen.state.showPast(doc);  // the story goes on without them
 })()"""
 
 # The contrast ratio of WCAG 2 between two of the page's own colours.

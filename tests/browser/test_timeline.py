@@ -156,7 +156,7 @@ class Disk(unittest.TestCase):
             found = {"source": "memory", "more": False, "events": [],
                      "storage": {"ok": False, "last_error": "/data/druidwatch.db: disk I/O error"}}
             page.page.route("**/api/v1/history?*", lambda route: route.fulfill(json=found))
-            page.run("renewHistory(latest.clusters[0])")
+            page.page.reload()
             page.wait("document.querySelector('#history-error').innerText.includes('disk I/O error')")
 
 

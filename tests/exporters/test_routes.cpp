@@ -209,13 +209,9 @@ TEST_CASE("a page that the browser already has is not sent again") {
     CHECK(again.body.empty());
 }
 
-TEST_CASE("the page is small and loads nothing from other hosts") {
-    std::size_t bytes = 0;
-    for (const auto* file : {"/", "/page.css", "/page.js"}) {
-        bytes +=
-            respond({.method = "GET", .target = file, .accept_encoding = "gzip"}, {}).body.size();
-    }
-    CHECK(bytes < 29'000);
+TEST_CASE("the page loads its own modules, and nothing from other hosts") {
+    CHECK(get("/modules/time.js").content_type.starts_with("text/javascript"));
+    CHECK(get("/modules/none.js").status == 404);
     CHECK_THAT(header(get("/"), "Content-Security-Policy"), Contains("default-src 'none'"));
 }
 

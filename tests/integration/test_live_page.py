@@ -21,14 +21,13 @@ ROUNDS = 10  # rounds of questions to each member while the streams are open
 # Whenever the alerts on the page change, notes how old the document is at that moment.
 WATCH_DELAYS = """(() => {
     globalThis.delays = [];
-    const drawn = show;
     let before = '';
-    show = (doc) => {
-        drawn(doc);
+    seen.state.updates.addEventListener('shown', () => {
+        const doc = seen.state.latest;
         const now = doc.alerts.map((each) => each.alert + each.node + each.state).join();
         if (now !== before) delays.push(Date.now() - Date.parse(doc.taken));
         before = now;
-    };
+    });
     return 0;
 })()"""
 ROUND_TRIP = """(async () => {
@@ -36,7 +35,7 @@ ROUND_TRIP = """(async () => {
     for (let i = 0; i < 20; ++i) {
         const from = performance.now();
         await (await fetch('api/v1/clusters', {cache: 'no-store'})).json();
-        draw();
+        seen.state.redraw();
         took.push(performance.now() - from);
     }
     return took.sort((a, b) => a - b)[10];

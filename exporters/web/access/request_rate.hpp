@@ -21,6 +21,11 @@ class RequestRate {
         return true;
     }
 
+    /// The request that was admitted last does not count.
+    void give_back(const RateLimit& limit) {
+        if (full_at_) *full_at_ -= limit.interval;
+    }
+
   private:
     std::optional<Monotonic> full_at_;
 };

@@ -180,6 +180,9 @@ class Session {
         auto refusal = co_await rejection_of(authorization, access_, service_);
         if (refusal) co_return std::move(*refusal);
         auto response = respond(request, service_.context());
+        // The page loads all its modules at once. They must not use up the burst.
+        if (request.target.starts_with(service_.context().route_prefix + "/modules/"))
+            service_.rate.give_back(access_->config.rate_limit);
         if (!response.later) co_return response;
         auto asked = co_await response.later();
         co_return finished(std::move(asked), request);

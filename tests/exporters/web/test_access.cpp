@@ -182,6 +182,9 @@ TEST_CASE("requests above the rate limit are rejected") {
     const WebFile file("rate_limit: {interval: 1h, burst: 2}\n");
     const auto served = served_by(file);
     Client client(served);
+    // The page's modules don't count.
+    CHECK_THAT(client.send("GET /modules/time.js HTTP/1.1\r\n\r\n").answer(),
+               StartsWith("HTTP/1.1 200 "));
     CHECK_THAT(client.send(get_metrics).answer(), StartsWith("HTTP/1.1 200 "));
     CHECK_THAT(client.send(get_metrics).answer(), StartsWith("HTTP/1.1 200 "));
     CHECK_THAT(client.send(get_metrics).answer(), StartsWith("HTTP/1.1 429 "));

@@ -1,14 +1,16 @@
 // What the time line shows, as values: events of /api/v1/history → bands, gaps and overlaps.
 // Every time here is in ms since the epoch.
 
+import {duration} from "./time.js";
+
 /** What an alert calls it when nobody leads a tier, and when two do. */
-const NOBODY_LEADS = {zookeeper: "DruidHaQuorumLost", metadata: "DruidHaNoPrimary",
+export const NOBODY_LEADS = {zookeeper: "DruidHaQuorumLost", metadata: "DruidHaNoPrimary",
                       coordinator: "DruidHaNoLeader", overlord: "DruidHaNoLeader"};
 const TWO_LEAD = {zookeeper: "DruidHaMultipleLeaders", metadata: "DruidHaSplitBrain",
                   coordinator: "DruidHaMultipleLeaders", overlord: "DruidHaMultipleLeaders"};
 
 /** Fired and resolved alerts of history, and those that stand now → {alert, from, to, ...}. */
-function alertSpans(events, alerts, to) {
+export function alertSpans(events, alerts, to) {
   const spans = new Map();
   for (const event of events) {
     if (!event.kind.startsWith("alert_")) continue;
@@ -41,7 +43,7 @@ function merged(intervals) {
 }
 
 /** While no agent watched, or before the first one did, nothing is known. */
-function unseenSpans(events, from, to) {
+export function unseenSpans(events, from, to) {
   const spans = [];
   let since = null;
   let first = true;
@@ -57,7 +59,7 @@ function unseenSpans(events, from, to) {
   return spans.filter((each) => each.to > from && each.from < to);
 }
 
-function leaderNow(tier) {
+export function leaderNow(tier) {
   const leading = tier.nodes.filter((node) => node.state === "leading");
   return (leading.find((node) => !node.note.startsWith("false")) || leading[0])?.node ?? null;
 }
@@ -66,7 +68,7 @@ function leaderNow(tier) {
  * One tier's lane from `from` to `to`. `events` are oldest first. `leads` is who leads at the end,
  * or null if that is not known. If it is undefined, the events tell.
  */
-function laneOf(tier, leads, events, spans, from, to) {
+export function laneOf(tier, leads, events, spans, from, to) {
   const bands = [];
   const gaps = [];
   let start = from;
@@ -94,17 +96,17 @@ function laneOf(tier, leads, events, spans, from, to) {
 }
 
 /** `band` without its beginning if no agent watched then: its text starts where it is seen. */
-const seenPart = (band, unseen) => unseen.reduce(
+export const seenPart = (band, unseen) => unseen.reduce(
   (rest, each) => each.from <= rest.from && rest.from < each.to ? {...rest, from: each.to} : rest,
   band);
 
-const within = (intervals, from, to) =>
+export const within = (intervals, from, to) =>
   intervals.filter((each) => each.to >= from && each.from <= to);
 const total = (intervals, from, to) => intervals.reduce(
   (sum, each) => sum + Math.min(each.to, to) - Math.max(each.from, from), 0);
 
 /** "m2:8081 leads · 2 changes · no leader for 6.7 s · two leaders for 14 s". */
-function laneWords(lane, from, to) {
+export function laneWords(lane, from, to) {
   const parts = [lane.leads ? `${lane.leads} leads`
     : lane.leads === null ? "no known leader" : "no change of leader is known"];
   const changes = within(lane.bands, from, to).length - 1;

@@ -1,6 +1,8 @@
 // Time is counted from the agent's own clock, so that a wrong clock here changes no age.
 
-const clock = {
+import {setText} from "./elements.js";
+
+export const clock = {
   taken: 0,        // ms since the epoch, the agent's
   heardAt: 0,      // performance.now() of the last event
   movedAt: 0,      // performance.now() of the last event with a newer `taken`
@@ -17,7 +19,7 @@ const clock = {
   },
 };
 
-function duration(ms) {
+export function duration(ms) {
   const s = Math.max(0, ms) / 1000;
   if (s < 10) return `${s.toFixed(1)} s`;
   if (s < 60) return `${Math.floor(s)} s`;
@@ -29,7 +31,7 @@ function duration(ms) {
 
 const sameDay = (a, b) => a.toDateString() === b.toDateString();
 
-function clockTime(ms) {
+export function clockTime(ms) {
   const at = new Date(ms);
   const time = at.toLocaleTimeString([], {hourCycle: "h23", hour: "2-digit", minute: "2-digit",
                                           second: "2-digit"});
@@ -39,19 +41,19 @@ function clockTime(ms) {
   return `${at.toLocaleDateString([], {day: "numeric", month: "short", year})} ${time}`;
 }
 
-const utc = (ms) => new Date(ms).toISOString().replace("T", " ").replace(/\.\d+Z$/, " UTC");
+export const utc = (ms) => new Date(ms).toISOString().replace("T", " ").replace(/\.\d+Z$/, " UTC");
 
 /** Each text that ages, refreshed twice a second: element → () => text. */
-const ageing = new Map();
+export const ageing = new Map();
 
-function refreshAges() {
+export function refreshAges() {
   for (const [element, text] of ageing) {
     if (!element.isConnected) ageing.delete(element);
     else setText(element, text());
   }
 }
 
-function setTime(time, at, text) {
+export function setTime(time, at, text) {
   const ms = Date.parse(at);
   time.dateTime = at;
   time.dataset.utc = utc(ms);
@@ -59,4 +61,4 @@ function setTime(time, at, text) {
   setText(time, text(ms));
 }
 
-const ago = (ms) => `${duration(clock.shown() - ms)} ago`;
+export const ago = (ms) => `${duration(clock.shown() - ms)} ago`;

@@ -1,6 +1,9 @@
 // What could not be checked. First what a person can change, with its remedy; then one line per
 // reason, however many invariants it keeps unknown.
 
+import {byId, element, inWords, part, reconcile, setText} from "./elements.js";
+import {TIERS} from "./names.js";
+
 const REASONS_SHOWN = 5;
 
 /** Questions that are refused for one reason, to several nodes maybe, with one remedy. */
@@ -25,7 +28,7 @@ function drawRefused(cluster) {
   return groups.size;
 }
 
-function drawUnchecked(cluster) {
+export function drawUnchecked(cluster) {
   const reasons = new Map();
   for (const each of cluster.invariants) {
     if (each.state !== "unknown" || each.explained_by) continue;

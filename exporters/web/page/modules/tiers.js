@@ -1,10 +1,9 @@
 // The cards: each tier, how many of its nodes are spare, and its nodes, which open their detail.
 
-const TIERS = {
-  zookeeper: "ZooKeeper", metadata: "Metadata store", master: "Masters",
-  coordinator: "Coordinator", overlord: "Overlord", ingestion: "Ingestion", historical: "Historical",
-  broker: "Broker", balancer: "Balancer", router: "Router", cluster: "Cluster", agent: "Agent", certificates: "Certificates",
-};
+import {byId, element, part, reconcile, setAddress, setShape, setText, shape} from "./elements.js";
+import {clockTime, utc} from "./time.js";
+import {SEVERITY_SHAPES, TIERS} from "./names.js";
+import {openNode} from "./node.js";
 
 /** state of the API → class, shape and word; whatever is not known is hatched. */
 const STATES = {
@@ -66,8 +65,6 @@ function shortNames(nodes) {
     return [node, isEnough ? `${host}…${node.slice(node.lastIndexOf(":"))}` : node];
   }));
 }
-
-const SEVERITY_SHAPES = {critical: "cross", warning: "warning", info: "info"};
 
 function roomOf({tier, headroom, druid_tiers = []}) {
   if (headroom < 0) return tier === "historical" ? ["Lost", "segments"] : ["Stopped", "serving"];
@@ -176,4 +173,9 @@ function drawNode(item, row, name) {
   setText(part(node, "word"), row.in_maintenance ? `in maintenance, ${word}` : word);
   setText(part(node, "note"), row.note && !(row.state === "leading" && row.note === "leader")
     ? `, ${row.note}` : "");
+}
+
+export function drawTiers(cluster, alerts) {
+  reconcile(byId("tiers"), cardsOf(cluster), (tier) => tier.tier, makeTier,
+            (card, tier) => drawTier(card, cluster, tier, alerts));
 }

@@ -1,6 +1,12 @@
 // The time line of a day or an hour: a lane for each role, the alerts below, and the same as a table.
 
-const HOUR = 3600000;
+import {byId, element, part, reconcile, setText} from "./elements.js";
+import {clock, clockTime, setTime, utc} from "./time.js";
+import {SEVERITIES, TIERS, alertKey} from "./names.js";
+import {alertsOf, currentCluster, latest} from "./state.js";
+import {NOBODY_LEADS, alertSpans, laneOf, laneWords, leaderNow, seenPart, unseenSpans, within} from "./lanes.js";
+
+export const HOUR = 3600000;
 const DAY = 24 * HOUR;
 const HISTORY_RENEWED_MS = 60000;
 // The events of this time before an earlier day tell who led when it began, and what fired already.
@@ -31,7 +37,7 @@ async function fetchHistory(cluster) {
   day.cluster = cluster;
 }
 
-function redrawTimeline() {
+export function redrawTimeline() {
   const cluster = latest && currentCluster(latest);
   if (cluster) drawTimeline(cluster, alertsOf(cluster, latest));
 }
@@ -43,10 +49,10 @@ function renewHistory(cluster) {
 }
 
 /** Asks again when leaders or alerts are others than before; the archive may be a moment behind. */
-function followHistory(cluster, alerts) {
+export function followHistory(cluster, alerts) {
   const leaders = cluster.tiers.map(leaderNow);
-  const told = alerts.map((each) => alertKey(each) + each.state);
-  const state = [cluster.name, ...leaders, ...told].join();
+  const states = alerts.map((each) => alertKey(each) + each.state);
+  const state = [cluster.name, ...leaders, ...states].join();
   const old = performance.now() - day.fetchedAt > HISTORY_RENEWED_MS;
   if (state === day.state && !old) return;
   if (cluster.name !== day.cluster) day.events = [];
@@ -59,14 +65,14 @@ function followHistory(cluster, alerts) {
 }
 
 /** What the time line shows. `isEarlier`: it begins before the last day. */
-function zoomWindow() {
+export function zoomWindow() {
   const now = clock.now();
   const to = Math.min(zoom.end ?? now, now);
   const from = to - zoom.hours * HOUR;
-  return {from, to, now, isEarlier: from < now - DAY};
+  return {from, to, now, hours: zoom.hours, isEarlier: from < now - DAY};
 }
 
-function setZoom(hours, end) {
+export function setZoom(hours, end) {
   zoom.isChosen = true;
   zoom.hours = hours;
   zoom.end = end === null || end >= clock.now() ? null : end;
@@ -79,9 +85,35 @@ function setZoom(hours, end) {
 }
 
 /** Moves the time line, if it does not have this moment. */
-function reveal(ms) {
+export function reveal(ms) {
   const {from, to} = zoomWindow();
   if (ms < from || ms > to) setZoom(zoom.hours, ms + zoom.hours * HOUR / 2);
+}
+
+// ---- the chosen moment ----
+
+let chosenMs = null;  // the moment that a person has chosen, in ms since the epoch; null: now
+
+/** The line through the lanes at the chosen moment. */
+const chosenMoment = () => chosenMs === null ? []
+  : [{kind: "moment", from: chosenMs, to: chosenMs, text: "", title: "the moment shown"}];
+
+export function markMoment(ms) {
+  chosenMs = ms;
+  redrawTimeline();
+}
+
+/** Called when the time line moves: the slider stays at the chosen moment. */
+function placeMoment(view) {
+  const slider = byId("moment");
+  const part = ((chosenMs ?? view.now) - view.from) / (view.to - view.from);
+  slider.value = slider.max * Math.min(Math.max(part, 0), 1);
+}
+
+export function momentOfSlider() {
+  const {from, to} = zoomWindow();
+  const part = byId("moment").valueAsNumber / byId("moment").max;
+  return part === 1 && zoom.end === null ? null : from + part * (to - from);
 }
 
 // ---- drawing ----
@@ -128,16 +160,16 @@ function drawLane(item, lane, unseen, view) {
 }
 
 function drawAlertLane(spans, view) {
-  const told = spans.filter((each) => !each.pending && SEVERITIES.includes(each.severity));
+  const fired = spans.filter((each) => !each.pending && SEVERITIES.includes(each.severity));
   const marks = {critical: "✕", warning: "▲", info: "●"};
   const aboutIt = (each) =>
     `${each.severity}: ${each.tier} ${each.alert.replace(/^DruidHa/, "")} ${each.node}`;
   drawSpans(byId("alert-track"), [
-    ...told.map((each) => (
+    ...fired.map((each) => (
       {...each, kind: `mark ${each.severity}`, text: marks[each.severity], title: aboutIt(each)})),
     ...chosenMoment(),
   ], view);
-  const count = within(told, view.from, view.to).length;
+  const count = within(fired, view.from, view.to).length;
   setText(byId("alert-words"), count === 0 ? "no alerts" : count === 1 ? "1 alert" : `${count} alerts`);
 }
 
@@ -182,10 +214,6 @@ function drawTable() {
     when.append(element("time"));
     const button = element("button", "", "Show");
     button.type = "button";
-    button.addEventListener("click", () => {
-      scrollTo(0, 0);
-      showMoment(Date.parse(row.dataset.at) + 1000);  // a second later, its consequences are known
-    });
     const show = element("td");
     show.append(button);
     row.append(when, element("td"), element("td"), show);
@@ -208,8 +236,8 @@ function drawTable() {
  * it is the one of the moment shown, if that is in this day.
  */
 function leaderThen(tier, {from, to}) {
-  const isTold = day.events.some((event) => event.kind === "leader_change" && event.tier === tier);
-  if (isTold || clock.past === null || clock.past < from || clock.past > to) return undefined;
+  const hasChanged = day.events.some((event) => event.kind === "leader_change" && event.tier === tier);
+  if (hasChanged || clock.past === null || clock.past < from || clock.past > to) return undefined;
   const then = currentCluster()?.tiers.find((each) => each.tier === tier);
   return (then && leaderNow(then)) ?? undefined;
 }
@@ -251,13 +279,3 @@ byId("earlier").addEventListener("click", () => turn(-1));
 byId("later").addEventListener("click", () => turn(1));
 byId("newest").addEventListener("click", () => setZoom(zoom.hours, null));
 byId("events").addEventListener("toggle", drawTable);
-// In a day, a click shows its hour; in an hour, the moment.
-byId("timeline").addEventListener("click", (event) => {
-  const track = event.target.closest(".track");
-  if (!track) return;
-  const {left, width} = track.getBoundingClientRect();
-  const {from, to} = zoomWindow();
-  const ms = from + (to - from) * (event.clientX - left) / width;
-  if (zoom.hours <= 1) showMoment(ms);
-  else setZoom(1, ms + HOUR / 2);
-});

@@ -1,5 +1,10 @@
 // A node's detail, in a dialog: the newest answer of each check, also as text for a ticket.
 
+import {byId, element, inWords, part, reconcile, setShape, setText, shape} from "./elements.js";
+import {ago, clock, setTime, utc} from "./time.js";
+import {TIERS} from "./names.js";
+import {asOf} from "./api.js";
+
 const NODE_RENEWED_MS = 2000;
 
 const nodeShown = {cluster: "", node: "", document: null, fetchedAt: -Infinity};
@@ -21,11 +26,11 @@ function renewNode() {
 }
 
 /** Called with each document of the page. */
-function followNode() {
+export function followNode() {
   if (byId("node").open && performance.now() - nodeShown.fetchedAt > NODE_RENEWED_MS) renewNode();
 }
 
-function openNode(cluster, node) {
+export function openNode(cluster, node) {
   if (nodeShown.node !== node || nodeShown.cluster !== cluster) nodeShown.document = null;
   Object.assign(nodeShown, {cluster, node});
   setText(byId("node-title"), `${node} of ${cluster}`);

@@ -1,9 +1,13 @@
 // What is wrong, causes above their consequences, and the evidence of each.
 
+import {byId, element, part, reconcile, setShape, setText, shape} from "./elements.js";
+import {ago, clock, clockTime, duration, setTime} from "./time.js";
+import {SEVERITY_SHAPES, TIERS, alertKey} from "./names.js";
+import {redraw} from "./state.js";
+
 const EVIDENCE_OPEN = 6;
 const ALERTS_SHOWN = 10;  // in one list, until a person wants to see all
 
-const alertKey = (alert) => [alert.druid_cluster, alert.tier, alert.alert, alert.node].join(" ");
 const causeName = (alert) => `${alert.tier} ${alert.alert.replace(/^DruidHa/, "")}`;
 
 /** Each alert under the one that it names as its cause, where that one is shown too. */
@@ -118,7 +122,7 @@ function makeShowAll(list) {
   button.type = "button";
   button.addEventListener("click", () => {
     list.dataset.all = "yes";
-    draw();
+    redraw();
   });
   item.append(button);
   return item;
@@ -134,7 +138,7 @@ function drawAlerts(list, trees, isConsequence = false) {
   });
 }
 
-function drawWrong(cluster, alerts) {
+export function drawWrong(cluster, alerts) {
   const wrong = alerts.filter((each) => each.state !== "resolved");
   const over = alerts.filter((each) => each.state === "resolved");
   const trees = asTrees(wrong);

@@ -1,21 +1,19 @@
-"use strict";
+// Building blocks of the page.
 
-// Building blocks of the page. CMake joins these scripts to one.
+export const byId = (id) => document.getElementById(id);
 
-const byId = (id) => document.getElementById(id);
-
-function setText(element, text) {
+export function setText(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
-function element(tag, className = "", text = "") {
+export function element(tag, className = "", text = "") {
   const made = document.createElement(tag);
   if (className) made.className = className;
   if (text) made.textContent = text;
   return made;
 }
 
-function shape(name) {
+export function shape(name) {
   const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
   svg.setAttribute("class", "shape");
   svg.setAttribute("aria-hidden", "true");
@@ -24,13 +22,13 @@ function shape(name) {
   return svg;
 }
 
-function setShape(svg, name) {
+export function setShape(svg, name) {
   const href = `#shape-${name}`;
   if (svg.firstChild.getAttribute("href") !== href) svg.firstChild.setAttribute("href", href);
 }
 
 /** Children of `parent` become `items`, in their order; what stays keeps focus and openness. */
-function reconcile(parent, items, keyOf, make, update) {
+export function reconcile(parent, items, keyOf, make, update) {
   const old = new Map([...parent.children].map((child) => [child.dataset.key, child]));
   let place = parent.firstChild;
   for (const item of items) {
@@ -50,12 +48,12 @@ function reconcile(parent, items, keyOf, make, update) {
 }
 
 /** The name of a reason, as a person says it. */
-const inWords = (name) => name.replace(/_/g, " ");
+export const inWords = (name) => name.replace(/_/g, " ");
 
-const part = (parent, name) => parent.querySelector(`:scope .${name}`);
+export const part = (parent, name) => parent.querySelector(`:scope .${name}`);
 
 /** host:port, which a narrow card breaks before the port and nowhere else if it can. */
-function setAddress(element, address) {
+export function setAddress(element, address) {
   if (element.textContent === address) return;
   const colon = Math.max(0, address.lastIndexOf(":"));
   element.replaceChildren(address.slice(0, colon), document.createElement("wbr"),
