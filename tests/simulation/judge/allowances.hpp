@@ -25,53 +25,58 @@ struct AllowanceRow {
 inline constexpr auto allowances = std::to_array<AllowanceRow>({
     // An alert is late or missing.
     {4.6, "an agent that does not run asks nobody", "health.md",
-     "Each time begins again when the agent restarts or gets no CPU time."},
+     "The times start again when the agent restarts or gets no CPU time."},
     {0.2, "the agent can't ask a node that the proof needs", "health.md",
-     "It also begins again while the agent's network hides a node that the proof needs."},
+     "They also start again while the agent can't reach a node that it needs for the proof."},
     {2.0, "the proof is a change, or discovery does not list the node", "health.md",
      "An agent that starts during a fault may not know which nodes are missing."},
     {0.1, "the member may as well be down behind a proxy", "health.md",
-     "If a ZooKeeper member grants no new session, only an older one shows why."},
+     "If a ZooKeeper member rejects new sessions, the agent can find the reason only through a "
+     "session that it already has there."},
     {1.9, "silence alone does not prove that a node is down", "health.md",
-     "Without a witness, the verdict is *unknown*"},
+     "If a single node times out and there is no witness, NodeDown does not fire"},
     {0.1, "its announcement ends as soon as in a scale-down", "druid.md",
      "If a process crashes after it has lost contact with ZooKeeper, that may look like a normal "
      "end."},
     {4.2, "a node that the proof needs has a fault of its own", "health.md",
-     "A second fault may hide the proof of the first one until it has ended."},
+     "A second fault can hide the first fault until the second has ended"},
     {1.4, "more requests would use up Druid's threads", "safety.md",
-     "waits longer and longer after a missed deadline, up to one minute"},
+     "After each timeout, the gate waits longer before the next request, up to one minute."},
     {0.1, "a rolling update is no fault", "kubernetes.md",
      "While a pod starts or ends, warnings about it and about the spares of its tier are "
      "*unknown*."},
     {0.1, "each alert has its own hold", "health.md",
-     "If the cause of an outage changes, the page may take twice as long."},
+     "If the cause of an outage changes, the critical alert may take twice as long."},
     {26.6, "\"healthy\" is as old as the last answers", "health.md",
-     "Until the next answers come, the cluster still counts as healthy."},
+     "When an outage begins, the cluster still counts as healthy until the next checks finish."},
     // An alert fires without its fault.
     {2.1, "the fault has ended, and the agent has not seen that yet", "health.md",
-     "An alert may fire just after its fault has ended, because the last answer still shows it."},
+     "An alert may fire just after its fault has ended, because the last answer still shows the "
+     "fault."},
     {8.4, "the agent does not know when between two answers the fault began", "health.md",
-     "An alert may date its fault up to 5 s too early."},
+     "An alert may date the start of its fault up to 5 s too early."},
     {0.9, "the agent gets the same answers as in an outage", "health.md",
-     "If the agent's network hides a whole tier or its leader, and there is no witness, the agent "
-     "pages."},
+     "If a firewall or a network fault hides all nodes of a component or its leader from the "
+     "agent, and there is no witness, a critical alert fires."},
     {0.1, "no other node tells whether it is down", "health.md",
-     "A silent MySQL replica counts as down after three minutes, and a silent member with only "
-     "`srvr` after one."},
+     "A MySQL replica that times out counts as down after three minutes, and a ZooKeeper member "
+     "that allows only `srvr` after one minute."},
     {6.8, "it tells of the last quarter of an hour", "health.md",
-     "Alerts about failovers and about the choice of Brokers tell of the past."},
+     "Alerts about failovers and uneven load balancing report recent events, so they can fire "
+     "while everything works."},
     {0.4, "a fault that returns must not page again and again", "health.md",
-     "An alert about two leaders, or one that has fired again and again, stays for five more "
-     "minutes."},
+     "An alert about two leaders, or an alert that has fired repeatedly, resolves five minutes "
+     "after its fault."},
     {0.1, "discovery may still find the node", "health.md",
-     "After a restart, an alert stays for one minute, or for ten if its node is not found."},
+     "After a restart of the agent, an alert keeps firing for one minute, or for ten minutes if "
+     "its node is not found."},
     // One fault sends a second message.
     {0.1, "the file leaves out what shows the common cause", "health.md",
-     "If the file leaves out ZooKeeper or the pods, one fault may send several messages."},
+     "If the configuration leaves out ZooKeeper or the pods, one fault may send several "
+     "notifications."},
     {0.1, "Alertmanager holds back a warning only while its cause fires", "health.md",
-     "A warning that lasts longer than its cause, or that is about the agent, may be a message of "
-     "its own."},
+     "A warning that outlasts its cause, or that is about the agent, may arrive as a separate "
+     "notification."},
     // A replay differs.
     {0.1, "the recording does not have the exact time of each answer", "recording.md",
      "So a replay may raise or end an alert a moment earlier or later than the agent did."},
