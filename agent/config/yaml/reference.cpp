@@ -12,34 +12,14 @@ namespace {
 
 constexpr std::string_view preface = R"(# The configuration file
 
-`python3 tests/checks/configuration_reference.py --write` writes this page from the code that reads the file. Change the text there.
-
-The file is YAML. `--config.file` names it. Without that flag, druidwatch reads `/etc/druidwatch/druidwatch.yml`. If that file does not
-exist, it watches a Druid quickstart on localhost. Each command says which configuration it uses. An unknown key is an error, and the
-message names the most similar key. `/config` shows the configuration of a running agent, without secrets. `druidwatch --help` lists the
-commands and flags. TLS and users of the agent's own pages have their own file: [web.md](web.md).
-
-`druidwatch --config.check --config.file=FILE` lists every error with its line and column. It also checks what the file refers to: secrets,
-certificates, keys, the kubeconfig, and maintenance windows and overrides that match no alert. It prints "ok" only if the agent would start and could do
-everything that the file says. It asks no server. If a secret is missing, the agent does not start. For other problems it logs a warning,
-and uses the rest of the file. Where the secrets are not at hand, as in a pipeline, add `--config.syntax-only`.
-
-If root checks the file of the packaged service, `/etc/druidwatch/druidwatch.yml`, the check also finds what only this service can't use:
-files that its user can't read, environment variables that only the shell has, and wrong flags in `/etc/default/druidwatch`.
-
-- A **duration** is a number and a unit, as in Prometheus: `ms`, `s`, `m`, `h`, `d`, `w` or `y`. Examples: `250ms`, `1h30m`.
-- A relative **path** starts at the folder of the configuration file. The agent does not replace `~` or variables in a path.
-- **Anchors**, aliases and merge keys work: write `&name` at a map, and `<<: *name` in another map that needs the same entries.
-- A **secret** is never in this file. `password_file: druid.password` names a file with the secret, and `password_file: env:NAME` names an
-  environment variable. White space around the secret is ignored. If a file changes, the agent uses the new secret within 10 s.
-- You can copy a **URL** from a browser or a script: the agent removes Druid's `/unified-console.html#…`, paths of Druid's API such as
-  `/druid/v2/sql` and `/status/health`, an AdminServer's `/commands/monitor`, an Alertmanager's `/api/v2/alerts`, and a peer's `/metrics`.
-- A **database node** is a connection string of libpq, also for MySQL. `sslmode` can also have MySQL's values, such as `REQUIRED`.
-- A **ZooKeeper ensemble** can be the text of Druid's `druid.zk.service.host`, such as `zk1:2181,zk2:2181/chroot`.
+This page has examples of the configuration, and then lists every key. The configuration is the YAML file that `--config.file` names, by
+default `/etc/druidwatch/druidwatch.yml`. Without the flag and without that file, druidwatch watches a Druid quickstart on localhost.
+`druidwatch --help` lists the [commands](commands.md), and `druidwatch run --help` lists the agent's flags. TLS and users of the agent's web
+server have [their own file](web.md#tls-and-users).
 
 ## Examples
 
-Druid uses ZooKeeper. The agent finds the masters, Brokers and Routers there:
+In the usual set-up, Druid uses ZooKeeper. The agent finds the masters, Brokers, Routers and Historicals there:
 
 ```yaml
 clusters:
@@ -59,7 +39,7 @@ storage:
   path: /var/lib/druidwatch
 ```
 
-The same with TLS and logins everywhere:
+The same cluster with TLS and logins everywhere:
 
 ```yaml
 clusters:
@@ -85,8 +65,8 @@ alerting:
     tls: {ca_file: ca.pem}
 ```
 
-Druid on Kubernetes with ZooKeeper, for example from Druid's Helm chart. List every pod of ZooKeeper, because the headless service is one
-name for all of them:
+Druid on Kubernetes with ZooKeeper, as in Druid's Helm chart. List each ZooKeeper pod, because the headless service is one name for all
+pods:
 
 ```yaml
 clusters:
@@ -100,7 +80,7 @@ clusters:
       load_balancers: [http://druid-broker.druid.svc:8082]
 ```
 
-Druid on Kubernetes, without ZooKeeper (`druid.discovery.type=k8s`). Each name is a headless service, which has the address of every pod:
+Druid on Kubernetes without ZooKeeper (`druid.discovery.type=k8s`). Each name is a headless service, which has the address of every pod:
 
 ```yaml
 clusters:
@@ -113,7 +93,7 @@ clusters:
       routers: [http://druid-routers.druid.svc:8888]
 ```
 
-Two clusters with the same login. One has a managed database, whose standby nobody can see. The other one is in maintenance for a night:
+Two clusters share a login. `us` has a managed database, whose standby only the provider can see. `eu` is in maintenance for one night:
 
 ```yaml
 clusters:
@@ -127,14 +107,40 @@ clusters:
       kind: mysql
       nodes: ["host=druid.us.example user=druidwatch sslmode=verify-full sslrootcert=global-bundle.pem"]
       password_file: metadata.password
+      failover_manager: provider
     druid: *druid
 alerting:
   alertmanagers: [http://alertmanager1:9093]
-  overrides:
-    - {alert: DruidHaNoFailoverCandidate, match: {druid_cluster: us}, severity: info}
   maintenance:
     - {match: {druid_cluster: eu}, from: 2026-11-24T22:00:00Z, to: 2026-11-25T04:00:00Z}
 ```
+
+## Check the configuration
+
+`druidwatch --config.check --config.file=FILE` lists every error with its line and column, and contacts no server. It prints "ok" only if
+the agent would start and could do everything that you have configured. A running agent shows its configuration, without secrets, at
+`/config`.
+
+- An unknown key is an error, and the message suggests the most similar key.
+- The command also checks secrets, certificates, keys and the kubeconfig, and finds maintenance windows and overrides that match no alert.
+  If a secret is missing, the agent does not start. For the other problems here, it logs a warning and uses the rest of the configuration.
+- Where the secrets are not available, as in a pipeline, add `--config.syntax-only`. The command then reads no other file.
+- If you check `/etc/druidwatch/druidwatch.yml` as root, the command also finds problems of the packaged service: files that the service's
+  user can't read, environment variables that only your shell has, and wrong flags in `/etc/default/druidwatch`.
+
+## How to write values
+
+- A **duration** is a number and a unit, as in Prometheus: `ms`, `s`, `m`, `h`, `d`, `w` or `y`. Examples: `250ms`, `1h30m`.
+- A relative **path** starts at the folder of the configuration. The agent does not expand `~` or variables in a path.
+- To repeat entries, use YAML's **anchors**, aliases and merge keys: write `&name` at one map, and `<<: *name` in another map.
+- A **secret** is never in the configuration. `password_file: druid.password` names a file with the secret, and `password_file: env:NAME`
+  names an environment variable. White space around the secret is ignored. If the file changes, the agent uses the new secret within 10 s.
+- For the packaged service, set such a **variable** in `/etc/default/druidwatch` or with `systemctl edit druidwatch`. Commands that you run
+  yourself with the service's configuration also read the variable from there.
+- You can copy a **URL** from a browser or a script: the agent removes Druid's `/unified-console.html#…`, paths of Druid's API such as
+  `/druid/v2/sql` and `/status/health`, an AdminServer's `/commands/monitor`, an Alertmanager's `/api/v2/alerts`, and a peer's `/metrics`.
+- A **database node** is a connection string of libpq, also for MySQL. `sslmode` also accepts MySQL's values, such as `REQUIRED`.
+- A **ZooKeeper ensemble** can be the value of Druid's `druid.zk.service.host`, such as `zk1:2181,zk2:2181/chroot`.
 )";
 
 /// The place of the keys inside `key`, such as `clusters[].druid`. `[]` stands for each item of a
