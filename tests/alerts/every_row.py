@@ -9,6 +9,7 @@ ROOT = Path(__file__).resolve().parents[2]
 # The alerts of the released versions: tier, name, severity. † marks alerts about single nodes. They must stay.
 RELEASED = """
 cluster      Unreachable              critical
+cluster      CertificateExpiring      warning
 zookeeper    QuorumLost               critical
 zookeeper    QuorumAtRisk             warning
 zookeeper    MultipleLeaders          critical
@@ -57,11 +58,18 @@ role         FailoverSlow             warning
 role         FailedOver               info
 coordinator  DutiesStale †            warning
 coordinator  SegmentsUnavailable      warning
+coordinator  CoordinationPaused       warning
 overlord     NoWorkers                critical
+overlord     NoWorkersEnabled         warning
+overlord     IngestionStopped †       warning
+ingestion    IngestionStopped †       critical
+ingestion    SupervisorLost †         critical
 historical   SegmentsUnavailable      critical
 historical   SegmentsUnderReplicated  warning
 historical   HostDown †               warning
 historical   NodeDown †               warning
+historical   TierFull                 warning
+historical   NoRoomToHeal             warning
 broker       NoneServing              critical
 broker       NoRedundancy             warning
 broker       NodeDown †               warning
@@ -69,15 +77,19 @@ broker       NotReady †               warning
 broker       QueryFails †             warning
 broker       ViewDiverges †           warning
 broker       HostDown †               warning
+broker       DataSourceDown           critical
+broker       DataSourceFails †        warning
 balancer     Down †                   critical
 balancer     RoutesToDead †           warning
 balancer     Skewed †                 warning
 balancer     SinglePoint              info
+balancer     DataSourceFails †        warning
 router       NodeDown †               warning
 router       NoLeaderRoute †          warning
 router       NoneServing              critical
 router       HostDown †               warning
 router       NoBrokerRoute †          warning
+router       DataSourceFails †        warning
 agent        TargetUnknown †          warning
 agent        AddressOfOthers †        info
 """
