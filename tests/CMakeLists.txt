@@ -12,6 +12,7 @@ apply_common_options(druidwatch_test_support UNOPTIMISED)
 # Whole snapshots, told as stories, for the exporters' tests and for a browser's.
 add_library(druidwatch_test_stories STATIC support/story.cpp)
 target_link_libraries(druidwatch_test_stories PUBLIC druidwatch_watch druidwatch_test_support)
+target_compile_definitions(druidwatch_test_stories PRIVATE DRUIDWATCH_VERSION="${PROJECT_VERSION}")
 apply_common_options(druidwatch_test_stories UNOPTIMISED)
 add_executable(page_server browser/page_server.cpp browser/told_day.cpp)
 target_link_libraries(page_server PRIVATE druidwatch_exporters druidwatch_test_stories)
@@ -35,8 +36,13 @@ add_executable(print_configuration checks/print_configuration.cpp)
 target_link_libraries(print_configuration PRIVATE druidwatch_config)
 apply_common_options(print_configuration UNOPTIMISED WITHOUT_MODEL)
 
+# The example output in the manual.
+add_executable(print_examples checks/print_examples.cpp)
+target_link_libraries(print_examples PRIVATE druidwatch_cli druidwatch_test_stories)
+apply_common_options(print_examples UNOPTIMISED)
+
 # What all tests but the unit tests ask for.
-add_custom_target(shipped DEPENDS packaged page_server print_catalog print_metrics print_configuration simulate)
+add_custom_target(shipped DEPENDS packaged page_server print_catalog print_metrics print_configuration print_examples simulate)
 
 # druidwatch_tests(NAME FOLDER [WITHOUT_MODEL] NEEDS modules): one test program per module, of all
 # sources in FOLDER.
@@ -90,14 +96,15 @@ function(add_python_test name labels timeout path)
     ENVIRONMENT "DRUIDWATCH_BINARY=$<TARGET_FILE:druidwatch>;PAGE_SERVER=$<TARGET_FILE:page_server>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/lab")
 endfunction()
 
-foreach(check floors python_style tree)
+foreach(check floors links python_style tree)
   add_test(NAME checks_${check}
            COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/${check}.py)
   set_tests_properties(checks_${check} PROPERTIES LABELS checks SKIP_RETURN_CODE 77)
 endforeach()
 add_test(NAME checks_runbooks
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/runbooks.py $<TARGET_FILE:print_catalog>)
-set_tests_properties(checks_runbooks PROPERTIES LABELS checks)
+add_test(NAME checks_examples COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/examples.py ${PROJECT_BINARY_DIR})
+set_tests_properties(checks_runbooks checks_examples PROPERTIES LABELS checks)
 foreach(document metrics configuration)
   add_test(NAME checks_${document}_reference
            COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/${document}_reference.py

@@ -122,7 +122,11 @@ std::string text_of_findings(const Findings& findings, bool names_clusters) {
     for (const auto& fault : findings.faults) {
         const auto& key = fault.input.key;
         text += one_line(fault_line(fault, names_clusters)) + "\n";
-        write_once(fmt::format("First: {} All steps: druidwatch runbook {}", first_step(key),
+        const auto& cause = fault.input.cause;
+        const bool begins_elsewhere = !cause.empty() && &fault != findings.faults.data();
+        const auto advice = begins_elsewhere ? invariants::describe_related(key.tier, cause)
+                                             : fmt::format("First: {}", first_step(key));
+        write_once(fmt::format("{} All steps: druidwatch runbook {}", advice,
                                invariants::runbook_of({key.tier, key.name})));
         write_evidence(fault.input.evidence);
     }

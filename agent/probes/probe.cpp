@@ -65,7 +65,7 @@ bool Probe::measure(std::string_view id, Round& round, Monotonic asked, Monotoni
     ProbeReport report{tier_, id, target_, ended - asked, {}};
     if (failure) {
         const auto status = cluster::probe_status_of(failure->reason);
-        if (status == cluster::ProbeStatus::silent || status == cluster::ProbeStatus::down)
+        if (status == cluster::ProbeStatus::no_response || status == cluster::ProbeStatus::down)
             loop().wheel().delays().note_missing_answer(ended);
         if (loop().may_have_missed(*failure, asked, ended)) {
             round.missed = true;

@@ -96,6 +96,7 @@ spec:
         prometheus.io/scrape: "true"
     spec:
       serviceAccountName: druidwatch
+      terminationGracePeriodSeconds: 80  # the agent waits up to 65 s for the answer of a webhook
       automountServiceAccountToken: true
       enableServiceLinks: false
       securityContext:

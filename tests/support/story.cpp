@@ -183,7 +183,7 @@ watch::Snapshot Story::snapshot() const {
     watch::Snapshot snapshot{.taken = scene_.instant(),
                              .started = Scene{}.instant(),
                              .agent = "watch1:19105",
-                             .version = "0.1.0",
+                             .version = DRUIDWATCH_VERSION,
                              .external_url = "http://watch1:19105"};
     snapshot.maintenance = maintenance_;
     auto cluster = evaluated(scene_.view(), lifecycle_.alerts(), snapshot.taken);

@@ -150,8 +150,7 @@ constexpr std::array known_flags{
          "The name of the cluster in the configuration. Default druid; for test-alert, the first "
          "one; for ok-to-stop, all.",
          searching | on(Command::test_alert) | advising},
-    Flag{"host", "HOST", "Every process on this host, or on this worker of Kubernetes.", advising,
-         true},
+    Flag{"host", "HOST", "Every process on this host, or on this Kubernetes node.", advising, true},
     Flag{"zone", "NAME", "Every process in this zone.", advising, true},
     Flag{"remove", "", "The nodes will not come back. The others must have room, and a spare.",
          advising},
