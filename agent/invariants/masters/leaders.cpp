@@ -203,14 +203,15 @@ Verdict no_standby(const Facts& facts, Role role) {
     const auto& view = facts.view;
     std::vector<std::string> unclear;
     std::vector<std::string> replaced;
+    bool is_role_assumed = true;  // for every master
     for (const auto& master : view.druid->masters) {
         if (!master.role(role)) continue;
         const auto readiness = readiness_of(facts, role, master);
         if (readiness == Readiness::ready) return holds();
-        if (readiness == Readiness::next || readiness == Readiness::unclear ||
-            may_lack_role(facts, role, master)) {
+        const bool may_lack = may_lack_role(facts, role, master);
+        is_role_assumed = is_role_assumed && may_lack;
+        if (readiness == Readiness::next || readiness == Readiness::unclear || may_lack)
             unclear.push_back(master.node);
-        }
         if (may_be_replaced(view, master, master.role(role)->leads, facts.now)) {
             replaced.push_back(master.node);
         }
@@ -220,9 +221,7 @@ Verdict no_standby(const Facts& facts, Role role) {
     if (!unclear.empty())
         return unknown(fmt::format("It is not known whether {} can take over.", enumerate(unclear)),
                        std::move(evidence))
-            .ending_alert(std::ranges::all_of(view.druid->masters, [&](const auto& one) {
-                return may_lack_role(facts, role, one);
-            }));
+            .ending_alert(is_role_assumed);
     if (!replaced.empty())
         return unknown(fmt::format("A new master may have replaced {}.", enumerate(replaced)),
                        std::move(evidence));
