@@ -130,13 +130,12 @@ class WhatIsWrong(unittest.TestCase):
             self.assertIn("zk3:2181: conf", told)
             self.assertIn("4lw.commands.whitelist", told)
 
-    def test_comes_before_the_tiers_on_a_phone(self):
+    def test_comes_before_the_tiers(self):
         order = "document.querySelector('#wrong').nextElementSibling?.id"
         with PageServer("quorum-lost", 100) as server, Browser() as page:
-            page.open(server.url, **PHONE)
-            self.assertEqual(page.run(order), "tiers-section")
-            page.open(server.url, **DESK)
-            self.assertEqual(page.run(order), "unchecked")
+            for screen in (PHONE, DESK):
+                page.open(server.url, **screen)
+                self.assertEqual(page.run(order), "tiers-section")
 
 
 # What the browser tells a page whose tab is in the background. Without a window, Chromium shows every tab.

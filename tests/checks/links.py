@@ -21,7 +21,7 @@ def anchors_of(page: Path) -> set[str]:
 
 
 def objections(page: Path) -> Iterator[str]:
-    for link in LINK.finditer(re.sub(r"`[^`\n]*`|\n\n(    .*\n)+", "", prose_of(page))):
+    for link in LINK.finditer(re.sub(r"`[^`\n]*`|(?<=\n\n)(    .*\n)+", "", prose_of(page))):
         target = page.parent / link["file"] if link["file"] else page
         if not target.exists() or (link["anchor"] and link["anchor"] not in anchors_of(target)):
             yield f"{page.relative_to(ROOT)}: {link[0][2:-1]} leads nowhere"

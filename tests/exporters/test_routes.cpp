@@ -39,6 +39,7 @@ TEST_CASE("every route that an error names has an answer") {
     CHECK(error.at("error") == "there is no /nowhere");
     for (const auto& route : error.at("routes").as_array()) {
         std::string path(route.as_string());
+        if (path == "/modules/{name}") path = "/modules/time.js";
         const auto name = path.find("{name}");
         if (name != std::string::npos) path.replace(name, 6, "production");
         if (path.ends_with("{node}")) path.replace(path.find('{'), 6, "m1:8081");

@@ -17,13 +17,13 @@ def demand(condition: object, status: int, error: str) -> None:
 def slack(request: Received) -> str:
     """By "Sending messages using incoming webhooks". Slack cuts a text at 40,000 characters."""
     demand(request.json.get("text"), 400, "no_text")
-    return request.json["text"][:40_000]
+    return str(request.json["text"])[:40_000]
 
 
 def mattermost(request: Received) -> str:
     """By "Incoming webhooks". Mattermost splits a long text itself."""
     demand(request.json.get("text"), 400, "No text specified.")
-    return request.json["text"]
+    return str(request.json["text"])
 
 
 def discord(request: Received) -> str:
@@ -31,14 +31,14 @@ def discord(request: Received) -> str:
     text = request.json.get("text" if request.path.endswith("/slack") else "content")
     demand(text, 400, "Cannot send an empty message")
     demand(len(text) <= 2000, 400, "Must be 2000 or fewer in length.")
-    return text
+    return str(text)
 
 
 def google_chat(request: Received) -> str:
     """By "spaces.messages.create"."""
     demand(set(request.json) <= {"text", "thread", "cardsV2"}, 400, "Invalid JSON payload received. Unknown name")
     demand(request.json.get("text") and len(request.body) <= 32_000, 400, "INVALID_ARGUMENT")
-    return request.json["text"]
+    return str(request.json["text"])
 
 
 def teams(request: Received) -> str:
