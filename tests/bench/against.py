@@ -93,6 +93,7 @@ def cost_of_scrape(agent: Agent) -> float:
 
     before = serving()
     for _ in range(SCRAPES):
+        wait.let_pass(1)  # so that counters and timestamps have changed
         scale.scrape(agent)
     return (serving() - before) / SCRAPES
 
@@ -111,8 +112,8 @@ def measure(binary: Path, start: Callable[[Lab], Scene], arguments: argparse.Nam
         agent = Agent(lab, json.dumps({"clusters": scene.clusters, "alerting": alerting}), binary=binary).start().await_ready(60)
         wait.let_pass(arguments.settle)
         figures = cost_of_watching(agent, arguments.seconds)
-        figures["ms from a kill to its alert"] = statistics.median(time_to_alert(receiver, *one) for one in scene.victims.items()) * 1e3
         figures["ms of CPU for a scrape"] = cost_of_scrape(agent) * 1e3
+        figures["ms from a kill to its alert"] = statistics.median(time_to_alert(receiver, *one) for one in scene.victims.items()) * 1e3
         return figures
 
 
