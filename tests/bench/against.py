@@ -54,7 +54,9 @@ def healthy_masters(lab: Lab, size: int) -> Scene:
 
 def scene_of(druid: WideCluster, /, **sections: object) -> Scene:
     victims = druid.nodes["broker"][1:][:KILLS]
-    return Scene([druid.described() | sections], {node: functools.partial(druid.kill, [node]) for node in victims})
+    cluster = druid.described() | sections
+    cluster["druid"]["brokers"] = [f"http://{node}" for node in victims]  # 11430b2 misses the death of these Brokers if it discovers them
+    return Scene([cluster], {node: functools.partial(druid.kill, [node]) for node in victims})
 
 
 def wide_cluster(lab: Lab) -> Scene:
