@@ -82,7 +82,8 @@ std::optional<Result<HttpResponse>> HttpAnswerReader::take(std::string_view byte
         bytes.remove_prefix(used);
         if (error && error != http::error::need_more) return impl_->failure_of(error);
         // Beast limits a single header field, but not their number.
-        if (is_header && (impl_->header_bytes += used) > max_header_bytes)
+        if (is_header) impl_->header_bytes += used;
+        if (impl_->header_bytes > max_header_bytes)
             return impl_->failure_of(http::error::header_limit);
         if (parser->is_done()) {
             const bool is_final = parser->get().result_int() >= 200;
