@@ -187,8 +187,10 @@ class BadTargets(unittest.TestCase):
             return Metrics(self.agent).by_label("druidwatch_notification_failures_total", "alertmanager")
 
         healthy = self.receiver.url.rstrip("/")
-        wait.until(lambda: len([url for url, count in failures().items() if count > 0]) == len(BEHAVIOURS), ALERTMANAGER_DEADLINE + SENT,
-                   "each of the others has failed", poll=0.2)
+        # The slow one and the endless one answer with the status 200, so their alerts are delivered.
+        failing = {f"http://{self.rogue.node(behaviour, 'http', 'alertmanager')}" for behaviour in set(BEHAVIOURS) - {"slow", "endless"}}
+        wait.until(lambda: {url for url, count in failures().items() if count > 0} == failing, ALERTMANAGER_DEADLINE + SENT,
+                   "each one that gives no status has failed", poll=0.2)
         self.assertEqual(failures()[healthy], 0)
 
 

@@ -181,7 +181,7 @@ class Check(Configured):
         one_down = self.check(members)
         self.assertEqual(one_down.returncode, 1)
         self.assertIn("DRUID WARNING - ", one_down.stdout)
-        self.assertIn(f"warning: ZooKeeper member {first.address} is down.", one_down.stdout)
+        self.assertIn(f"warning: DruidHaMemberDown (zookeeper): ZooKeeper member {first.address} is down.", one_down.stdout)
 
         second.kill()
         lost = self.check(members)
