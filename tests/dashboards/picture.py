@@ -95,7 +95,8 @@ def draw(prometheus, folder, cluster, start, end, **variables):
     view = View(prometheus, cluster, start, end, **variables)
     with Browser() as browser:
         for name, dashboard in dashboards().items():
-            browser.open((HERE / "picture.html").as_uri(), width=1440, height=900)
+            browser.resize(1440, 900)
+            browser.page.goto((HERE / "picture.html").as_uri())
             browser.run(f"show({json.dumps(view.whole(dashboard))})")
             height = browser.run("document.documentElement.scrollHeight")
             browser.resize(1440, height)
