@@ -11,7 +11,7 @@
 namespace druidwatch::config {
 namespace {
 
-constexpr std::size_t enough_bytes = 16 << 20;
+constexpr std::size_t max_pem_bytes = 16 << 20;
 
 enum class Kind { der_certificate, der_key, pkcs12 };
 
@@ -83,7 +83,7 @@ std::string pem_error(const Pem& pem, PemContent wanted, std::string_view said) 
             pem.setting, said);
     }
     const auto& file = pem.file;
-    const auto text = read_file(file, enough_bytes);
+    const auto text = read_file(file, max_pem_bytes);
     if (!text) {
         return fmt::format(
             "{}: it can't be read: {}: write the path of a file that the agent's user may read",

@@ -50,8 +50,8 @@ net::Task<void> Poller::run_round(std::shared_ptr<void> /*owner*/) {
     if (state_ == State::stopped) co_return;
     round_.detach();
     cadence_.finished(loop_.now().mono);
-    // An overloaded agent skips every second round of its frequent questions, for all nodes alike.
-    // Without spare time, it could never tell a silent node from its own delay.
+    // While answers are missing, an overloaded agent skips every second round of all frequent
+    // checks. Without spare time, it could never tell a silent node from its own delay.
     if (loop_.wheel().delays().needs_spare_time()) cadence_.skip_round_before(round.began + 1s);
     if (round.missed) {
         cadence_.count_missed_round();

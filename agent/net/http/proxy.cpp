@@ -48,6 +48,7 @@ Proxies Proxies::from_environment() {
     const auto url = [](const std::string& text) {
         return text.empty() || text.contains("://") ? text : "http://" + text;
     };
+    // With any entry in `no_proxy`, `for_url` uses no proxy for a loopback address.
     return {url(variable("HTTP_PROXY")), url(variable("HTTPS_PROXY")),
             variable("NO_PROXY") + ",localhost"};
 }

@@ -18,7 +18,8 @@ struct Proxies {
     /// Reads HTTP_PROXY, HTTPS_PROXY and NO_PROXY, or else these names in lower case.
     static Proxies from_environment();
 
-    /// Empty: no proxy. As in Prometheus, loopback has none with `no_proxy` or the environment.
+    /// Empty: no proxy. As in Prometheus, requests to a loopback address use no proxy if `no_proxy`
+    /// is set, or if the proxies come from the environment.
     std::string_view for_url(std::string_view url) const;
 
     bool operator==(const Proxies&) const = default;
