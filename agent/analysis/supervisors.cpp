@@ -16,7 +16,8 @@ using Kind = cluster::SupervisorReport::Kind;
 
 std::string_view describe(Cause cause, const cluster::LeaderRequest* workers) {
     const bool lacks_workers = workers && workers->usable_workers == 0U;
-    if (lacks_workers && workers->workers == 0U && cause >= Cause::no_task)
+    // A supervisor also reports an error if the task on a lost worker does not answer.
+    if (lacks_workers && workers->workers == 0U && cause >= Cause::error)
         return "the Overlord has no worker";
     switch (cause) {
         case Cause::no_offsets:

@@ -1,3 +1,4 @@
+#include "analysis/supervisors.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 #include "watch/health.hpp"
@@ -79,6 +80,24 @@ TEST_CASE("a stopped stream that only warns is no outage, and not healthy") {
         {node, {}, false}, {}, scene.instant());
     CHECK(state(health(scene), "ingestion") == "broken");
     CHECK_FALSE(health(scene).is_healthy.has_value());
+}
+
+TEST_CASE("lost workers explain a stopped stream better than the supervisor's error") {
+    auto scene = healthy();
+    const std::string node = "m1";
+    for (auto time = 0s; time <= 4min; time += 30s) {
+        scene.at(time).leads_both("m1");
+        scene.view().druid->ingestion.edit().take({.id = "a", .error = "pause: no answer"},
+                                                  {node, {}, false}, {}, scene.instant());
+    }
+    const auto why_with = [&](std::size_t workers) {
+        const cluster::LeaderRequest list{.workers = workers, .usable_workers = workers};
+        auto& request = scene.master("m1").role(cluster::Role::overlord)->request;
+        request.record(scene.answer(list));
+        return std::string(analysis::supervisors(scene.view(), scene.instant().mono).front().why);
+    };
+    CHECK(why_with(1) == "the supervisor fails");
+    CHECK(why_with(0) == "the Overlord has no worker");
 }
 
 TEST_CASE("the sentence says what is wrong and for how long") {
