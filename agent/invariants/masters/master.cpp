@@ -69,6 +69,8 @@ std::string leader_by(const ClusterView& view, const Master& master, cluster::Ro
     const auto* answers = master.role(role);
     const auto* leads = answers ? answers->leads.current(now) : nullptr;
     if (!leads) return {};
+    // During an election, one answer may name the old leader, and a later answer the new leader.
+    if (view.druid->history_of(role).ended && !view.druid->is_led(role, now)) return {};
     // Two masters may lead with one ZooKeeper, after an outage of it. Then both name the same one.
     if (*leads && view.druid->claimants(role, now).size() == 1) return master.node;
     const auto* named = answers->leader.current(now, view.druid->term(role));

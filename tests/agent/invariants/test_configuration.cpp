@@ -130,6 +130,14 @@ TEST_CASE("whom an ex-leader named before another led does not show another ZooK
     CHECK(diverges(scene) == State::holds);
 }
 
+TEST_CASE("masters that name the old and the next leader in an election do not diverge") {
+    auto scene = with_m2([](auto& reported) { reported.zookeeper = "zookeeper.internal:2181"; });
+    scene.at(3s).denies_both("m1").denies_both("m2");
+    for (const auto role : cluster::both_roles)
+        scene.shows_latch(role, {"m2"}).names_leader("m2", "m2", role);
+    CHECK(diverges(scene) == State::unknown);
+}
+
 TEST_CASE("a master that is cut off, or dead, does not show that its ZooKeeper is another") {
     auto scene = with_m2([](auto& reported) { reported.zookeeper = "zookeeper.internal:2181"; });
     scene.shows_latch(Role::coordinator, {"m1"}).shows_latch(Role::overlord, {"m1"});
