@@ -103,6 +103,9 @@ bool hides(const Invariant& cause, const Invariant& row) {
 
 /// Sets `explained_by`, so that `check` and the page name a fault once.
 void note_what_faults_explain(Drafts& drafts, const Facts&) {
+    const auto is_unexplained = [](const Verdict& verdict) {
+        return verdict.state == State::unknown && !verdict.explained_by;
+    };
     for (const auto& [cause, findings] : drafts) {
         std::set<std::string_view> nodes;
         for (const auto& one : findings) {
@@ -111,10 +114,10 @@ void note_what_faults_explain(Drafts& drafts, const Facts&) {
         if (nodes.empty()) continue;
         const bool are_down = cause->id.name.ends_with("Down");
         for (auto& [row, verdicts] : drafts) {
-            const bool hides_row = row != cause && hides(*cause, *row);
+            if (row == cause || std::ranges::none_of(verdicts, is_unexplained)) continue;
+            const bool hides_row = hides(*cause, *row);
             for (auto& verdict : verdicts) {
-                if (verdict.state != State::unknown || verdict.explained_by || row == cause)
-                    continue;
+                if (!is_unexplained(verdict)) continue;
                 if (hides_row || (are_down && nodes.contains(verdict.node)))
                     verdict.explained_by = cause;
             }
