@@ -3,7 +3,7 @@ import re
 import time
 
 from druid_masters import of_both_roles
-from stage import FAULTS, SENT, TIMEOUT, ask, extended, wait
+from stage import FAULTS, SENT, TIMEOUT, WHOLE, ask, extended, shipped, wait
 
 OUTAGE_SECONDS = 60
 KEPT_FIRING = 300
@@ -46,6 +46,8 @@ class LostZooKeeper:
         self.assertLessEqual({"DruidHaQuorumLost", "DruidHaNoLeader"}, fired)
         for alert in self.agent.alerts(alert="DruidHaNoLeader"):
             self.assertEqual(alert["probable_cause"], "zookeeper QuorumLost")
+        if WHOLE:
+            self.assertEqual(shipped.notified(self.webhook, "critical"), [{("zookeeper", "QuorumLost"): "firing"}])
         self.cluster.ensemble.start().await_ready().await_leader()
         if not wait.perhaps(self.two_lead, 3 * self.cluster.session_timeout + 5, poll=0.5):  # one time in seven there is only one leader
             self.cluster.repair()
@@ -65,6 +67,8 @@ class LostZooKeeper:
             self.alertmanager.await_alert(SENT, alertname="DruidHaMultipleLeaders", tier=role)
         # In the other role, the standby may return to the latch after half a minute. That is too short for StandbyNotCandidate.
         late = [f"{role} NoStandby" for role in ("coordinator", "overlord") if role not in roles]
+        # The election ends some seconds after QuorumLost, and Alertmanager may notify in between (alerts/README.md).
+        late += of_both_roles("NoLeader")
         self.check_notified("two-leaders", {f"{role} MultipleLeaders": "" for role in roles}, ON_THE_WAY + late, began)
         self.cluster.repair()
         self.await_calm()

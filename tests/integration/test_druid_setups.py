@@ -32,7 +32,9 @@ POLL = {"master": "5s", "broker": "5s", "balancer": "10s", "router": "5s", "mast
 def is_true(alert):
     """Whether the alert is right. Each of the lab's balancers has only one address. The address of a Service is no process of its own.
     The stand-in for Kubernetes needs a minute to elect a leader. And one agent asks the same ensemble for all clusters: at its start,
-    requests wait there for a moment."""
+    requests wait there for a moment. A pause of coordination warns only after two hours."""
+    if (alert["alert"], alert["state"]) == ("DruidHaCoordinationPaused", "pending"):
+        return alert["druid_cluster"].startswith("paused")
     if (alert["alert"], alert["state"]) == ("DruidHaRequestsBacklogged", "pending"):
         return True
     if alert["druid_cluster"].startswith("service") and alert["alert"] == "DruidHaAddressOfOthers":
