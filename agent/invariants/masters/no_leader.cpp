@@ -25,7 +25,10 @@ milliseconds longest_without_leader(const Facts& facts, Role role) {
     const auto budget = failover_budget(facts.view);
     bool any_answers = false;
     for (const auto& master : facts.druid().masters) {
-        if (!master.role(role) || !master.role(role)->leads.current(facts.now)) continue;
+        if (!master.role(role)) continue;
+        // Masters that the agent does not watch may be about to join the latch again.
+        if (may_lack_role(facts, role, master)) return budget;
+        if (!master.role(role)->leads.current(facts.now)) continue;
         any_answers = true;
         if (readiness_of(facts, role, master) != Readiness::unfit) return budget;
     }

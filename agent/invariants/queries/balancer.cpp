@@ -79,6 +79,13 @@ bool has_a_serving_broker(const Facts& facts, const Balancer& balancer) {
     });
 }
 
+/// If so, several requests in a row may time out because the balancer chose that Broker for each.
+bool does_any_broker_hang(const Facts& facts) {
+    return std::ranges::any_of(facts.druid().brokers, [&](const cluster::Broker& broker) {
+        return facts.status_of(broker).check == ProbeStatus::no_response;
+    });
+}
+
 /// Whether a request has passed while this Broker gave no answer. Then another Broker got it.
 bool has_passed_without(const Balancer& balancer, const cluster::Broker& broker) {
     constexpr milliseconds last_answer_arrives_within = 1s;
@@ -176,7 +183,7 @@ Service by_readiness(const Facts& facts, const Balancer& balancer, const EntryPo
                         balancer.recent_backends.front());
     } else {
         // A balancer has no garbage collection, and no other witness will come.
-        service.hold_without_proof = down_hold;
+        if (!does_any_broker_hang(facts)) service.hold_without_proof = down_hold;
         service.patience_if_silent = 0s;
     }
     return service;

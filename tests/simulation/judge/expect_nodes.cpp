@@ -4,11 +4,14 @@
 namespace druidwatch::simulation {
 namespace {
 
-std::string alert_about(const Server& server, std::string_view alert) {
+std::string_view tier_name(const Server& server) {
     constexpr std::array tiers{"zookeeper", "metadata", "master",    "master",
                                "broker",    "router",   "historical"};
-    return fmt::format("{} {} {}", tiers[static_cast<std::size_t>(server.kind)], alert,
-                       server.name);
+    return tiers.at(static_cast<std::size_t>(server.kind));
+}
+
+std::string alert_about(const Server& server, std::string_view alert) {
+    return fmt::format("{} {} {}", tier_name(server), alert, server.name);
 }
 
 void expect_of_process(Expectations& alerts, Server& server) {
@@ -41,7 +44,10 @@ void expect_of_host(Expectations& alerts, const Server& server) {
     std::erase_if(neighbours, [&](const Server* its) {
         return its->machine != server.machine || !setup.watches(its->kind);
     });
-    if (neighbours.size() < 2 || std::ranges::count(neighbours, &server) == 0) return;
+    if (std::ranges::count(neighbours, &server) == 0 || neighbours.size() < 2) return;
+    const bool has_other_tier =
+        any_of(neighbours, [&](const Server* its) { return tier_name(*its) != tier_name(server); });
+    if (!has_other_tier) return;
     auto other_members = world.all(Kind::member);
     std::erase_if(other_members, [&](const Server* its) { return its->machine == server.machine; });
     const auto alert = alert_about(server, "HostDown");
