@@ -6,6 +6,7 @@
 
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
+#include "cluster/druid/master_answers.hpp"
 
 namespace druidwatch::stopping {
 

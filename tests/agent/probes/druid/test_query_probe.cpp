@@ -26,7 +26,8 @@ struct Stage {
                                                             .data_sources = data_sources}),
                 Broker{{.node = broker.node(), .url = broker.url()}});
             probe->start();
-            answer = (co_await heard.next()).answer;
+            const Observation<T> seen = co_await heard.next();
+            answer = seen.answer;
         });
         return answer;
     }
