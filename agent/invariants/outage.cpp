@@ -63,7 +63,7 @@ Verdict outage(Service service, Monotonic now) {
         service.patience_if_silent,
         fmt::format(
             "{} for {}. No witness shows why, so this agent's own network may be the cause.",
-            says.silent, human(std::chrono::floor<seconds>(now - since))));
+            says.silent, human(std::max(1s, std::chrono::floor<seconds>(now - since)))));
     silence.lacks_witness = true;
     return silence;
 }
