@@ -49,6 +49,19 @@ std::optional<cluster::Evidence> leader_behind_router(const ClusterView& view, R
     return reached_leader_since(view, role, cluster::Epoch(since), now);
 }
 
+/// When a request for the leader through any Router last had an answer, or was seen to hang.
+Monotonic last_result_of_routers(const ClusterView& view, Role role) {
+    Monotonic last{};
+    const auto add = [&](const auto& history) {
+        if (history.newest()) last = std::max(last, history.newest()->answered.mono);
+    };
+    for (const auto& router : view.druid->routers) {
+        add(router.routed_leader[static_cast<std::size_t>(role)]);
+        if (role == Role::coordinator) add(router.cluster);
+    }
+    return last;
+}
+
 /// Says since when nobody leads, and why if the answers show it. Adds these answers to `evidence`.
 std::string why_nobody_leads(const ClusterView& view, Role role, EvidenceList& evidence,
                              Monotonic now) {
@@ -222,7 +235,12 @@ std::string unknown_leader(const ClusterView& view, Role role, Monotonic now) {
 
 Verdict no_leader(const Facts& facts, Role role) {
     constexpr milliseconds asked_again_within = 5s;
-    auto verdict = outage(leader(facts, role), facts.now);
+    auto service = leader(facts, role);
+    const bool rests_on_routers = service.best_status() == Status::not_checked;
+    auto verdict = outage(std::move(service), facts.now);
+    // After a timeout, the gate may send no further request through a Router for a minute.
+    if (verdict.state == State::violated && rests_on_routers)
+        verdict.last_proof = last_result_of_routers(facts.view, role);
     // After an older claim, the leader may have gone on out of the agent's sight.
     const auto& claim = facts.druid().history_of(role).last_proof;
     if (verdict.state == State::violated && claim &&

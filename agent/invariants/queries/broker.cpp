@@ -164,7 +164,6 @@ void add_entry_points(Service& service, const Facts& facts) {
         if (entry.outcome != EntryPoint::Outcome::fails || entry.is_single_hang) continue;
         failing.push_back(entry.process->node);
         append(service.users_fail, entry.evidence);
-        if (entry.hangs) service.hold_without_proof = hang_hold;
     }
     service.says.users_fail =
         fmt::format("Druid answers no queries through {}, and no Broker answers this agent.",
@@ -178,9 +177,7 @@ void add_entry_points(Service& service, const Facts& facts) {
 /// The service if the agent knows no Broker.
 Service unknown_brokers(const Facts& facts) {
     const auto& view = facts.view;
-    // Without Brokers of its own, the agent has no other answer to wait for.
-    Service service{.evidence = names_without_address(view, Tier::broker, facts.now),
-                    .hold_without_proof = none_serving_hold};
+    Service service{.evidence = names_without_address(view, Tier::broker, facts.now)};
     auto& says = service.says;
     if (!service.evidence.empty()) {
         const auto& name = service.evidence.front();

@@ -15,13 +15,24 @@ net::Task<std::optional<HttpExchange>> QueryProbe::send_query(cluster::CheckRequ
     co_return std::nullopt;
 }
 
+net::Task<std::optional<HttpExchange>> QueryProbe::query_data_source(cluster::CheckRequest what) {
+    for (;;) {
+        auto went = co_await send_query(what, *queries_);
+        if (!is_entry_point_ || !went || !went->response) co_return went;
+        const auto query = cluster::parse_data_query(went->response->status, went->response->body);
+        const bool is_error = query.outcome == DataQuery::Outcome::fails;
+        auto& was_error = was_error_of_[std::string(what.data_source)];
+        if (std::exchange(was_error, is_error) || !is_error) co_return went;
+    }
+}
+
 net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe::query_data_sources(
     cluster::CheckRequest what) {
     cluster::Observation<cluster::DataQueries> seen{.asked = loop().now(),
                                                     .answer = cluster::DataQueries()};
     for (const auto& name : dependencies().data_sources) {
         what.data_source = name;
-        auto went = co_await send_query(what, *queries_);
+        auto went = co_await query_data_source(what);
         if (!went) co_return std::nullopt;
         seen.answered = went->answered;
         if (!went->response) {

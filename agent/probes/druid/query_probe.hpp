@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+
 #include "cluster/druid/broker.hpp"
 #include "probes/druid/http_probe.hpp"
 
@@ -14,6 +16,7 @@ class QueryProbe : public HttpProbe {
                const cluster::Check<Node, cluster::DataQueries>& check)
         : HttpProbe(std::move(context), std::move(shared), node) {
         if (dependencies().data_sources.empty()) return;
+        is_entry_point_ = !std::same_as<Node, cluster::Broker>;
         queries_ = &ask_every(check, [this, &check](Round& round) -> net::Task<void> {
             if (auto seen = co_await query_data_sources(check.request))
                 report(check, round, *std::move(seen));
@@ -43,11 +46,15 @@ class QueryProbe : public HttpProbe {
     }
 
   private:
+    /// Repeats the first error of a series, for the same reason as `query_through`.
+    net::Task<std::optional<HttpExchange>> query_data_source(cluster::CheckRequest what);
     net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> query_data_sources(
         cluster::CheckRequest what);
 
     Poller* queries_ = nullptr;
-    bool was_error_ = false;  ///< the last answer in `query_through`
+    bool is_entry_point_ = false;
+    bool was_error_ = false;                    ///< the last answer in `query_through`
+    std::map<std::string, bool> was_error_of_;  ///< the last answer about each data source
 };
 
 /// Also compares a Broker's tables with the data sources of its segments.
