@@ -63,8 +63,10 @@ void add_processes(std::vector<Resident>& all, const Facts& facts) {
     }
     for (const auto& broker : facts.druid().brokers)
         add(broker).is_in_service = serves(facts, broker) == true;
-    for (const auto& router : facts.druid().routers)
-        add(router).lacks_witness = facts.status_of(router).check == ProbeStatus::no_response;
+    for (const auto& router : facts.druid().routers) {
+        add(router).lacks_witness =
+            facts.status_of(router).check == ProbeStatus::no_response && !facts.is_down(router);
+    }
 }
 
 std::vector<Resident> residents(const Facts& facts) {

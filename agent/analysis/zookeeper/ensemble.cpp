@@ -244,12 +244,25 @@ bool is_led_by_a_silent_member(const Ensemble& ensemble, Monotonic now) {
     return anybody_says(ServerMode::follower) && !anybody_says(ServerMode::leader);
 }
 
+/// The voters that grant no session, but that the leader must count: a follower that its leader has
+/// given up stops calling itself a follower.
+std::ptrdiff_t followers_without_sessions(const Ensemble& ensemble, Monotonic now) {
+    return std::ranges::count_if(ensemble.members, [&](const Ensemble::Member& member) {
+        const auto since = member.asked->new_session.failing_since();
+        if (!member.voter || member.serves || !since) return false;
+        const cluster::Epoch given_up(*since + ensemble.view->gives_up_after());
+        const auto* state = member.asked->state.current(now, given_up);
+        return state && takes_part(*state);
+    });
+}
+
 /// Finds a second witness of each silent member. For a voter, that is the leader,
 /// which has lost it, too. If no leader can tell, it is a long silence while there is a quorum.
 void mark_lost_members(Ensemble& ensemble, Monotonic now) {
     if (!ensemble.proven) return;
     const bool leader_counts = ensemble.synced_voters > 0;
-    const bool leader_has_lost_them = ensemble.synced_voters <= ensemble.seen_alive();
+    const bool leader_has_lost_them =
+        ensemble.synced_voters <= ensemble.seen_alive() + followers_without_sessions(ensemble, now);
     const bool one_may_lead = is_led_by_a_silent_member(ensemble, now);
     for (auto& member : ensemble.members) {
         const auto& sessions = member.asked->new_session;

@@ -107,8 +107,14 @@ void expect_of_data_sources(Expectations& alerts) {
     };
     const Proof by_all{.about = brokers, .witnesses = historicals, .needs_past = true};
 
-    alerts.must("broker DataSourceDown", 75s, by_all,
-                [=] { return all_of(brokers, have(Defect::missing_tables)); });
+    const auto lack_tables = [=] { return all_of(brokers, have(Defect::missing_tables)); };
+    alerts.must("broker DataSourceDown", 75s + 3min, by_all, lack_tables);
+    // If the Brokers had no segment meanwhile, the table is new, and Druid needs time to build it.
+    alerts.must("broker DataSourceDown", 75s, by_all, [=, &world, is_new = false]() mutable {
+        const auto has_no_segment = [](const Process& one) { return one.historicals.none(); };
+        is_new = lack_tables() && (is_new || all_of(world.druid.all(Kind::broker), has_no_segment));
+        return lack_tables() && !is_new;
+    });
     alerts.must("broker DataSourceDown", world.setup.session_timeout + 110s, by_all,
                 [=] { return all_of(brokers, have(Defect::failing_data_servers)); });
     alerts.may("broker DataSourceDown",

@@ -110,8 +110,9 @@ void Judge::check_left() {
         const bool is_kept =
             explanation_of(name, now - 7min, now) &&
             any_of(alert.starts, [](const auto& of_agent) { return of_agent.second.size() >= 4; });
-        if (!is_kept &&
-            !past_.is_recent(past_.restarted_at(), alert.key.node.empty() ? 70s : 11min)) {
+        const bool may_lack_node = !alert.key.node.empty() ||
+                                   (alert.key.tier == Tier::broker && !world_.setup.entry_point());
+        if (!is_kept && !past_.is_recent(past_.restarted_at(), may_lack_node ? 11min : 70s)) {
             report_.complain(now, "not resolved: " + name);
         } else if (excused_for_staying_.insert(name).second) {
             report_.excuse(now, name, is_kept ? Allowance::kept : Allowance::unseen_node);
