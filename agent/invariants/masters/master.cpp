@@ -63,7 +63,7 @@ bool stands_in_latch(const ClusterView& view, const Master& master, Monotonic no
 }
 
 /// The leader of a role by this master's answer: itself, or the master that it names. Empty if it
-/// does not answer now.
+/// does not answer now, or during an election.
 std::string leader_by(const ClusterView& view, const Master& master, cluster::Role role,
                       Monotonic now) {
     const auto* answers = master.role(role);
