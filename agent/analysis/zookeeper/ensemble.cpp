@@ -244,8 +244,8 @@ bool is_led_by_a_silent_member(const Ensemble& ensemble, Monotonic now) {
     return anybody_says(ServerMode::follower) && !anybody_says(ServerMode::leader);
 }
 
-/// The voters that grant no session, but that the leader must count: a follower that its leader has
-/// given up stops calling itself a follower.
+/// Counts the voters that grant no session, but still say that they follow after `syncLimit`. A
+/// member that had lost its leader would no longer say so, so the leader counts these voters.
 std::ptrdiff_t followers_without_sessions(const Ensemble& ensemble, Monotonic now) {
     return std::ranges::count_if(ensemble.members, [&](const Ensemble::Member& member) {
         const auto since = member.asked->new_session.failing_since();

@@ -79,7 +79,7 @@ bool has_a_serving_broker(const Facts& facts, const Balancer& balancer) {
     });
 }
 
-/// If so, several requests in a row may time out because the balancer chose that Broker for each.
+/// While a Broker hangs, several requests in a row through a working balancer may time out.
 bool does_any_broker_hang(const Facts& facts) {
     return std::ranges::any_of(facts.druid().brokers, [&](const cluster::Broker& broker) {
         return facts.status_of(broker).check == ProbeStatus::no_response;

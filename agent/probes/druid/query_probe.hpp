@@ -46,7 +46,7 @@ class QueryProbe : public HttpProbe {
     }
 
   private:
-    /// Repeats the first error of a series, for the same reason as `query_through`.
+    /// At a Router or load balancer, repeats the first query that fails, as `query_through` does.
     net::Task<std::optional<HttpExchange>> query_data_source(cluster::CheckRequest what);
     net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> query_data_sources(
         cluster::CheckRequest what);
