@@ -43,7 +43,9 @@ class Certificates(unittest.TestCase):
         self.watch(metadata_store={"kind": kind, "nodes": [line], "password_file": str(password_file(self.lab.root))})
 
     def days_left(self):
-        ends = Metrics(self.agent)["druid_ha_certificate_expiry_timestamp_seconds"]
+        # Just after the clock has jumped, the agent's results are too old, so it exports no metric of a cluster.
+        metrics = wait.until(lambda: (scrape := Metrics(self.agent))["druid_ha_alerts"] and scrape, 5, "new results")
+        ends = metrics["druid_ha_certificate_expiry_timestamp_seconds"]
         return {one.labels["holder"]: round((one.value - time.time()) / DAY) for one in ends}
 
     def assert_renewal_is_seen_after_an_hour(self, node, renew, logins):
