@@ -226,6 +226,17 @@ Verdict queries_fail_at(const Facts& facts, const auto& node) {
     return fail_at_all(names, {&at, 1}, "through " + node.node, {}, facts.now);
 }
 
+/// A Router or load balancer is not blamed for a Broker that fails all queries.
+Verdict queries_fail_through(const Facts& facts, const auto& node) {
+    auto verdict = queries_fail_at(facts, node);
+    if (verdict.state != State::violated) return verdict;
+    const auto asked = node.data_queries.newest()->asked.mono;
+    const auto* broker = may_have_failed_query(facts.view, asked, facts.now);
+    if (!broker) return verdict;
+    return unknown(fmt::format("{} Broker {} may be the cause.", verdict.text, broker->node),
+                   std::move(verdict.evidence));
+}
+
 }  // namespace
 
 Verdict down(const Facts& facts) {
@@ -247,7 +258,7 @@ Verdict fails_at(const Facts& facts, const Broker& broker) {
 
 Verdicts fails(const Facts& facts, Tier tier) {
     const auto& druid = facts.druid();
-    const auto of_entry_point = [&](const auto& node) { return queries_fail_at(facts, node); };
+    const auto of_entry_point = [&](const auto& node) { return queries_fail_through(facts, node); };
     if (tier == Tier::router) return evaluate_each(druid.routers, of_entry_point);
     if (tier == Tier::balancer) return evaluate_each(druid.balancers, of_entry_point);
     return evaluate_each(druid.brokers, [&](const Broker& one) { return fails_at(facts, one); });

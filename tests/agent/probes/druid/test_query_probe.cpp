@@ -1,6 +1,7 @@
 #include "agent/probes/heard.hpp"
 #include "agent/probes/http_stand_in.hpp"
 #include "probes/druid/query_probe.hpp"
+#include "probes/druid/router_probe.hpp"
 
 namespace test_query_probe {
 
@@ -14,17 +15,17 @@ namespace {
 
 /// The agent sees no quorum, which these checks do not need.
 struct Stage {
-    template <class T>
-    Result<T> first_answer_to(const Check<Broker, T>& check) {
+    template <class Probe = BrokerProbe, class Node, class T>
+    Result<T> first_answer_to(const Check<Node, T>& check) {
         Heard<T> heard;
         Result<T> answer;
         net::run(loop, [&]() -> net::Task<void> {
-            const auto probe = make_probe<BrokerProbe>(
+            const auto probe = make_probe<Probe>(
                 heard_by({.loop = loop, .first_rounds_within = 0s}, {heard.sink(check)}),
                 std::make_shared<Dependencies>(Dependencies{.gates = gates,
                                                             .caller = {.sender = Sender::poll},
                                                             .data_sources = data_sources}),
-                Broker{{.node = broker.node(), .url = broker.url()}});
+                Node{{.node = broker.node(), .url = broker.url()}});
             probe->start();
             const Observation<T> seen = co_await heard.next();
             answer = seen.answer;
@@ -69,6 +70,18 @@ TEST_CASE("the query of a data source has a timeout and a low priority, and uses
     for (const auto* part : {R"("timeout":5000)", R"("priority":-1)", R"("useCache":false)",
                              R"("useResultLevelCache":false)", R"("queryId":"druidwatch-)"})
         CHECK(stage.requests_with(part) == 2);
+}
+
+TEST_CASE(
+    "a failed query of a data source is repeated once through a Router, and not at a Broker") {
+    Stage stage;
+    stage.data_sources = {"events"};
+    stage.broker.answer("/druid/v2", 500, "{}");
+    const bool is_router = GENERATE(true, false);
+    const auto seen = is_router ? stage.first_answer_to<RouterProbe>(checks::router_data_sources)
+                                : stage.first_answer_to(checks::broker_data_sources);
+    CHECK(seen.value().by_data_source.at("events").outcome == Outcome::fails);
+    CHECK(stage.requests_with("timeBoundary") == (is_router ? 2 : 1));
 }
 
 TEST_CASE("only a fault of Druid fails the query of a data source") {
