@@ -37,6 +37,7 @@ struct AlertInput {
     std::optional<Monotonic> last_proof{};  ///< see `Verdict::last_proof`
     PeerVerdict peers{};                    ///< what other agents prove about it
     bool is_explained = false;              ///< see `Verdict::explained_by`
+    bool by_entry_points = false;           ///< see `Verdict::by_entry_points`
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.

@@ -54,8 +54,11 @@ Verdict outage(Service service, Monotonic now) {
     if (best == Status::failing)
         return pages_after(service.patience_if_failing, says.failing + witness_of(service, best));
     if (best <= Status::reached_by_peer) return unclear();
-    if (!service.users_fail.empty())
-        return pages_after(service.patience_if_failing, says.users_fail);
+    if (!service.users_fail.empty()) {
+        auto errors = pages_after(service.patience_if_failing, says.users_fail);
+        errors.by_entry_points = true;
+        return errors;
+    }
     if (best == Status::not_checked) return unclear();
 
     // Nothing shows that the service works, so this pages.

@@ -43,6 +43,8 @@ struct Verdict {
     bool ends_alert = false;
     /// All nodes of a service are silent, and nothing shows why.
     bool lacks_witness = false;
+    /// The only proof is that requests through Routers or load balancers fail.
+    bool by_entry_points = false;
     /// For `unknown`: the row whose violation is the reason; nullptr if there is none.
     const Invariant* explained_by = nullptr;
 

@@ -150,6 +150,23 @@ TEST_CASE("an override changes only the alerts that it matches") {
         10s);
 }
 
+TEST_CASE("errors through a Router page later while a peer gets answers, but they do page") {
+    const auto hold_if = [](bool by_entry_points, State of_peer, milliseconds age = 0s) {
+        auto verdict = invariants::violated("", {}).after(15s);
+        verdict.by_entry_points = by_entry_points;
+        auto inputs = make_alert_inputs(
+            "production", {{invariants::find({Tier::broker, "NoneServing"}), {verdict}}}, {});
+        PeerVerdicts peers;
+        peers.hear("watch2", {{inputs.front().key, of_peer}}, Monotonic());
+        add_peer_verdicts(inputs, peers, Monotonic() + age);
+        return inputs.front().hold;
+    };
+    CHECK(hold_if(true, State::holds) == 1min);
+    CHECK(hold_if(true, State::holds, 20s) == 15s);
+    CHECK(hold_if(true, State::violated) == 15s);
+    CHECK(hold_if(false, State::holds) == 15s);
+}
+
 TEST_CASE("rows share their verdicts only if these are the same") {
     Scene scene;
     scene.at(0s).all_is_well();
