@@ -38,8 +38,12 @@ void expect_of_master(Expectations& alerts, const Election& election,
                  [&, holds] { return holds() && world.is_out_of_sight(server); });
     alerts.must(named("LeaderNotInitialized"), timeout + 30s, by_request,
                 [&] { return master.leads() && !master.does_its_work(); });
-    alerts.may(named("LeaderNotInitialized"), [&, holds] {
-        return holds() && server.works() && !master.claims && world.ensemble.writes();
+    // A master may get the latch just after it froze, before a request to it has timed out.
+    alerts.may(named("LeaderNotInitialized"), [&, holds, silence = Duration()]() mutable {
+        const bool has_just_frozen =
+            silence.of(server.is_silent(), world.now) < 3s && server.is_silent();
+        return holds() && (server.works() || has_just_frozen) && !master.claims &&
+               world.ensemble.writes();
     });
     alerts.must(named("StandbyNotCandidate"), 2min, by_latch,
                 [&] { return server.works() && !master.claims && !election.is_candidate(master); });
@@ -90,28 +94,37 @@ void expect_of_role(Expectations& alerts, const Election& election) {
     alerts.must(tier + " NoLeader", timeout + 15s, by_masters,
                 [&, all_reply] { return election.leaders() == 0 && all_reply(); });
     alerts.may(tier + " NoLeader", [&] { return election.leaders() == 0; });
-    alerts.allow(tier + " NoLeader", Allowance::own_network,
-                 [&, all_reply, silence = Duration()]() mutable {
-                     const auto* leader = election.leader();
-                     // The Router is no witness while the agent's only request waits for the old
-                     // leader, or while the agent sends none because it sees no quorum.
-                     const auto silent_for = silence.of(!all_reply(), world.now);
-                     const bool router_waits = world.setup.watches_zookeeper()
-                                                   ? !past.has_quorum_in_sight()
-                                                   : silent_for > 0s && silent_for <= 3min;
-                     if (leader && !world.setup.watches(leader->server().kind))
-                         return router_waits || !has_informed_router(world);
-                     return leader && world.is_out_of_sight(leader->server()) &&
-                            (leader != election.holder() || !has_informed_router(world) ||
-                             router_waits || any_of(masters, [](const auto& one) {
-                                 return one.server().works() && !one.process.can_read();
-                             }));
-                 });
+    alerts.allow(
+        tier + " NoLeader", Allowance::own_network, [&, all_reply, silence = Duration()]() mutable {
+            const auto* leader = election.leader();
+            // The Router is no witness while the agent's only request waits for the old
+            // leader, or while the agent sends none because it sees no quorum.
+            const auto silent_for = silence.of(!all_reply(), world.now);
+            const bool router_waits = world.setup.watches_zookeeper()
+                                          ? !past.has_quorum_in_sight()
+                                          : silent_for > 0s && silent_for <= 3min;
+            if (leader && !world.setup.watches(leader->server().kind))
+                return router_waits || leader != election.holder() || !has_informed_router(world);
+            return leader && world.is_out_of_sight(leader->server()) &&
+                   (leader != election.holder() || !has_informed_router(world) || router_waits ||
+                    any_of(masters, [](const auto& one) {
+                        return one.server().works() && !one.process.can_read();
+                    }));
+        });
     // Until the agent has found the masters, it knows only what the Router finds.
     alerts.allow(tier + " NoLeader", Allowance::no_past, [&, all_reply] {
         return world.setup.discovery == Discovery::router && !past.has_seen_whole() &&
                ((!all_reply() && !world.setup.watches_zookeeper()) || !election.holder() ||
                 !election.holder()->leads() || !has_informed_router(world));
+    });
+    // Only the leading Coordinator tells a new agent of the Routers, which would be its witnesses.
+    alerts.allow(tier + " NoLeader", Allowance::own_network, [&] {
+        const auto* leader = election.leader();
+        return world.setup.discovery == Discovery::coordinator &&
+               election.role() == Role::coordinator && leader &&
+               world.is_out_of_sight(leader->server()) &&
+               all_of(world.all(Kind::router),
+                      [&](const Server* router) { return past.may_not_know(*router); });
     });
     // A new agent can't discover a leader that announces itself under another base path.
     alerts.allow(tier + " NoLeader", Allowance::no_past, [&] {

@@ -49,6 +49,20 @@ void expect_of_brokers(Expectations& alerts) {
                                 return !broker.serves() || world.is_out_of_sight(broker.server);
                             });
                  });
+    // A Router takes its Brokers in turn. With a second client, each query that the gate lets pass
+    // may reach the Broker that hangs, and wait there for three minutes.
+    alerts.allow(
+        "broker NoneServing", Allowance::hanging_broker,
+        [&] {
+            if (!world.setup.has_second_agent || world.setup.watches(Kind::broker) ||
+                world.setup.entry_point() != Kind::router)
+                return false;
+            const auto hanging = druid.those_that(
+                Kind::broker, [](const Process& broker) { return broker.server.is_silent(); });
+            return all_of(druid.all(Kind::router),
+                          [&](const Process& router) { return (router.brokers & hanging).any(); });
+        },
+        3min);
     alerts.allow("broker NoneServing", Allowance::no_past, [&, &past = alerts.past] {
         return all_of(druid.all(Kind::broker), [&](const Process& broker) {
             return !broker.serves() || ((!broker.is_announced || !does_any_router_answer(world)) &&
@@ -146,12 +160,18 @@ void expect_of_balancer(Expectations& alerts, Server& balancer) {
     const auto down = "balancer Down " + balancer.name;
     const auto routes_to_dead = "balancer RoutesToDead " + balancer.name;
     const auto fails = [&] { return !answers_queries(world, balancer); };
+    // If no Broker serves, only the alert of the Brokers fires.
+    const auto is_the_cause = [&] {
+        return !balancer.works() && any_of(world.druid.all(Kind::broker), &Process::serves);
+    };
 
-    alerts.must(down, 20s, {.about = {&balancer}, .witnesses = brokers, .needs_past = true}, [&] {
-        return world.setup.watches(Kind::broker) ? !balancer.works() : balancer.is_stopped();
-    });
+    alerts.must(down, 20s, {.about = {&balancer}, .witnesses = brokers, .needs_past = true},
+                [&, is_the_cause] {
+                    return is_the_cause() &&
+                           (world.setup.watches(Kind::broker) || balancer.is_stopped());
+                });
     alerts.must(down, 30s, {.about = {&balancer}, .witnesses = brokers},
-                [&] { return !balancer.works() && !is_all_silent(world); });
+                [&, is_the_cause] { return is_the_cause() && !is_all_silent(world); });
     alerts.may(down, fails);
     alerts.allow(down, Allowance::own_network, [&] { return world.is_out_of_sight(balancer); });
     // If it stands still now and then, requests through it fail now and then, too.

@@ -5,8 +5,16 @@ namespace {
 
 /// For `Allowance::old_proof`: two intervals of the usual slow questions.
 constexpr milliseconds oldest_proof = 20s;
-/// For `Allowance::early_beginning`: one timeout and one interval.
-constexpr milliseconds asked_before = 5s;
+
+/// For `Allowance::early_beginning`: how long after `since` the fault may have begun. That is one
+/// timeout and one interval. But a new Overlord has no offsets at first, so a stream that stops
+/// then has its last proof from before the election.
+milliseconds unseen_after(Time since, std::string_view alert, const Past& past) {
+    const auto hides_offsets = [&](Time election) { return abs(election - since) <= 30s; };
+    const bool lacks_offsets = alert.contains("IngestionStopped") &&
+                               any_of(past.leaders_of(Role::overlord).elections, hides_offsets);
+    return lacks_offsets ? 60s : 5s;
+}
 
 }  // namespace
 
@@ -90,7 +98,7 @@ void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert)
     if (reason->allowance == Allowance::event ||
         explanation_of(name, since - oldest_proof, since + judged_every))
         return;
-    if (explanation_of(name, since, since + asked_before))
+    if (explanation_of(name, since, since + unseen_after(since, name, past_)))
         return report_.excuse(now, name, Allowance::early_beginning);
     if (past_.blind_at() >= since) return report_.excuse(now, name, Allowance::out_of_sight);
     report_.complain(
