@@ -119,6 +119,7 @@ struct DataCluster {
     std::vector<Segment> segments;
     std::vector<cluster::Rule> rules;
     std::vector<cluster::Rule> written_rules;  ///< with aliases; empty: the same as `rules`
+    bool has_read_rules = true;
     bool is_druid_28 = false;
     cluster::DynamicConfig config;
     std::optional<std::size_t> workers = 0;
@@ -135,6 +136,7 @@ struct DataCluster {
 
   private:
     cluster::Rules reported_rules() const {
+        if (!has_read_rules) return {};
         return {{{"_default", written_rules.empty() ? rules : written_rules}}};
     }
 

@@ -211,6 +211,17 @@ TEST_CASE("a new server without broadcast segments is no fault") {
     CHECK(druid.fired.empty());
 }
 
+TEST_CASE("the counted copies stay known while a new leader reads its rules") {
+    DataCluster druid(2);
+    druid.pass(3min);
+    druid.elect();
+    druid.has_read_rules = false;
+    druid.pass(5s);
+    druid.has_read_rules = true;
+    druid.pass(10s);
+    CHECK(druid.headroom() == 1);
+}
+
 TEST_CASE("a decommissioning server may go when it is empty, and not before") {
     DataCluster druid(1);
     ingest(druid, {"h1:8083"});
