@@ -86,6 +86,16 @@ bool does_any_broker_hang(const Facts& facts) {
     });
 }
 
+/// Whether each Broker that serves has come back within the last `down_hold`.
+bool have_brokers_just_returned(const Facts& facts) {
+    return std::ranges::none_of(facts.druid().brokers, [&](const cluster::Broker& broker) {
+        const auto& timeline = broker.ready.timeline();
+        return serves(facts, broker) == true &&
+               (timeline.since_restart() & timeline.since_silence())
+                   .contains(facts.now - down_hold);
+    });
+}
+
 /// Whether a request has passed while this Broker gave no answer. Then another Broker got it.
 bool has_passed_without(const Balancer& balancer, const cluster::Broker& broker) {
     constexpr milliseconds last_answer_arrives_within = 1s;
@@ -181,6 +191,10 @@ Service by_readiness(const Facts& facts, const Balancer& balancer, const EntryPo
         service.says.unclear =
             fmt::format("{} may only send the agent to {}, which does not serve.", balancer.node,
                         balancer.recent_backends.front());
+    } else if (entry.outcome == EntryPoint::Outcome::fails && have_brokers_just_returned(facts)) {
+        // The balancer's checks need some seconds to find them. Up to `hang_hold` has been counted
+        // already, when the Brokers failed.
+        service.hold = hang_hold + down_hold;
     } else {
         // A balancer has no garbage collection, and no other witness will come.
         if (!does_any_broker_hang(facts)) service.hold_without_proof = down_hold;

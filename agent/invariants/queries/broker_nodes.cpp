@@ -28,8 +28,8 @@ std::string differences(const std::string& broker, const cluster::ServersSeen& s
 }
 
 /// The Historicals of which the Broker knows fewer segments than the Coordinator. They are asked at
-/// different times, so neither size may have changed since the Broker's answer before. Call it only
-/// if both list the same servers.
+/// different times, so both must have told the same size again since the Broker's answer before.
+/// Call it only if both list the same servers.
 std::vector<std::string> without_segments(const Broker& broker, const cluster::ServersSeen& known,
                                           const cluster::DataState& data) {
     const auto& seen = *broker.servers.newest()->answer;
@@ -37,7 +37,7 @@ std::vector<std::string> without_segments(const Broker& broker, const cluster::S
     std::vector<std::string> servers;
     std::ranges::set_difference(seen.empty, known.empty, std::back_inserter(servers));
     if (seen.bytes == known.bytes || &before == broker.servers.newest() || !before.answer ||
-        before.answer->historicals != seen.historicals)
+        before.answer->historicals != seen.historicals || data.listed_at < before.asked.mono)
         return servers;
     for (std::size_t i = 0; i < seen.historicals.size(); ++i) {
         const auto bytes = seen.bytes_at(i);

@@ -306,6 +306,20 @@ TEST_CASE("a balancer that keeps the agent on a Broker that hangs is not down fo
     CHECK(lose_b1_at(71s) == State::violated);
 }
 
+TEST_CASE("a balancer gets time to find Brokers that have returned") {
+    auto scene = healthy();
+    const auto how = GENERATE(Reason::timed_out, Reason::refused);
+    scene.at(45s).fails_broker("b1", how).fails_broker("b2", how);
+    const auto hold_at = [&](seconds when) {
+        scene.at(when).broker_serves("b1").broker_serves("b2").fails_balancer(Reason::unavailable);
+        const auto verdict = judged(scene, Tier::balancer, "Down", "lb");
+        REQUIRE(verdict.state == State::violated);
+        return verdict.hold;
+    };
+    CHECK(hold_at(46s) == 20s);
+    CHECK(hold_at(52s) == std::nullopt);
+}
+
 TEST_CASE("a lost Broker does not excuse a balancer that has passed a request without it") {
     auto scene = healthy();
     auto& balancer = scene.view().druid->balancers.front();
@@ -358,6 +372,13 @@ TEST_CASE("a Broker that knows only some segments diverges, if neither size move
     CHECK(sizes(60s, 110, 100) == State::holds);
     CHECK(sizes(90s, 110, 100) == State::violated);
     CHECK(sizes(120s, 110, 110) == State::holds);
+
+    // Segments are dropped, and the Broker answers twice before the Coordinator is asked again.
+    for (const auto at : {121s, 122s}) {
+        scene.at(at).leads("m1").broker("b2").servers.record(
+            scene.answer(ServersSeen{.historicals = {"h1:8083"}, .bytes = {80}}));
+    }
+    CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::holds);
 }
 
 TEST_CASE("the hold of ViewDiverges counts from the first answer that differs") {
