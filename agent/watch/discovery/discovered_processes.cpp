@@ -228,6 +228,13 @@ Reported by_coordinator(const ClusterView& view, net::Resolver& resolver, Instan
         auto listed = may_be_one ? answered(leader->cluster, now.mono) : Reported{};
         if (listed) return within_reach(std::move(listed), view, leader->node, resolver);
     }
+    // A Service may have led to the leader for its list, and lead to a standby now. Only that whole
+    // list shows that the Service is no master of its own.
+    for (const auto& master : view.druid->masters) {
+        if (!master.may_be_another || view.druid->names_compared) continue;
+        if (auto listed = answered(master.cluster, now.mono))
+            return within_reach(std::move(listed), view, master.node, resolver);
+    }
     return by_named_leaders(view, now);
 }
 

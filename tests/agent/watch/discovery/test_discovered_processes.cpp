@@ -61,6 +61,21 @@ TEST_CASE("the list of a leader counts that may only have another address") {
     CHECK(reported(scene, druid) == Names{"BROKER b9:8082"});
 }
 
+TEST_CASE(
+    "a list through a Service counts until its names are compared, wherever the Service leads") {
+    const config::Druid druid{.discovery = config::Discovery::coordinator};
+    Scene scene;
+    scene.at(0s).all_is_well();
+    auto& service = scene.master("m2");  // says that it does not lead
+    service.may_be_another = true;
+    service.cluster.record(scene.answer(cluster::Announcements{
+        {{.role = "BROKER", .host = "b9", .plaintext_port = 8082}}, Scene::node("m2")}));
+    scene.view().druid->names_compared = false;
+    CHECK(reported(scene, druid) == Names{"BROKER b9:8082"});
+    scene.view().druid->names_compared = true;
+    CHECK(reported(scene, druid).back() == "...");
+}
+
 TEST_CASE("until the leading Coordinator was asked for the processes, its list is awaited") {
     const config::Druid druid{.discovery = config::Discovery::coordinator};
     Scene scene;
