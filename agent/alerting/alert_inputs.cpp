@@ -96,8 +96,8 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
 
 void add_peer_verdicts(std::vector<AlertInput>& inputs, const PeerVerdicts& peers, Monotonic now) {
     // A Router takes its Brokers in turn. So one agent may get only errors and its peer only
-    // answers, until the session of a dead Broker ends. After that time the alert fires, because
-    // the peer may use another Router.
+    // answers, until the session of a dead Broker ends. The alert still fires after this hold,
+    // because the peer may use another Router.
     constexpr milliseconds hold_if_peer_is_served = 1min;
     for (auto& input : inputs) {
         input.peers = peers.of(input.key, now);

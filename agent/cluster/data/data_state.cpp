@@ -402,7 +402,8 @@ void DataState::apply_rules() {
 }
 
 void DataState::take(const Rules& new_rules, Instant asked) {
-    // Druid always has a default rule. A new leader answers with none until it has read them.
+    // Druid always has a default rule. So an empty list means that the leader has not read its
+    // rules yet.
     if (new_rules.is_empty() || rules == new_rules) return;
     if (!rules.is_empty()) note_change(asked.mono);
     rules = new_rules;

@@ -192,8 +192,8 @@ Service by_readiness(const Facts& facts, const Balancer& balancer, const EntryPo
             fmt::format("{} may only send the agent to {}, which does not serve.", balancer.node,
                         balancer.recent_backends.front());
     } else if (entry.outcome == EntryPoint::Outcome::fails && have_brokers_just_returned(facts)) {
-        // The balancer's checks need some seconds to find them. Up to `hang_hold` has been counted
-        // already, when the Brokers failed.
+        // The balancer's checks need some seconds to find the Brokers. When the Brokers failed,
+        // this alert may have been pending for up to `hang_hold`, and that time still counts.
         service.hold = hang_hold + down_hold;
     } else {
         // A balancer has no garbage collection, and no other witness will come.

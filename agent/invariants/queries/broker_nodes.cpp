@@ -28,7 +28,7 @@ std::string differences(const std::string& broker, const cluster::ServersSeen& s
 }
 
 /// The Historicals of which the Broker knows fewer segments than the Coordinator. They are asked at
-/// different times, so both must have told the same size again since the Broker's answer before.
+/// different times, so each must have repeated its size since the Broker's previous answer.
 /// Call it only if both list the same servers.
 std::vector<std::string> without_segments(const Broker& broker, const cluster::ServersSeen& known,
                                           const cluster::DataState& data) {

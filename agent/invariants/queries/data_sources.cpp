@@ -226,7 +226,7 @@ Verdict queries_fail_at(const Facts& facts, const auto& node) {
     return fail_at_all(names, {&at, 1}, "through " + node.node, {}, facts.now);
 }
 
-/// A Router or load balancer is not blamed for a Broker that fails all queries.
+/// A Router or load balancer is not blamed while a Broker fails queries, hangs or has just died.
 Verdict queries_fail_through(const Facts& facts, const auto& node) {
     auto verdict = queries_fail_at(facts, node);
     if (verdict.state != State::violated) return verdict;
