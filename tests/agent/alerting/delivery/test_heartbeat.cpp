@@ -78,8 +78,11 @@ TEST_CASE("the error of a heartbeat does not contain its URL") {
     CHECK(scene.heartbeat->status().last_error == "HTTP 500");
     scene.listener->behave(Manner::talks_garbage);
     REQUIRE(scene.until([&] { return scene.heartbeat->status().failed == 2; }));
-    CHECK(scene.heartbeat->status().last_error ==
-          "no answer in HTTP: Received HTTP/0.9 when not allowed");
+    const auto error = scene.heartbeat->status().last_error;
+    CAPTURE(error);
+    CHECK(error.starts_with("no answer in HTTP: "));  // the rest depends on the version of libcurl
+    CHECK(!error.contains("secret-path"));
+    CHECK(!error.contains("127.0.0.1"));
 }
 
 }  // namespace test_heartbeat

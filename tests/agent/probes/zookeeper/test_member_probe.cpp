@@ -467,7 +467,7 @@ TEST_CASE("if the AdminServer did not tell the ensemble, it is asked again") {
 
 TEST_CASE("a silent AdminServer is asked again after longer and longer pauses") {
     Stage stage;
-    stage.timeout = 30ms;
+    stage.timeout = 1s;  // also for the questions that must be answered
     give_admin_server(stage, "healthy.n3");
     StateCheck question(stage.loop, stage.member, stage.timeout);
     stage.zookeeper.mntr = "mntr" + std::string(closed);
@@ -475,7 +475,7 @@ TEST_CASE("a silent AdminServer is asked again after longer and longer pauses") 
     const auto asked = [&] { return stage.admin_server.asked("/commands/monitor"); };
     const auto told_by = [&](seconds later) -> net::Task<std::string> {
         stage.shift += later;
-        co_return (co_await question.ask(&*stage.admin)).answer->told_by;
+        co_return (co_await question.ask(&*stage.admin)).answer.value().told_by;
     };
     net::run(stage.loop, [&]() -> net::Task<void> {
         CHECK(co_await told_by(0s) == "srvr");
