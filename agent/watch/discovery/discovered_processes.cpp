@@ -238,6 +238,24 @@ Reported by_coordinator(const ClusterView& view, net::Resolver& resolver, Instan
     return by_named_leaders(view, now);
 }
 
+/// The announcements in ZooKeeper, from which the Coordinator makes its list. An agent that starts
+/// while the leader is silent would otherwise find no Broker, and no Router as a witness. They
+/// count only if they name a known master, because another cluster may use the same ZooKeeper.
+Reported instead_of_first_list(const ClusterView& view, const config::Druid& druid,
+                               net::Resolver& resolver, Monotonic now) {
+    if (knows_all_masters(view, druid) || now < view.started.mono + first_list_timeout) return {};
+    auto announced = by_zookeeper(view, resolver, now);
+    const auto is_known_master = [&](const Announcement& process) {
+        return std::ranges::any_of(view.druid->masters, [&](const cluster::Master& master) {
+            return is_announced_as(master, process);
+        });
+    };
+    if (!announced || std::ranges::none_of(announced->answer->processes, is_known_master))
+        return {};
+    announced->answer->whole = false;
+    return announced;
+}
+
 /// The masters and Brokers that were listed through this Router, or else the Brokers that it knows.
 Reported through_router(const cluster::Router& router, bool tls, Instant now) {
     if (auto listed = answered(router.cluster, now.mono)) return listed;
@@ -343,6 +361,8 @@ Reported discovered_processes(const ClusterView& view, const config::Druid& drui
         case config::Discovery::zookeeper:
             return by_zookeeper(view, resolver, now.mono);
         case config::Discovery::coordinator:
+            if (auto announced = instead_of_first_list(view, druid, resolver, now.mono))
+                return announced;
             return by_coordinator(view, resolver, now);
         case config::Discovery::router:
             return by_routers(view, druid, resolver, now);
