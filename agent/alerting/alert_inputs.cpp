@@ -46,7 +46,7 @@ void apply_overrides(AlertInput& input, const std::vector<config::Override>& ove
     const auto shipped = input.severity;
     for (const auto& over : overrides) {
         if (!matches(over, input.key, shipped)) continue;
-        if (over.hold) input.hold = *over.hold;
+        if (over.hold) input.hold = input.if_disputed.hold = *over.hold;
         if (over.severity) {
             input.severity = invariants::parse_severity(*over.severity).value_or(input.severity);
         }
@@ -81,7 +81,7 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
             input.possible_causes = invariant->because_of;
             input.since = verdict.since;
             input.is_explained = verdict.explained_by != nullptr;
-            input.by_entry_points = verdict.by_entry_points;
+            input.if_disputed = verdict.if_disputed;
             input.last_proof = verdict.last_proof;
             if (is_wrong) find_causes(input, *invariant, evaluated);
             if (is_wrong || !alerts) {
@@ -95,15 +95,7 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
 }
 
 void add_peer_verdicts(std::vector<AlertInput>& inputs, const PeerVerdicts& peers, Monotonic now) {
-    // A Router takes its Brokers in turn. So one agent may get only errors and its peer only
-    // answers, until the session of a dead Broker ends. The alert still fires after this hold,
-    // because the peer may use another Router.
-    constexpr milliseconds hold_if_peer_is_served = 1min;
-    for (auto& input : inputs) {
-        input.peers = peers.of(input.key, now);
-        if (input.by_entry_points && input.peers.state == State::holds)
-            input.hold = std::max(input.hold, hold_if_peer_is_served);
-    }
+    for (auto& input : inputs) input.peers = peers.of(input.key, now);
 }
 
 void apply_overrides(std::vector<AlertInput>& inputs,

@@ -16,8 +16,7 @@ std::vector<AlertInput> make_alert_inputs(
     const std::string& cluster, const std::vector<invariants::EvaluatedInvariant>& evaluated,
     const std::vector<config::Override>& overrides, const Lifecycle* alerts = nullptr);
 
-/// Adds what other agents prove about the same invariants. If only requests through entry points
-/// fail and a peer gets answers, it also extends the hold, even that of an override.
+/// Adds what other agents prove about the same invariants.
 void add_peer_verdicts(std::vector<AlertInput>& inputs, const PeerVerdicts& peers, Monotonic now);
 
 /// Applies the overrides that match to severity and hold. If several match, the last one counts.

@@ -37,7 +37,7 @@ struct AlertInput {
     std::optional<Monotonic> last_proof{};  ///< see `Verdict::last_proof`
     PeerVerdict peers{};                    ///< what other agents prove about it
     bool is_explained = false;              ///< see `Verdict::explained_by`
-    bool by_entry_points = false;           ///< see `Verdict::by_entry_points`
+    invariants::DisputedHold if_disputed{};
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.
@@ -106,6 +106,7 @@ class Lifecycle {
         Monotonic last_step;
         bool evaluated = false;  ///< in the current step
         bool was_violated = false;
+        bool stays_disputed = false;  ///< see `DisputedHold::stays`
         bool was_kept = false;        ///< since the verdict was last `violated`
         Monotonic proved_at;          ///< when the verdict was last `violated`
         std::string still_proved_by;  ///< the peer that proves what has ended for this agent

@@ -7,6 +7,14 @@
 namespace druidwatch::invariants {
 namespace {
 
+// A Router takes its Brokers in turn. So one agent may get only errors and its peer only answers,
+// until the session of a dead Broker ends. The alert still fires after this hold, because the peer
+// may use another Router.
+constexpr DisputedHold for_errors{.hold = 1min};
+// If a Broker hangs, the peer's queries soon wait there, too. Neither agent learns more until the
+// gate lets new queries pass, which takes three minutes (`QueryLimiter::max_wait`).
+constexpr DisputedHold for_timeouts{.hold = 3min, .stays = true};
+
 /// " m1:8081 has an expired certificate." Empty if no candidate with this status has a witness.
 std::string witness_of(const Service& service, Status status) {
     for (const auto& one : service.candidates) {
@@ -56,7 +64,7 @@ Verdict outage(Service service, Monotonic now) {
     if (best <= Status::reached_by_peer) return unclear();
     if (!service.users_fail.empty()) {
         auto errors = pages_after(service.patience_if_failing, says.users_fail);
-        errors.by_entry_points = true;
+        errors.if_disputed = service.do_users_wait ? for_timeouts : for_errors;
         return errors;
     }
     if (best == Status::not_checked) return unclear();

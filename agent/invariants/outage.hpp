@@ -15,6 +15,7 @@ struct Service {
     /// it, has the status `answers`. A node that is proved to fail it may have `failing` or `down`.
     std::vector<NodeStatus> candidates{};
     cluster::EvidenceList users_fail{};  ///< shows that users get no answer; empty if nothing does
+    bool do_users_wait = false;          ///< `users_fail` has only queries that timed out
     cluster::EvidenceList evidence{};    ///< what the nodes have answered
 
     struct Sentences {

@@ -24,6 +24,17 @@ std::string_view name_of(State state);
 
 struct Invariant;
 
+/// A longer hold for a violation with a weak proof. It applies while a peer finds that the
+/// invariant holds, and no peer finds it violated.
+struct DisputedHold {
+    milliseconds hold{};
+    /// If the peer still disputes the violation after the usual hold, the longer hold stays,
+    /// whatever the peer finds later. If the peer then proves the violation, its own alert fires.
+    bool stays = false;
+
+    bool operator==(const DisputedHold&) const = default;
+};
+
 /// What the evidence says about one invariant, or about one node if the invariant is about single
 /// nodes.
 struct Verdict {
@@ -43,8 +54,7 @@ struct Verdict {
     bool ends_alert = false;
     /// All nodes of a service are silent, and nothing shows why.
     bool lacks_witness = false;
-    /// The only proof is that requests through Routers or load balancers fail.
-    bool by_entry_points = false;
+    DisputedHold if_disputed{};
     /// For `unknown`: the row whose violation is the reason; nullptr if there is none.
     const Invariant* explained_by = nullptr;
 

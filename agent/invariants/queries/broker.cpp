@@ -160,11 +160,14 @@ bool may_unwatched_broker_serve(const Facts& facts) {
 /// Adds what users get, if no Broker serves the agent.
 void add_entry_points(Service& service, const Facts& facts) {
     std::vector<std::string> failing;
+    bool do_all_hang = true;
     for (const auto& entry : entry_points(facts)) {
         if (entry.outcome != EntryPoint::Outcome::fails || entry.is_single_hang) continue;
         failing.push_back(entry.process->node);
+        do_all_hang = do_all_hang && entry.hangs;
         append(service.users_fail, entry.evidence);
     }
+    service.do_users_wait = do_all_hang;
     service.says.users_fail =
         fmt::format("Druid answers no queries through {}, and no Broker answers this agent.",
                     enumerate(failing));

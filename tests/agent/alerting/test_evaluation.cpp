@@ -150,21 +150,31 @@ TEST_CASE("an override changes only the alerts that it matches") {
         10s);
 }
 
-TEST_CASE("errors through a Router page later while a peer gets answers, but they do page") {
-    const auto hold_if = [](bool by_entry_points, State of_peer, milliseconds age = 0s) {
-        auto verdict = invariants::violated("", {}).after(15s);
-        verdict.by_entry_points = by_entry_points;
+TEST_CASE("a violation that a peer disputes pages later, but it does page") {
+    auto verdict = invariants::violated("", {}).after(15s);
+    std::vector<config::Override> overrides;
+    const auto fires_after = [&](seconds dispute_ends) {
         auto inputs = make_alert_inputs(
-            "production", {{invariants::find({Tier::broker, "NoneServing"}), {verdict}}}, {});
-        PeerVerdicts peers;
-        peers.hear("watch2", {{inputs.front().key, of_peer}}, Monotonic());
-        add_peer_verdicts(inputs, peers, Monotonic() + age);
-        return inputs.front().hold;
+            "production", {{invariants::find({Tier::broker, "NoneServing"}), {verdict}}},
+            overrides);
+        Lifecycle alerts;
+        auto time = 0s;
+        for (; time < 5min; ++time) {
+            inputs.front().peers.state = time < dispute_ends ? State::holds : State::violated;
+            alerts.step(inputs, Instant() + time);
+            if (alerts.pending().empty()) break;
+        }
+        return time;
     };
-    CHECK(hold_if(true, State::holds) == 1min);
-    CHECK(hold_if(true, State::holds, 20s) == 15s);
-    CHECK(hold_if(true, State::violated) == 15s);
-    CHECK(hold_if(false, State::holds) == 15s);
+    CHECK(fires_after(1h) == 15s);
+    verdict.if_disputed = {.hold = 1min};
+    CHECK(fires_after(1h) == 1min);
+    CHECK(fires_after(20s) == 20s);
+    verdict.if_disputed.stays = true;
+    CHECK(fires_after(20s) == 1min);
+    CHECK(fires_after(10s) == 15s);  // the peer only noticed the fault later
+    overrides = {{.alert = "DruidHaNoneServing", .hold = 5s}};
+    CHECK(fires_after(1h) == 5s);
 }
 
 TEST_CASE("rows share their verdicts only if these are the same") {

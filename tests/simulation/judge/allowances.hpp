@@ -11,9 +11,8 @@ namespace druidwatch::simulation {
 /// Every way in which an alert may differ from the truth. The judge accepts no other.
 BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_session, no_witness,
                         like_normal_end, second_fault, blocking_request, pod_starts, changing_cause,
-                        old_answer, old_proof, early_beginning, own_network, hanging_broker,
-                        long_silence, event, kept, unseen_node, unwatched_cause, outlasts_cause,
-                        replay_timing)
+                        old_answer, old_proof, early_beginning, own_network, long_silence, event,
+                        kept, unseen_node, unwatched_cause, outlasts_cause, replay_timing)
 
 struct AllowanceRow {
     double percent;  ///< of seeds 1 to 20,000 that use it. Lower it when fewer need it
@@ -59,9 +58,6 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     {1.1, "the agent gets the same answers as in an outage", "health.md",
      "If a firewall or a network fault hides all nodes of a component or its leader from the "
      "agent, and there is no witness, a critical alert fires."},
-    {0.1, "more queries would use up the Router's connections", "health.md",
-     "If a Router or load balancer keeps using a hanging Broker, or several broken Brokers, all "
-     "queries of the agent may go there."},
     {0.1, "no other node tells whether it is down", "health.md",
      "A MySQL replica that times out counts as down after three minutes, and a ZooKeeper member "
      "that allows only `srvr` after one minute."},

@@ -117,15 +117,6 @@ void expect_of_role(Expectations& alerts, const Election& election) {
                ((!all_reply() && !world.setup.watches_zookeeper()) || !election.holder() ||
                 !election.holder()->leads() || !has_informed_router(world));
     });
-    // Only the leading Coordinator tells a new agent of the Routers, which would be its witnesses.
-    alerts.allow(tier + " NoLeader", Allowance::own_network, [&] {
-        const auto* leader = election.leader();
-        return world.setup.discovery == Discovery::coordinator &&
-               election.role() == Role::coordinator && leader &&
-               world.is_out_of_sight(leader->server()) &&
-               all_of(world.all(Kind::router),
-                      [&](const Server* router) { return past.may_not_know(*router); });
-    });
     // A new agent can't discover a leader that announces itself under another base path.
     alerts.allow(tier + " NoLeader", Allowance::no_past, [&] {
         const auto* leader = election.leader();

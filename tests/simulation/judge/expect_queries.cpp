@@ -49,20 +49,6 @@ void expect_of_brokers(Expectations& alerts) {
                                 return !broker.serves() || world.is_out_of_sight(broker.server);
                             });
                  });
-    // A Router takes its Brokers in turn. With a second client, each query that the gate lets pass
-    // may reach the Broker that hangs, and wait there for three minutes.
-    alerts.allow(
-        "broker NoneServing", Allowance::hanging_broker,
-        [&] {
-            if (!world.setup.has_second_agent || world.setup.watches(Kind::broker) ||
-                world.setup.entry_point() != Kind::router)
-                return false;
-            const auto hanging = druid.those_that(
-                Kind::broker, [](const Process& broker) { return broker.server.is_silent(); });
-            return all_of(druid.all(Kind::router),
-                          [&](const Process& router) { return (router.brokers & hanging).any(); });
-        },
-        3min);
     alerts.allow("broker NoneServing", Allowance::no_past, [&, &past = alerts.past] {
         return all_of(druid.all(Kind::broker), [&](const Process& broker) {
             return !broker.serves() || ((!broker.is_announced || !does_any_router_answer(world)) &&
