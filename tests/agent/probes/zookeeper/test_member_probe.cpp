@@ -351,6 +351,8 @@ TEST_CASE("if words are not whitelisted, the AdminServer is found at its usual p
 TEST_CASE("another program at the usual place of the AdminServer is rarely asked") {
     Stage stage;
     be_as_by_default(stage);
+    // A session may time out when the clock jumps, and a lost session starts a new search.
+    stage.zookeeper.sessions = StandIn::Sessions::refused;
     SECTION("another program") {}
     SECTION("the AdminServer of another ZooKeeper on that host") {
         start_admin_server(stage, "healthy.n3");
