@@ -40,7 +40,7 @@ class Logins(unittest.TestCase):
         node = PostgreSQL(self.lab, "pg").initialize()
         node.query("ALTER DATABASE druid SET default_transaction_read_only = on")
         result = self.check(node, "user=druidwatch")
-        self.assertRegex(result.stdout, "critical: .*default_transaction_read_only=on.*disk is full")
+        self.assertRegex(result.stdout, "critical: .*default_transaction_read_only=on.*disk is full", result)
         self.assertNotIn("does not stream", result.stdout)
 
     def test_postgresql(self):
