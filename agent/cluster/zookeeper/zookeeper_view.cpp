@@ -33,6 +33,23 @@ std::optional<double> mean_latency_between(const ServerState& before, const Serv
     return sum / count;
 }
 
+/// Whether updates were slow in both intervals between the last three answers. An interval may have
+/// only one update, so a single slow interval can be one fsync or one garbage collection.
+bool stays_slow(const ObservationHistory<ServerState>& history, milliseconds limit) {
+    const ServerState* after = nullptr;
+    int slow_intervals = 0;
+    for (const auto& before : history.observations()) {
+        if (!before.answer) continue;
+        if (after) {
+            const auto latency = mean_latency_between(*before.answer, *after).value_or(0);
+            if (latency <= static_cast<double>(limit.count())) return false;
+            if (++slow_intervals == 2) return true;
+        }
+        after = &*before.answer;
+    }
+    return false;
+}
+
 template <class Reported>
 milliseconds longest_reported(const std::vector<ZooKeeperMember>& members, milliseconds usual,
                               Reported reported) {
@@ -142,7 +159,7 @@ bool ZooKeeperView::backlogged(const ZooKeeperMember& member, Monotonic now) con
     const auto* state = member.state.current(now);
     if (!state) return false;
     return state->outstanding_requests.value_or(0) > max_outstanding ||
-           member.mean_latency.value_or(0) > static_cast<double>(max_latency.count());
+           stays_slow(member.state, max_latency);
 }
 
 bool ZooKeeperView::belongs(const std::string& name, Monotonic now) const {

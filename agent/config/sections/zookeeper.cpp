@@ -142,7 +142,7 @@ Codec<ZooKeeper> zookeeper_section() {
              "A member has a backlog if more requests than this wait in it."),
          key("max_latency", &ZooKeeper::max_latency, duration(1ms, 1h),
              "A member also has a backlog if its mean request latency between two polls is higher "
-             "than this."),
+             "than this twice in a row."),
          key("digest", &ZooKeeper::digest, credentials_section("user"),
              "The user that may read Druid's znodes. Needed if ACLs protect them.")},
         check_zookeeper});

@@ -226,14 +226,29 @@ TEST_CASE("the latency is the mean since the last poll, not since the member's s
     CHECK(zk(scene, "RequestsBacklogged", "zk2").state == State::holds);
     scene.at(2s).says_state("zk2", busy(0, 1'000'050, 1'050));
     CHECK(zk(scene, "RequestsBacklogged", "zk2").state == State::holds);
-    scene.at(3s).says_state("zk2", busy(0, 1'001'450, 1'060));
-    CHECK(zk(scene, "RequestsBacklogged", "zk2").state == State::violated);
+    scene.at(3s).says_state("zk2", busy(0, 1'000'100, 1'100));
+    CHECK(zk(scene, "RequestsBacklogged", "zk2").state == State::holds);
+}
+
+TEST_CASE("one slow update is no backlog, but two slow intervals in a row are") {
+    auto scene = healthy();
+    const auto state_after = [&](seconds at, double latency_sum, double updates) {
+        scene.at(at).says_state("zk2", busy(0, latency_sum, updates));
+        return zk(scene, "RequestsBacklogged", "zk2").state;
+    };
+    CHECK(state_after(1s, 1'000, 1'000) == State::holds);
+    CHECK(state_after(2s, 1'127, 1'001) == State::holds);
+    CHECK(state_after(3s, 1'130, 1'002) == State::holds);
+    CHECK(state_after(4s, 2'530, 1'012) == State::holds);
+    CHECK(state_after(5s, 3'930, 1'022) == State::violated);
+    CHECK(state_after(6s, 3'940, 1'032) == State::holds);
 }
 
 TEST_CASE("there is no latency if the counters started again") {
     auto scene = healthy();
+    scene.at(500ms).says_state("zk2", busy(0, 1'000, 90));
     scene.at(1s).says_state("zk2", busy(0, 5'000, 100));
-    scene.at(2s).says_state("zk2", busy(0, 4'000, 10));
+    scene.at(2s).says_state("zk2", busy(0, 400, 90));
     CHECK(zk(scene, "RequestsBacklogged", "zk2").state == State::holds);
 }
 
