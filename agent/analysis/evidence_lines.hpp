@@ -41,8 +41,9 @@ template <class T>
 std::string last_error(const std::string& who, const cluster::ObservationHistory<T>& history,
                        Monotonic now) {
     const auto* failure = history.failure(now);
-    // The text of a timeout changes with each answer, and explains nothing.
-    if (!failure || failure->reason == Reason::timed_out) return {};
+    if (!failure) return {};
+    // The description of a timeout has its length, which changes with each answer.
+    if (failure->reason == Reason::timed_out) return " " + who + " did not answer in time.";
     return " " + who + ": " + describe(*failure) + ".";
 }
 

@@ -29,6 +29,14 @@ TEST_CASE("a Broker that knows no segments of a Historical that has some diverge
     CHECK(state(scene, Tier::broker, "ViewDiverges", "b2") == State::holds);
 }
 
+TEST_CASE("a verdict that is unknown after a timeout names the slow node") {
+    auto scene = healthy();
+    scene.at(1s).broker("b2").servers.record(scene.failure<ServersSeen>("b2", Reason::timed_out));
+    const auto verdict = judged(scene, Tier::broker, "ViewDiverges", "b2");
+    CHECK(verdict.state == State::unknown);
+    CHECK(verdict.text.ends_with(" " + verdict.node + " did not answer in time."));
+}
+
 TEST_CASE("Brokers that are ready and silent to queries may only be busy for some seconds") {
     auto scene = healthy();
     const auto none_serves = [&] { return judged(scene, Tier::broker, "NoneServing"); };
