@@ -60,6 +60,7 @@ def up():
   status page    {agent.url}/
   metrics        {agent.url}/metrics
   Alertmanager   {alertmanager.url}/
+  Router         {cluster.routers[0].url}, for `druidwatch check` and `druidwatch discover`
   configuration  {agent.config_file}
   recording      {cluster.lab.folder("history")}/recording, for `druidwatch replay`
 
