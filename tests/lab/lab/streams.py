@@ -12,6 +12,9 @@ STREAMS = {"clicks": "PT60S", "views": "PT3M"}  # how long each task reads, befo
 BATCH = "nightly"
 BATCH_PAUSE_SECONDS = 170  # no multiple of the Coordinator's period, so that the jobs end at all moments of that period
 SOURCES = [*STREAMS, BATCH]
+# The lab's segments load in milliseconds. If a load ends before the request waits for it, the Historical never answers
+# (SegmentLoadDropHandler.processBatch). That Historical then gets no segment until this timeout ends: five minutes by default.
+SHORT_LOAD_REQUESTS = {"druid.coordinator.loadqueuepeon.http.hostTimeout": "PT10S"}
 
 
 class WorkingCluster:
@@ -26,6 +29,7 @@ class WorkingCluster:
         self.data: Data = cluster.data
         for master in cluster.masters:
             master.properties |= {"druid.coordinator.period": "PT1M", "druid.coordinator.period.indexingPeriod": "PT2M"}
+            master.properties |= SHORT_LOAD_REQUESTS
         self._ended = Event()
         self._thread = ThreadPoolExecutor(1)
 
