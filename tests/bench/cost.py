@@ -14,6 +14,7 @@ from lab.usage import cpu_seconds
 from lab.webhook import Webhook
 
 CLUSTER = 10  # masters in a cluster: five Coordinators and five Overlords
+SETTLE_SECONDS = 15  # druidwatch asks more often for ten seconds after a change, and its start brings changes
 
 
 def clusters_of(masters, port):
@@ -23,7 +24,7 @@ def clusters_of(masters, port):
              [f"127.2.{number}.{i}:{port}" for i in range(1, half + 1)]) for number in range(masters // CLUSTER)]
 
 
-def measure(masters, interval, seconds):
+def measure(masters, interval, settle, seconds):
     """For each watcher: the answered probes, the CPU seconds and the resident bytes, all measured over the same time."""
     with Lab() as lab, Webhook(lab) as receiver:
         druid = contest.StandIn(lab, "masters", "first", "0.0.0.0").start().await_ready()
@@ -34,6 +35,7 @@ def measure(masters, interval, seconds):
         for server in (exporter, stack, watcher):
             server.start().await_ready()
         contest.await_all_seen(watcher, stack, masters, interval)
+        wait.let_pass(settle)
 
         processes = {"druidwatch": [watcher], "blackbox": [exporter, stack]}
         began, asked = time.monotonic(), druid.counts()
@@ -65,8 +67,10 @@ def main():
     parser.add_argument("--seconds", type=int, default=30, help="how long it is measured")
     arguments = contest.arguments_of(parser, masters=20, seconds=3)
     print(f"CPU per probe, {arguments.masters} masters every {arguments.interval} s (blackbox: with its Prometheus)")
-    result = measure(arguments.masters, arguments.interval, arguments.seconds)
+    result = measure(arguments.masters, arguments.interval, 0 if arguments.short else SETTLE_SECONDS, arguments.seconds)
     ratio = describe(result)
+    # More probes share the agent's other work, so the ratio would be too good.
+    assert arguments.short or result["druidwatch"]["share_of_plan"] < 1.1, "druidwatch asks too often: does it see a fault in the stand-in?"
     print(f"  ratio {ratio:.1f}x")
     contest.keep("cost", arguments, watchers=result, ratio=ratio)
 

@@ -14,7 +14,7 @@ import json
 import sys
 
 IS_LEADER = ("/druid/coordinator/v1/isLeader", "/druid/indexer/v1/isLeader")
-LEADERS_WORK = ("/druid/coordinator/v1/loadstatus", "/druid/indexer/v1/workers")
+LEADERS_WORK = ("/druid/coordinator/v1/loadstatus", "/druid/coordinator/v1/loadqueue?simple", "/druid/indexer/v1/workers")
 LEADER = ("/druid/coordinator/v1/leader", "/druid/indexer/v1/leader")
 
 counts = collections.Counter()
