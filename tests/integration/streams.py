@@ -6,6 +6,7 @@ import collections
 import itertools
 import os
 import subprocess
+import sys
 import time
 import unittest
 
@@ -64,14 +65,14 @@ class Streams(unittest.TestCase):
             self.checks.update(name for name, is_so in doing.items() if is_so)
             if check.returncode != 0:
                 self.wrong.append(f"{time.strftime('%X')} {doing}: {check.stdout}")
-                print(self.wrong[-1], flush=True)
+                print(self.wrong[-1], file=sys.__stderr__, flush=True)  # sys.stdout appears only after the hour
             self.calm.watch(CHECK_PAUSE)
 
     def during(self, maintenance):
         """Only warnings about the stopped processes may fire."""
         before = {(alert["alert"], alert["since"]) for alert in self.agent.alerts()}
         maintenance()
-        wait.for_server(lambda: self.work.data.get("loadstatus?full"), "a new Coordinator has counted the copies", poll=1)
+        wait.for_server(self.work.has_ended_a_run, "the new Coordinator has ended its first run", poll=1)
         self.await_calm()
         for alert in self.agent.alerts():
             if (alert["alert"], alert["since"]) in before or alert["state"] == "pending" or alert["severity"] not in FAULTS:

@@ -72,6 +72,10 @@ class WorkingCluster:
     def does_batch_segment_wait(self) -> bool:
         return bool(self.data.get("loadstatus").get(BATCH, 100) < 100)
 
+    def has_ended_a_run(self) -> bool:
+        """Until then, `check` does not trust the leader's count of copies. `loadstatus?full` answers earlier, in the middle of the run."""
+        return any(group["name"] == "HistoricalManagementDuties" and group["lastRunEnd"] for group in self.data.get("duties")["dutyGroups"])
+
     def drain(self, nodes: list[str]) -> None:
         """Gives no new task to the Indexers among these nodes. A restart enables them again."""
         for indexer in self.cluster.indexers:
