@@ -30,7 +30,8 @@ def await_refusal(node):
     """The kernel closes the listening socket of a killed process last. Until then it accepts connections, and resets them later."""
     with contextlib.suppress(ConnectionRefusedError):
         while True:
-            with contextlib.suppress(ConnectionResetError), connect(node) as connection:
+            with contextlib.suppress(ConnectionResetError, TimeoutError), connect(node) as connection:
+                connection.settimeout(0.01)  # if the socket closes in the middle of the handshake, no reset may come
                 connection.recv(1)
 
 
