@@ -83,7 +83,8 @@ def prometheus(lab, clusters, seconds, receiver, exporter):
 
 def nodes_up(watcher):
     """The nodes that druidwatch says are up. A master with both roles is one node in two tiers."""
-    return {re.search('node="([^"]+)"', line)[1] for line in watcher.metrics().splitlines()
+    metrics = ask.get(watcher.url + "/metrics", timeout=10).text  # Prometheus's default; a scrape of 5000 masters takes seconds
+    return {re.search('node="([^"]+)"', line)[1] for line in metrics.splitlines()
             if line.startswith("druid_ha_node_up{") and line.endswith(" 1")}
 
 
