@@ -31,7 +31,7 @@ def await_refusal(node):
     with contextlib.suppress(ConnectionRefusedError):
         while True:
             with contextlib.suppress(ConnectionResetError, TimeoutError), connect(node) as connection:
-                connection.settimeout(0.01)  # if the socket closes in the middle of the handshake, no reset may come
+                connection.settimeout(0.01)  # if the listening socket closes during the handshake, the reset may never come
                 connection.recv(1)
 
 
