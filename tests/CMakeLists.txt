@@ -164,6 +164,7 @@ foreach(path IN LISTS files ITEMS integration/rolling_restart.py)
   endif()
 endforeach()
 set_tests_properties(integration_replay PROPERTIES LABELS cluster)
+set_tests_properties(integration_demo_alertmanager PROPERTIES LABELS checks)
 
 # The one benchmark whose figure is a promise; of another build than the shipped one it says nothing.
 # It runs alone. Beside three other tests, a poll cost 1.7 times as much as one of pgbench.

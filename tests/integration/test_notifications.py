@@ -11,6 +11,7 @@ from lab.place import in_parallel
 from lab.replication import Replication
 from lab.standin_druid import StandInDruid
 from lab.viewpoint import Viewpoint
+from lab.receivers import without_webhooks
 from lab.webhook import Webhook
 from lab.zookeeper import Ensemble
 from stage import SENT, TIMEOUT, Agent, Lab, alerting, viewpoint, wait, yaml
@@ -237,7 +238,7 @@ class Texts(unittest.TestCase):
         receivers = re.sub("^  # ", "  ", commented, flags=re.MULTILINE)
         text = re.sub(r"  - name: critical\n.*?(?=  - name: info)", receivers, text, flags=re.DOTALL)
         text = text.replace("https://hooks.slack.com/services/YOUR/WEBHOOK/URL", webhook.url + "slack")
-        text = text.replace("routing_key: YOUR_INTEGRATION_KEY", f"routing_key: key\n        url: {webhook.url}pagerduty")
+        text = f"global: {{pagerduty_url: '{webhook.url}pagerduty'}}\n" + without_webhooks(text)
         text = re.sub("group_wait: .*", "group_wait: 0s", text)
         manager = Alertmanager(lab, configuration=text)
         (manager.folder / "druidwatch.tmpl").write_text((shipped.ALERTS / "druidwatch.tmpl").read_text())

@@ -2,6 +2,7 @@
 import shutil
 
 from . import ask, wait
+from .receivers import require_loopback
 from .server import Server
 
 QUIET = "route:\n  receiver: nobody\nreceivers:\n  - name: nobody\n"
@@ -15,6 +16,7 @@ class Alertmanager(Server):
         self.configuration = configuration
 
     def prepare(self):
+        require_loopback(self.configuration)
         (self.folder / "alertmanager.yml").write_text(self.configuration)
 
     def command(self):

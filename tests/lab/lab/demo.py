@@ -18,13 +18,14 @@ from pathlib import Path
 from . import viewpoint
 from .__main__ import clear, faults, opened
 from .agent import REPOSITORY
-from .alertmanager import QUIET, Alertmanager
+from .alertmanager import Alertmanager
 from .artifacts import Unavailable
 from .cluster import DruidCluster
 from .data import ROWS
 from .faults import FAULTS, NotPossible
 from .place import STATE, Lab
 from .ports import DRUIDWATCH, is_free
+from .receivers import without_webhooks
 from .report import alertmanager_line, coloured, details, headline, table
 from .wait import NotInTime, for_server
 
@@ -38,9 +39,8 @@ def folder():
 
 
 def routing():
-    """The configuration for Alertmanager that druidwatch ships. So the demo also shows its inhibitions."""
-    shipped = sorted((REPOSITORY / "alerts").glob("alertmanager*.yml"))
-    return shipped[0].read_text() if shipped else QUIET
+    """The routes and inhibitions that druidwatch ships, with receivers that notify nobody."""
+    return without_webhooks((REPOSITORY / "alerts" / "alertmanager.yml").read_text())
 
 
 def up():
@@ -50,7 +50,7 @@ def up():
     else:
         cluster = start_cluster()
     with cluster.lab.alone():
-        alertmanager = Alertmanager(cluster.lab, configuration=routing()).start().await_ready()
+        alertmanager = Alertmanager(cluster.lab, configuration=routing()).start().await_ready().reload(routing())  # it may run already
         agent = cluster.agent(cluster.druidwatch_config([alertmanager.url], cluster={"druid": {"data_sources": [STREAM]}},
                                                         storage={"path": str(cluster.lab.folder("history"))}))
         agent.restart().await_ready()
