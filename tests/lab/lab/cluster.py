@@ -11,6 +11,7 @@ from .ingestion import Ingestion
 from .path import Path
 from .place import Lab, in_parallel
 from .replication import Replication
+from .stalls import Stalls
 from .tls import Authority, DruidTls
 from .viewpoint import Viewpoint
 from .zookeeper import Ensemble
@@ -69,6 +70,7 @@ class DruidCluster:
             self.historicals = [Historical(lab, f"historical{number}", shared, **others) for number in (1, 2, 3)]
         self.ingestion = Ingestion(self, shape["topics"]) if shape.get("topics") else None
         self.balancer = Balancer(lab, self.brokers, tls=tls)
+        self.stalls = Stalls(lab)
         self.viewpoint = None
         self.agent_ports = {"druidwatch": shape["agent_port"] or lab.port("druidwatch"), "druidwatch2": lab.port("druidwatch2")}
         if shape["watched_through_paths"]:
@@ -190,6 +192,7 @@ class DruidCluster:
 
     def repair(self):
         """Undoes every fault of faults.py. The order matters, because servers need others when they start."""
+        self.stalls.terminate()
         lost_zookeeper = sum(member.running and not member.frozen for member in self.zookeepers) <= len(self.zookeepers) // 2
         for server in [*self.zookeepers, self.endpoint, self.balancer, *self.paths, *self._viewpoints]:
             server.thaw().start()

@@ -137,6 +137,13 @@ def brokers_frozen(cluster):
     return freeze(*cluster.brokers)
 
 
+@fault("brokers-stall", "All Brokers pause for 12 s in each 15 s, as in long garbage collections: most queries hang or fail.",
+       "NoneServing", "broker")
+def brokers_stall(cluster):
+    cluster.stalls.begin(cluster.brokers, seconds=12, period=15)
+    return [broker.name for broker in cluster.brokers]
+
+
 @fault("broker-behind", "One Broker is cut off from ZooKeeper, then a Historical ends: the Broker still counts on it.",
        "ViewDiverges", "broker")
 def broker_behind(cluster):
