@@ -8,10 +8,10 @@ from lab import ask, druid_hosts, misbehaviour
 from lab.agent import password_file
 from lab.alertmanager import Alertmanager
 from lab.place import in_parallel
+from lab.receivers import without_webhooks
 from lab.replication import Replication
 from lab.standin_druid import StandInDruid
 from lab.viewpoint import Viewpoint
-from lab.receivers import without_webhooks
 from lab.webhook import Webhook
 from lab.zookeeper import Ensemble
 from stage import SENT, TIMEOUT, Agent, Lab, alerting, viewpoint, wait, yaml

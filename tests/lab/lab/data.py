@@ -18,6 +18,14 @@ FAST_COORDINATOR = {"druid.coordinator.startDelay": "PT2S", "druid.coordinator.p
                     "druid.segmentCache.dropSegmentDelayMillis": 0}  # or a Historical could load a dropped segment from its own disk
 
 
+def index_task(name: str, io_config: dict[str, Any], **granularity: object) -> dict[str, Any]:
+    """A task that reads lines with a time and an id into the data source `name`."""
+    return {"type": "index", "spec": {
+        "dataSchema": {"dataSource": name, "timestampSpec": {"column": "time"}, "dimensionsSpec": {"dimensions": ["id"]},
+                       "granularitySpec": {"segmentGranularity": "hour", "rollup": False, **granularity}},
+        "ioConfig": {"type": "index", "inputFormat": {"type": "csv", "columns": ["time", "id"]}, **io_config}}}
+
+
 class Indexer(Druid):
     role, service, heap = "indexer", "druid/indexer", "384m"  # type: ignore[assignment]
 
@@ -51,10 +59,7 @@ class Data:
         self._start_task(name, {"inputSource": {"type": "inline", "data": rows}})
 
     def _start_task(self, name: str, io_config: dict[str, Any], **granularity: object) -> None:
-        self.post("/druid/indexer/v1/task", {"type": "index", "spec": {
-            "dataSchema": {"dataSource": name, "timestampSpec": {"column": "time"}, "dimensionsSpec": {"dimensions": ["id"]},
-                           "granularitySpec": {"segmentGranularity": "hour", "rollup": False, **granularity}},
-            "ioConfig": {"type": "index", "inputFormat": {"type": "csv", "columns": ["time", "id"]}, **io_config}}}, "overlord")
+        self.post("/druid/indexer/v1/task", index_task(name, io_config, **granularity), "overlord")
 
     @contextmanager
     def ingesting_slowly(self, name: str) -> Iterator[None]:

@@ -62,6 +62,11 @@ class Balancer(HAProxy):
         return [row[1] for row in rows if len(row) > 17 and row[0] == "brokers" and row[17] == "UP"
                 and row[1] not in ("FRONTEND", "BACKEND")]
 
+    def fail(self, percent: int) -> None:
+        """Makes it answer 502 to this share of the requests, at random."""
+        if objection := self.order(f"experimental-mode on; set var proc.failing int({percent})").strip():
+            raise RuntimeError(f"{self.name}: {objection}")
+
     def await_rotation(self):
         wait.for_server(lambda: len(self.in_rotation()) == len(self.backends), "all Brokers are behind the balancer")
         return self
@@ -77,6 +82,7 @@ class Balancer(HAProxy):
 listen brokers
   bind 127.0.0.1:{self.port}
   balance roundrobin
+  http-request deny deny_status 502 if {{ rand(100),sub(proc.failing) lt 0 }}
 {check}{self.reuse}  default-server inter 1s fall {self.failed_checks} rise 2
 {servers}"""
 

@@ -19,6 +19,7 @@ NETWORK = "10.91.0"
 HERE = f"{NETWORK}.254"
 NOBODY = "02:00:00:00:00:01"  # an Ethernet address that no seat has
 _CLONE_NEWUSER, _CLONE_NEWNET = 0x10000000, 0x40000000
+_made = set()  # the namespaces that `leave_the_machine` has made
 
 
 def leave_the_machine():
@@ -30,7 +31,13 @@ def leave_the_machine():
         for name, text in (("setgroups", "deny"), ("uid_map", f"0 {user} 1"), ("gid_map", f"0 {group} 1")):
             with open(f"/proc/self/{name}", "w") as file:
                 file.write(text)
+    _made.add(os.readlink("/proc/thread-self/ns/net"))
     _ip("link set lo up")
+
+
+def has_left_the_machine() -> bool:
+    """Whether this thread, and so each command that it starts, is in a namespace of `leave_the_machine`."""
+    return os.readlink("/proc/thread-self/ns/net") in _made
 
 
 class Network:

@@ -46,6 +46,7 @@ class PostgreSQL(Server):
     Debian's. `language` is the language of its messages, such as "ru"; English by default."""
 
     farewell = signal.SIGINT  # SIGTERM would wait until every client has disconnected
+    site = None  # a disk of disk.py
 
     def __init__(self, lab, name, settings=None, programs=None, language=None):
         super().__init__(lab, name)
@@ -62,7 +63,8 @@ class PostgreSQL(Server):
             os.chown(self.folder, account.pw_uid, account.pw_gid)
 
     def command(self):
-        return [self.programs / "postgres", "-D", self.data, "-p", self.port]
+        command = [self.programs / "postgres", "-D", self.data, "-p", self.port]
+        return self.site.inside(command) if self.site else command
 
     def environment(self):
         return {"LANGUAGE": self.language} if self.language else {}

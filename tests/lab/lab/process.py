@@ -148,7 +148,7 @@ def set_session_nice(pid, nice):
         group.write(str(nice if os.getuid() == 0 else max(nice, 0)))  # only root may go below 0
 
 
-def spawn(command, *, folder, log, environment=None, user=None, lasting=False, keep_open=(), nice=0, session_nice=0):
+def spawn(command, *, folder, log, environment=None, user=None, gid=None, lasting=False, keep_open=(), nice=0, session_nice=0):
     """Starts `command` in its own session. Unless it is `lasting`, the kernel kills it when this process ends."""
     parent = os.getpid()
 
@@ -169,8 +169,8 @@ def spawn(command, *, folder, log, environment=None, user=None, lasting=False, k
             return subprocess.Popen(
                 [str(word) for word in command], cwd=folder, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
                 env={**os.environ, **(environment or {})}, start_new_session=True, pass_fds=tuple(keep_open),
-                preexec_fn=prepare,
-                **({"user": user, "group": user, "extra_groups": []} if user else {}))
+                preexec_fn=prepare, group=gid or user,
+                **({"user": user, "extra_groups": []} if user else {}))
 
     child = _spawner.submit(start).result()
     _children[child.pid] = child

@@ -14,6 +14,7 @@ class Server:
     can find it."""
 
     user = None  # the account to run as, if the server refuses to be root
+    gid: int | None = None  # a group of its own, by which firewall.py knows its connections
     farewell = signal.SIGTERM  # the signal that makes it end normally and soon
     nice = 0  # if it is not 0, it counts all the time, in place of the next two
     # A server that runs needs little CPU time, but at once: otherwise it is silent, and that raises alerts. A start takes seconds of CPU
@@ -50,7 +51,7 @@ class Server:
             self.ended_by_test = False
             self.prepare()
             process = spawn(self.command(), folder=self.folder, log=self.log, environment=self.environment(), user=self.user,
-                            lasting=self.lab.lasting, nice=self.nice, session_nice=self.nice_until_ready,
+                            gid=self.gid, lasting=self.lab.lasting, nice=self.nice, session_nice=self.nice_until_ready,
                             keep_open=[self.lab.ports.lock] if self.lab.ports.lock else [])
             (self.folder / "pid").write_text(str(process))
         return self

@@ -1,0 +1,100 @@
+"""The table of faults: each connection that Druid needs, broken in three ways, and the faults of processes and resources."""
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from dataclasses import dataclass, field, replace
+from functools import partial
+
+from . import causes
+from .judge import Expectation
+from .site import Setup
+
+
+@dataclass(frozen=True)
+class Case:
+    name: str
+    cause: Callable[..., AbstractContextManager[None]]  # gets the site, and then the servers of each group
+    groups: list[str]  # keys of site.GROUPS
+    expected: Expectation = field(default_factory=Expectation)
+    missed_because: str = ""  # set while the agent is known to miss the fault
+    setup: Setup = field(default_factory=Setup)
+    has_balancer: bool = True  # the agent pages for Routers only if users have no load balancer
+
+
+ANY, HURTS, HARMLESS = Expectation(), Expectation(hurts=True), Expectation(is_harmless=True)
+NAMED, WARNS = Expectation(hurts=True, page_names_culprit=True), Expectation(warns_within=120)
+PLAIN, STREAM, DISKS = Setup(), Setup(stream=True), Setup(stalling_disks=True)
+
+NO_REAL_QUERY = "the agent's queries read no real rows"
+NO_PROOF_OF_WRITES = "the agent does not check that Druid's writes reach the database and end"
+NO_PROOF_OF_ARRIVAL = "the agent does not follow tasks until their segments are loaded"
+
+
+def connection(client: str, target: str, expected: Expectation = ANY, missed_because: str = "", *, setup: Setup = PLAIN,
+               has_balancer: bool = True, retries_help: bool = False) -> list[Case]:
+    """With `retries_help`, Druid may get its work done between the turns of the intermittent fault."""
+    refused, dropped, intermittent = (
+        Case(f"{client}-to-{target}-{cause.__name__}", cause, [client, target], expected, missed_because, setup, has_balancer)
+        for cause in (causes.refused, causes.dropped, causes.intermittent))
+    return [refused, dropped, replace(intermittent, expected=ANY, missed_because="") if retries_help else intermittent]
+
+
+IN_TURNS = [
+    Case("brokers-stall", causes.stalls, ["brokers"], HURTS),
+    Case("router-stalls", causes.stalls, ["router"], HURTS, has_balancer=False),
+    Case("leader-stalls", causes.stalls, ["leader"], HURTS),
+    Case("zookeeper-stalls", causes.stalls, ["zookeeper"], HURTS),
+    Case("primary-stalls", causes.stalls, ["primary"], HURTS),
+    Case("primary-crashes", causes.crashes, ["primary"], WARNS),
+    Case("balancer-fails-30-percent", partial(causes.errors, percent=30), ["balancer"], HURTS),
+    Case("balancer-fails-90-percent", partial(causes.errors, percent=90), ["balancer"], HURTS),
+    Case("harmless-errors", partial(causes.errors, percent=1), ["balancer"], HARMLESS),
+    Case("harmless-packet-loss", partial(causes.packet_loss, share=0.02), [], HARMLESS),
+    Case("harmless-pauses", partial(causes.stalls, seconds=3, period=60), ["leader", "brokers", "one-historical"], HARMLESS),
+]
+
+CONNECTIONS = [
+    *connection("balancer", "brokers", HURTS),
+    *connection("balancer", "one-broker"),
+    *connection("router", "brokers", HURTS, has_balancer=False),
+    *connection("router", "masters"),
+    *connection("brokers", "historicals", NAMED, NO_REAL_QUERY),
+    *connection("brokers", "one-historical", NAMED, NO_REAL_QUERY),
+    *connection("one-broker", "historicals", NAMED, NO_REAL_QUERY),
+    *connection("brokers", "worker", NAMED, NO_REAL_QUERY, setup=STREAM),
+    *connection("masters", "historicals", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
+    *connection("masters", "worker", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
+    *connection("worker", "masters", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
+    *connection("worker", "kafka", HURTS, setup=STREAM, retries_help=True),
+    *connection("masters", "kafka", setup=STREAM),
+    *connection("masters", "endpoint", HURTS, NO_PROOF_OF_WRITES),
+    *connection("standby-master", "endpoint"),
+    *connection("endpoint", "primary", HURTS),
+    *connection("standby", "primary", WARNS),
+    *connection("masters", "zookeeper", HURTS),
+    *connection("leader", "zookeeper"),
+    *connection("router", "zookeeper"),
+    *connection("brokers", "zookeeper"),
+    *connection("historicals", "zookeeper"),
+    *connection("worker", "zookeeper"),
+    *connection("one-follower", "zookeeper-leader", WARNS),
+    *connection("zookeeper", "zookeeper", HURTS),
+]
+
+RESOURCES = [
+    Case("historical-threads-used-up", causes.threads_used_up, ["one-historical"], replace(HURTS, is_overload=True), NO_REAL_QUERY),
+    Case("historical-files-unreadable", causes.files_unreadable, ["one-historical"], NAMED, NO_REAL_QUERY),
+    Case("brokers-capacity-used-up", causes.capacity_used_up, ["brokers"], HURTS,
+         "a Broker that refuses all queries with 429 counts as serving", Setup(query_limit=True)),
+    Case("deep-storage-unwritable", causes.deep_storage_unwritable, [], HURTS, NO_PROOF_OF_ARRIVAL),
+    Case("database-password-changed", causes.password_changed, ["primary"], HURTS, NO_PROOF_OF_WRITES),
+    Case("database-connection-limit", causes.connection_limit_reached, ["primary"], HURTS, NO_PROOF_OF_WRITES),
+    Case("database-rights-revoked", causes.rights_revoked, ["primary"], HURTS, NO_PROOF_OF_WRITES),
+    Case("database-tables-locked", causes.tables_locked, ["primary"], HURTS, NO_PROOF_OF_WRITES),
+    Case("database-disk-hangs", causes.disk_hangs, ["primary"], HURTS, NO_PROOF_OF_WRITES, DISKS),
+    Case("database-accepts-nobody", causes.postmaster_frozen, ["primary"], WARNS, "the agent's open connection hides that new ones hang"),
+    Case("zookeeper-leader-disk-hangs", causes.disk_hangs, ["zookeeper-leader"], WARNS,
+         "a member that serves counts as a voter, even if it writes no log", DISKS),
+    Case("takeover-without-database", causes.takeover_without_database, ["standby-master", "leader"], HURTS),
+]
+
+CASES = {case.name: case for case in IN_TURNS + CONNECTIONS + RESOURCES}
