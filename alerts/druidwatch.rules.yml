@@ -218,6 +218,39 @@ groups:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaFailsOften
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="FailsOften",state="violated",tier="zookeeper"}
+              or last_over_time(druid_ha_invariant{invariant="FailsOften",state="violated",tier="zookeeper"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="FailsOften",tier="zookeeper"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="FailsOften",state="unknown",tier="zookeeper"}
+                or last_over_time(druid_ha_invariant{invariant="FailsOften",state="unknown",tier="zookeeper"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaFailsOften",alertstate="firing",tier="zookeeper"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="FailsOften",tier="zookeeper"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="FailsOften",tier="zookeeper"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 10s
+        labels:
+          severity: warning
+          tier: zookeeper
+        annotations:
+          summary: 'A ZooKeeper member fails again and again.'
+          description: '{{ $labels.druid_cluster }} has a ZooKeeper member that fails again and again: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaMemberDown
         expr: |-
           (
@@ -616,6 +649,39 @@ groups:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaFailsOften
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="FailsOften",state="violated",tier="metadata"}
+              or last_over_time(druid_ha_invariant{invariant="FailsOften",state="violated",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="FailsOften",tier="metadata"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="FailsOften",state="unknown",tier="metadata"}
+                or last_over_time(druid_ha_invariant{invariant="FailsOften",state="unknown",tier="metadata"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaFailsOften",alertstate="firing",tier="metadata"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="FailsOften",tier="metadata"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="FailsOften",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 10s
+        labels:
+          severity: warning
+          tier: metadata
+        annotations:
+          summary: 'A metadata store node fails again and again.'
+          description: '{{ $labels.druid_cluster }} has a metadata store node that fails again and again: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
           (
@@ -1079,6 +1145,39 @@ groups:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaFailsOften
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="FailsOften",state="violated",tier="master"}
+              or last_over_time(druid_ha_invariant{invariant="FailsOften",state="violated",tier="master"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="FailsOften",tier="master"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="FailsOften",state="unknown",tier="master"}
+                or last_over_time(druid_ha_invariant{invariant="FailsOften",state="unknown",tier="master"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaFailsOften",alertstate="firing",tier="master"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="FailsOften",tier="master"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="FailsOften",tier="master"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 10s
+        labels:
+          severity: warning
+          tier: master
+        annotations:
+          summary: 'A master fails again and again.'
+          description: '{{ $labels.druid_cluster }} has a master that fails again and again: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
           (
@@ -2434,6 +2533,39 @@ groups:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaFailsOften
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="FailsOften",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="FailsOften",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="FailsOften",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="FailsOften",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="FailsOften",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaFailsOften",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="FailsOften",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="FailsOften",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 10s
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A Historical fails again and again.'
+          description: '{{ $labels.druid_cluster }} has a Historical that fails again and again: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
           (
@@ -2568,6 +2700,39 @@ groups:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaFailsOften
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="FailsOften",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="FailsOften",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="FailsOften",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="FailsOften",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="FailsOften",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaFailsOften",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="FailsOften",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="FailsOften",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 10s
+        labels:
+          severity: warning
+          tier: broker
+        annotations:
+          summary: 'A Broker fails again and again.'
+          description: '{{ $labels.druid_cluster }} has a Broker that fails again and again: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNoRedundancy
         expr: |-
           (
@@ -2831,8 +2996,8 @@ groups:
           severity: warning
           tier: balancer
         annotations:
-          summary: 'The load balancer sends requests to a dead Broker.'
-          description: '{{ $labels.druid_cluster }} has a load balancer that routes to a dead Broker: {{ $labels.node }}.'
+          summary: 'Some requests through the load balancer fail.'
+          description: '{{ $labels.druid_cluster }} has a load balancer through which some requests fail: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/balancer/RoutesToDead{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceFails
         expr: |-
@@ -3001,6 +3166,39 @@ groups:
           summary: 'All watched nodes on a host are down.'
           description: '{{ $labels.druid_cluster }} has a host on which all watched nodes are down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/HostDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaFailsOften
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="FailsOften",state="violated",tier="router"}
+              or last_over_time(druid_ha_invariant{invariant="FailsOften",state="violated",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="FailsOften",tier="router"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="FailsOften",state="unknown",tier="router"}
+                or last_over_time(druid_ha_invariant{invariant="FailsOften",state="unknown",tier="router"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaFailsOften",alertstate="firing",tier="router"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="FailsOften",tier="router"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="FailsOften",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 10s
+        labels:
+          severity: warning
+          tier: router
+        annotations:
+          summary: 'A Router fails again and again.'
+          description: '{{ $labels.druid_cluster }} has a Router that fails again and again: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/FailsOften{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
         expr: |-
           (

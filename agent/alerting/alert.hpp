@@ -48,6 +48,7 @@ struct Alert {
     /// The violation has ended, but this agent keeps the alert for a while: `flap_damping` or
     /// `keep_firing`.
     bool kept = false;
+    bool is_intermittent = false;  ///< see `Verdict::is_intermittent`
     /// When it happened, if the alert is about something that is over.
     std::optional<WallTime> happened_at{};
     std::string summary;         ///< static sentence of the catalog

@@ -77,7 +77,10 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
             input.keep_firing = invariant->keep_firing;
             input.looks_back = invariant->looks_back;
             input.state = alerts && verdict.ends_alert ? State::holds : verdict.state;
-            input.summary = invariant->summary;
+            input.is_outage = invariant->providers != nullptr;
+            input.is_intermittent = verdict.is_intermittent;
+            input.summary =
+                verdict.is_intermittent ? invariant->if_intermittent.summary : invariant->summary;
             input.possible_causes = invariant->because_of;
             input.since = verdict.since;
             input.is_explained = verdict.explained_by != nullptr;

@@ -176,8 +176,16 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
         alert.firing_since = now.wall;
     }
     const bool returns = std::exchange(entry.was_kept, false);
-    if (fires_now || returns) flapping_.note_fault(alert.key, now);
-    entry.keep_until = now.mono + std::max(input.keep_firing, flapping_.calm(alert.key, now.mono));
+    const bool is_same_outage =
+        alert.is_intermittent ||
+        (input.is_outage && now.mono - entry.proved_at <= flapping_.calm_after_outage());
+    if (fires_now || (returns && !is_same_outage)) flapping_.note_fault(alert.key, now);
+    const auto keep_for = std::max({input.keep_firing, flapping_.calm(alert.key, now.mono),
+                                    input.is_outage ? flapping_.calm_after_outage() : 0ms});
+    // After a restart, the window is empty, and needs the time `settling` to show the fault again.
+    const bool is_settling = alert.is_intermittent && entry.keep_until > now.mono + keep_for;
+    if (!is_settling) entry.keep_until = now.mono + keep_for;
+    alert.is_intermittent = input.is_intermittent || is_settling;
     if (const auto reported = flapping_.reported(alert.key, now.mono); !reported.empty()) {
         alert.description += ' ' + reported;
     }
@@ -191,6 +199,11 @@ bool Lifecycle::fires(std::string_view cluster, std::string_view cause) const {
         return key.cluster == cluster && entry.alert.state == AlertState::firing &&
                invariants::to_string({key.tier, key.name}) == cause;
     });
+}
+
+bool Lifecycle::fires(const AlertKey& key) const {
+    const auto found = entries_.find(key);
+    return found != entries_.end() && found->second.alert.state == AlertState::firing;
 }
 
 bool Lifecycle::resolve_if_due(Entry& entry, Instant now) {

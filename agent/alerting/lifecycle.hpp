@@ -38,6 +38,8 @@ struct AlertInput {
     PeerVerdict peers{};                    ///< what other agents prove about it
     bool is_explained = false;              ///< see `Verdict::explained_by`
     invariants::DisputedHold if_disputed{};
+    bool is_outage = false;        ///< of a service
+    bool is_intermittent = false;  ///< see `Verdict::is_intermittent`
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.
@@ -77,6 +79,8 @@ class Lifecycle {
     /// All alerts, worst first. A pending alert whose evidence is missing now is left out:
     /// nothing proves it now.
     std::vector<Alert> alerts() const;
+
+    bool fires(const AlertKey& key) const;
 
     /// The alerts whose hold runs now.
     std::vector<AlertKey> pending() const;

@@ -29,7 +29,7 @@ std::vector<RememberedAlert> Lifecycle::remember(Instant now) const {
             .needs_proof = entry.needs_proof};
         // The wait after a restart is no reason to send the alert after the next one.
         if (const auto until = std::max(entry.keep_until, entry.evidence_until);
-            until && *until > now.mono && !entry.alert.unproved) {
+            until && *until > now.mono + flapping_.calm_after_outage() && !entry.alert.unproved) {
             remembered.keep_until = wall_of(*until, now);
         }
         for (const auto& fault : flapping_.recent_faults(key, now.mono)) {

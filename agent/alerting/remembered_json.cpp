@@ -43,6 +43,7 @@ Alert read_alert(const json::object& object) {
     alert.resolved_at = time(object.at("resolved_at"));
     if (const auto* at = object.if_contains("happened_at")) alert.happened_at = time(*at);
     alert.violated_now = object.at("violated_now").as_bool();
+    alert.is_intermittent = object.contains("is_intermittent");
     alert.summary = text(object.at("summary"));
     alert.description = text(object.at("description"));
     alert.probable_cause = text(object.at("probable_cause"));
@@ -74,6 +75,7 @@ std::string to_json(const RememberedAlert& remembered) {
                         {"violated_for_ms", remembered.violated_for.count()}};
     if (alert.happened_at) object["happened_at"] = to_microseconds(*alert.happened_at);
     if (remembered.keep_until) object["keep_until"] = to_microseconds(*remembered.keep_until);
+    if (alert.is_intermittent) object["is_intermittent"] = true;
     if (remembered.needs_proof) object["needs_proof"] = true;
     json::array fired_at;
     for (const auto at : remembered.fired_at) fired_at.emplace_back(to_microseconds(at));

@@ -60,6 +60,14 @@ enum class Schedule {
     by_probe,       ///< the probe of its kind of node has code for it
 };
 
+/// What the share of a check's failures over time tells about its node: see `RecentFailures`.
+enum class Signal : std::uint8_t {
+    none,         ///< the check is too rare for a share, or users don't need what it asks for
+    liveness,     ///< the process answers, and is ready
+    work,         ///< it does what users need: a query, a request to the leader, a new session
+    replication,  ///< a standby database gets the changes of its primary
+};
+
 /// All of a check that does not depend on the type of its answer.
 struct CheckInfo {
     Tier tier;
@@ -78,6 +86,7 @@ struct CheckInfo {
     std::uint8_t answers_kept = 1;  ///< how many in a row the rules compare
     /// All nodes give nearly the same long answer, so a recording has only the differences.
     bool is_alike_on_all_nodes = false;
+    Signal signal = is_liveness ? Signal::liveness : Signal::none;
 
     bool may_block() const { return request.cost != Cost::from_memory; }
     bool is_needed_for_first_view() const { return !may_block() && !is_optional; }

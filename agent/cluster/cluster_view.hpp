@@ -12,6 +12,7 @@
 #include "cluster/druid/druid_view.hpp"
 #include "cluster/evidence.hpp"
 #include "cluster/metadata/metadata_view.hpp"
+#include "cluster/windows/recent_failures.hpp"
 #include "cluster/zookeeper/zookeeper_view.hpp"
 #include "config/config.hpp"
 
@@ -46,6 +47,7 @@ struct ClusterView {
     /// announces names.
     std::map<std::string, std::string> same_hosts{};
     std::map<std::string, LostHost> lost_hosts{};  ///< by the name of the host
+    RecentFailures recent_failures{};
     CopyOnWrite<ServerList> servers{ServerList()};
     CopyOnWrite<KubernetesView> kubernetes{};  ///< empty if the agent does not ask the API server
     CopyOnWrite<Certificates> certificates{};  ///< empty without TLS

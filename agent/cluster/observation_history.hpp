@@ -109,6 +109,9 @@ class ObservationHistory {
                newest()->asked.mono >= other.asked.mono;
     }
 
+    /// For how long an observation is evidence.
+    milliseconds stale_after() const { return stale_after_; }
+
     /// When the newest observation becomes too old to be evidence.
     std::optional<Monotonic> stale_at() const {
         const auto* observation = newest();

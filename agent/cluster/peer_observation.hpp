@@ -21,7 +21,8 @@ struct PeerObservation {
     std::string peer;  ///< host:port of the other agent
     /// When the node last answered the peer, by our clock. If this is not exact, it is too early.
     Instant answered;
-    Monotonic heard;  ///< when we asked the peer
+    Monotonic heard;                  ///< when we asked the peer
+    Monotonic reached_since = heard;  ///< each report since then has said that the node answers
 };
 
 /// Tells whether a peer reaches a node that this agent does not reach. `add` takes each fast

@@ -10,7 +10,9 @@ bool record_peer_report(ClusterView& view, const std::string& peer, const PeerRe
         const auto found = reach.find(node.node);
         const auto& old = node.peer_observation;
         if (found != reach.end()) {
-            const PeerObservation observed{peer, asked + -found->second, asked.mono};
+            PeerObservation observed{peer, asked + -found->second, asked.mono};
+            if (old && asked.mono - old->heard <= PeerObservation::fresh_for)
+                observed.reached_since = old->reached_since;
             if (!old || old->peer == peer || old->answered.mono < observed.answered.mono) {
                 node.peer_observation = observed;
             }

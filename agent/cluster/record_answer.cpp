@@ -3,6 +3,7 @@
 #include "cluster/all_checks.hpp"
 #include "cluster/data/count_schedule.hpp"
 #include "cluster/metadata/druid_sessions.hpp"
+#include "cluster/windows/record_outcome.hpp"
 
 namespace druidwatch::cluster {
 
@@ -22,7 +23,7 @@ struct AnswerRecorder {
     bool record(Master& master, const Check<Master, bool>& check,
                 const Observation<bool>& seen) const {
         if (!check.is_liveness) return check.of(master)->record(seen);
-        const auto role = check.tier == Tier::coordinator ? Role::coordinator : Role::overlord;
+        const auto role = role_of(check.tier);
         const bool changed = view.druid->record_claim(master, role, seen);
         // Two claims may be two leaders or a hand-over. The next answers decide.
         effects.leader_in_doubt = seen.answer == true &&
@@ -183,6 +184,7 @@ Effects record_answer(ClusterView& view, const Answer& answer, const config::Glo
         const AnswerRecorder recorder{view, effects};
         effects.changed = recorder.record(node, check, seen);
         recorder.conclude(node, seen);
+        if (check.signal != Signal::none) record_outcome(view, node, check, seen);
         if (is_first || !effects.changed) effects.suspect.reset();
     });
     if (answer.to(checks::master_properties) || answer.to(checks::conf))

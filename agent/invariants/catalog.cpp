@@ -12,6 +12,7 @@
 #include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
 #include "invariants/ingestion/ingestion.hpp"
+#include "invariants/intermittent/faults.hpp"
 #include "invariants/masters/master.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/metadata.hpp"
@@ -50,6 +51,7 @@ constexpr InvariantId no_overlord{Tier::overlord, "NoLeader"};
 constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
 constexpr InvariantId named_stream_stopped{Tier::ingestion, "IngestionStopped"};
 constexpr InvariantId no_router{Tier::router, "NoneServing"};
+constexpr InvariantId routes_to_dead{Tier::balancer, "RoutesToDead"};
 constexpr InvariantId host_of_member{Tier::zookeeper, "HostDown"};
 constexpr InvariantId host_of_database{Tier::metadata, "HostDown"};
 constexpr InvariantId host_of_master{Tier::master, "HostDown"};
@@ -161,6 +163,22 @@ Invariant data_source_fails_row(std::string_view node) {
             .rule = rule<data_sources::fails, Which>};
 }
 
+/// A tier's row for nodes that fail often. The hold is short, because the verdict rests on a
+/// minute.
+template <Tier Which>
+Invariant fails_often_row(std::string_view node, std::vector<InvariantId> symptoms) {
+    return {.id = {Which, "FailsOften"},
+            .severity = warning,
+            .hold = 10s,
+            .found_after = 1min,
+            .of_a_node = true,
+            .summary = fmt::format("A {} fails again and again.", node),
+            .phrase = fmt::format("has a {} that fails again and again", node),
+            .rule = rule<nodes_with_failures, Which>,
+            .reports_failure_rate = true,
+            .symptoms = std::move(symptoms)};
+}
+
 std::vector<Invariant> of_cluster() {
     return {
         {.id = out_of_reach,
@@ -190,7 +208,11 @@ std::vector<Invariant> of_zookeeper() {
          .longest_hold = zookeeper::no_answer_hold,
          .summary = "ZooKeeper can't write.",
          .phrase = "has a ZooKeeper that can't write",
-         .rule = rule<zookeeper::quorum_lost>},
+         .rule = rule<zookeeper::quorum_lost>,
+         .providers = providers::members,
+         .if_intermittent = {"ZooKeeper fails most of the time.",
+                             "has a ZooKeeper that fails most of the time"},
+         .symptoms = {{Tier::zookeeper, "MemberDown"}, {Tier::zookeeper, "SessionUnusable"}}},
         {.id = {Tier::zookeeper, "QuorumAtRisk"},
          .severity = warning,
          .hold = zookeeper::quorum_at_risk_hold,
@@ -207,6 +229,10 @@ std::vector<Invariant> of_zookeeper() {
          .phrase = "has two ZooKeeper leaders",
          .rule = rule<zookeeper::multiple_leaders>},
         host_down_row<host_of_member>(),
+        fails_often_row<Tier::zookeeper>("ZooKeeper member", {{Tier::zookeeper, "MemberDown"},
+                                                              {Tier::zookeeper, "MemberNotServing"},
+                                                              {Tier::zookeeper, "QuorumAtRisk"},
+                                                              out_of_sync}),
         {.id = {Tier::zookeeper, "MemberDown"},
          .severity = warning,
          .hold = 10s,
@@ -288,7 +314,11 @@ std::vector<Invariant> of_metadata() {
          .because_of = {store_lost},
          .summary = "The metadata store has no writable primary.",
          .phrase = "has no metadata store primary",
-         .rule = rule<metadata::no_primary>},
+         .rule = rule<metadata::no_primary>,
+         .providers = providers::primary,
+         .if_intermittent = {"The primary of the metadata store fails most of the time.",
+                             "has a metadata store primary that fails most of the time"},
+         .symptoms = {database_down, endpoint_not_primary, replication_broken}},
         {.id = {Tier::metadata, "SplitBrain"},
          .severity = critical,
          .hold = 0s,
@@ -297,6 +327,9 @@ std::vector<Invariant> of_metadata() {
          .phrase = "has two writable metadata store nodes",
          .rule = rule<metadata::split_brain>},
         host_down_row<host_of_database>(),
+        fails_often_row<Tier::metadata>(
+            "metadata store node",
+            {database_down, replication_broken, {Tier::metadata, "NoFailoverCandidate"}}),
         {.id = database_down,
          .severity = warning,
          .hold = 10s,
@@ -359,7 +392,10 @@ std::vector<Invariant> of_metadata() {
          .summary = "Druid's database address does not lead to the primary.",
          .phrase = "has a database address that does not lead to the primary",
          .applies_to = has_endpoint,
-         .rule = rule<metadata::endpoint_not_primary>},
+         .rule = rule<metadata::endpoint_not_primary>,
+         .providers = providers::none,
+         .if_intermittent = {"Druid's database address fails most of the time.",
+                             "has a database address that fails most of the time"}},
         {.id = {Tier::metadata, "DruidOnStandby"},
          .severity = critical,
          .hold = 30s,
@@ -405,8 +441,19 @@ std::vector<Invariant> of_master() {
          .summary = "No master answers.",
          .phrase = "has no master",
          .applies_to = needs_masters,
-         .rule = rule<master::none_serving>},
+         .rule = rule<master::none_serving>,
+         .providers = providers::none,
+         .if_intermittent = {"The masters fail most of the time.",
+                             "has masters that fail most of the time"}},
         host_down_row<host_of_master>(),
+        fails_often_row<Tier::master>("master", {master_down,
+                                                 {Tier::coordinator, "NoStandby"},
+                                                 {Tier::overlord, "NoStandby"},
+                                                 {Tier::coordinator, "StandbyNotCandidate"},
+                                                 {Tier::overlord, "StandbyNotCandidate"},
+                                                 {Tier::coordinator, "RedirectBroken"},
+                                                 {Tier::overlord, "RedirectBroken"},
+                                                 {Tier::router, "NoLeaderRoute"}}),
         {.id = master_down,
          .severity = warning,
          .hold = 10s,
@@ -462,7 +509,11 @@ std::vector<Invariant> of_role() {
          .summary = fmt::format("No {} leads.", named),
          .phrase = fmt::format("has no leading {}", named),
          .applies_to = needs_leader<Which>,
-         .rule = rule<role::no_leader, Which>},
+         .rule = rule<role::no_leader, Which>,
+         .providers = providers::leader,
+         .if_intermittent = {fmt::format("The leading {} fails most of the time.", named),
+                             fmt::format("has a leading {} that fails most of the time", named)},
+         .symptoms = {unhealthy, not_initialized, master_down, {Tier::router, "NoLeaderRoute"}}},
         {.id = several,
          .severity = critical,
          .hold = 1s,
@@ -678,6 +729,7 @@ std::vector<Invariant> of_historical() {
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::no_room_to_heal>},
         host_down_row<host_of_historical>(),
+        fails_often_row<Tier::historical>("Historical", {{Tier::historical, "NodeDown"}}),
         {.id = {Tier::historical, "NodeDown"},
          .severity = warning,
          .hold = 10s,
@@ -699,7 +751,17 @@ std::vector<Invariant> of_broker() {
          .phrase = "has no serving Broker",
          .applies_to = needs_brokers,
          .compares_nodes = true,
-         .rule = rule<broker::none_serving>},
+         .rule = rule<broker::none_serving>,
+         .providers = providers::brokers,
+         .if_intermittent = {"The Brokers fail most of the time.",
+                             "has Brokers that fail most of the time"},
+         .symptoms = {{Tier::broker, "NodeDown"},
+                      {Tier::broker, "QueryFails"},
+                      {Tier::broker, "NoRedundancy"},
+                      {Tier::balancer, "Down"},
+                      routes_to_dead,
+                      no_router,
+                      {Tier::router, "NoBrokerRoute"}}},
         {.id = data_source_down,
          .severity = critical,
          .hold = cluster::default_session_timeout + 5s + data_sources::after_failover,
@@ -711,6 +773,12 @@ std::vector<Invariant> of_broker() {
          .applies_to = needs_brokers,
          .rule = rule<data_sources::down>},
         host_down_row<host_of_broker>(),
+        fails_often_row<Tier::broker>("Broker", {{Tier::broker, "NodeDown"},
+                                                 {Tier::broker, "NotReady"},
+                                                 {Tier::broker, "QueryFails"},
+                                                 {Tier::broker, "NoRedundancy"},
+                                                 routes_to_dead,
+                                                 {Tier::router, "NoBrokerRoute"}}),
         {.id = {Tier::broker, "NoRedundancy"},
          .severity = warning,
          .hold = 15s,
@@ -771,14 +839,19 @@ std::vector<Invariant> of_balancer() {
          .of_a_node = true,
          .summary = "The load balancer in front of the Brokers is down.",
          .phrase = "has a load balancer down",
-         .rule = rule<balancer::down>},
-        {.id = {Tier::balancer, "RoutesToDead"},
+         .rule = rule<balancer::down>,
+         .providers = providers::proxies,
+         .if_intermittent = {"The load balancer fails most of the time.",
+                             "has a load balancer that fails most of the time"},
+         .symptoms = {routes_to_dead}},
+        {.id = routes_to_dead,
          .severity = warning,
          .hold = 15s,
          .of_a_node = true,
-         .summary = "The load balancer sends requests to a dead Broker.",
-         .phrase = "has a load balancer that routes to a dead Broker",
-         .rule = rule<balancer::routes_to_dead>},
+         .summary = "Some requests through the load balancer fail.",
+         .phrase = "has a load balancer through which some requests fail",
+         .rule = rule<balancer::routes_to_dead>,
+         .reports_failure_rate = true},
         data_source_fails_row<Tier::balancer>("load balancer"),
         {.id = {Tier::balancer, "Skewed"},
          .severity = warning,
@@ -809,8 +882,15 @@ std::vector<Invariant> of_router() {
          .summary = "No Router answers queries.",
          .phrase = "has no Router that answers queries",
          .applies_to = needs_routers,
-         .rule = rule<router::none_serving>},
+         .rule = rule<router::none_serving>,
+         .providers = providers::proxies,
+         .if_intermittent = {"The Routers fail most of the time.",
+                             "has Routers that fail most of the time"},
+         .symptoms = {{Tier::router, "NodeDown"}}},
         host_down_row<host_of_router>(),
+        fails_often_row<Tier::router>("Router", {{Tier::router, "NodeDown"},
+                                                 {Tier::router, "NoBrokerRoute"},
+                                                 {Tier::router, "NoLeaderRoute"}}),
         {.id = {Tier::router, "NodeDown"},
          .severity = warning,
          .hold = 10s,
@@ -1013,6 +1093,7 @@ const AgentAlert& agent_alert(std::string_view name) {
 
 std::string runbook_of(InvariantId id) {
     if (id.name == host_of_member.name) return "cluster/HostDown";
+    if (id.name == "FailsOften") return "cluster/FailsOften";
     if (id.name == "CertificateExpiring") return "cluster/CertificateExpiring";
     if (id.name == "DataSourceFails") return "broker/DataSourceFails";
     if (id.name == named_stream_stopped.name) return "ingestion/IngestionStopped";

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/tier.hpp"
+#include "invariants/intermittent/providers.hpp"
 #include "invariants/verdict.hpp"
 
 namespace druidwatch::invariants {
@@ -66,6 +67,22 @@ struct Invariant {
     /// If the cluster does not have what the invariant is about, there is no verdict, not even
     /// `holds`. Call it through `evaluate` in evaluation.hpp.
     Verdicts (*rule)(const Facts&);
+
+    // For faults that come and go: see intermittent/faults.hpp.
+
+    /// Set if the row is the outage of a service. Then it is also violated while most requests to
+    /// these nodes fail, or while its rule is violated most of the time.
+    ProviderGroups (*providers)(const Facts&, Tier, const std::string& node) = nullptr;
+    /// "No Broker serves" would be untrue then, so these texts replace those above.
+    struct {
+        std::string summary;
+        std::string phrase;
+    } if_intermittent{};
+    /// The row is also violated for each node that fails often. Each tier of nodes has one such
+    /// row.
+    bool reports_failure_rate = false;
+    /// The rows that single failures of such a fault violate.
+    std::vector<InvariantId> symptoms{};
 };
 
 /// All invariants, each once. Tiers that others depend on come first.

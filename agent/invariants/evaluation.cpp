@@ -5,18 +5,12 @@
 
 #include <boost/container/small_vector.hpp>
 
+#include "invariants/intermittent/faults.hpp"
 #include "invariants/pods.hpp"
 #include "invariants/unreachable.hpp"
 
 namespace druidwatch::invariants {
 namespace {
-
-/// One row of the catalog, while its verdicts may still change.
-struct Draft {
-    const Invariant* row;
-    Verdicts verdicts;
-};
-using Drafts = std::vector<Draft>;
 
 void replace_if_tier_has_no_pod(Drafts& drafts, const Facts& facts) {
     if (!facts.view.kubernetes) return;
@@ -127,8 +121,8 @@ void note_what_faults_explain(Drafts& drafts, const Facts&) {
 
 /// Every stage that may change a verdict after its rule, in their order.
 constexpr std::array stages{
-    replace_if_tier_has_no_pod, add_pods_to_violations,   wait_until_names_are_compared,
-    forget_if_no_node_answers,  note_what_faults_explain,
+    report_intermittent_faults,    replace_if_tier_has_no_pod, add_pods_to_violations,
+    wait_until_names_are_compared, forget_if_no_node_answers,  note_what_faults_explain,
 };
 
 /// Lets rows share their verdicts, if all of these hold and are about the same nodes.
@@ -151,13 +145,17 @@ class VerdictPool {
 
 }  // namespace
 
-std::vector<EvaluatedInvariant> evaluate(const Facts& facts, std::span<const Invariant> rows) {
+Drafts apply_rules(const Facts& facts, std::span<const Invariant> rows) {
     Drafts drafts;
     drafts.reserve(rows.size());
     for (const auto& row : rows) {
         if (!row.applies_to || row.applies_to(facts.view))
             drafts.push_back({&row, row.rule(facts)});
     }
+    return drafts;
+}
+
+std::vector<EvaluatedInvariant> apply_stages(Drafts drafts, const Facts& facts) {
     for (const auto stage : stages) stage(drafts, facts);
     std::erase_if(drafts, [](const Draft& draft) { return draft.verdicts.empty(); });
 

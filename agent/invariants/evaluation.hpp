@@ -45,9 +45,22 @@ class Evaluation {
     std::shared_ptr<const std::vector<EvaluatedInvariant>> rows_;
 };
 
-/// Applies the rule of each row, then the stages in evaluation.cpp. Leaves out the rows about what
-/// the cluster does not have.
-std::vector<EvaluatedInvariant> evaluate(const Facts& facts,
-                                         std::span<const Invariant> rows = catalog());
+/// One row of the catalog, while its verdicts may still change.
+struct Draft {
+    const Invariant* row;
+    Verdicts verdicts;
+};
+using Drafts = std::vector<Draft>;
+
+/// Leaves out the rows about what the cluster does not have.
+Drafts apply_rules(const Facts& facts, std::span<const Invariant> rows = catalog());
+
+/// Applies all that may change a verdict after its rule.
+std::vector<EvaluatedInvariant> apply_stages(Drafts drafts, const Facts& facts);
+
+inline std::vector<EvaluatedInvariant> evaluate(const Facts& facts,
+                                                std::span<const Invariant> rows = catalog()) {
+    return apply_stages(apply_rules(facts, rows), facts);
+}
 
 }  // namespace druidwatch::invariants

@@ -1,5 +1,6 @@
 #include "invariants/headroom.hpp"
 
+#include "analysis/brokers.hpp"
 #include "analysis/failover_manager.hpp"
 #include "analysis/standbys.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
@@ -70,9 +71,42 @@ std::optional<int> of_balancers(const Facts& facts) {
     return passing - 1;
 }
 
-}  // namespace
+/// How many nodes of the tier work at this moment, and so were counted, although they fail often.
+int unreliable_spares(const Facts& facts, Tier tier) {
+    const auto count = [&](const auto& nodes, auto was_counted) {
+        return static_cast<int>(std::ranges::count_if(nodes, [&](const auto& node) {
+            return facts.view.recent_failures.fails_often(tier, node.node) && was_counted(node);
+        }));
+    };
+    const auto answers = [&](const auto& node) {
+        return facts.status_of(node).status == Status::answers;
+    };
+    const auto leads_or_could = [](Readiness its) {
+        return its == Readiness::leads || its == Readiness::ready;
+    };
+    switch (tier) {
+        case Tier::zookeeper:
+            return count(facts.view.zookeeper->members,
+                         [&](const auto& member) { return answers(member) && !member.observes(); });
+        case Tier::metadata:
+            return count(facts.store().nodes, [&](const auto& node) {
+                return leads_or_could(readiness_of(facts, node));
+            });
+        case Tier::historical:
+            return count(facts.druid().historicals, answers);
+        case Tier::broker:
+            return count(facts.druid().brokers,
+                         [&](const auto& broker) { return serves(facts, broker) == true; });
+        case Tier::balancer:
+            return count(facts.druid().balancers, answers);
+        default:
+            return count(facts.druid().masters, [&](const auto& master) {
+                return leads_or_could(readiness_of(facts, cluster::role_of(tier), master));
+            });
+    }
+}
 
-std::vector<Headroom> headroom(const Facts& facts) {
+std::vector<Headroom> by_newest_answers(const Facts& facts) {
     const auto& view = facts.view;
     std::vector<Headroom> tiers;
     if (view.zookeeper)
@@ -91,6 +125,16 @@ std::vector<Headroom> headroom(const Facts& facts) {
         tiers.push_back({Tier::broker, of_brokers(facts)});
     }
     if (!view.druid->balancers.empty()) tiers.push_back({Tier::balancer, of_balancers(facts)});
+    return tiers;
+}
+
+}  // namespace
+
+std::vector<Headroom> headroom(const Facts& facts) {
+    auto tiers = by_newest_answers(facts);
+    for (auto& [tier, nodes] : tiers) {
+        if (nodes > 0) nodes = std::max(0, *nodes - unreliable_spares(facts, tier));
+    }
     return tiers;
 }
 

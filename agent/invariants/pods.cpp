@@ -18,9 +18,8 @@ std::vector<const Pod*> pods_concerned(const Verdict& verdict, const Invariant& 
     if (const auto* pod = kubernetes.pod_of(verdict.node)) return {pod};
     std::vector<const Pod*> pods;
     if (row.of_a_node || (!row.counts_spares && row.severity != Severity::critical)) return pods;
-    const bool is_of_role = row.id.tier == Tier::coordinator || row.id.tier == Tier::overlord;
     for (const auto& pod : kubernetes.pods) {
-        if (pod.tier == (is_of_role ? Tier::master : row.id.tier) &&
+        if (pod.tier == cluster::tier_of_process(row.id.tier) &&
             pod.state != cluster::PodState::ready)
             pods.push_back(&pod);
     }

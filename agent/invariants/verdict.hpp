@@ -54,6 +54,7 @@ struct Verdict {
     bool ends_alert = false;
     /// All nodes of a service are silent, and nothing shows why.
     bool lacks_witness = false;
+    bool is_intermittent = false;  ///< the service works at times, but fails most of the time
     DisputedHold if_disputed{};
     /// For `unknown`: the row whose violation is the reason; nullptr if there is none.
     const Invariant* explained_by = nullptr;

@@ -49,7 +49,10 @@ class Vocabulary {
             add(text);
         for (const auto name : input_names) add(name);
         add_keys(config::config_codec().keys);
-        for (const auto& row : invariants::catalog()) add_alert(row.id.name, row.summary);
+        for (const auto& row : invariants::catalog()) {
+            add_alert(row.id.name, row.summary);
+            add(row.if_intermittent.summary);
+        }
         for (const auto& alert : invariants::agent_alerts()) add_alert(alert.name, alert.summary);
         cluster::for_each_check([this]<class Node, class T>(const cluster::Check<Node, T>& check) {
             for (const auto text : {check.id, check.title, check.request.path}) add(text);

@@ -44,6 +44,9 @@ Names gone_after(const analysis::Facts& before, const Details& details, const No
             !has_fresh_result(before, node.node))
             gone.insert(node.node);
     });
+    for (const auto& [key, node] : view.recent_failures.nodes) {
+        if (node.fault != cluster::Intermittence::none) gone.insert(key.second);
+    }
     if (!view.druid) return gone;
     for_each_process_kind(*view.druid, [&](const auto& nodes) {
         for (const auto& node : nodes) {
@@ -131,7 +134,7 @@ void require_all_parts(Stop& stop, Situation& situation) {
         const auto why =
             known != at_present.end()
                 ? known->why
-                : fmt::format("It may need nodes that are silent or not ready: {}.",
+                : fmt::format("It may need nodes that are silent, not ready or unreliable: {}.",
                               analysis::enumerate_some({leaving.begin(), leaving.end()}));
         stop.object({.outcome = is_broken ? Outcome::not_now : Outcome::unknown,
                      .problem = fmt::format("The part `{}` is {}. {}", part.name,

@@ -9,6 +9,7 @@
 #include "cluster/cluster_view.hpp"
 #include "cluster/peer_reach.hpp"
 #include "cluster/zookeeper/memberships.hpp"
+#include "invariants/intermittent/faults.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "watch/health.hpp"
 
@@ -33,13 +34,14 @@ ClusterState::ClusterState(const config::Cluster& cluster, const config::Global&
 
 cluster::Effects ClusterState::apply(Input input, Instant at) {
     const auto effects = std::visit([&](const auto& one) { return take(one, at); }, input);
-    if (effects.suspect) fast_polling_.note_change(*effects.suspect, at.mono);
     if (recorded_) recorded_->push_back({view_.name, at, std::move(input)});
     return effects;
 }
 
-cluster::Effects ClusterState::take(const cluster::Answer& answer, Instant) {
-    return record_answer(view_, answer, global_);
+cluster::Effects ClusterState::take(const cluster::Answer& answer, Instant at) {
+    const auto effects = record_answer(view_, answer, global_);
+    if (effects.suspect) fast_polling_.note_change(*effects.suspect, at.mono, answer.node());
+    return effects;
 }
 
 cluster::Effects ClusterState::take(const cluster::NodeList& nodes, Instant) {
@@ -86,7 +88,14 @@ bool ClusterState::evaluate(Instant now) {
     const analysis::Facts facts(view_, now.mono);
     view_.lost_hosts = analysis::lost_hosts(facts);
     if (view_.metadata) invariants::metadata::note_end_of_outage(*view_.metadata, facts);
-    evaluated_ = invariants::evaluate(facts);
+    auto drafts = invariants::apply_rules(facts);
+    const auto is_firing = [&](invariants::InvariantId id, const std::string& node) {
+        return lifecycle_.fires({view_.name, id.tier, std::string(id.name), node});
+    };
+    for (const auto id :
+         follow_intermittent_faults(view_.recent_failures, drafts, facts, is_firing))
+        fast_polling_.note_doubt(id, now.mono);
+    evaluated_ = apply_stages(std::move(drafts), facts);
     auto inputs =
         alerting::make_alert_inputs(view_.name, evaluated_.rows(), overrides_, &lifecycle_);
     alerting::add_peer_verdicts(inputs, peers_, now.mono);
@@ -106,6 +115,14 @@ void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered
             view_.druid)
             view_.druid->ingestion.edit().remember_loss(
                 key.node, now + (one.alert.violated_since - now.wall));
+        // Only a node with a window gets the verdict that can end this alert.
+        if (key.name == "FailsOften" && one.alert.state == alerting::AlertState::firing) {
+            const Failure unknown{.reason = Reason::unavailable,
+                                  .attempted = "before the agent's start"};
+            view_.recent_failures
+                .window_for_result(key.tier, key.node, cluster::Signal::none, true)
+                ->add_state(now, &unknown);
+        }
         if (key.name != "HostDown" || one.alert.state != alerting::AlertState::firing) continue;
         view_.lost_hosts.try_emplace(view_.host_of(key.node));
     }

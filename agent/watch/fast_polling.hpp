@@ -20,16 +20,39 @@ class FastPolling {
     /// SinglePoint, for example, is an hour.
     static constexpr milliseconds while_pending = 1min;
 
-    void note_change(Tier tier, Monotonic now) { last_change_[tier] = now; }
+    /// The answers of a node that fails some requests change all the time. So its changes cause
+    /// only this much fast polling, which is enough to measure the share of its failures.
+    static constexpr milliseconds longest_for_one_cause = 75s;
+    /// After so long without a change, the node's changes count again.
+    static constexpr milliseconds calm_after = 3min;
+    /// An alert that is pending again and again counts only after this time. Mostly, the next
+    /// answers end it before.
+    static constexpr milliseconds refuted_within = 2500ms;
+
+    /// `cause`: the node whose answer has changed.
+    void note_change(Tier tier, Monotonic now, const std::string& cause = {});
+
+    /// More requests must show whether this outage is real. That counts as a change in its tier,
+    /// and in the tiers of its witnesses.
+    void note_doubt(invariants::InvariantId outage, Monotonic now);
     /// `alerts`: all alerts whose hold runs now.
     void note_pending(const std::vector<alerting::AlertKey>& alerts, Monotonic now);
 
     bool is_fast(Tier tier, Monotonic now) const;
 
-    /// When the next suspicion ends, if nothing else happens.
+    /// When the next suspicion begins or ends, if nothing else happens.
     std::optional<Monotonic> next_end(Monotonic now) const;
 
   private:
+    struct Series {
+        Monotonic last_change;
+        Monotonic::duration fast_for{};
+    };
+
+    /// Returns whether this cause may still lead to fast polling.
+    bool add_to_series(Tier tier, Monotonic now, const std::string& cause);
+
+    std::map<std::pair<Tier, std::string>, Series> series_;  ///< by cause
     std::map<Tier, Monotonic> last_change_;
     std::map<alerting::AlertKey, Monotonic> pending_since_;
 };

@@ -39,7 +39,8 @@ bool is_reported_by_its_cause(const Alert& alert, const std::vector<Alert>& aler
 
 std::string_view phrase_of(const Alert& alert) {
     const auto* row = invariants::find({alert.key.tier, alert.key.name});
-    return row ? row->phrase : std::string_view("has a problem");
+    if (!row) return "has a problem";
+    return alert.is_intermittent ? row->if_intermittent.phrase : row->phrase;
 }
 
 std::string_view node_kind(Tier tier) {

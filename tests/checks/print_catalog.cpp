@@ -5,6 +5,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "alerting/flapping.hpp"
+#include "analysis/failure_causes.hpp"
 #include "invariants/catalog.hpp"
 
 using namespace druidwatch;
@@ -20,6 +22,10 @@ boost::json::object reported(const Invariant& row) {
     for (const auto duration : {row.keep_firing, row.looks_back}) {
         if (duration > 0ms) lasts.emplace_back(seconds_of(duration));
     }
+    if (row.providers) lasts.emplace_back(seconds_of(alerting::Flapping::after_outage));
+    if (row.providers || row.reports_failure_rate)
+        lasts.emplace_back(seconds_of(analysis::recent_span));
+    if (row.reports_failure_rate) lasts.emplace_back(seconds_of(cluster::OutcomeWindow::length));
     return {{"tier", name_of(row.id.tier)},
             {"name", row.id.name},
             {"of_a_node", row.of_a_node},

@@ -57,6 +57,12 @@ FAULTS = {
         "agent/analysis/node_status.cpp", "announced(facts, *node.process) == false", "true"),
     "a lost host pages for its database after the consequences": Fault(
         "agent/analysis/node_status.cpp", "is_host_lost(facts, node.database->node)", "false"),
+    "one good answer ends an intermittent outage": Fault(
+        "agent/invariants/intermittent/follow.cpp", "still_fails_mostly(windows, now)", "false"),
+    "a Router is blamed for Brokers that fail often": Fault(
+        "agent/invariants/intermittent/follow.cpp", "has_other_cause(facts_, check.first, name, check.second)", "false"),
+    "the agent's own lossy network pages beside a peer": Fault(
+        "agent/invariants/intermittent/follow.cpp", "is_lost_only_here(facts, tier, node)", "false"),
 }
 
 

@@ -108,7 +108,10 @@ class Story {
         const auto servers = servers_named(step.words, world_);
         const auto text = fmt::format("{} {}", step.verb, fmt::join(step.words, " "));
         tell(text);
-        const auto end = fault.begin(world_, servers);
+        const bool is_partial =
+            step.percent < 100 || step.every > 0s || step.verb.ends_with("-between");
+        const auto end =
+            is_partial ? begin_partial(fault, step, servers) : fault.begin(world_, servers);
         // A restart of the agent counts as a second fault, because the agent forgets what it saw.
         if (faults_ == 1 && !is_of_agent(step) && have_one_cause(servers, world_))
             notifications_.emplace(world_.setup, alertmanager_, report_,
@@ -129,6 +132,29 @@ class Story {
             lasting_faults_ -= weight;
             if (weight > 0) changed_at_ = world_.now;
         });
+    }
+
+    Fault::End begin_partial(const Fault& fault, const Step& step, const Servers& servers) {
+        const auto mark = [servers](bool is_partial, int percent) {
+            for (auto* server : servers) {
+                server->has_partial_fault = is_partial;
+                server->percent = percent;
+            }
+        };
+        mark(true, step.percent);
+        const auto end = step.every > 0s ? Fault::End() : fault.begin(world_, servers);
+        for (auto after = 0ms; step.every > 0s && after + step.turn <= step.lasts;
+             after += step.every) {
+            events_.emplace(world_.now + after, [=, this, &fault] {
+                changed_at_ = world_.now;
+                if (const auto end_of_turn = fault.begin(world_, servers))
+                    events_.emplace(world_.now + step.turn, end_of_turn);
+            });
+        }
+        return [=] {
+            if (end) end();
+            mark(false, 100);
+        };
     }
 
     bool does_first_run() const { return world_.agent.runs && !world_.agent.is_starved; }
@@ -212,7 +238,7 @@ class Story {
         const auto works_for =
             works_.of(works && does_first_run() && operator_.is_done(), world_.now);
         const bool may_end = events_.empty() && works_for >= watched_after;
-        if (works_for > alerts_end_within) judge_.check_left();
+        if (works_for > world_.setup.stretched(alerts_end_within)) judge_.check_left();
         const bool is_calm = may_end && is_agent_calm();
         if (may_end && !is_calm && works_for > calm_within)
             report_.complain(world_.now, "the agent does not become calm");

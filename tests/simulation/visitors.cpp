@@ -29,6 +29,8 @@ using Hangs = std::function<bool(const Server&, std::string_view path, std::stri
 struct Visit {
     std::map<std::string, int> hanging;  ///< by server
     int counts = 0;
+    int requests = 0;
+    int queries = 0;  ///< in SQL
     int segment_lists = 0;
     int server_lists = 0;
     int failed_probes = 0;
@@ -41,6 +43,8 @@ struct VisitPlan {
     bool has_scrapers = true;
     std::vector<std::string> questions{};  ///< one for each caller of ok-to-stop
     std::uint64_t seed = 1;
+    std::optional<Kind> sick{};  ///< these servers fail a share of the requests
+    int percent = 0;
 };
 
 /// Asks again at once after each answer, and when it has waited too long.
@@ -72,7 +76,13 @@ Visit play_visit(const VisitPlan& plan) {
     const auto begins = world.now + 20s + step_length * random.below(200);
     while (world.now < begins + length_of_visit) {
         if (world.now == begins) {
+            for (auto* server : plan.sick ? world.all(*plan.sick) : Servers()) {
+                server->defect = Defect::failing_requests;
+                server->percent = plan.percent;
+            }
             world.keeps_request = [&](const Server& server, auto path, auto body) {
+                ++visit.requests;
+                visit.queries += path.ends_with("/sql");
                 visit.counts += path.contains("/loadstatus");
                 visit.segment_lists += path.ends_with("/segments");
                 visit.server_lists += path.ends_with("/servers?simple");
@@ -177,6 +187,21 @@ void check_healthy_druid(Limits& limits) {
     limits.at_most("lists of segments for these answers", objected.segment_lists, 0);
 }
 
+/// Fast polling must end, although the answers go on changing.
+void check_sick_druid(Limits& limits) {
+    const auto usual = play_visit({.has_scrapers = false});
+    for (const auto kind : {Kind::broker, Kind::master}) {
+        for (const int percent : {10, 30, 60, 90}) {
+            const auto visit =
+                play_visit({.has_scrapers = false, .sick = kind, .percent = percent});
+            const auto fault = fmt::format(" if {} fail {} %", about(kind).plural, percent);
+            limits.at_most("requests" + fault, visit.requests, 2 * usual.requests);
+            limits.at_most("queries" + fault, visit.queries, 2 * usual.queries);
+            limits.at_most("counts" + fault, visit.counts, 2 * usual.counts);
+        }
+    }
+}
+
 }  // namespace
 
 bool check_visitors(std::ostream& out) {
@@ -184,6 +209,7 @@ bool check_visitors(std::ostream& out) {
     check_hanging_druid(limits);
     check_hanging_queries(limits);
     check_healthy_druid(limits);
+    check_sick_druid(limits);
     return limits.are_kept();
 }
 

@@ -82,7 +82,8 @@ inline constexpr Check<Balancer, QueryResult> balancer_query{
      .interval = &config::Poll::broker_query,
      .request = select_one_request,
      .schedule = Schedule::by_probe,
-     .is_optional = true},
+     .is_optional = true,
+     .signal = Signal::work},
     stored_in<&Balancer::query>,
     parse_select_one};
 inline constexpr Check<Balancer, DataQueries> balancer_data_sources{

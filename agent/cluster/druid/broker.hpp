@@ -42,7 +42,8 @@ inline constexpr Check<Broker, QueryResult> broker_query{{.tier = Tier::broker,
                                                           .id = "select_one",
                                                           .title = "SELECT 1",
                                                           .interval = &config::Poll::broker_query,
-                                                          .request = select_one_request},
+                                                          .request = select_one_request,
+                                                          .signal = Signal::work},
                                                          stored_in<&Broker::query>,
                                                          parse_select_one};
 inline constexpr Check<Broker, ServersSeen> broker_servers{

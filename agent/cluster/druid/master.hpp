@@ -145,7 +145,8 @@ inline constexpr Check<Master, LeaderRequest> leaders_work{
      .request = {.path = by_role(R, "/druid/coordinator/v1/loadqueue?simple",
                                  "/druid/indexer/v1/workers"),
                  .max_body = leader_request_limit},
-     .schedule = Schedule::by_probe},
+     .schedule = Schedule::by_probe,
+     .signal = Signal::work},
     stored_in_role<R, &RoleAnswers::request>};
 inline constexpr Check<Master, DruidProperties> master_properties{
     {.tier = Tier::master,

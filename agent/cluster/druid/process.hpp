@@ -18,6 +18,10 @@ inline constexpr std::array both_roles{Role::coordinator, Role::overlord};
 constexpr Tier tier_of(Role role) {
     return role == Role::coordinator ? Tier::coordinator : Tier::overlord;
 }
+constexpr Role role_of(Tier tier) {
+    return tier == Tier::coordinator ? Role::coordinator : Role::overlord;
+}
+
 inline std::string_view name_of(Role role) { return name_of(tier_of(role)); }
 
 /// The first text for the Coordinator, the second for the Overlord.

@@ -84,7 +84,8 @@ inline constexpr Check<Router, QueryResult> router_query{{.tier = Tier::router,
                                                           .interval = &config::Poll::broker_query,
                                                           .request = select_one_request,
                                                           .schedule = Schedule::by_probe,
-                                                          .is_optional = true},
+                                                          .is_optional = true,
+                                                          .signal = Signal::work},
                                                          stored_in<&Router::query>,
                                                          parse_select_one};
 inline constexpr Check<Router, RouterBrokers> router_brokers{

@@ -81,7 +81,8 @@ inline constexpr Check<DatabaseNode, DatabaseState> database_node{
     {.tier = Tier::metadata,
      .id = "node",
      .title = "node statement",
-     .interval = &config::Poll::database},
+     .interval = &config::Poll::database,
+     .signal = Signal::liveness},
     stored_in<&DatabaseNode::answers>};
 /// For each host of the endpoint. It has no role, so its answers are its state.
 inline constexpr Check<DatabaseNode, DatabaseState> database_endpoint{

@@ -158,13 +158,15 @@ inline constexpr Check<ZooKeeperMember, NewSession> new_session{
      .id = "new_session",
      .title = "new session",
      .interval = &config::Poll::zookeeper_session,
-     .answers_kept = 6},
+     .answers_kept = 6,
+     .signal = Signal::work},
     stored_in<&ZooKeeperMember::new_session>};
 inline constexpr Check<ZooKeeperMember, bool> ruok{{.tier = Tier::zookeeper,
                                                     .id = "ruok",
                                                     .title = "ruok",
                                                     .interval = &config::Poll::zookeeper_member,
-                                                    .answers_kept = 6},
+                                                    .answers_kept = 6,
+                                                    .signal = Signal::liveness},
                                                    stored_in<&ZooKeeperMember::ruok>};
 inline constexpr Check<ZooKeeperMember, ServerState> mntr{
     {.tier = Tier::zookeeper,

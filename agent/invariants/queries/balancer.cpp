@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::ptrdiff_t failures_that_count = 2;
 constexpr milliseconds newest_failure_within = 7s;  // a reload drops the request that waits
-constexpr milliseconds newest_pass_within = 7s;     // three requests in a row may time out
+constexpr milliseconds newest_pass_within = 11s;    // three requests in a row may time out
 constexpr milliseconds dead_broker_found_within = 1min;
 
 std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {

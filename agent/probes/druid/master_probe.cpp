@@ -46,6 +46,14 @@ void MasterProbe::reconnect_if_leader_is_missing(Role role) {
 }
 
 void MasterProbe::record_is_leader(RoleState& state, const Result<bool>& answer) {
+    // A new term repeats all checks, and a count of segments. A leader that fails some requests
+    // must not get these after each error. No process restarts within this time.
+    constexpr milliseconds same_term_within = 4s;
+    const auto now = loop().now().mono;
+    if (answer) state.answered_at = now;
+    if (!answer && answer.error().http_status >= 500 && now - state.answered_at < same_term_within)
+        return;
+
     const auto says = answer ? std::optional(*answer) : std::nullopt;
     const auto before = std::exchange(state.is_leader, says);
     if (says != true) {
@@ -122,8 +130,9 @@ bool MasterProbe::report_work(RoleState& state, std::optional<unsigned> term, Ht
     // it still hangs.
     const bool hangs = !seen.answer && seen.answer.error().reason == Reason::timed_out;
     const bool works = seen.answer && seen.answer->fate == cluster::LeaderRequest::Status::answered;
-    // The answer says nothing about a term that began meanwhile.
-    if (!hangs) state.has_worked = term == state.term && works;
+    const bool is_error = !seen.answer && seen.answer.error().http_status >= 500;
+    // The answer says nothing about a term that began meanwhile. An error does not undo the count.
+    if (!hangs && !is_error) state.has_worked = term == state.term && works;
     const bool has_no_workers = works && seen.answer->usable_workers == 0U;
     report(state.work, round, std::move(seen));
     const bool is_first = !std::exchange(state.answers_work, works) && works;

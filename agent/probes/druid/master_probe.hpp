@@ -47,6 +47,7 @@ class MasterProbe final : public HttpProbe {
         const Check<cluster::LeaderRequest>& work;
         std::optional<bool> is_leader{};  ///< the newest `isLeader`; empty if it failed
         bool has_answered = false;        ///< it has answered `isLeader` before
+        Monotonic answered_at{};          ///< its last answer to isLeader
         bool has_worked = false;          ///< it has done a leader's work since it leads
         bool answers_work = false;        ///< the same, but perhaps before its first `isLeader`
         unsigned term = 0;                ///< changes whenever the master does not lead

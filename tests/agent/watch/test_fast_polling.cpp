@@ -45,6 +45,27 @@ TEST_CASE("a hold makes its tier suspicious for one minute only") {
     CHECK(fast_polling.is_fast(Tier::balancer, second(81)));
 }
 
+TEST_CASE("a node whose answers keep changing causes fast polling only at first") {
+    FastPolling fast_polling;
+    int fast_seconds = 0;
+    for (int now = 0; now < 600; ++now) {
+        if (now % 15 == 0) fast_polling.note_change(Tier::broker, second(now), "b1");
+        fast_polling.note_pending({}, second(now));
+        fast_seconds += fast_polling.is_fast(Tier::broker, second(now)) ? 1 : 0;
+    }
+    CHECK(fast_seconds == 70);
+
+    SECTION("a change of another node still counts") {
+        fast_polling.note_change(Tier::broker, second(600), "b2");
+        CHECK(fast_polling.is_fast(Tier::broker, second(601)));
+    }
+    SECTION("after three calm minutes, its changes count again") {
+        fast_polling.note_pending({}, second(800));
+        fast_polling.note_change(Tier::broker, second(800), "b1");
+        CHECK(fast_polling.is_fast(Tier::broker, second(801)));
+    }
+}
+
 TEST_CASE("a question that is not allowed does not make a tier suspicious") {
     FastPolling fast_polling;
     fast_polling.note_pending({pending(Tier::agent)}, second(0));

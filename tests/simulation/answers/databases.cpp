@@ -98,10 +98,12 @@ net::Rows answer_of_mysql(const World& world, const Server& server, std::string_
                         {"gtid_mode", "ON"},
                         {"executed", gtids_of(node)}});
     if (statement == "SHOW REPLICA STATUS" && !node.is_writable)
-        return one_row({{"Replica_IO_Running", node.streams ? "Yes" : "Connecting"},
-                        {"Replica_SQL_Running", "Yes"},
-                        {"Source_Host", world.databases.primary().server.host},
-                        {"Source_Port", "5432"}});
+        return one_row(
+            {{"Replica_IO_Running", node.streams ? "Yes" : "Connecting"},
+             {"Replica_SQL_Running", "Yes"},
+             {"Seconds_Behind_Source", node.streams && node.received == node.applied ? "0" : ""},
+             {"Source_Host", world.databases.primary().server.host},
+             {"Source_Port", "5432"}});
     if (statement.contains(" AS sessions"))
         return one_row({{"sessions", has_druid(world, node) ? "5" : "0"},
                         {"origins", has_druid(world, node) ? "10.0.2.1" : ""},

@@ -159,7 +159,7 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     // This needs only the announcements, and no database (ClusterResource.java).
     if (what == "cluster") return http(200, list_of_processes(world));
     if (server.has(Defect::hanging_work)) return {};
-    if (!master->does_its_work()) return http(500);
+    if (!master->does_its_work() || world.hits(server, Defect::failing_work)) return http(500);
     if (what.starts_with("supervisor")) return answer_about_supervisors(world, server, what);
     return http(200, election.role() == Role::overlord ? work_of_overlord(world, what)
                                                        : work_of_coordinator(world, *master, what));
@@ -179,6 +179,11 @@ std::string rows_of_processes(const World& world) {
     return json_list(rows);
 }
 
+HttpAnswer answer_across_cut(const Server& from, const Server& to) {
+    if (from.cuts.at(&to) == Server::Cut::dropped) return {};
+    return http(500, R"({"errorMessage":"Connection refused"})");
+}
+
 /// The Broker asks one Historical that has the oldest segment.
 HttpAnswer answer_to_data_query(const World& world, const Process& broker) {
     if (broker.server.has(Defect::failing_data_servers))
@@ -188,6 +193,8 @@ HttpAnswer answer_to_data_query(const World& world, const Process& broker) {
     for (const auto& segment : segments.all()) {
         for (const auto* server : world.all(Kind::historical)) {
             if (!(segment.holders & broker.historicals & segments.hot())[server->index]) continue;
+            if (broker.server.cuts.contains(server))
+                return answer_across_cut(broker.server, *server);
             if (server->works()) return http(200, R"([{"result":{}}])");
             return server->is_stopped() ? http(500, R"({"errorMessage":"Connection refused"})")
                                         : http(504, R"({"errorMessage":"Query timed out"})");
@@ -204,7 +211,7 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, const Req
         return http(
             200, may_read && (broker.historicals & segments.hot()).any() ? R"(["events"])" : "[]");
     if (broker.server.has(Defect::hanging_queries)) return {};
-    if (!broker.serves()) return http(500);
+    if (!broker.serves() || world.hits(broker.server, Defect::failing_queries)) return http(500);
     if (request.path == "/druid/v2")
         return may_read ? answer_to_data_query(world, broker) : http(403);
     if (query.contains("SELECT 1")) return http(200, R"([{"EXPR$0":1}])");
@@ -226,20 +233,21 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, const Req
 }
 
 /// The request stays with its backend until that answers or ends.
-HttpAnswer pass_on(World& world, const Server& backend, Request& request) {
+HttpAnswer pass_on(World& world, const Server& proxy, const Server& backend, Request& request) {
     if (!std::exchange(request.backend, &backend)) request.backend_stops = backend.stops;
     if (backend.is_stopped() || backend.stops != request.backend_stops) return http(502);
+    if (proxy.cuts.contains(&backend)) return answer_across_cut(proxy, backend);
     Request passed{request.path, request.body};
     return backend.works() ? answer_of_druid(world, backend, passed) : std::nullopt;
 }
 
-HttpAnswer pass_to_next_broker(World& world, const Server& proxy, Indexes choice,
-                               Request& request) {
+HttpAnswer pass_to_next_broker(World& world, const Server& proxy, Request& request) {
+    const auto choice = world.druid.brokers_behind(proxy);
     if (choice.none()) return http(503);
     auto& turn = world.server(proxy.name).last_broker;
     do turn = (turn + 1) % choice.size();
     while (!choice[turn]);
-    return pass_on(world, world.druid.all(Kind::broker)[turn].server, request);
+    return pass_on(world, proxy, world.druid.all(Kind::broker)[turn].server, request);
 }
 
 HttpAnswer answer_of_router(World& world, const Process& router, Request& request) {
@@ -249,15 +257,15 @@ HttpAnswer answer_of_router(World& world, const Process& router, Request& reques
                              json_list(each_of(world, Kind::broker, router.brokers, R"("{}")"))));
     if (request.path.starts_with("/druid/v2")) {
         if (router.server.has(Defect::hanging_queries)) return {};
-        return router.fails_queries()
+        return world.hits(router.server, Defect::failing_queries)
                    ? http(500)
-                   : pass_to_next_broker(world, router.server, router.brokers, request);
+                   : pass_to_next_broker(world, router.server, request);
     }
     if (!world.setup.has_management_proxy) return http(404);
     if (!router.can_read()) return {};
     const auto* holder = election_for(world, request.path).holder();
     return holder && !router.server.has(Defect::knows_no_leader)
-               ? pass_on(world, holder->server(), request)
+               ? pass_on(world, router.server, holder->server(), request)
                : http(503, R"({"error":"Unable to determine destination"})");
 }
 
@@ -287,16 +295,10 @@ std::optional<HttpAnswer> captured_answer(const World& world, const Server& serv
 }  // namespace
 
 HttpAnswer answer_of_druid(World& world, const Server& server, Request& request) {
-    if (request.backend) return pass_on(world, *request.backend, request);
-    if (server.has(Defect::failing_requests)) return http(500);
+    if (request.backend) return pass_on(world, server, *request.backend, request);
+    if (world.hits(server, Defect::failing_requests)) return http(500);
     if (const auto captured = captured_answer(world, server, request.path)) return *captured;
-    if (server.kind == Kind::balancer) {
-        // HAProxy takes the next Broker if one refuses the connection.
-        const auto choice = world.druid.those_that(Kind::broker, [](const Process& broker) {
-            return broker.is_in_rotation && !broker.server.is_stopped();
-        });
-        return pass_to_next_broker(world, server, choice, request);
-    }
+    if (server.kind == Kind::balancer) return pass_to_next_broker(world, server, request);
     const auto& process = world.druid.process_of(server);
     if (request.path == "/status/health") return http(200, "true");
     if (request.path == "/status/properties") return http(200, properties_of(world.setup, server));

@@ -10,10 +10,6 @@ std::string_view tier_name(const Server& server) {
     return tiers.at(static_cast<std::size_t>(server.kind));
 }
 
-std::string alert_about(const Server& server, std::string_view alert) {
-    return fmt::format("{} {} {}", tier_name(server), alert, server.name);
-}
-
 void expect_of_process(Expectations& alerts, Server& server) {
     const auto& setup = alerts.world.setup;
     const auto alert = alert_about(server, "NodeDown");
@@ -144,6 +140,10 @@ void expect_of_agent(Expectations& alerts) {
 }
 
 }  // namespace
+
+std::string alert_about(const Server& server, std::string_view alert) {
+    return fmt::format("{} {} {}", tier_name(server), alert, server.name);
+}
 
 bool is_all_silent(const World& world) {
     return all_of(world.servers, [&](const Server* its) { return says_nothing(world, *its); });

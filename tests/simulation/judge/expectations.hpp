@@ -14,22 +14,24 @@ struct Expectation {
     std::optional<milliseconds> within{};  ///< it must fire after this time; nullopt: it may fire
     Proof proof{};
     std::optional<Allowance> allowance{};  ///< the alert is wrong, but this accepts it
-    milliseconds lasts{0};                 ///< the allowance, after `is_true` has ended
+    milliseconds lasts{0};  ///< how long the alert may stay after `is_true` has ended
 };
 
 /// Collects the expectations of all tiers.
 struct Expectations {
     using Condition = std::function<bool()>;
 
-    void may(std::string alert, Condition is_wrong) {
-        all.push_back({std::move(alert), std::move(is_wrong)});
+    void may(std::string alert, Condition is_wrong, milliseconds ends_within = 0s) {
+        all.push_back(
+            {.alert = std::move(alert), .is_true = std::move(is_wrong), .lasts = ends_within});
     }
 
     /// Demands nothing about a server that the file leaves out.
     void must(std::string alert, milliseconds within, Proof proof, Condition is_wrong) {
         if (!all_of(proof.about, [&](const Server* its) { return world.setup.watches(its->kind); }))
             return may(std::move(alert), std::move(is_wrong));
-        all.push_back({std::move(alert), std::move(is_wrong), within, std::move(proof)});
+        all.push_back({std::move(alert), std::move(is_wrong), world.setup.stretched(within),
+                       std::move(proof)});
     }
 
     void allow(std::string alert, Allowance allowance, Condition applies, milliseconds lasts = 0s) {
@@ -41,6 +43,9 @@ struct Expectations {
     std::vector<Expectation> all{};
 };
 
+/// "master NodeDown m1".
+std::string alert_about(const Server& server, std::string_view alert);
+
 /// Whether no watched node answers or refuses. Then Unreachable is the only page.
 bool is_all_silent(const World& world);
 
@@ -49,6 +54,7 @@ void expect_of_databases(Expectations& alerts);
 void expect_of_masters(Expectations& alerts);
 void expect_of_ingestion(Expectations& alerts);
 void expect_of_queries(Expectations& alerts);
+void expect_of_intermittent_faults(Expectations& alerts);
 /// Single processes, hosts, the data, and the agent's own sight.
 void expect_of_nodes(Expectations& alerts);
 void expect_failovers(Expectations& alerts, const std::string& tier,

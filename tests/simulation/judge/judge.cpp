@@ -31,8 +31,9 @@ bool Judge::Watched::was_true(Time from, Time to) const {
 Judge::Judge(const World& world, const Past& past, const Alertmanager& alertmanager, Report& report)
     : world_(world), past_(past), alertmanager_(alertmanager), report_(report) {
     Expectations expected{world, past};
-    for (const auto add : {expect_of_zookeeper, expect_of_databases, expect_of_masters,
-                           expect_of_ingestion, expect_of_queries, expect_of_nodes})
+    for (const auto add :
+         {expect_of_zookeeper, expect_of_databases, expect_of_masters, expect_of_ingestion,
+          expect_of_queries, expect_of_nodes, expect_of_intermittent_faults})
         add(expected);
     for (auto& one : expected.all) all_.push_back({std::move(one)});
 }
@@ -54,7 +55,12 @@ void Judge::step() {
 
 void Judge::check_deadline(Watched& one) {
     const auto now = world_.now;
-    if (const auto obstacle = past_.obstacle_to(one.proof)) {
+    // While a server fails again and again, one alert tells of all its failures.
+    const auto fails_often = [&](const Server* its) {
+        return past_.is_recent(past_.losses().of(*its).often_at, 2min);
+    };
+    if (const auto obstacle = any_of(one.proof.about, fails_often) ? Allowance::second_fault
+                                                                   : past_.obstacle_to(one.proof)) {
         one.obstacle = obstacle;
         one.provable_since = now;
     }
@@ -89,16 +95,19 @@ void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert)
     ++report_.row_of(name).fired;
     const auto* current = explanation_of(name, now, now);
     const auto* reason =
-        current ? current : explanation_of(name, past_.answers_are_from() - oldest_proof, now);
+        current ? current
+                : explanation_of(
+                      name, past_.answers_are_from() - world_.setup.stretched(oldest_proof), now);
     if (!reason)
         return report_.complain(now, fmt::format("false: {}: {}", name, alert.description));
     if (!current || reason->allowance)
         report_.excuse(now, name, current ? *reason->allowance : Allowance::old_proof);
     const auto since = std::chrono::duration_cast<Time>(alert.violated_since - story_begins);
     if (reason->allowance == Allowance::event ||
-        explanation_of(name, since - oldest_proof, since + judged_every))
+        explanation_of(name, since - world_.setup.stretched(oldest_proof), since + judged_every))
         return;
-    if (explanation_of(name, since, since + unseen_after(since, name, past_)))
+    if (explanation_of(name, since,
+                       since + world_.setup.stretched(unseen_after(since, name, past_))))
         return report_.excuse(now, name, Allowance::early_beginning);
     if (past_.blind_at() >= since) return report_.excuse(now, name, Allowance::out_of_sight);
     report_.complain(
@@ -107,7 +116,11 @@ void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert)
 
 bool Judge::is_any_left() const {
     return any_of(alertmanager_.alerts(), [&](const auto& one) {
-        return one.second.fires() && !explanation_of(one.first, world_.now, world_.now);
+        const auto may_stay = [&](const Watched& its) {
+            return (its.is_true_now || (its.allowance && its.was_true(world_.now, world_.now))) &&
+                   its.is_about(one.first);
+        };
+        return one.second.fires() && none_of(all_, may_stay);
     });
 }
 
@@ -115,6 +128,8 @@ void Judge::check_left() {
     const auto now = world_.now;
     for (const auto& [name, alert] : alertmanager_.alerts()) {
         if (!alert.fires() || explanation_of(name, now - oldest_proof, now)) continue;
+        // A warning about single failures ends together with the alert about their series.
+        if (!alert.is_critical() && past_.is_recent(past_.losses().often_at(), 5min)) continue;
         const bool is_kept =
             explanation_of(name, now - 7min, now) &&
             any_of(alert.starts, [](const auto& of_agent) { return of_agent.second.size() >= 4; });

@@ -18,7 +18,7 @@ class Judge {
     void step();
     /// Call it when an alert begins to fire.
     void check_new(const std::string& name, const Alertmanager::Alert& alert);
-    /// Whether an alert fires that no expectation explains now.
+    /// Whether an alert fires whose end is still to come.
     bool is_any_left() const;
     /// Call it when these have had enough time to end.
     void check_left();

@@ -51,7 +51,8 @@ void Notifications::check_page(const std::string& name, const Alertmanager::Aler
         pages_.try_emplace(outage_of(alert.key.tier, setup_), name, now).first->second;
     const bool is_same_page =
         group_of(alerts_.at(first)) == group_of(alert) && now - paged_at <= first_page_after;
-    if (first != name && !is_same_page) note_second(name, first, now);
+    const bool is_new = paged_.insert(name).second;
+    if (is_new && !is_same_page) note_second(name, first, now);
 }
 
 void Notifications::note_second(const std::string& second, const std::string& first, Time now) {

@@ -42,6 +42,7 @@ class Notifications {
     std::map<std::string, Group> groups_;
     std::string notified_;  ///< an alert of the last notification about warnings
     std::map<Tier, std::pair<std::string, Time>> pages_;  ///< the first of each outage
+    std::set<std::string> paged_;  ///< these may fire again, if the fault comes in turns
 };
 
 }  // namespace druidwatch::simulation

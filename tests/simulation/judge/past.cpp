@@ -18,6 +18,7 @@ bool is_full_leader(const Ensemble::Member& member) {
 void Past::step(bool is_whole) {
     const auto now = world_.now;
     const auto& agent = world_.agent;
+    if (now % Losses::step_every == 0ms) losses_.step();
     if (std::exchange(restarts_, agent.restarts) != agent.restarts || !agent.runs) {
         restarted_at_ = now;
         has_seen_whole_ = false;
@@ -178,7 +179,9 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
     if (proof.needs_sign_of_crash &&
         world_.druid.process_of(*proof.about.front()).has_lost_session_early)
         return Allowance::like_normal_end;
-    if (!all_of(proof.witnesses, &Server::is_sound)) return Allowance::second_fault;
+    if (!all_of(proof.witnesses, &Server::is_sound) ||
+        any_of(proof.witnesses, &Server::has_partial_fault))
+        return Allowance::second_fault;
     if (proof.needs_mntr_of_leader && any_of(world_.ensemble.members(), is_full_leader))
         return Allowance::second_fault;
     if ((proof.needs_quorum || proof.needs_blocking_request) && !has_quorum_in_sight())

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "simulation/judge/allowances.hpp"
+#include "simulation/judge/losses.hpp"
 #include "simulation/model/world.hpp"
 
 namespace druidwatch::simulation {
@@ -58,6 +59,7 @@ class Past {
         return leaders_[static_cast<std::size_t>(role)];
     }
     const Succession& primaries() const { return primaries_; }
+    const Losses& losses() const { return losses_; }
     /// When the first agent last restarted; last did not run or reach all servers.
     std::optional<Time> restarted_at() const { return restarted_at_; }
     std::optional<Time> blind_at() const { return blind_at_; }
@@ -92,6 +94,7 @@ class Past {
     bool is_beyond_discovery(const Server& server) const;
 
     const World& world_;
+    Losses losses_{world_};
     std::array<Succession, 2> leaders_;  ///< by Role
     Succession primaries_;
     int restarts_ = 0;

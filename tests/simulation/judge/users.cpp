@@ -6,10 +6,13 @@ namespace druidwatch::simulation {
 
 bool answers_queries(const World& world, const Server& server) {
     const auto& druid = world.druid;
-    const auto serving = druid.those_that(Kind::broker, &Process::serves);
+    const auto serving = druid.those_that(Kind::broker, [&](const Process& broker) {
+        return broker.serves() && !server.cuts.contains(&broker.server);
+    });
     if (server.kind == Kind::broker) return serving[server.index];
     if (server.kind == Kind::router)
-        return server.has(Defect::none) && (druid.process_of(server).brokers & serving).any();
+        return (server.has(Defect::none) || server.has(Defect::slow_answers)) &&
+               (druid.process_of(server).brokers & serving).any();
     return server.works() &&
            (druid.those_that(Kind::broker, &Process::is_in_rotation) & serving).any();
 }
@@ -42,6 +45,10 @@ Users::Users(const World& world, const Past& past, const Alertmanager& alertmana
              timeout + 30s,
              {.about = world.all(election.masters().front().server().kind)},
              10s});
+    }
+    for (auto& need : needs_) {
+        need.known_within = world.setup.stretched(need.known_within);
+        need.paged_within = world.setup.stretched(need.paged_within);
     }
     outages_.resize(needs_.size());
 }
@@ -83,7 +90,31 @@ void Users::check_was_ok() {
     }
 }
 
+/// If clearly more than half of the requests have failed for two minutes, somebody must be paged.
+/// That is checked in each step until the repair, so the page has no gap.
+void Users::check_partial_outages(bool is_called_healthy) {
+    const auto& setup = world_.setup;
+    const bool is_partial = any_of(world_.servers, &Server::has_partial_fault);
+    for (const auto& [name, servers, share_now, loss] : past_.losses().services()) {
+        const auto kind = servers.front()->kind;
+        const bool is_used =
+            kind < Kind::broker ? setup.watches(kind) : kind == setup.entry_point();
+        const bool is_provable =
+            is_partial && is_used && !past_.obstacle_to({.about = servers, .needs_past = true});
+        const auto within = setup.stretched(2min);
+        if (partial_faults_[name].of(is_provable, world_.now) < within ||
+            loss.mean_of_last(within) < 0.59 || loss.mean_of_last(30s) < 0.4)
+            continue;
+        report_.row_of("users partial").demanded = 1;
+        if (!alertmanager_.pages())
+            report_.complain(world_.now, "nobody is paged: most requests fail: " + name);
+        else if (is_called_healthy && !setup.has_second_agent)
+            report_.complain(world_.now, "called healthy: most requests fail: " + name);
+    }
+}
+
 void Users::step(bool is_called_healthy, Time cause_changed_at) {
+    check_partial_outages(is_called_healthy);
     for (std::size_t i = 0; i < needs_.size(); ++i) {
         const auto& need = needs_[i];
         auto& outage = outages_[i];

@@ -48,6 +48,7 @@ class Users {
 
     void need_queries(Kind entry_point);
     void need_data();
+    void check_partial_outages(bool is_called_healthy);
     void check_health(const Need& need, Outage& outage, Time cause_changed_at);
     void check_page(const Need& need, Outage& outage, Time cause_changed_at);
 
@@ -56,7 +57,8 @@ class Users {
     const Alertmanager& alertmanager_;
     Report& report_;
     std::vector<Need> needs_;
-    std::vector<std::optional<Outage>> outages_;  ///< of each need
+    std::vector<std::optional<Outage>> outages_;      ///< of each need
+    std::map<std::string, Duration> partial_faults_;  ///< that an agent can prove, by service
 };
 
 /// Whether a query that is sent to this load balancer, Router or Broker gets an answer.

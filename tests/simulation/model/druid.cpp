@@ -81,6 +81,15 @@ void Druid::announce(Process& process) {
     if (process.is_announced != before) ++announcement_changes_;
 }
 
+Indexes Druid::brokers_behind(const Server& proxy) const {
+    if (proxy.kind == Kind::router) return process_of(proxy).brokers;
+    // HAProxy takes the next Broker if one refuses the connection, and its checks find a cut.
+    return those_that(Kind::broker, [&](const Process& broker) {
+        return broker.is_in_rotation && !broker.server.is_stopped() &&
+               !proxy.cuts.contains(&broker.server);
+    });
+}
+
 std::uint64_t Druid::changes() const {
     return announcement_changes_ + elections_.front().changes() + elections_.back().changes();
 }

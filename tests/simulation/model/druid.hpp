@@ -37,6 +37,9 @@ class Druid {
         return found;
     }
 
+    /// The Brokers to which this Router or load balancer passes requests.
+    Indexes brokers_behind(const Server& proxy) const;
+
     const Run& last_run_of(const Server& coordinator) const { return runs_[coordinator.index]; }
     /// How often a latch, a lock or an announcement has changed.
     std::uint64_t changes() const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -57,6 +58,7 @@ enum class Defect {
     // Of any server.
     refuses_agent,
     ignores_agent,
+    slow_answers,
     // Of a ZooKeeper member.
     stalled_disk,
     backlog,
@@ -108,6 +110,7 @@ struct Server {
     /// One that `hangs` answers no request, but keeps its ZooKeeper session. A `frozen` one does
     /// nothing.
     enum class State { runs, hangs, frozen, stopped };
+    enum class Cut { refused, dropped };
 
     Kind kind;
     std::size_t index;    ///< among those of its kind
@@ -120,21 +123,26 @@ struct Server {
 
     State state = State::runs;
     Defect defect = Defect::none;
-    int stops = 0;             ///< so far; each one ends all connections
-    bool has_crashed = false;  ///< at its last stop
+    int percent = 100;  ///< of the requests that the defect hits. `has` is true only for all
+    bool has_partial_fault = false;  ///< it hits some requests, or comes in turns
+    int stops = 0;                   ///< so far; each one ends all connections
+    bool has_crashed = false;        ///< at its last stop
     std::optional<Time> starts_at{};
     bool is_host_gone = false;           ///< its host answers nothing, not even a refusal
     bool is_cut_off_from_agent = false;  ///< only the path between it and the first agent is broken
     /// A member reaches no other member. A process of Druid reaches no member, or no API server.
     bool is_isolated = false;
-    bool is_cut_one_way = false;  ///< it is isolated, but its own packets still arrive
+    bool is_cut_one_way = false;          ///< it is isolated, but its own packets still arrive
+    std::map<const Server*, Cut> cuts{};  ///< of its connections to these servers
     std::size_t last_broker = 0;  ///< to which a load balancer or a Router has passed a request
 
     bool works() const { return state == State::runs && !is_host_gone; }
     bool is_alive() const { return state <= State::hangs && !is_host_gone; }
     bool is_stopped() const { return state == State::stopped && !is_host_gone; }
     bool is_silent() const { return !works() && !is_stopped(); }
-    bool has(Defect which) const { return works() && defect == which; }
+    bool has(Defect which) const {
+        return works() && (percent == 100 ? defect : Defect::none) == which;
+    }
     bool is_sound() const { return has(Defect::none) && !is_isolated; }
     bool is_of_druid() const { return simulation::is_of_druid(kind); }
 

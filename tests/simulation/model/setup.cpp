@@ -28,6 +28,32 @@ std::string druid_section(const Setup& setup, const Servers& servers) {
     return setup.names_data_source ? text + "    data_sources: [events]\n" : text;
 }
 
+std::string global_section(const Setup& setup, int edition) {
+    constexpr std::pair<std::string_view, milliseconds> usual_intervals[] = {
+        {"zookeeper_session", 2s},
+        {"zookeeper_member", 10s},
+        {"database", 2s},
+        {"database_endpoint", 5s},
+        {"master", 1s},
+        {"master_slow", 10s},
+        {"duties", 15s},
+        {"broker", 1s},
+        {"broker_query", 10s},
+        {"broker_view", 30s},
+        {"historical", 5s},
+        {"balancer", 1s},
+        {"router", 1s},
+        {"router_slow", 10s}};
+    auto text =
+        fmt::format("global:\n  poll_timeout: {}ms\n", setup.poll_timeout.count() + edition);
+    if (setup.pace == Pace::usual) return text;
+    text += "  poll:\n";
+    for (const auto& [key, usual] : usual_intervals)
+        text += fmt::format("    {}: {}ms\n", key,
+                            (setup.pace == Pace::half ? usual / 2 : usual * 2).count());
+    return text;
+}
+
 std::string metadata_section(const Setup& setup, const Servers& servers) {
     return fmt::format("  metadata_store:\n    kind: {}\n    nodes: {}\n",
                        setup.store == Store::mysql ? "mysql" : "postgresql",
@@ -89,7 +115,7 @@ Servers pointers_to(std::deque<Server>& servers) {
 std::string file_of(const Setup& setup, const Servers& servers, int edition) {
     std::string text = "alerting:\n  alertmanagers: ['http://alertmanager:9093']\n";
     if (setup.has_second_agent) text += "  peers: ['http://agent1:19105', 'http://agent2:19105']\n";
-    if (edition > 0) text += fmt::format("global: {{poll_timeout: {}ms}}\n", 2000 + edition);
+    text += global_section(setup, edition);
     text += "clusters:\n- name: simulated\n";
     if (setup.watches_pods()) text += "  kubernetes: {kubeconfig_file: kubeconfig.yml}\n";
     if (setup.watches_zookeeper()) {

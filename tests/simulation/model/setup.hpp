@@ -8,10 +8,13 @@
 namespace druidwatch::simulation {
 
 enum class Store { postgresql, patroni, mysql };
+/// The intervals of `poll`, compared with their defaults.
+enum class Pace { usual, half, twice };
 enum class Discovery { zookeeper, fixed, coordinator, router, dns, kubernetes };
 
 /// As the file and a scenario write them.
 constexpr std::array<std::string_view, 3> store_words{"postgresql", "patroni", "mysql"};
+constexpr std::array<std::string_view, 3> pace_words{"usual", "half", "twice"};
 constexpr std::array<std::string_view, 6> discovery_words{"zookeeper", "static", "coordinator",
                                                           "router",    "dns",    "kubernetes"};
 
@@ -72,6 +75,14 @@ struct Setup {
     ByKind<bool> has_key{{true, true, true, true, true, true, true, true}};
     bool has_second_agent = false;
     bool names_data_source = false;
+    Pace pace = Pace::usual;
+    milliseconds poll_timeout = 2s;
+
+    /// The manual promises times for the default settings. This is such a time for these settings.
+    milliseconds stretched(milliseconds promised) const {
+        return (pace == Pace::twice ? 2 : 1) * promised +
+               3 * std::max<milliseconds>(0s, poll_timeout - 2s);
+    }
 
     std::size_t count(Kind kind) const {
         return kind == Kind::api_server ? (watches_pods() ? 1 : 0) : counts[kind];

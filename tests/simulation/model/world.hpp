@@ -43,6 +43,12 @@ class World {
     /// The process works after the time that such a process needs to start.
     void start(Server& server) const;
 
+    /// Draws whether this defect of the server hits one request.
+    bool hits(const Server& server, Defect defect) const {
+        return server.has(defect) || (server.works() && server.defect == defect &&
+                                      std::cmp_less(random.below(100), server.percent));
+    }
+
     /// Whether no agent reaches the server. The second agent has no faults.
     bool is_out_of_sight(const Server& server) const {
         return !setup.has_second_agent &&

@@ -56,6 +56,15 @@ auto once(void (*happen)(World&)) {
     };
 }
 
+/// Cuts the connections from the first server to the others.
+auto cut(Server::Cut how) {
+    return [=](World&, const Servers& servers) -> End {
+        auto& from = *servers.front();
+        for (const auto* to : without(servers, from)) from.cuts[to] = how;
+        return [&from] { from.cuts.clear(); };
+    };
+}
+
 void kill(World&, Server& server) { World::kill(server); }
 void stop(World&, Server& server) { World::terminate(server); }
 void start(World& world, Server& server) { world.start(server); }
@@ -135,6 +144,9 @@ const std::vector<Fault>& faults() {
         {"isolate", "all", "reaches no member of ZooKeeper, or no API server", with_value(&Server::is_isolated, true)},
         {"isolate-one-way", "druid", "gets no packets from ZooKeeper, but its own arrive", to_each(turn_one_way, turn_one_way)},
 
+        {"slow", "druid", "answers the agents' HTTP requests after 1.5 s", with(slow_answers)},
+        {"refuse-between", "all", "the first process gets a refusal from the others that are named", cut(Server::Cut::refused)},
+        {"drop-between", "all", "the first process gets no packets from the others that are named", cut(Server::Cut::dropped)},
         {"hide", "all", "a firewall drops the packets of the first agent", with_value(&Server::is_cut_off_from_agent, true)},
         {"refuse-agent", "all", "a firewall refuses the first agent. Needs judge=no", with(refuses_agent)},
         {"ignore-agent", "all", "a proxy accepts the first agent, and answers nothing. Needs judge=no", with(ignores_agent)},
@@ -193,7 +205,7 @@ const std::vector<Fault>& faults() {
         {"stream", "", "no fault: a stream hands a segment over in each run of the duties", turned_by([](World& world) { world.druid.segments.is_streaming ^= true; })},
         {"publish-batch", "", "no fault: a new segment waits for the next run of the duties", once([](World& world) { world.druid.segments.publish(false); })},
 
-        {"fail-requests", "brokers", "answers 500 to each request", with(failing_requests)},
+        {"fail-requests", "all", "a process of Druid or a load balancer answers 500 to each request", with(failing_requests)},
         {"fail-queries", "druid", "a Broker or a Router is ready, and answers 500 to queries", with(failing_queries)},
         {"hang-queries", "druid", "a Broker or a Router is ready, and answers no query", with(hanging_queries)},
         {"start-never-ready", "brokers", "starts, and does not get ready", started_with(never_ready)},
@@ -216,6 +228,10 @@ const Fault& fault_of(const Step& step, const World& world) {
     if (fault->of.empty() != step.words.empty())
         throw std::runtime_error(
             fmt::format("`{}` takes {}", step.verb, fault->of.empty() ? "no server" : "servers"));
+    constexpr std::string_view of_single_requests[] = {"fail-requests", "fail-queries", "fail-work",
+                                                       "slow", "ignore-agent"};
+    if (step.percent < 100 && std::ranges::count(of_single_requests, step.verb) == 0)
+        throw std::runtime_error(fmt::format("`{}` takes no share of the requests", step.verb));
     for (const auto* server : servers_named(step.words, world)) {
         if (!is_named(*server, fault->of, world))
             throw std::runtime_error(

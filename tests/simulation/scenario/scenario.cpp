@@ -84,6 +84,8 @@ std::vector<Key> keys_of(Scenario& scenario) {
                              key("cluster kubernetes", setup.is_on_kubernetes, yes_no),
                              key("cluster management_proxy", setup.has_management_proxy, yes_no),
                              key("file peers", setup.has_second_agent, yes_no),
+                             key("file poll", setup.pace, pace_words),
+                             key("file poll_timeout", setup.poll_timeout),
                              key("play capture", play.capture),
                              key("play agent_starts", play.agent_starts),
                              key("play until", play.until),
@@ -142,6 +144,19 @@ Step read_step(Words words) {
         step.lasts = read_duration(words.back());
         words.resize(words.size() - 2);
     }
+    if (const auto last = words.back(); last.ends_with('%')) {
+        const auto* sign = &last.back();
+        if (std::from_chars(last.data(), sign, step.percent).ptr != sign || step.percent < 1 ||
+            step.percent > 100)
+            throw std::runtime_error("write a share as 1% to 100%");
+        words.pop_back();
+    } else if (const auto slash = last.find('/'); slash != std::string::npos) {
+        step.turn = read_duration(last.substr(0, slash));
+        step.every = read_duration(last.substr(slash + 1));
+        if (!step.lasts || step.turn >= step.every)
+            throw std::runtime_error("write turns as: at 20s freeze b1 12s/15s for 5m");
+        words.pop_back();
+    }
     if (words.size() < 3) throw std::runtime_error("write a step as: at 20s kill m1 for 1m");
     for (const auto time : std::views::split(words[1], ','))
         step.times.push_back(read_duration({time.begin(), time.end()}));
@@ -155,6 +170,9 @@ std::string text_of(const Step& step) {
         "at {} {}", fmt::join(step.times | std::views::transform(config::print_duration), ","),
         step.verb);
     for (const auto& word : step.words) text += ' ' + word;
+    if (step.percent < 100) text += fmt::format(" {}%", step.percent);
+    if (step.every > 0s)
+        text += ' ' + config::print_duration(step.turn) + '/' + config::print_duration(step.every);
     return step.lasts ? text + " for " + config::print_duration(*step.lasts) : text;
 }
 

@@ -12,6 +12,11 @@ struct Step {
     std::string verb;
     Words words{};
     std::optional<milliseconds> lasts{};  ///< nullopt: until the end
+
+    int percent = 100;  ///< "30%": the fault hits only this share of the requests
+    /// "12s/15s": the fault comes for 12 s in each 15 s. Both are 0 if it has no breaks.
+    milliseconds turn{0};
+    milliseconds every{0};
 };
 
 /// The least urgent alerts that the expected part has. A page is a critical alert that names no

@@ -139,6 +139,26 @@ Plot five_times(const char* verb, const Choice& choose, milliseconds shortest,
     };
 }
 
+/// The fault hits one of these shares of the requests.
+Plot for_share(const std::vector<int>& percents, const Plot& plot) {
+    return [=](World& world, milliseconds length) {
+        auto steps = plot(world, length);
+        steps.front().percent = world.random.one_of(percents);
+        return steps;
+    };
+}
+
+/// The fault comes every 15 to 25 s, for one of these shares of that time.
+Plot in_turns(const std::vector<int>& percents, const Plot& plot) {
+    return [=](World& world, milliseconds length) {
+        auto steps = plot(world, length);
+        auto& step = steps.front();
+        step.every = draw_time(world.random, 15s, 25s);
+        step.turn = step.every * world.random.one_of(percents) / 100 / step_length * step_length;
+        return steps;
+    };
+}
+
 /// With a fixed pause, and without `ok-to-stop`.
 Steps restarted_in_turn(World& world, milliseconds) {
     const auto pause = draw_time(world.random, 10s, 40s);
@@ -355,6 +375,40 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         // The new agent has no alert from before its start, which would go on without a proof.
         {0, 90s, followed_by(happens("kill", these("routers")), {{0s}, "stop-agent", {}, 35s}),
          finds_entry_by_dns},
+
+        // A node of each kind that fails often.
+        {0, 8min, in_turns({25}, happens("freeze", these("zk1"))), watches_three_members},
+        {0, 8min, in_turns({10}, happens("kill", these("primary")))},
+        {0, 8min, for_share({30}, happens("fail-requests", these("m1")))},
+        {0, 8min, for_share({30}, happens("fail-requests", these("h1")))},
+        {0, 8min, for_share({30}, happens("fail-queries", broker))},
+        {0, 8min, for_share({30}, happens("fail-requests", these("r1")))},
+    };
+    return kinds;
+}
+
+/// Faults that hit only some requests, or come in turns. They last for minutes, so only some seeds
+/// have one. The shares are not near the limits of docs/health.md, where two results are right.
+const std::vector<KindOfFault>& kinds_of_partial_faults() {
+    static const std::vector light{1, 20, 30};
+    static const std::vector heavy{65, 80, 90};
+    static const std::vector<KindOfFault> kinds{
+        {3, 7min, for_share(light, happens("fail-requests", one_of("druid")))},
+        {2, 7min, for_share(light, happens("fail-queries", these("brokers")))},
+        {1, 7min, for_share(light, happens("fail-requests", these("lb1"))),
+         enters_by<Kind::balancer>},
+        {2, 7min, in_turns({30}, happens("freeze", one_of("all")))},
+        {2, 3min, for_share(heavy, happens("fail-requests", one_of("druid")))},
+        {2, 3min, for_share(heavy, happens("fail-requests", these("brokers")))},
+        {2, 3min, for_share(heavy, happens("fail-queries", these("brokers")))},
+        {2, 3min, for_share(heavy, happens("fail-requests", these("leaders")))},
+        {1, 3min, for_share(heavy, happens("fail-queries", these("routers")))},
+        {1, 3min, for_share(heavy, happens("fail-requests", these("lb1"))),
+         enters_by<Kind::balancer>},
+        {4, 3min, in_turns({65, 80}, happens("freeze", any_tier))},
+        {2, 3min, in_turns({10}, happens("kill", one_of("all")))},
+        {1, 3min, in_turns({75}, happens("cut-replication")), has_spare<Kind::database>},
+        {1, 3min, happens("slow", one_of("druid"))},
     };
     return kinds;
 }
@@ -387,6 +441,12 @@ class Planner {
             scenario_.play.agent_starts = at;
         }
         scenario_.play.is_replayed = random_.one_in(50);
+    }
+
+    /// The agent may reload meanwhile.
+    void add_partial() {
+        add_alone(draw_kind(kinds_of_partial_faults()));
+        if (random_.one_in(4)) insert({{draw_time(random_, 0s, 3min)}, "reload"});
     }
 
     /// Some faults come alone, some while another still lasts.
@@ -426,10 +486,14 @@ class Planner {
         constexpr milliseconds usual_lengths[] = {500ms, 2s, 5s, 12s, 25s, 45s, 90s};
         const auto length =
             random_.one_in(20) ? draw_time(random_, 2min, 7min) : random_.one_of(usual_lengths);
+        add(begins, draw_kind(kinds_of_faults()).plot(world_, length));
+    }
+
+    const KindOfFault& draw_kind(const std::vector<KindOfFault>& kinds) {
         std::vector<const KindOfFault*> lots;
-        for (const auto& kind : kinds_of_faults())
+        for (const auto& kind : kinds)
             lots.insert(lots.end(), kind.fits(world_.setup) ? kind.weight : 0, &kind);
-        add(begins, random_.one_of(lots)->plot(world_, length));
+        return *random_.one_of(lots);
     }
 
     /// The names of the servers that the step may concern, or else its verb.
@@ -487,8 +551,15 @@ Scenario draw_scenario(std::uint64_t seed) {
         planner.add_rolling_restart();
     } else if (seed % (2 * seeds_of_a_round) == seeds_of_a_round - 1) {
         planner.add_half_hour();
+    } else if (seed % 12 == 0) {
+        planner.add_partial();
     } else {
         planner.add_some();
+    }
+    if (!alone && random.one_in(8)) {
+        scenario.setup.pace = random.one_of(std::array{Pace::usual, Pace::half, Pace::twice});
+        const bool has_slow_answers = std::ranges::count(scenario.steps, "slow", &Step::verb) > 0;
+        scenario.setup.poll_timeout = draw_time(random, has_slow_answers ? 2s : 1s, 5s);
     }
     return scenario;
 }

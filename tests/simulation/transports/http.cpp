@@ -68,8 +68,10 @@ class HttpClient::Impl {
 
         Exchange exchange{request, {path_of_url(request.url), request.body}, network_.world.now};
         simulation::HttpAnswer response;
+        const auto due = network_.answers_at(*connection->server);
         const bool has_ended = co_await network_.wait(loop_, deadline, [&] {
-            if (network_.is_served(*connection)) response = answer(*connection->server, exchange);
+            if (network_.is_served(*connection) && network_.world.now >= due)
+                response = answer(*connection->server, exchange);
             return response || network_.is_closed(*connection);
         });
         if (response) {

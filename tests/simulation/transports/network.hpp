@@ -70,6 +70,13 @@ class Network {
                !(has_faults_ && server.has(Defect::ignores_agent));
     }
 
+    /// Draws the earliest time at which the server answers a request that is sent now.
+    Time answers_at(const Server& server) const {
+        if (has_faults_ && server.percent < 100 && world.hits(server, Defect::ignores_agent))
+            return Time::max();
+        return world.now + (world.hits(server, Defect::slow_answers) ? 1500ms : 0ms);
+    }
+
     /// The host of a frozen process accepts, too. A failure has only its reason and its text.
     net::Task<Result<Connection>> connect(net::Loop& loop, Endpoint endpoint, Monotonic deadline);
     /// Waits for one round trip, and then until `is_done`. Returns false at the deadline.

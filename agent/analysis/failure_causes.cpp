@@ -1,0 +1,113 @@
+#include "analysis/failure_causes.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "cluster/all_checks.hpp"
+
+namespace druidwatch::analysis {
+
+namespace {
+
+using cluster::OutcomeWindow;
+using cluster::Signal;
+
+/// Whether the nodes of this tier together fail often enough to explain a proxy in front of them.
+bool do_backends_explain(const Facts& facts, Tier tier, const OutcomeWindow& of_proxy) {
+    constexpr double noise = 0.02;
+    const auto rate = of_proxy.rate(facts.now, recent_span);
+    if (rate.restarts > 1) return false;  // only the proxy itself refuses a connection
+    const auto span = std::max<Monotonic::duration>(facts.now - rate.first_failure, 10s);
+
+    const auto through_proxy = of_proxy.rate(facts.now, span);
+    // With a query every 10 s, a backend may have shown no failure in that time by chance.
+    constexpr double many_samples = 40;
+    const auto longer_span = through_proxy.samples < many_samples ? OutcomeWindow::length : span;
+
+    double sum = 0;
+    for (const auto& [key, node] : facts.view.recent_failures.nodes) {
+        if (key.first != tier) continue;
+        const auto status = facts.status_of(tier, key.second);
+        // By now, the proxy should have stopped using this node.
+        if (status.status == Status::down && facts.now - status.since > 2 * recent_span) continue;
+        double worst = 0;
+        for (const auto& [check, window] : node.windows)
+            worst = std::max({worst, window->rate(facts.now, span).share,
+                              window->rate(facts.now, longer_span).repeated_share});
+        if (worst >= noise) sum += worst;
+    }
+    // A query that hangs holds back the next ones, so the proxy's share may be much too high. With
+    // few requests, it may also be too high by chance.
+    return sum > 0 && 3 * sum + 1 / std::sqrt(1 + through_proxy.samples) >= through_proxy.share;
+}
+
+/// Whether a node of this tier, other than `except`, has stopped answering again and again.
+bool is_another_away_often(const Facts& facts, Tier tier, const std::string& except) {
+    const auto& recent = facts.view.recent_failures;
+    return std::ranges::any_of(recent.nodes, [&](const auto& one) {
+        const auto& [its_tier, name] = one.first;
+        if (its_tier != tier || name == except) return false;
+        const auto* window = recent.window(tier, name, Signal::liveness);
+        return window && window->rate(facts.now, recent_span).runs > 1;
+    });
+}
+
+/// Whether a service of this tier has had an outage lately.
+bool had_outage(const Facts& facts, Tier tier) {
+    constexpr milliseconds others_recover_within = 15s;
+    return std::ranges::any_of(facts.view.recent_failures.services, [&](const auto& one) {
+        const auto& outages = one.second.outages;
+        return std::get<Tier>(one.first) == tier && outages &&
+               facts.now - outages->last_failed_at().mono < others_recover_within;
+    });
+}
+
+}  // namespace
+
+bool is_lost_only_here(const Facts& facts, Tier tier, const std::string& node) {
+    const auto* window = facts.view.recent_failures.window(tier, node, Signal::liveness);
+    if (!window || window->last_failure().http_status != 0) return false;
+    const auto rate = window->rate(facts.now, recent_span);
+    // The peer is asked every five seconds, and may miss short restarts.
+    if (rate.runs == 0 || (rate.restarts > 0 && rate.share < 0.2)) return false;
+    // An agent that has started during the fault has no earlier reports.
+    const auto since = std::max(rate.first_failure, facts.now - 30s);
+    bool is_reached = false;
+    for_each_node(facts.view, [&](const auto& one) {
+        const auto& by_peer = one.peer_observation;
+        is_reached |= by_peer && one.node == node &&
+                      facts.now - by_peer->heard <= cluster::PeerObservation::fresh_for &&
+                      by_peer->reached_since <= since;
+    });
+    return is_reached;
+}
+
+bool do_brokers_explain(const Facts& facts, const OutcomeWindow& of_entry_point) {
+    return do_backends_explain(facts, Tier::broker, of_entry_point);
+}
+
+bool has_other_cause(const Facts& facts, Tier tier, const std::string& node, Signal signal) {
+    const auto& window = *facts.view.recent_failures.window(tier, node, signal);
+    if (is_lost_only_here(facts, tier, node)) return true;
+    // Even the readiness of a load balancer is answered by a node behind it.
+    if (tier == Tier::balancer)
+        return do_brokers_explain(facts, window) ||
+               do_backends_explain(facts, Tier::router, window);
+    if (signal == Signal::liveness) return false;
+    switch (tier) {
+        case Tier::router:
+            return do_brokers_explain(facts, window);
+        case Tier::zookeeper:  // a new session needs the leader and a quorum
+            return is_another_away_often(facts, tier, node);
+        case Tier::metadata:  // a standby connects again only some seconds after its primary is
+                              // back
+            return had_outage(facts, tier);
+        case Tier::coordinator:
+        case Tier::overlord:
+            return had_outage(facts, Tier::zookeeper) || had_outage(facts, Tier::metadata);
+        default:
+            return false;
+    }
+}
+
+}  // namespace druidwatch::analysis

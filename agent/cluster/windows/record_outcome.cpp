@@ -1,0 +1,45 @@
+#include "cluster/windows/record_outcome.hpp"
+
+#include <algorithm>
+
+namespace druidwatch::cluster {
+
+namespace {
+
+/// If packets are dropped, both servers go on saying for a minute that the standby streams. Then
+/// the standby has applied all that it has received, and still lacks older changes of the primary.
+bool waits_for_changes(const DatabaseNode& node, const DatabaseState& state) {
+    constexpr milliseconds sent_within = 3s;
+    if (state.delay || node.lag.time < sent_within) return false;
+    if (state.product == Product::postgresql)
+        return state.received && state.received == state.replayed;
+    return std::ranges::all_of(state.channels, [](const Channel& one) { return one.behind == 0s; });
+}
+
+}  // namespace
+
+std::optional<Failure> fault_of_node(const Failure& failure) {
+    const bool is_excused = probe_status_of(failure.reason) >= ProbeStatus::not_allowed ||
+                            failure.reason == Reason::exhausted;
+    return is_excused ? std::nullopt : std::optional(failure);
+}
+
+std::optional<Failure> fault_in_answer(const CheckInfo& check, bool answer) {
+    if (answer || !check.request.path.ends_with("/readiness")) return {};
+    return Failure{Reason::unavailable, "readiness", {}, "HTTP 503", 503};
+}
+
+std::optional<Failure> fault_of_replication(const MetadataView& store, const DatabaseNode& node,
+                                            Monotonic now) {
+    const auto* state = node.state.current(now);
+    if (!state || !state->standby || state->channels.empty() || state->restored_segment ||
+        !store.primary(now))
+        return {};
+    const auto broken = std::ranges::find(state->channels, false, &Channel::receives);
+    if (broken != state->channels.end())
+        return Failure{Reason::unavailable, "replication", {}, broken->status};
+    if (!waits_for_changes(node, *state)) return {};
+    return Failure{Reason::unavailable, "replication", {}, "no changes arrive from the primary"};
+}
+
+}  // namespace druidwatch::cluster

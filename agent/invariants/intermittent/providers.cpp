@@ -1,0 +1,152 @@
+#include "invariants/intermittent/providers.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "analysis/brokers.hpp"
+#include "analysis/failure_causes.hpp"
+
+namespace druidwatch::invariants {
+
+bool answer_with_errors(const ProviderGroups& groups, const Facts& facts) {
+    const auto has_errors = [&](const auto& one) {
+        return one.second->last_failure().http_status != 0 &&
+               one.second->rate(facts.now, 1min).runs >= 3;
+    };
+    return std::ranges::any_of(groups, [&](const Providers& group) {
+        return std::ranges::any_of(group.nodes, [&](const std::string& name) {
+            const auto* node = facts.view.recent_failures.of(group.tier, name);
+            return node && std::ranges::any_of(node->windows, has_errors);
+        });
+    });
+}
+
+namespace providers {
+
+namespace {
+
+using cluster::Signal;
+
+std::vector<std::string> names_of(const auto& nodes) {
+    std::vector<std::string> names;
+    names.reserve(nodes.size());
+    for (const auto& one : nodes) names.push_back(one.node);
+    return names;
+}
+
+/// Whether this check for the node's work succeeds now, and nearly always.
+template <class T>
+bool works_steadily(const Facts& facts, Tier tier, const std::string& node,
+                    const cluster::ObservationHistory<T>& work) {
+    const auto fails = [&](Signal signal) {
+        const auto* window = facts.view.recent_failures.window(tier, node, signal);
+        return window && window->rate(facts.now, 30s).share >= 0.1;
+    };
+    return work.current(facts.now) && !fails(Signal::work) && !fails(Signal::liveness);
+}
+
+/// Whether the node gives this agent no answers at times, while `other_way` to it never fails.
+template <class T>
+bool is_always_reached_by(const cluster::ObservationHistory<T>& other_way, const Facts& facts,
+                          Tier tier, const std::string& node) {
+    const auto* window = facts.view.recent_failures.window(tier, node, Signal::liveness);
+    if (!window || window->last_failure().http_status != 0) return false;
+    const auto failures = other_way.timeline().failures().last_hour(facts.now);
+    return other_way.current(facts.now) &&
+           (failures.empty() || facts.now - failures.front().last.mono > recent_span);
+}
+
+bool does_an_entry_point_work(const Facts& facts) {
+    const auto works = [&](const auto& one) {
+        return works_steadily(facts, one.kind.tier, one.node, one.query) &&
+               *one.query.current(facts.now) != cluster::QueryResult::not_found;
+    };
+    return std::ranges::any_of(facts.druid().balancers, works) ||
+           std::ranges::any_of(facts.druid().routers, works);
+}
+
+}  // namespace
+
+ProviderGroups members(const Facts& facts, Tier tier, const std::string&) {
+    const auto& all = facts.view.zookeeper->members;
+    // Each new session is a write that a quorum has committed.
+    return {{tier, names_of(all), std::ranges::any_of(all, [&](const auto& member) {
+                 return works_steadily(facts, tier, member.node, member.new_session);
+             })}};
+}
+
+ProviderGroups primary(const Facts& facts, Tier tier, const std::string&) {
+    const auto& store = facts.store();
+    const auto* writable = store.primary(facts.now);
+    if (!writable && !store.interruption) return {};
+    const auto& node = writable ? writable->node : store.interruption->node;
+    const auto leads_to_primary = [&](const cluster::DatabaseNode& host) {
+        return is_always_reached_by(host.state, facts, tier, node) &&
+               host.state.current(facts.now)->writable;
+    };
+    return {{tier,
+             {node},
+             store.endpoint && std::ranges::any_of(store.endpoint->hosts, leads_to_primary)}};
+}
+
+ProviderGroups leader(const Facts& facts, Tier tier, const std::string&) {
+    const auto role = cluster::role_of(tier);
+    const auto& node = facts.druid().history_of(role).leader;
+    const auto reaches_leader = [&](const cluster::Router& router) {
+        const auto& routed = router.routed_leader[static_cast<std::size_t>(role)];
+        return is_always_reached_by(routed, facts, tier, node) && *routed.current(facts.now);
+    };
+    return {{tier, {node}, std::ranges::any_of(facts.druid().routers, reaches_leader)}};
+}
+
+ProviderGroups brokers(const Facts& facts, Tier tier, const std::string&) {
+    const auto& druid = facts.druid();
+    std::set<std::string> services;
+    for (const auto& broker : druid.brokers) services.insert(broker.service_name());
+    if (services.size() > 1) services.erase("");
+
+    // With several values of druid.service, an entry point shows only one of them.
+    const bool is_refuted = services.size() == 1 && does_an_entry_point_work(facts);
+    ProviderGroups groups;
+    for (const auto& service : services) {
+        groups.push_back({.tier = tier, .is_refuted = is_refuted});
+        for (const auto& broker : druid.brokers) {
+            if (broker.service_name() == service || broker.service_name().empty())
+                groups.back().nodes.push_back(broker.node);
+        }
+    }
+
+    // Brokers that are ready and fail each query stay in use. Only for users, the errors come and
+    // go.
+    const auto failing = std::ranges::count_if(druid.brokers, [&](const cluster::Broker& broker) {
+        const auto* window = facts.view.recent_failures.window(tier, broker.node, Signal::work);
+        return window && window->fails_steadily() && broker.ready.current(facts.now);
+    });
+    if (2 * failing > std::ssize(druid.brokers)) {
+        groups.push_back({Tier::balancer, names_of(druid.balancers)});
+        groups.push_back({Tier::router, names_of(druid.routers)});
+    }
+    return groups;
+}
+
+ProviderGroups proxies(const Facts& facts, Tier tier, const std::string& node) {
+    Providers group{tier, node.empty() ? names_of(facts.druid().routers) : std::vector{node}};
+    const auto has_own_failures = [&](const std::string& name) {
+        const auto* failures = facts.view.recent_failures.of(tier, name);
+        return failures && std::ranges::any_of(failures->windows, [&](const auto& one) {
+                   const auto& window = *one.second;
+                   const bool needs_no_broker =
+                       one.first == std::pair(Tier::router, Signal::liveness);
+                   return window.rate(facts.now, 20s).runs > 0 &&
+                          (needs_no_broker || !do_brokers_explain(facts, window));
+               });
+    };
+    group.is_refuted = std::ranges::none_of(group.nodes, has_own_failures);
+    return {std::move(group)};
+}
+
+ProviderGroups none(const Facts&, Tier, const std::string&) { return {}; }
+
+}  // namespace providers
+
+}  // namespace druidwatch::invariants

@@ -1,0 +1,184 @@
+// Turns the faults that follow.cpp has found into verdicts.
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "analysis/failure_causes.hpp"
+#include "cluster/all_checks.hpp"
+#include "invariants/intermittent/faults.hpp"
+
+namespace druidwatch::invariants {
+
+namespace {
+
+using cluster::Intermittence;
+using cluster::NodeFailures;
+using cluster::OutcomeWindow;
+
+/// "30 % of the time in the last 2 min". That time begins with the first failure of the last
+/// `span`.
+std::string how_often(const OutcomeWindow& window, Monotonic now, milliseconds span) {
+    const auto of_fault = std::chrono::round<seconds>(now - window.rate(now, span).first_failure);
+    return fmt::format("{} % of the time in the last {}",
+                       std::lround(100 * window.rate(now, of_fault).share), human(of_fault));
+}
+
+/// "zk1:2181 has failed 30 % of the time in the last 2 min. Last error, 3 s ago: mntr: refused."
+Verdict violation_of_node(const std::string& name, const NodeFailures& node, Monotonic now,
+                          milliseconds span) {
+    const auto& window = node.clearest_window(now);
+    const auto restarts = window.rate(now, span).restarts;
+    const auto share = how_often(window, now, span);
+    const auto error = describe(window.last_failure());
+    return violated(
+        fmt::format(
+            "{} has failed {}{}. Last error, {} ago: {}.", name, share,
+            restarts > 1 ? fmt::format(", and was down {} times", restarts) : "",
+            human(std::max(1s, std::chrono::floor<seconds>(now - window.last_failed_at().mono))),
+            error),
+        {{name, fmt::format("{} (failed {})", error, share), window.last_failed_at().wall}});
+}
+
+Verdict violation_of_service(const ProviderGroups& groups, const OutcomeWindow* outages,
+                             const Facts& facts) {
+    std::vector<std::string> names;
+    Verdict verdict{.state = State::violated, .is_intermittent = true};
+    for (const auto& group : groups) {
+        for (const auto& name : group.nodes) {
+            const auto* node = facts.view.recent_failures.of(group.tier, name);
+            if (!node || node->clearest_window(facts.now).rate(facts.now, recent_span).runs == 0)
+                continue;
+            const auto of_node = violation_of_node(name, *node, facts.now, recent_span);
+            if (names.empty()) verdict.text = of_node.text;
+            append(verdict.evidence, of_node.evidence);
+            names.push_back(name);
+        }
+    }
+    if (!names.empty()) {
+        verdict.text = fmt::format("Many requests to {} have failed or stalled. {}",
+                                   enumerate_some(names), verdict.text);
+    } else if (outages) {
+        verdict.text = fmt::format("This outage comes and goes, for {}. {}",
+                                   how_often(*outages, facts.now, recent_span),
+                                   outages->last_failure().answer);
+    }
+    return verdict;
+}
+
+bool has_steady_fault(const Facts& facts, Tier tier, const std::string& name) {
+    const auto* node = facts.view.recent_failures.of(tier, name);
+    return node && std::ranges::any_of(
+                       node->windows, [](const auto& one) { return one.second->fails_steadily(); });
+}
+
+/// Whether this verdict may show more than the intermittent fault of `node`, which is empty for a
+/// whole tier.
+bool stands_alone(const Verdict& verdict, const Invariant& row, const Invariant& cause,
+                  const std::string& node, const Facts& facts) {
+    const auto tier = cluster::tier_of_process(row.id.tier);
+    const bool is_same_tier = tier == cluster::tier_of_process(cause.id.tier);
+    if (is_same_tier && row.of_a_node && cause.of_a_node && verdict.node != node) return true;
+    if (facts.status_of(tier, verdict.node).status == Status::down &&
+        (!is_same_tier || has_steady_fault(facts, tier, verdict.node)))
+        return true;
+    return !cause.providers && (has_steady_fault(facts, tier, verdict.node) ||
+                                has_steady_fault(facts, cause.id.tier, node));
+}
+
+/// An unknown verdict raises no new alert, and ends no alert that fires.
+void make_symptoms_unknown(Drafts& drafts, const Invariant& cause, const std::string& node,
+                           Intermittence fault, const Facts& facts) {
+    for (auto& [row, verdicts] : drafts) {
+        if (std::ranges::count(cause.symptoms, row->id) == 0) continue;
+        // If the fault becomes total before it is confirmed, its page must not come late.
+        if (fault == Intermittence::suspected && may_page_instead(*row, cause)) continue;
+        for (auto& verdict : verdicts) {
+            if (stands_alone(verdict, *row, cause, node, facts)) continue;
+            verdict = unknown(fmt::format("This can't be checked while requests{} fail again and "
+                                          "again.",
+                                          node.empty() ? "" : " to " + node))
+                          .of(std::move(verdict.node));
+            verdict.explained_by = &cause;
+        }
+    }
+}
+
+/// If a third of the requests get errors, some seconds without a success are no outage.
+bool may_be_chance(const ProviderGroups& groups, const Facts& facts) {
+    const auto is_unreliable = [&](const Providers& group) {
+        return std::ranges::any_of(group.nodes, [&](const std::string& name) {
+            return facts.view.recent_failures.fails_often(group.tier, name) &&
+                   facts.status_of(cluster::tier_of_process(group.tier), name).status !=
+                       Status::down;
+        });
+    };
+    return std::ranges::any_of(groups, is_unreliable) && answer_with_errors(groups, facts);
+}
+
+void lengthen_holds(Drafts& drafts, Verdict& of_outage, const Invariant& outage) {
+    of_outage.hold = std::max(of_outage.hold.value_or(outage.hold), hang_hold);
+    for (auto& [row, verdicts] : drafts) {
+        if (!may_page_instead(*row, outage)) continue;
+        // A short session timeout gives these rows less than their usual hold.
+        for (auto& verdict : verdicts)
+            verdict.hold = std::max(verdict.hold.value_or(row->hold), row->hold);
+    }
+}
+
+void report_service(Drafts& drafts, Verdict& verdict, const Invariant& row, const Facts& facts) {
+    const auto& services = facts.view.recent_failures.services;
+    const auto found = services.find({row.id.tier, row.id.name, verdict.node});
+    const auto groups = row.providers(facts, row.id.tier, verdict.node);
+    if (found == services.end() || found->second.fault == Intermittence::none) {
+        if (may_be_chance(groups, facts)) lengthen_holds(drafts, verdict, row);
+        return;
+    }
+    const auto fault = found->second.fault;
+    const auto* outages = found->second.outages.get();
+    const bool is_total = verdict.state == State::violated && outages && outages->fails_steadily();
+    if (fault == Intermittence::confirmed && !is_total)
+        verdict = violation_of_service(groups, outages, facts)
+                      .after(row.shortest_hold.value_or(row.hold))
+                      .of(verdict.node);
+    make_symptoms_unknown(drafts, row, verdict.node, fault, facts);
+}
+
+void report_node(Drafts& drafts, Verdict& verdict, const Invariant& row, const Facts& facts) {
+    const auto* node = facts.view.recent_failures.of(row.id.tier, verdict.node);
+    if (!node || node->fault == Intermittence::none) return;
+    if (node->fault == Intermittence::confirmed || verdict.state == State::violated)
+        verdict = violation_of_node(verdict.node, *node, facts.now, OutcomeWindow::length)
+                      .of(verdict.node);
+    // The alerts about a process that has ended are no chance.
+    const auto has_ended = [&](const auto& one) {
+        return one.second->rate(facts.now, recent_span).restarts > 0;
+    };
+    if (std::ranges::none_of(node->windows, has_ended))
+        make_symptoms_unknown(drafts, row, verdict.node, node->fault, facts);
+}
+
+}  // namespace
+
+void report_intermittent_faults(Drafts& drafts, const Facts& facts) {
+    if (facts.view.recent_failures.empty()) return;
+    for (auto& [row, verdicts] : drafts) {
+        for (auto& verdict : verdicts) {
+            if (row->providers) report_service(drafts, verdict, *row, facts);
+            if (row->reports_failure_rate) report_node(drafts, verdict, *row, facts);
+        }
+    }
+}
+
+Verdicts nodes_with_failures(const Facts& facts, Tier tier) {
+    const auto& recent = facts.view.recent_failures;
+    Verdicts all;
+    if (recent.empty()) return all;
+    for_each_node(facts.view, [&](const auto& node) {
+        if (recent.of(tier, node.node)) all.push_back(holds().of(node.node));
+    });
+    return all;
+}
+
+}  // namespace druidwatch::invariants

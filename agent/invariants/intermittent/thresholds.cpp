@@ -1,0 +1,148 @@
+#include "invariants/intermittent/thresholds.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "analysis/failure_causes.hpp"
+
+namespace druidwatch::invariants {
+
+namespace {
+
+using analysis::recent_span;
+using cluster::Intermittence;
+using cluster::OutcomeWindow;
+
+/// A short span shows a heavy fault soon. A long span has enough requests for a light fault.
+constexpr milliseconds spans[] = {5s, 10s, 20s, 45s, 70s, 90s, 2min, 3min, OutcomeWindow::length};
+
+/// A fault without an alert is over after this time without a failure.
+constexpr milliseconds failed_lately = 20s;
+
+/// A service pages before its nodes would warn, so that one fault is one message.
+constexpr milliseconds page_after = 40s;
+constexpr milliseconds warning_after = 1min;
+
+/// With fewer requests, a high share is too often chance.
+constexpr double least_samples = 20;
+
+/// The failures of all nodes of a service together.
+struct PooledRate {
+    double share = 0;
+    double samples = 0;
+    int most_runs = 0;
+    /// Most nodes take part, and at least one of them fails again and again. That is not so in a
+    /// rolling restart, or if one of two nodes is broken.
+    bool is_intermittent = false;
+    Monotonic::duration lasted{};
+};
+
+PooledRate pooled(Windows windows, Monotonic now, milliseconds span) {
+    constexpr double takes_part = 0.25;
+    constexpr int least_runs = 3;
+    const auto nodes = static_cast<double>(windows.size());
+    PooledRate pool;
+    std::size_t failing = 0;
+    double inverse_samples = 0;
+    for (const auto* window : windows) {
+        if (!window) continue;
+        const auto rate = window->rate(now, span);
+        pool.share += rate.share / nodes;
+        pool.most_runs = std::max(pool.most_runs, rate.runs);
+        inverse_samples += 1 / std::max(rate.samples, 1.0);
+        if (rate.share < takes_part || now - window->last_failed_at().mono > failed_lately)
+            continue;
+        ++failing;
+        if (rate.runs >= least_runs && rate.repeated_share >= takes_part)
+            pool.lasted = std::max(pool.lasted, rate.repeated_for);
+    }
+    pool.is_intermittent = pool.lasted > 0s && 2 * failing > windows.size();
+    if (inverse_samples > 0) pool.samples = nodes * nodes / inverse_samples;
+    return pool;
+}
+
+/// The share that proves an outage: 67 % of 20 requests, or 50 % of 90. That is three standard
+/// deviations above a true share of 35 %, which must not page.
+double share_of_outage(double samples) {
+    constexpr double tolerated = 0.35;
+    return std::max(0.48, tolerated + 3 * std::sqrt(tolerated * (1 - tolerated) / samples));
+}
+
+}  // namespace
+
+Intermittence fails_mostly(Windows windows, Monotonic now) {
+    auto found = Intermittence::none;
+    for (const auto span : spans) {
+        const auto pool = pooled(windows, now, span);
+        if (!pool.is_intermittent || pool.share < share_of_outage(pool.samples)) continue;
+        if (pool.lasted >= page_after && pool.samples >= least_samples &&
+            still_fails_mostly(windows, now))
+            return Intermittence::confirmed;
+        found = Intermittence::suspected;
+    }
+    return found;
+}
+
+bool seems_to_fail_mostly(Windows windows, Monotonic now) {
+    // Right after an outage, some requests may still fail.
+    constexpr milliseconds start_settles_within = 10s;
+    return std::ranges::any_of(spans, [&](milliseconds span) {
+        const auto pool = pooled(windows, now, span);
+        return span <= recent_span && pool.is_intermittent && pool.lasted >= start_settles_within &&
+               pool.share >= 0.5;
+    });
+}
+
+bool needs_more_requests(Windows windows, Monotonic now) {
+    const auto pool = pooled(windows, now, 90s);
+    return pool.is_intermittent && pool.share >= 0.55;
+}
+
+bool still_fails_mostly(Windows windows, Monotonic now) {
+    const auto recent = pooled(windows, now, recent_span);
+    const double ends_below = recent.samples >= 2 * least_samples ? 0.2 : 0.1;
+    // If the failures have become one long outage, the rule of the service decides when it ends.
+    if (pooled(windows, now, OutcomeWindow::length).most_runs < 2) return false;
+    // If one of two Brokers stays broken, the outage ends when the other Broker is repaired.
+    const auto failing = std::ranges::count_if(windows, [&](const OutcomeWindow* window) {
+        return window && now - window->last_failed_at().mono < recent_span;
+    });
+    return 2 * failing > std::ssize(windows) &&
+           (recent.share >= ends_below || pooled(windows, now, 20s).share >= ends_below);
+}
+
+Intermittence fails_often(const OutcomeWindow& window, Monotonic since, Monotonic now) {
+    constexpr double least_share = 0.075;  // a pause of 3 s each minute measures up to 6.7 %
+    constexpr int least_failures = 7;      // if 1 % of the queries fail, so many are very unlikely
+    auto found = Intermittence::none;
+    if (now - window.last_failed_at().mono > failed_lately) return found;
+    for (const auto span : spans) {
+        const auto rate = window.rate(now, std::min<Monotonic::duration>(span, now - since));
+        const int least_runs = span <= 3min ? 4 : 5;
+        const bool is_frequent = rate.runs >= least_runs && rate.repeated_share >= least_share &&
+                                 rate.repeated_failures >= least_failures;
+        if (!is_frequent && rate.restarts < least_runs) continue;
+        if (rate.repeated_for >= warning_after) return Intermittence::confirmed;
+        found = Intermittence::suspected;
+    }
+    return found;
+}
+
+bool still_fails_often(const OutcomeWindow& window, Monotonic since, Monotonic now) {
+    constexpr double enough_samples = 50;
+    const auto rate_of = [&](Monotonic::duration span) {
+        return window.rate(now, std::min(span, now - since));
+    };
+    const auto whole = rate_of(OutcomeWindow::length);
+    if (whole.runs < 2 && window.fails_steadily()) return false;  // other alerts report that
+    // A query is sent only every 10 s. So two minutes without a failure may be chance, unless many
+    // queries have failed before.
+    const auto recent = rate_of(recent_span);
+    const auto& rate = recent.samples >= enough_samples || whole.share >= 0.45 ? recent : whole;
+    // Harmless pauses, or 1 % of errors, may go on after the repair.
+    const bool are_rare_pauses =
+        window.last_failure().reason == Reason::timed_out && recent.runs < 4;
+    return rate.share >= (are_rare_pauses ? 0.07 : 0.02) || recent.restarts > 0;
+}
+
+}  // namespace druidwatch::invariants

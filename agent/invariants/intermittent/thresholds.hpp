@@ -1,0 +1,32 @@
+#pragma once
+
+#include <span>
+
+#include "cluster/windows/recent_failures.hpp"
+
+// When the failures in windows are a fault, and when that fault is over. docs/health.md has the
+// promises. A fault begins at a higher share than it ends, so that its alert fires only once.
+namespace druidwatch::invariants {
+
+/// The same check of each node of a service. nullptr stands for a node without failures.
+using Windows = std::span<const cluster::OutcomeWindow* const>;
+
+/// Whether a service fails about half of the time or more.
+cluster::Intermittence fails_mostly(Windows windows, Monotonic now);
+
+/// Whether that seems so, however few requests show it.
+bool seems_to_fail_mostly(Windows windows, Monotonic now);
+
+/// Whether that has seemed so for long enough to be worth fast polling.
+bool needs_more_requests(Windows windows, Monotonic now);
+
+bool still_fails_mostly(Windows windows, Monotonic now);
+
+/// Whether a node fails about a tenth of the time or more, or restarts again and again. Only the
+/// failures after `since` count.
+cluster::Intermittence fails_often(const cluster::OutcomeWindow& window, Monotonic since,
+                                   Monotonic now);
+
+bool still_fails_often(const cluster::OutcomeWindow& window, Monotonic since, Monotonic now);
+
+}  // namespace druidwatch::invariants

@@ -1,0 +1,77 @@
+// Which alerts may tell of a fault that comes and goes. That somebody is paged is up to `Users`.
+
+#include "simulation/judge/expectations.hpp"
+
+namespace druidwatch::simulation {
+
+namespace {
+
+// After the repair, by docs/health.md.
+constexpr milliseconds page_ends_within = 3min;
+constexpr milliseconds warning_ends_within = 5min;
+
+/// If most requests fail, the first ones in a row may raise any alert about the outage.
+std::vector<std::string> alerts_about(const Losses::Service& service) {
+    const auto& name = service.name;
+    const auto& first = *service.servers.front();
+    switch (first.kind) {
+        case Kind::member:
+            return {"zookeeper QuorumLost"};
+        case Kind::database:
+            return {"metadata NoPrimary", "metadata EndpointNotPrimary"};
+        case Kind::broker:
+            return {"broker NoneServing"};
+        case Kind::router:
+            return {"router NoneServing", "router NoBrokerRoute *"};
+        case Kind::balancer:
+            return {"balancer Down " + first.name};
+        default:
+            return {name + " NoLeader", name + " LeaderUnhealthy *",
+                    name + " LeaderNotInitialized *", "master NoneServing",
+                    "router NoLeaderRoute *"};
+    }
+}
+
+void expect_of_service(Expectations& alerts, const Losses::Service& service) {
+    const auto& past = alerts.past;
+    const auto kind = service.servers.front()->kind;
+    const auto fails_mostly = [&] { return past.is_recent(service.loss.mostly_at, 0s); };
+    for (auto& alert : alerts_about(service))
+        alerts.may(std::move(alert), fails_mostly, page_ends_within);
+    if (kind != Kind::router && kind != Kind::balancer) return;
+
+    // If the file has no Brokers, the agent can't tell their failures from those of a proxy.
+    const bool sees_brokers = alerts.world.setup.watches(Kind::broker);
+    if (!sees_brokers) alerts.may("broker NoneServing", fails_mostly, page_ends_within);
+    if (!sees_brokers || kind == Kind::balancer)
+        alerts.may(
+            kind == Kind::router ? "router FailsOften *" : "balancer RoutesToDead *",
+            [&] { return past.is_recent(service.loss.often_at, 0s); }, warning_ends_within);
+}
+
+void expect_of_server(Expectations& alerts, Server& server) {
+    const auto& past = alerts.past;
+    const auto& loss = past.losses().of(server);
+    const auto alert = server.kind == Kind::balancer ? "balancer RoutesToDead " + server.name
+                                                     : alert_about(server, "FailsOften");
+    alerts.may(alert, [&] { return past.is_recent(loss.often_at, 0s); }, warning_ends_within);
+    if (!alerts.world.setup.watches(server.kind)) return;
+    alerts.must(alert, 6min, {.needs_past = true}, [&] {
+        return server.has_partial_fault && past.is_recent(loss.often_at, 1min) &&
+               loss.mean_of_last(1min) < 0.36;
+    });
+    if (server.kind != Kind::broker) return;
+    for (const auto& name : {alert_about(server, "QueryFails"), std::string("broker NoRedundancy")})
+        alerts.may(name, [&] { return server.percent >= 50 && server.percent < 100; });
+}
+
+}  // namespace
+
+void expect_of_intermittent_faults(Expectations& alerts) {
+    for (const auto& service : alerts.past.losses().services()) expect_of_service(alerts, service);
+    for (auto* server : alerts.world.servers) {
+        if (server->kind != Kind::api_server) expect_of_server(alerts, *server);
+    }
+}
+
+}  // namespace druidwatch::simulation
