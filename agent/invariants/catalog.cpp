@@ -232,6 +232,7 @@ std::vector<Invariant> of_zookeeper() {
         fails_often_row<Tier::zookeeper>("ZooKeeper member", {{Tier::zookeeper, "MemberDown"},
                                                               {Tier::zookeeper, "MemberNotServing"},
                                                               {Tier::zookeeper, "QuorumAtRisk"},
+                                                              {Tier::zookeeper, "SessionUnusable"},
                                                               out_of_sync}),
         {.id = {Tier::zookeeper, "MemberDown"},
          .severity = warning,

@@ -73,9 +73,16 @@ std::optional<int> of_balancers(const Facts& facts) {
 
 /// How many nodes of the tier work at this moment, and so were counted, although they fail often.
 int unreliable_spares(const Facts& facts, Tier tier) {
+    using enum cluster::Intermittence;
+    const auto& recent = facts.view.recent_failures;
+    // A spare is missing only if an alert says why: that of the node, or that of its service.
+    const bool is_broken = std::ranges::any_of(recent.services, [&](const auto& one) {
+        return std::get<Tier>(one.first) == tier && one.second.fault == confirmed;
+    });
     const auto count = [&](const auto& nodes, auto was_counted) {
         return static_cast<int>(std::ranges::count_if(nodes, [&](const auto& node) {
-            return facts.view.recent_failures.fails_often(tier, node.node) && was_counted(node);
+            const auto* failures = recent.of(tier, node.node);
+            return failures && (is_broken || failures->fault == confirmed) && was_counted(node);
         }));
     };
     const auto answers = [&](const auto& node) {

@@ -47,6 +47,7 @@ class Commands(Watched):
             cls.ensemble = Ensemble(cls.lab, 3)
         except Unavailable as reason:
             raise unittest.SkipTest(str(reason))
+        cls.killed = []
         cls.ensemble.start()
         cls.ensemble.await_ready()
         cls.agent = Agent(cls.lab, yaml.dump({
@@ -62,7 +63,9 @@ class Commands(Watched):
         return subprocess.run(self.command(*arguments, **options), capture_output=True, text=True, timeout=60)
 
     def kill_follower(self):
-        member = self.ensemble.followers()[0]
+        """Takes the followers in turn, because a member that restarts four times raises FailsOften."""
+        member = min(self.ensemble.followers(), key=self.killed.count)
+        self.killed.append(member)
         self.addCleanup(lambda: member.start().await_ready())
         member.kill()
         return member
@@ -165,6 +168,7 @@ class Commands(Watched):
                                  stderr=subprocess.PIPE, text=True)
         self.addCleanup(drill.kill)
         self.assertIn("break something now", drill.stderr.readline())
+        self.killed.append(leader)
         leader.kill()
         self.addCleanup(lambda: leader.start().await_ready())
         self.agent.await_alert(MEMBER_DOWN, DOWN_KNOWN, node=leader.address)

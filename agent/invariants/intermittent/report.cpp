@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "analysis/evidence_lines.hpp"
 #include "analysis/failure_causes.hpp"
 #include "cluster/all_checks.hpp"
 #include "invariants/intermittent/faults.hpp"
@@ -73,13 +74,22 @@ bool has_steady_fault(const Facts& facts, Tier tier, const std::string& name) {
                        node->windows, [](const auto& one) { return one.second->fails_steadily(); });
 }
 
+bool was_down_lately(const Facts& facts, Tier tier, const std::string& name) {
+    const auto* node = facts.view.recent_failures.of(tier, name);
+    return node && std::ranges::any_of(node->windows, [&](const auto& one) {
+               return one.second->rate(facts.now, recent_span).restarts > 0;
+           });
+}
+
 /// Whether this verdict may show more than the intermittent fault of `node`, which is empty for a
 /// whole tier.
 bool stands_alone(const Verdict& verdict, const Invariant& row, const Invariant& cause,
-                  const std::string& node, const Facts& facts) {
+                  const std::string& node, Intermittence fault, const Facts& facts) {
     const auto tier = cluster::tier_of_process(row.id.tier);
     const bool is_same_tier = tier == cluster::tier_of_process(cause.id.tier);
     if (is_same_tier && row.of_a_node && cause.of_a_node && verdict.node != node) return true;
+    if (fault == Intermittence::suspected && was_down_lately(facts, tier, verdict.node))
+        return true;
     if (facts.status_of(tier, verdict.node).status == Status::down &&
         (!is_same_tier || has_steady_fault(facts, tier, verdict.node)))
         return true;
@@ -95,7 +105,7 @@ void make_symptoms_unknown(Drafts& drafts, const Invariant& cause, const std::st
         // If the fault becomes total before it is confirmed, its page must not come late.
         if (fault == Intermittence::suspected && may_page_instead(*row, cause)) continue;
         for (auto& verdict : verdicts) {
-            if (stands_alone(verdict, *row, cause, node, facts)) continue;
+            if (stands_alone(verdict, *row, cause, node, fault, facts)) continue;
             verdict = unknown(fmt::format("This can't be checked while requests{} fail again and "
                                           "again.",
                                           node.empty() ? "" : " to " + node))
@@ -109,7 +119,7 @@ void make_symptoms_unknown(Drafts& drafts, const Invariant& cause, const std::st
 bool may_be_chance(const ProviderGroups& groups, const Facts& facts) {
     const auto is_unreliable = [&](const Providers& group) {
         return std::ranges::any_of(group.nodes, [&](const std::string& name) {
-            return facts.view.recent_failures.fails_often(group.tier, name) &&
+            return (group.is_refuted || facts.view.recent_failures.fails_often(group.tier, name)) &&
                    facts.status_of(cluster::tier_of_process(group.tier), name).status !=
                        Status::down;
         });
@@ -151,11 +161,8 @@ void report_node(Drafts& drafts, Verdict& verdict, const Invariant& row, const F
     if (node->fault == Intermittence::confirmed || verdict.state == State::violated)
         verdict = violation_of_node(verdict.node, *node, facts.now, OutcomeWindow::length)
                       .of(verdict.node);
-    // The alerts about a process that has ended are no chance.
-    const auto has_ended = [&](const auto& one) {
-        return one.second->rate(facts.now, recent_span).restarts > 0;
-    };
-    if (std::ranges::none_of(node->windows, has_ended))
+    // A restart raises its usual alerts, also if it is one of many.
+    if (!was_down_lately(facts, row.id.tier, verdict.node))
         make_symptoms_unknown(drafts, row, verdict.node, node->fault, facts);
 }
 

@@ -31,6 +31,7 @@ struct PooledRate {
     double share = 0;
     double samples = 0;
     int most_runs = 0;
+    bool has_http_errors = false;
     /// Most nodes take part, and at least one of them fails again and again. That is not so in a
     /// rolling restart, or if one of two nodes is broken.
     bool is_intermittent = false;
@@ -53,6 +54,7 @@ PooledRate pooled(Windows windows, Monotonic now, milliseconds span) {
         if (rate.share < takes_part || now - window->last_failed_at().mono > failed_lately)
             continue;
         ++failing;
+        pool.has_http_errors |= window->last_failure().http_status != 0;
         if (rate.runs >= least_runs && rate.repeated_share >= takes_part)
             pool.lasted = std::max(pool.lasted, rate.repeated_for);
     }
@@ -61,11 +63,18 @@ PooledRate pooled(Windows windows, Monotonic now, milliseconds span) {
     return pool;
 }
 
-/// The share that proves an outage: 67 % of 20 requests, or 50 % of 90. That is three standard
-/// deviations above a true share of 35 %, which must not page.
-double share_of_outage(double samples) {
-    constexpr double tolerated = 0.35;
-    return std::max(0.48, tolerated + 3 * std::sqrt(tolerated * (1 - tolerated) / samples));
+/// By how many standard deviations the share is above 30 %, which must not page. For example, 51 %
+/// of 90 requests and 75 % of 20 requests are both 4.4.
+double significance_of(const PooledRate& pool) {
+    constexpr double tolerated = 0.3;
+    return (pool.share - tolerated) * std::sqrt(pool.samples / (tolerated * (1 - tolerated)));
+}
+
+/// Errors may hit requests at random, and the agent looks at them for hours. Pauses are measured
+/// more exactly.
+bool proves_outage(const PooledRate& pool) {
+    return pool.is_intermittent && pool.share >= 0.48 &&
+           significance_of(pool) >= (pool.has_http_errors ? 4.4 : 3.5);
 }
 
 }  // namespace
@@ -74,7 +83,7 @@ Intermittence fails_mostly(Windows windows, Monotonic now) {
     auto found = Intermittence::none;
     for (const auto span : spans) {
         const auto pool = pooled(windows, now, span);
-        if (!pool.is_intermittent || pool.share < share_of_outage(pool.samples)) continue;
+        if (!proves_outage(pool)) continue;
         if (pool.lasted >= page_after && pool.samples >= least_samples &&
             still_fails_mostly(windows, now))
             return Intermittence::confirmed;
@@ -95,7 +104,8 @@ bool seems_to_fail_mostly(Windows windows, Monotonic now) {
 
 bool needs_more_requests(Windows windows, Monotonic now) {
     const auto pool = pooled(windows, now, 90s);
-    return pool.is_intermittent && pool.share >= 0.55;
+    return pool.is_intermittent &&
+           (pool.share >= 0.55 || (pool.share >= 0.42 && significance_of(pool) >= 2));
 }
 
 bool still_fails_mostly(Windows windows, Monotonic now) {

@@ -30,6 +30,24 @@ TEST_CASE("a healthy cluster can lose one more of each doubled tier") {
     CHECK(invariants::lowest(invariants::headroom(scene.facts())) == 0);
 }
 
+TEST_CASE("a node that fails often is no spare, although it answers now") {
+    Scene scene;
+    scene.at(1s).all_is_well();
+    auto& view = scene.view();
+    const std::pair<Tier, std::string> nodes[] = {
+        {Tier::zookeeper, view.zookeeper->members.back().node},
+        {Tier::metadata, view.metadata->nodes.back().node},
+        {Tier::coordinator, view.druid->masters.back().node},
+        {Tier::broker, view.druid->brokers.back().node}};
+    for (const auto& [tier, node] : nodes) {
+        CAPTURE(tier);
+        CHECK(of(scene, tier) == 1);
+        view.recent_failures.nodes[{cluster::tier_of_process(tier), node}].fault =
+            cluster::Intermittence::confirmed;
+        CHECK(of(scene, tier) == 0);
+    }
+}
+
 TEST_CASE("headroom is unknown until the agent knows which processes there are") {
     Scene scene;
     scene.at(1s).all_is_well();
