@@ -104,7 +104,8 @@ bool has_other_cause(const Facts& facts, Tier tier, const std::string& node, Sig
             return had_outage(facts, tier);
         case Tier::coordinator:
         case Tier::overlord:
-            return had_outage(facts, Tier::zookeeper) || had_outage(facts, Tier::metadata);
+            return had_outage(facts, Tier::zookeeper) || had_outage(facts, Tier::metadata) ||
+                   is_another_away_often(facts, Tier::zookeeper, {});
         default:
             return false;
     }

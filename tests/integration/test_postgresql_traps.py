@@ -61,8 +61,11 @@ class PostgreSQLTraps(PostgreSQLStage):
             self.primary.process.signal_alone(self.primary.farewell)
             wait.for_server(lambda: "shutting down" in self.primary._run(
                 "psql", "-h", "127.0.0.1", "-p", self.primary.port, "-U", SUPERUSER, check=False).stderr, "it is shutting down")
+        def end_and_repair():
+            self.primary.kill()  # or the repair takes it for running, and it ends right after that
+            self.store.repair()
         self.provoke("stop, with a standby that takes no leave", stop_before_a_frozen_standby, {NO_PRIMARY: ""}, within=5,
-                     may=[of("ReplicationBroken", self.standby), NO_CANDIDATE])
+                     may=[of("ReplicationBroken", self.standby), NO_CANDIDATE], healing=end_and_repair)
 
     @on("closed-standby", store())
     def test_a_standby_that_takes_no_sessions_is_not_down(self):

@@ -141,7 +141,8 @@ ProviderGroups proxies(const Facts& facts, Tier tier, const std::string& node) {
                           (needs_no_broker || !do_brokers_explain(facts, window));
                });
     };
-    group.is_refuted = std::ranges::none_of(group.nodes, has_own_failures);
+    group.is_refuted =
+        2 * std::ranges::count_if(group.nodes, has_own_failures) <= std::ssize(group.nodes);
     return {std::move(group)};
 }
 

@@ -88,7 +88,8 @@ bool stands_alone(const Verdict& verdict, const Invariant& row, const Invariant&
     const auto tier = cluster::tier_of_process(row.id.tier);
     const bool is_same_tier = tier == cluster::tier_of_process(cause.id.tier);
     if (is_same_tier && row.of_a_node && cause.of_a_node && verdict.node != node) return true;
-    if (fault == Intermittence::suspected && was_down_lately(facts, tier, verdict.node))
+    if (fault == Intermittence::suspected && !row.reports_failure_rate &&
+        was_down_lately(facts, tier, verdict.node))
         return true;
     if (facts.status_of(tier, verdict.node).status == Status::down &&
         (!is_same_tier || has_steady_fault(facts, tier, verdict.node)))
