@@ -11,7 +11,8 @@ namespace druidwatch::invariants {
 bool answer_with_errors(const ProviderGroups& groups, const Facts& facts) {
     const auto has_errors = [&](const auto& one) {
         return one.second->last_failure().http_status != 0 &&
-               one.second->rate(facts.now, 1min).runs >= 3;
+               facts.now - one.second->last_failed_at().mono < 1min &&
+               one.second->rate(facts.now, cluster::OutcomeWindow::length).runs >= 3;
     };
     return std::ranges::any_of(groups, [&](const Providers& group) {
         return std::ranges::any_of(group.nodes, [&](const std::string& name) {
