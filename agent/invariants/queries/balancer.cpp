@@ -20,7 +20,8 @@ namespace {
 
 constexpr std::ptrdiff_t failures_that_count = 2;
 constexpr milliseconds newest_failure_within = 7s;  // a reload drops the request that waits
-constexpr milliseconds newest_pass_within = 11s;    // three requests in a row may time out
+constexpr milliseconds newest_pass_within = 7s;
+constexpr std::ptrdiff_t timeouts_in_a_row = 3;  // may take longer than that without fast polling
 constexpr milliseconds dead_broker_found_within = 1min;
 
 std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {
@@ -49,7 +50,8 @@ Verdict routes_of(const Balancer& balancer, Monotonic now) {
                                               [](const auto& passage) { return !passage.passed; });
     if (failed_between < failures_that_count ||
         now - newest->answered.mono >= newest_failure_within ||
-        now - newest_pass->answered.mono >= newest_pass_within) {
+        (now - newest_pass->answered.mono >= newest_pass_within &&
+         newest_pass - recent_requests.begin() > timeouts_in_a_row)) {
         return holds();
     }
     return violated(fmt::format("{} still sends requests to a Broker that does not answer: {}.",
