@@ -51,20 +51,6 @@ bool is_sql_off(const Broker& broker) {
     return seen && *seen->answer != cluster::QueryResult::answered;
 }
 
-const Broker* may_have_failed_query(const ClusterView& view, Monotonic asked, Monotonic now) {
-    // A Router sends queries to a dead Broker until the Broker's session has ended.
-    const auto in_rotation_for = failover_budget(view);
-    for (const auto& broker : view.druid->brokers) {
-        if (broker.unannounced_since && *broker.unannounced_since + in_rotation_for < asked)
-            continue;
-        const auto in_sight =
-            broker.ready.timeline().since_silence() & broker.query.timeline().since_silence();
-        const bool has_just_died = broker.ready.failing_since() > asked - in_rotation_for;
-        if (!in_sight.contains(asked) || has_just_died || fails_query(broker, now)) return &broker;
-    }
-    return nullptr;
-}
-
 bool are_brokers_missing(const ClusterView& view) {
     const auto* reported = last_reported_processes(view);
     return view.druid->brokers.empty() && reported && reported->answer->unreadable.empty() &&

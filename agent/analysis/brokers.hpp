@@ -11,10 +11,6 @@ std::optional<bool> serves(const Facts& facts, const cluster::Broker& broker);
 /// at all.
 bool fails_query(const cluster::Broker& broker, Monotonic now);
 
-/// A Broker that may be why a query through an entry point failed, which was sent at `asked`.
-const cluster::Broker* may_have_failed_query(const cluster::ClusterView& view, Monotonic asked,
-                                             Monotonic now);
-
 bool is_sql_off(const cluster::Broker& broker);
 
 /// Its readiness, and its answer to SELECT 1.

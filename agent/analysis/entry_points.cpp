@@ -1,6 +1,7 @@
 #include "analysis/entry_points.hpp"
 
 #include "analysis/evidence_lines.hpp"
+#include "analysis/paths/to_brokers.hpp"
 
 namespace druidwatch::analysis {
 namespace {
@@ -8,9 +9,6 @@ namespace {
 using cluster::ObservationHistory;
 using cluster::QueryResult;
 using Outcome = EntryPoint::Outcome;
-
-/// After a query that hangs, the next one is sent 10 s later, and times out after 2 s.
-constexpr milliseconds second_query_within = 15s;
 
 /// What the last query shows of an entry point that answers `liveness` now.
 Outcome outcome_of_query(const ObservationHistory<QueryResult>& query,
@@ -35,10 +33,11 @@ EntryPoint shown_by(const cluster::Process& process, Outcome outcome,
 }
 
 template <class Node>
-EntryPoint by_query(const Node& node, const ObservationHistory<bool>& liveness, Monotonic now) {
-    auto entry = shown_by(node, outcome_of_query(node.query, liveness, now), node.query, now);
-    entry.is_single_hang = entry.hangs && node.query.failing_since() == entry.asked &&
-                           now - entry.asked > second_query_within;
+EntryPoint by_query(const Facts& facts, const Node& node,
+                    const ObservationHistory<bool>& liveness) {
+    auto entry =
+        shown_by(node, outcome_of_query(node.query, liveness, facts.now), node.query, facts.now);
+    if (entry.outcome == Outcome::fails) entry.path = path_of_query(facts, node);
     add_query(entry.evidence, node.node, node.query);
     return entry;
 }
@@ -49,7 +48,7 @@ EntryPoint by_liveness(const Facts& facts, const Node& node,
                        const ObservationHistory<bool>& liveness) {
     // A proxy may let only queries pass.
     if (node.query.current(facts.now, liveness.since_failing()))
-        return by_query(node, liveness, facts.now);
+        return by_query(facts, node, liveness);
     const auto status = facts.status_of(node);
     auto entry = shown_by(node, status.status >= Status::failing ? Outcome::down : Outcome::unknown,
                           liveness, facts.now);
@@ -61,7 +60,7 @@ EntryPoint by_liveness(const Facts& facts, const Node& node,
 
 EntryPoint entry_point(const Facts& facts, const cluster::Balancer& balancer) {
     const auto* ready = balancer.ready.current(facts.now);
-    if (ready && *ready) return by_query(balancer, balancer.ready, facts.now);
+    if (ready && *ready) return by_query(facts, balancer, balancer.ready);
     const auto* failure = balancer.ready.failure(facts.now);
     if (!ready && !(failure && is_server_error(*failure)))
         return by_liveness(facts, balancer, balancer.ready);
@@ -72,12 +71,12 @@ EntryPoint entry_point(const Facts& facts, const cluster::Balancer& balancer) {
 
 EntryPoint entry_point(const Facts& facts, const cluster::Router& router) {
     if (!router.healthy.current(facts.now)) return by_liveness(facts, router, router.healthy);
-    auto entry = by_query(router, router.healthy, facts.now);
+    auto entry = by_query(facts, router, router.healthy);
     // Without a Broker in its list, a Router tries the one that it used last
     // (QueryHostFinder.java). So the list counts only if no query was answered.
     if (entry.outcome != Outcome::answers && router.knows_no_broker(facts.now)) {
         entry.outcome = Outcome::fails;
-        entry.is_single_hang = false;
+        entry.path = path_of_query(facts, router);
         add_evidence(entry.evidence, router.node, router.brokers,
                      [](const auto& known) { return describe(known); });
     }

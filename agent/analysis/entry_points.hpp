@@ -5,11 +5,12 @@
 #include <vector>
 
 #include "analysis/facts.hpp"
+#include "analysis/paths/blame.hpp"
 
 namespace druidwatch::analysis {
 
 /// Says what users get at a load balancer or a Router, by the agent's own requests through it. It
-/// blames nobody: the rules of Brokers, balancers and Routers decide whose fault a failure is.
+/// blames nobody: `blame` decides whose fault a failure is.
 struct EntryPoint {
     enum class Outcome {
         answers,   ///< a Broker has answered a query through it
@@ -24,9 +25,7 @@ struct EntryPoint {
     Outcome outcome = Outcome::unknown;
     Monotonic asked{};   ///< when the request was sent that shows the outcome
     bool hangs = false;  ///< that request got no answer
-    /// One query hangs, and no second one has followed it. So it may only have gone to a Broker
-    /// that is lost. Both places of `QueryLimiter` may wait for that Broker for minutes.
-    bool is_single_hang = false;
+    Path path{};         ///< of that request, if it has failed
     cluster::EvidenceList evidence{};
 };
 

@@ -57,7 +57,8 @@ void add(Findings& findings, const alerting::AlertInput& input, bool in_maintena
     }
     // One round does not prove that a cluster is down. If no node answered, the reason can also be
     // the network of this machine.
-    const bool is_unreachable = input.key.tier == Tier::cluster && input.key.name == "Unreachable";
+    const bool is_unreachable =
+        invariants::InvariantId{input.key.tier, input.key.name} == invariants::rows::out_of_reach;
     if (input.state == State::unknown || is_unreachable) {
         findings.lacks_proof = true;
         if (!input.is_explained) add_unknown(findings, input);

@@ -32,23 +32,20 @@ namespace {
 using cluster::ClusterView;
 using cluster::Role;
 using enum Severity;
+using namespace rows;
 
 // Invariants that are causes of others.
-constexpr InvariantId out_of_reach{Tier::cluster, "Unreachable"};
-constexpr InvariantId quorum_lost{Tier::zookeeper, "QuorumLost"};
 constexpr InvariantId out_of_sync{Tier::zookeeper, "LearnersOutOfSync"};
 constexpr InvariantId store_lost{Tier::metadata, "ManagerStoreLost"};
 constexpr InvariantId database_down{Tier::metadata, "NodeDown"};
-constexpr InvariantId no_primary{Tier::metadata, "NoPrimary"};
 constexpr InvariantId replication_broken{Tier::metadata, "ReplicationBroken"};
 constexpr InvariantId lag_severe{Tier::metadata, "ReplicationLagSevere"};
 constexpr InvariantId endpoint_not_primary{Tier::metadata, "EndpointNotPrimary"};
 constexpr InvariantId no_master{Tier::master, "NoneServing"};
 constexpr InvariantId master_down{Tier::master, "NodeDown"};
-constexpr InvariantId no_broker{Tier::broker, "NoneServing"};
 constexpr InvariantId data_source_down{Tier::broker, "DataSourceDown"};
+constexpr InvariantId view_diverges{Tier::broker, "ViewDiverges"};
 constexpr InvariantId no_overlord{Tier::overlord, "NoLeader"};
-constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
 constexpr InvariantId named_stream_stopped{Tier::ingestion, "IngestionStopped"};
 constexpr InvariantId no_router{Tier::router, "NoneServing"};
 constexpr InvariantId routes_to_dead{Tier::balancer, "RoutesToDead"};
@@ -140,6 +137,9 @@ Invariant host_down_row() {
             .severity = warning,
             .hold = 10s,
             .of_a_node = true,
+            .of_a_host = true,
+            .hides = {.its_node = true},
+            .shared_runbook = "cluster/HostDown",
             .summary = "All watched nodes on a host are down.",
             .phrase = "has a host on which all watched nodes are down",
             .rule = rule<host_down, Id.tier>};
@@ -157,6 +157,7 @@ Invariant data_source_fails_row(std::string_view node) {
             .because_of = Which == Tier::broker
                               ? std::vector{data_source_down}
                               : std::vector{data_source_down, {Tier::broker, "DataSourceFails"}},
+            .shared_runbook = "broker/DataSourceFails",
             .summary = fmt::format("A data source can't be queried through a {}.", node),
             .phrase = fmt::format("has a {} that fails queries of a data source", node),
             .applies_to = Which == Tier::broker ? has_brokers : names_data_sources,
@@ -172,6 +173,7 @@ Invariant fails_often_row(std::string_view node, std::vector<InvariantId> sympto
             .hold = 10s,
             .found_after = 1min,
             .of_a_node = true,
+            .shared_runbook = "cluster/FailsOften",
             .summary = fmt::format("A {} fails again and again.", node),
             .phrase = fmt::format("has a {} that fails again and again", node),
             .rule = rule<nodes_with_failures, Which>,
@@ -206,6 +208,8 @@ std::vector<Invariant> of_zookeeper() {
          .severity = critical,
          .hold = zookeeper::quorum_lost_hold,  // members reject new sessions
          .longest_hold = zookeeper::no_answer_hold,
+         .hides = {.tiers = {Tier::zookeeper, Tier::coordinator, Tier::overlord, Tier::historical,
+                             Tier::ingestion}},
          .summary = "ZooKeeper can't write.",
          .phrase = "has a ZooKeeper that can't write",
          .rule = rule<zookeeper::quorum_lost>,
@@ -239,6 +243,7 @@ std::vector<Invariant> of_zookeeper() {
          .hold = 10s,
          .of_a_node = true,
          .because_of = {host_of_member, quorum_lost},
+         .hides = {.its_node = true},
          .summary = "A ZooKeeper member is down.",
          .phrase = "has a ZooKeeper member down",
          .rule = rule<zookeeper::member_down>},
@@ -313,6 +318,7 @@ std::vector<Invariant> of_metadata() {
          .severity = critical,
          .hold = metadata::no_primary_hold,
          .because_of = {store_lost},
+         .hides = {.tiers = {Tier::metadata, Tier::ingestion}},
          .summary = "The metadata store has no writable primary.",
          .phrase = "has no metadata store primary",
          .rule = rule<metadata::no_primary>,
@@ -336,6 +342,7 @@ std::vector<Invariant> of_metadata() {
          .hold = 10s,
          .of_a_node = true,
          .because_of = {host_of_database, no_primary},
+         .hides = {.its_node = true},
          .summary = "A metadata store node is down.",
          .phrase = "has a metadata store node down",
          .rule = rule<metadata::node_down>},
@@ -416,6 +423,8 @@ std::vector<Invariant> of_metadata() {
          .hold = 1min,
          .of_a_node = true,
          .because_of = {replication_broken, database_down},
+         // The slot is on the primary, but the node that does not read it is a standby.
+         .has_cause_on_other_node = true,
          .summary = "A replication slot retains too much WAL, or was lost.",
          .phrase = "has a replication slot that retains too much WAL",
          .rule = rule<metadata::retained_wal_growing>},
@@ -439,6 +448,8 @@ std::vector<Invariant> of_master() {
          .severity = critical,
          .hold = 5s,
          .longest_hold = hang_hold,
+         .hides = {.tiers = {Tier::master, Tier::coordinator, Tier::overlord, Tier::ingestion}},
+         .witnesses = {Tier::router},
          .summary = "No master answers.",
          .phrase = "has no master",
          .applies_to = needs_masters,
@@ -460,6 +471,7 @@ std::vector<Invariant> of_master() {
          .hold = 10s,
          .of_a_node = true,
          .because_of = {host_of_master, no_master},
+         .hides = {.rows = {{Tier::master, "ConfigurationDiverges"}}, .its_node = true},
          .summary = "A master is down.",
          .phrase = "has a master down",
          .applies_to = has_masters,
@@ -495,6 +507,7 @@ template <Role Which>
 std::vector<Invariant> of_role() {
     const auto tier = tier_of(Which);
     const auto named = display_name(Which);  // "Coordinator"
+    constexpr bool is_coordinator = Which == Role::coordinator;
     const InvariantId no_leader{tier, "NoLeader"};
     const InvariantId several{tier, "MultipleLeaders"};
     const InvariantId unhealthy{tier, "LeaderUnhealthy"};
@@ -507,6 +520,10 @@ std::vector<Invariant> of_role() {
          .shortest_hold = role::without_masters,
          .waits_for_failover = true,
          .because_of = {quorum_lost, no_primary, no_master, not_initialized, unhealthy},
+         .hides = {.tiers = {tier, is_coordinator ? Tier::historical : Tier::ingestion},
+                   .rows =
+                       is_coordinator ? std::vector{view_diverges} : std::vector<InvariantId>()},
+         .witnesses = {Tier::router},
          .summary = fmt::format("No {} leads.", named),
          .phrase = fmt::format("has no leading {}", named),
          .applies_to = needs_leader<Which>,
@@ -661,13 +678,14 @@ std::vector<Invariant> of_overlord() {
                     .summary = "No worker of the Overlord takes new tasks.",
                     .phrase = "has no enabled worker",
                     .rule = rule<ingestion::no_workers_enabled>});
-    rows.push_back({.id = {Tier::overlord, "IngestionStopped"},
+    rows.push_back({.id = other_stream_stopped,
                     .severity = warning,
                     .hold = 5s,
                     .found_after = cluster::stopped_after,
                     .of_a_node = true,
                     .because_of = {quorum_lost, no_primary, no_master, no_overlord, no_workers,
                                    named_stream_stopped},
+                    .shared_runbook = "ingestion/IngestionStopped",
                     .summary = "A stream is not ingested.",
                     .phrase = "has a stream that is not ingested",
                     .rule = rule<ingestion::others_stopped>});
@@ -686,7 +704,7 @@ std::vector<Invariant> of_ingestion() {
          .phrase = "has a stream that is not ingested",
          .rule = rule<ingestion::named_stopped>},
         // Within the hold, the agent asks whether somebody has terminated the supervisor.
-        {.id = {Tier::ingestion, "SupervisorLost"},
+        {.id = lost_supervisor,
          .severity = critical,
          .hold = 30s,
          .of_a_node = true,
@@ -736,6 +754,7 @@ std::vector<Invariant> of_historical() {
          .hold = 10s,
          .of_a_node = true,
          .because_of = {host_of_historical, segments_lost},
+         .hides = {.its_node = true},
          .summary = "A Historical is down.",
          .phrase = "has a Historical down",
          .rule = rule<processes_down, Tier::historical>},
@@ -748,6 +767,11 @@ std::vector<Invariant> of_broker() {
          .severity = critical,
          .hold = broker::none_serving_hold,
          .longest_hold = hang_hold,
+         .hides = {.tiers = {Tier::broker, Tier::balancer},
+                   .rows = {no_router,
+                            {Tier::router, "NoBrokerRoute"},
+                            {Tier::router, "DataSourceFails"}}},
+         .witnesses = {Tier::router, Tier::balancer},
          .summary = "No Broker serves.",
          .phrase = "has no serving Broker",
          .applies_to = needs_brokers,
@@ -795,6 +819,7 @@ std::vector<Invariant> of_broker() {
          .hold = 10s,
          .of_a_node = true,
          .because_of = {host_of_broker, no_broker},
+         .hides = {.its_node = true},
          .summary = "A Broker is down.",
          .phrase = "has a Broker down",
          .applies_to = has_brokers,
@@ -818,7 +843,7 @@ std::vector<Invariant> of_broker() {
          .applies_to = has_brokers,
          .rule = rule<broker::query_fails>},
         data_source_fails_row<Tier::broker>("Broker"),
-        {.id = {Tier::broker, "ViewDiverges"},
+        {.id = view_diverges,
          .severity = warning,
          .hold = 1min,
          .longest_hold = broker::lacks_segments_hold,
@@ -838,6 +863,7 @@ std::vector<Invariant> of_balancer() {
          .hold = balancer::down_hold,
          .longest_hold = hang_hold,
          .of_a_node = true,
+         .hides = {.tiers = {Tier::balancer}, .its_node = true},
          .summary = "The load balancer in front of the Brokers is down.",
          .phrase = "has a load balancer down",
          .rule = rule<balancer::down>,
@@ -880,6 +906,7 @@ std::vector<Invariant> of_router() {
          .severity = critical,
          .hold = 5s,
          .longest_hold = hang_hold,
+         .hides = {.tiers = {Tier::router}},
          .summary = "No Router answers queries.",
          .phrase = "has no Router that answers queries",
          .applies_to = needs_routers,
@@ -897,6 +924,7 @@ std::vector<Invariant> of_router() {
          .hold = 10s,
          .of_a_node = true,
          .because_of = {host_of_router, no_router},
+         .hides = {.its_node = true},
          .summary = "A Router is down.",
          .phrase = "has a Router down",
          .applies_to = has_routers,
@@ -927,7 +955,7 @@ std::vector<Invariant> of_router() {
 
 std::vector<Invariant> of_the_agents_view() {
     return {
-        {.id = {Tier::agent, "TargetUnknown"},
+        {.id = unknown_target,
          .severity = warning,
          .hold = 5min,
          .of_a_node = true,
@@ -1061,7 +1089,7 @@ const Invariant* row_named(std::string_view text) {
 
 /// Whether the tier needs what has failed: its host, ZooKeeper, the metadata store or the masters.
 bool depends_on(Tier tier, InvariantId failed) {
-    if (failed.name == host_of_member.name) return true;
+    if (find(failed)->of_a_host) return true;
     return failed.tier != tier && (failed.tier == Tier::zookeeper ||
                                    failed.tier == Tier::metadata || failed.tier == Tier::master);
 }
@@ -1081,9 +1109,8 @@ std::string describe_related(Tier tier, std::string_view cause) {
 }
 
 bool on_the_same_node(const Invariant& row, const Invariant& cause) {
-    // The slot is on the primary, but the node that does not read it is a standby.
-    const bool is_a_slot = row.id == InvariantId{Tier::metadata, "RetainedWalGrowing"};
-    return row.of_a_node && cause.of_a_node && row.id.tier == cause.id.tier && !is_a_slot;
+    return row.of_a_node && cause.of_a_node && row.id.tier == cause.id.tier &&
+           !row.has_cause_on_other_node;
 }
 
 std::span<const AgentAlert> agent_alerts() { return alerts_about_agents; }
@@ -1093,11 +1120,10 @@ const AgentAlert& agent_alert(std::string_view name) {
 }
 
 std::string runbook_of(InvariantId id) {
-    if (id.name == host_of_member.name) return "cluster/HostDown";
-    if (id.name == "FailsOften") return "cluster/FailsOften";
-    if (id.name == "CertificateExpiring") return "cluster/CertificateExpiring";
-    if (id.name == "DataSourceFails") return "broker/DataSourceFails";
-    if (id.name == named_stream_stopped.name) return "ingestion/IngestionStopped";
+    const auto* row = find(id);
+    if (row && !row->shared_runbook.empty()) return std::string(row->shared_runbook);
+    // An agent's own certificate has the runbook of a cluster's certificates.
+    if (!row && find({Tier::cluster, id.name})) id.tier = Tier::cluster;
     const bool of_a_role = id.tier == Tier::coordinator || id.tier == Tier::overlord;
     return fmt::format("{}/{}", of_a_role ? "role" : name_of(id.tier), id.name);
 }

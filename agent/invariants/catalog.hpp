@@ -28,6 +28,18 @@ std::string to_string(InvariantId id);  ///< "zookeeper QuorumLost"
 
 std::string alert_name(std::string_view invariant);  ///< "DruidHaQuorumLost"
 
+/// The rows that code outside the catalog refers to.
+namespace rows {
+inline constexpr InvariantId out_of_reach{Tier::cluster, "Unreachable"};
+inline constexpr InvariantId quorum_lost{Tier::zookeeper, "QuorumLost"};
+inline constexpr InvariantId no_primary{Tier::metadata, "NoPrimary"};
+inline constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
+inline constexpr InvariantId other_stream_stopped{Tier::overlord, "IngestionStopped"};
+inline constexpr InvariantId lost_supervisor{Tier::ingestion, "SupervisorLost"};
+inline constexpr InvariantId no_broker{Tier::broker, "NoneServing"};
+inline constexpr InvariantId unknown_target{Tier::agent, "TargetUnknown"};
+}  // namespace rows
+
 /// One row of the catalog. An invariant has one rule, one alert and one runbook.
 struct Invariant {
     InvariantId id;
@@ -53,11 +65,23 @@ struct Invariant {
     milliseconds looks_back{0};
 
     bool of_a_node = false;      ///< its verdicts and its alert are about single nodes
+    bool of_a_host = false;      ///< it is violated if all nodes on a host are down
     bool counts_spares = false;  ///< it is violated if the next failure stops the tier
     /// The first of these that is violated is named as the cause.
     std::vector<InvariantId> because_of{};
-    std::string summary;  ///< a sentence, with a full stop
-    std::string phrase;   ///< the same after the cluster's name: "has two ZooKeeper leaders"
+    bool has_cause_on_other_node = false;  ///< see `on_the_same_node`
+    /// What can't be checked while this row is violated. This inhibits no alert: it only lets
+    /// `check` and the page name a fault once.
+    struct {
+        std::vector<Tier> tiers{};
+        std::vector<InvariantId> rows{};
+        bool its_node = false;  ///< each verdict about the node that violates this row
+    } hides{};
+    /// The answers of these tiers can refute a violation. They must come before the hold is over.
+    std::vector<Tier> witnesses{};
+    std::string_view shared_runbook{};  ///< if several tiers have one: "cluster/HostDown"
+    std::string summary;                ///< a sentence, with a full stop
+    std::string phrase;  ///< the same after the cluster's name: "has two ZooKeeper leaders"
 
     /// Whether the cluster has what the invariant is about. nullptr: `rule` itself knows.
     bool (*applies_to)(const cluster::ClusterView&) = nullptr;

@@ -41,12 +41,12 @@ void wait_until_names_are_compared(Drafts& drafts, const Facts& facts) {
 /// While no node answers, only Unreachable is violated. If another agent reaches the cluster,
 /// TargetUnknown is violated instead.
 void forget_if_no_node_answers(Drafts& drafts, const Facts& facts) {
-    if (drafts.empty() || drafts.front().row->id.name != "Unreachable") return;
+    if (drafts.empty() || drafts.front().row->id != rows::out_of_reach) return;
     const auto& of_cluster = drafts.front().verdicts.front();
     const bool is_out_of_reach = of_cluster.by_peer || of_cluster.state == State::violated;
     const auto heard = last_heard(facts);
     for (auto& [row, verdicts] : drafts | std::views::drop(1)) {
-        if (of_cluster.by_peer && row->id.name == "TargetUnknown") continue;
+        if (of_cluster.by_peer && row->id == rows::unknown_target) continue;
         for (auto& verdict : verdicts) {
             // If a violation began after the last answer of any node, perhaps only the agent's
             // network is broken. Then Unreachable will fire, but it needs more time.
@@ -56,43 +56,11 @@ void forget_if_no_node_answers(Drafts& drafts, const Facts& facts) {
     }
 }
 
-/// While the first row is violated, the second one can't be checked. An empty name stands for the
-/// whole tier.
-constexpr std::pair<InvariantId, InvariantId> hidden_by_faults[] = {
-    {{Tier::zookeeper, "QuorumLost"}, {Tier::zookeeper, ""}},
-    {{Tier::zookeeper, "QuorumLost"}, {Tier::coordinator, ""}},
-    {{Tier::zookeeper, "QuorumLost"}, {Tier::overlord, ""}},
-    {{Tier::zookeeper, "QuorumLost"}, {Tier::historical, ""}},
-    {{Tier::zookeeper, "QuorumLost"}, {Tier::ingestion, ""}},
-    {{Tier::metadata, "NoPrimary"}, {Tier::metadata, ""}},
-    {{Tier::metadata, "NoPrimary"}, {Tier::ingestion, ""}},
-    {{Tier::master, "NoneServing"}, {Tier::master, ""}},
-    {{Tier::master, "NoneServing"}, {Tier::coordinator, ""}},
-    {{Tier::master, "NoneServing"}, {Tier::overlord, ""}},
-    {{Tier::master, "NoneServing"}, {Tier::ingestion, ""}},
-    {{Tier::master, "NodeDown"}, {Tier::master, "ConfigurationDiverges"}},
-    {{Tier::coordinator, "NoLeader"}, {Tier::coordinator, ""}},
-    {{Tier::coordinator, "NoLeader"}, {Tier::historical, ""}},
-    {{Tier::coordinator, "NoLeader"}, {Tier::broker, "ViewDiverges"}},
-    {{Tier::overlord, "NoLeader"}, {Tier::overlord, ""}},
-    {{Tier::overlord, "NoLeader"}, {Tier::ingestion, ""}},
-    {{Tier::broker, "NoneServing"}, {Tier::broker, ""}},
-    {{Tier::broker, "NoneServing"}, {Tier::balancer, ""}},
-    {{Tier::broker, "NoneServing"}, {Tier::router, "NoneServing"}},
-    {{Tier::broker, "NoneServing"}, {Tier::router, "NoBrokerRoute"}},
-    {{Tier::broker, "NoneServing"}, {Tier::router, "DataSourceFails"}},
-    {{Tier::balancer, "Down"}, {Tier::balancer, ""}},
-    {{Tier::router, "NoneServing"}, {Tier::router, ""}},
-};
-
 /// Whether a fault of the row `cause` is why `row` can't be checked at all.
 bool hides(const Invariant& cause, const Invariant& row) {
     return (!cause.of_a_node && std::ranges::count(row.because_of, cause.id) > 0) ||
-           std::ranges::any_of(hidden_by_faults, [&](const auto& pair) {
-               const auto& [fault, hidden] = pair;
-               return fault == cause.id && hidden.tier == row.id.tier &&
-                      (hidden.name.empty() || hidden.name == row.id.name);
-           });
+           std::ranges::count(cause.hides.tiers, row.id.tier) > 0 ||
+           std::ranges::count(cause.hides.rows, row.id) > 0;
 }
 
 /// Sets `explained_by`, so that `check` and the page name a fault once.
@@ -106,13 +74,12 @@ void note_what_faults_explain(Drafts& drafts, const Facts&) {
             if (one.state == State::violated || one.lacks_witness) nodes.insert(one.node);
         }
         if (nodes.empty()) continue;
-        const bool are_down = cause->id.name.ends_with("Down");
         for (auto& [row, verdicts] : drafts) {
             if (row == cause || std::ranges::none_of(verdicts, is_unexplained)) continue;
             const bool hides_row = hides(*cause, *row);
             for (auto& verdict : verdicts) {
                 if (!is_unexplained(verdict)) continue;
-                if (hides_row || (are_down && nodes.contains(verdict.node)))
+                if (hides_row || (cause->hides.its_node && nodes.contains(verdict.node)))
                     verdict.explained_by = cause;
             }
         }

@@ -41,7 +41,7 @@ Verdict outage(Service service, Monotonic now) {
     if (service.proof_of_work) return *std::move(service.proof_of_work);
 
     const auto best = service.best_status();
-    auto since = Monotonic::min();
+    Monotonic since{};
     for (const auto& one : service.candidates) since = std::max(since, one.since);
     const auto& says = service.says;
     auto evidence = evidence_of_service(service);
@@ -54,6 +54,7 @@ Verdict outage(Service service, Monotonic now) {
         return violated(std::move(text), std::move(evidence)).after(service.hold_without_proof);
     };
 
+    if (service.is_explained_elsewhere) return unclear();
     if (best == Status::down)
         return {.state = State::violated,
                 .text = says.down,
@@ -80,8 +81,9 @@ Verdict outage(Service service, Monotonic now) {
 }
 
 Status Service::best_status() const {
-    return candidates.empty() ? Status::down
-                              : std::ranges::min(candidates, {}, &NodeStatus::status).status;
+    auto best = may_have_unknown_nodes ? Status::not_checked : Status::down;
+    for (const auto& one : candidates) best = std::min(best, one.status);
+    return best;
 }
 
 }  // namespace druidwatch::invariants

@@ -14,6 +14,9 @@ struct Service {
     /// The nodes that may provide the service. A node that answers, but is not proved to provide
     /// it, has the status `answers`. A node that is proved to fail it may have `failing` or `down`.
     std::vector<NodeStatus> candidates{};
+    bool may_have_unknown_nodes = false;  ///< the agent has not found all candidates
+    /// The failures of the candidates come from other nodes, and the alert about those tells.
+    bool is_explained_elsewhere = false;
     cluster::EvidenceList users_fail{};  ///< shows that users get no answer; empty if nothing does
     bool do_users_wait = false;          ///< `users_fail` has only queries that timed out
     cluster::EvidenceList evidence{};    ///< what the nodes have answered
@@ -37,11 +40,6 @@ struct Service {
     /// The status of the candidate that is most likely to work; `down` if there is none.
     Status best_status() const;
 };
-
-/// Stands for nodes that the agent has not found. `are_down`: it is proved that none runs.
-inline NodeStatus unknown_nodes(bool are_down = false) {
-    return {.status = are_down ? Status::down : Status::not_checked};
-}
 
 /// The one rule for the outage of a service. docs/health.md explains it.
 Verdict outage(Service service, Monotonic now);

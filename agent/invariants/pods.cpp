@@ -79,9 +79,9 @@ void add_pods(Verdict& verdict, const Invariant& row, const cluster::ClusterView
 
 std::optional<Verdicts> verdicts_without_pods(const Invariant& row,
                                               const cluster::ClusterView& view, Monotonic now) {
-    const auto [tier, name] = row.id;
+    const auto tier = row.id.tier;
     if (!has_no_pod(view, tier)) return {};
-    if (name != "QuorumLost" && name != "NoPrimary") return Verdicts{};
+    if (row.id != rows::quorum_lost && row.id != rows::no_primary) return Verdicts{};
     const auto why = why_no_pod(*view.kubernetes, tier);
     if (!view.kubernetes->is_current() || !is_missed(view, tier, now))
         return Verdicts{unknown(fmt::format("No node is watched: {}.", why))};

@@ -110,20 +110,22 @@ void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered
     // supervisors. So it can't prove the loss.
     for (const auto& one : remembered) {
         const auto& key = one.alert.key;
-        if (key.name == "NoWorkers" && view_.druid) view_.druid->had_workers = true;
-        if (key.name == "SupervisorLost" && one.alert.state == alerting::AlertState::firing &&
-            view_.druid)
+        const auto* row = invariants::find({key.tier, key.name});
+        if (!row) continue;
+        if (row->id == invariants::rows::no_workers && view_.druid) view_.druid->had_workers = true;
+        if (row->id == invariants::rows::lost_supervisor &&
+            one.alert.state == alerting::AlertState::firing && view_.druid)
             view_.druid->ingestion.edit().remember_loss(
                 key.node, now + (one.alert.violated_since - now.wall));
         // Only a node with a window gets the verdict that can end this alert.
-        if (key.name == "FailsOften" && one.alert.state == alerting::AlertState::firing) {
+        if (row->reports_failure_rate && one.alert.state == alerting::AlertState::firing) {
             const Failure unknown{.reason = Reason::unavailable,
                                   .attempted = "before the agent's start"};
             view_.recent_failures
                 .window_for_result(key.tier, key.node, cluster::Signal::none, true)
                 ->add_state(now, &unknown);
         }
-        if (key.name != "HostDown" || one.alert.state != alerting::AlertState::firing) continue;
+        if (!row->of_a_host || one.alert.state != alerting::AlertState::firing) continue;
         view_.lost_hosts.try_emplace(view_.host_of(key.node));
     }
     lifecycle_.restore(remembered, now);

@@ -7,12 +7,9 @@ namespace druidwatch::watch {
 
 namespace {
 
-/// Whether the answers of this tier can refute the alert of another tier. They must come before its
-/// hold is over.
 bool is_witness(Tier tier, invariants::InvariantId alert) {
-    if (alert.name == "NoLeader") return tier == Tier::router;
-    if (alert.name != "NoneServing") return false;
-    return tier == Tier::router || (tier == Tier::balancer && alert.tier == Tier::broker);
+    const auto* row = invariants::find(alert);
+    return row && std::ranges::count(row->witnesses, tier) > 0;
 }
 
 }  // namespace

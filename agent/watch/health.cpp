@@ -223,7 +223,8 @@ PartState state_of_ingestion(const HealthInput& input) {
 /// The first verdict about supervisors that does not hold, as a sentence after a space.
 std::string why_ingestion_is_not_proved(const HealthInput& input) {
     for (const auto& [invariant, verdicts] : input.evaluated) {
-        if (invariant->id.tier != Tier::ingestion && invariant->id.name != "IngestionStopped")
+        if (invariant->id.tier != Tier::ingestion &&
+            invariant->id != invariants::rows::other_stream_stopped)
             continue;
         for (const auto& verdict : verdicts) {
             if (verdict.state != State::holds) return " " + verdict.text;

@@ -4,16 +4,17 @@
 
 #include "analysis/brokers.hpp"
 #include "analysis/evidence_lines.hpp"
+#include "analysis/paths/to_brokers.hpp"
 #include "cli/audit/rules.hpp"
 #include "invariants/queries/balancer.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {
 
+using analysis::Backends;
+using analysis::brokers_behind;
+using analysis::has_answered;
 using cluster::EvidenceList;
-using invariants::balancer::has_answered;
-using invariants::balancer::may_be_behind;
-using invariants::balancer::Names;
 
 bool has_brokers(const AuditInput& input) {
     return input.druid() && !input.druid()->brokers.empty();
@@ -60,7 +61,7 @@ Reached through(const BalancerAnswers& balancer, const std::list<cluster::Broker
     const Names recent_backends(reached.by.begin(), reached.by.end());
     for (const auto& broker : brokers) {
         if (!has_answered(broker, recent_backends) &&
-            may_be_behind(broker, brokers, recent_backends)) {
+            std::ranges::count(brokers_behind(brokers, recent_backends), &broker) > 0) {
             reached.left_out.push_back(broker.node);
         }
     }

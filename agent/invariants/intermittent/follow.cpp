@@ -151,7 +151,7 @@ class FaultFollower {
         // Before an entry point is blamed, the Brokers must get as many queries.
         const bool is_entry_point = row.id.tier == Tier::router || row.id.tier == Tier::balancer;
         if (is_entry_point && fault == Intermittence::suspected)
-            in_doubt_.push_back({Tier::broker, "NoneServing"});
+            in_doubt_.push_back(rows::no_broker);
     }
 
   private:

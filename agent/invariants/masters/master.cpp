@@ -160,7 +160,7 @@ Service masters(const Facts& facts) {
         proof_of_no_master(view, cluster::Role::coordinator, facts.now);
     const auto of_overlords = proof_of_no_master(view, cluster::Role::overlord, facts.now);
     const bool does_none_run = !proof.empty() && !of_overlords.empty();
-    service.candidates = {unknown_nodes(does_none_run)};
+    service.may_have_unknown_nodes = !does_none_run;
     if (proof != of_overlords) append(proof, of_overlords);
     if (does_none_run)
         service.says.down = fmt::format("No Coordinator and no Overlord runs. {}: {}.",

@@ -136,7 +136,7 @@ void add_unknown_masters(Service& service, const ClusterView& view, Role role, M
     auto& says = service.says;
     if (!view.druid->has(role)) {
         const auto& proof = service.evidence = proof_of_no_master(view, role, now);
-        service.candidates = {unknown_nodes(!proof.empty())};
+        service.may_have_unknown_nodes = proof.empty();
         service.hold = failover_budget(view);
         if (!proof.empty())
             says.down =
@@ -145,7 +145,7 @@ void add_unknown_masters(Service& service, const ClusterView& view, Role role, M
                            ? why_none_is_watched(view, Tier::coordinator, "master", now)
                            : why_none_is_watched(view, tier_of(role), name, now);
     } else if (const auto url = unknown_leader(view, role, now); !url.empty()) {
-        service.candidates.push_back(unknown_nodes());
+        service.may_have_unknown_nodes = true;
         // No watched master has ever had the role, so no answer will end an alert.
         service.ends_alert_if_unclear = view.druid->history_of(role).claims.empty();
         says.unclear = fmt::format("The leader may be {}, which is not watched.", url);
@@ -153,7 +153,7 @@ void add_unknown_masters(Service& service, const ClusterView& view, Role role, M
             "The leading {} may be {}, but no Router reaches it, and this agent does not watch it.",
             name, url);
     } else if (may_soon_name_leader(view, role, now)) {
-        service.candidates.push_back(unknown_nodes());
+        service.may_have_unknown_nodes = true;
         says.unclear = "The masters were not asked yet who leads.";
     }
 }

@@ -6,6 +6,7 @@
 
 #include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
+#include "analysis/paths/to_brokers.hpp"
 #include "invariants/node_down.hpp"
 #include "invariants/outage.hpp"
 #include "invariants/queries/broker.hpp"
@@ -14,7 +15,6 @@ namespace druidwatch::invariants::balancer {
 
 using cluster::Balancer;
 using cluster::EvidenceList;
-using cluster::ProbeStatus;
 
 namespace {
 
@@ -22,7 +22,6 @@ constexpr std::ptrdiff_t failures_that_count = 2;
 constexpr milliseconds newest_failure_within = 7s;  // a reload drops the request that waits
 constexpr milliseconds newest_pass_within = 7s;
 constexpr std::ptrdiff_t timeouts_in_a_row = 3;  // may take longer than that without fast polling
-constexpr milliseconds dead_broker_found_within = 1min;
 
 std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {
     return fmt::format("{} of the last {} requests through it failed", failed,
@@ -59,12 +58,6 @@ Verdict routes_of(const Balancer& balancer, Monotonic now) {
                     {{balancer.node, counted(balancer, failed), newest->answered.wall}});
 }
 
-/// Whether we know any of the Brokers that answered. Without that, we can't tell them apart.
-bool are_recognised(const std::list<cluster::Broker>& brokers, const Names& recent_backends) {
-    return std::ranges::any_of(
-        brokers, [&](const auto& broker) { return has_answered(broker, recent_backends); });
-}
-
 /// Whether the answers through this balancer do not tell who gave them. Druid's own configuration
 /// files do not set druid.host (200), and a balancer may forward only queries (404).
 bool hides_backends(const Balancer& balancer, Monotonic now) {
@@ -72,83 +65,15 @@ bool hides_backends(const Balancer& balancer, Monotonic now) {
     return failure && (failure->http_status == 200 || failure->http_status == 404);
 }
 
-/// Whether a Broker serves to which this balancer may lead.
-bool has_a_serving_broker(const Facts& facts, const Balancer& balancer) {
-    const auto& brokers = facts.druid().brokers;
-    const Names recent_backends(balancer.recent_backends.begin(), balancer.recent_backends.end());
-    return std::ranges::any_of(brokers, [&](const cluster::Broker& broker) {
-        return may_be_behind(broker, brokers, recent_backends) && serves(facts, broker) == true;
-    });
-}
-
-/// While a Broker hangs, several requests in a row through a working balancer may time out.
-bool does_any_broker_hang(const Facts& facts) {
-    return std::ranges::any_of(facts.druid().brokers, [&](const cluster::Broker& broker) {
-        return facts.status_of(broker).check == ProbeStatus::no_response;
-    });
-}
-
-/// Whether each Broker that serves has come back within the last `down_hold`.
-bool have_brokers_just_returned(const Facts& facts) {
-    return std::ranges::none_of(facts.druid().brokers, [&](const cluster::Broker& broker) {
-        const auto& timeline = broker.ready.timeline();
-        return serves(facts, broker) == true &&
-               (timeline.since_restart() & timeline.since_silence())
-                   .contains(facts.now - down_hold);
-    });
-}
-
-/// Whether a request has passed while this Broker gave no answer. Then another Broker got it.
-bool has_passed_without(const Balancer& balancer, const cluster::Broker& broker) {
-    constexpr milliseconds last_answer_arrives_within = 1s;
-    const auto since = broker.ready.failing_since();
-    return since && std::ranges::any_of(balancer.recent_requests, [&](const auto& request) {
-               return request.passed && request.answered.mono > *since + last_answer_arrives_within;
-           });
-}
-
-/// Whether the balancer may still send the agent to a Broker that does not serve, while others get
-/// another Broker. Some balancers keep each client on one Broker (`balance source` of HAProxy,
-/// `sessionAffinity: ClientIP` of Kubernetes). Their checks need some time to find a Broker that
-/// hangs.
-bool may_keep_us_on_a_dead_broker(const Facts& facts, const Balancer& balancer) {
-    const auto& recent_backends = balancer.recent_backends;
-    const auto* last = balancer.answered_by.last_answer();
-    if (recent_backends.empty() || !last ||
-        facts.now >= last->answered.mono + dead_broker_found_within) {
-        return false;
-    }
-    const bool is_one =
-        std::ranges::count(recent_backends, recent_backends.front()) == std::ssize(recent_backends);
-    return is_one && std::ranges::any_of(facts.druid().brokers, [&](const cluster::Broker& broker) {
-               return broker.is_called(recent_backends.front()) && serves(facts, broker) != true &&
-                      !has_passed_without(balancer, broker);
-           });
-}
-
-/// Whether the last three readiness requests before `at` failed, and none passed between the first
-/// failed query and `at`. A balancer takes a Broker back only some seconds after that Broker serves
-/// again.
-bool had_no_broker(const Balancer& balancer, Monotonic at) {
-    int failed = 0;
-    for (const auto& request : balancer.recent_requests) {
-        if (request.answered.mono > at) continue;
-        if (request.passed)
-            return failed >= 3 && request.answered.mono < balancer.query.failing_since();
-        ++failed;
-    }
-    return failed > 0;
-}
-
 /// For a balancer through which a ready Broker answers. Queries may fail all the same.
 Service by_queries(const Facts& facts, const Balancer& balancer, const EntryPoint& entry) {
     const bool fails = entry.outcome == EntryPoint::Outcome::fails;
     if (entry.outcome == EntryPoint::Outcome::answers || !balancer.query.failure(facts.now))
         return {holds()};
-    const bool is_its_fault = fails && !had_no_broker(balancer, entry.asked) &&
-                              broker::is_any_serving(facts) == true &&
-                              !may_have_failed_query(facts.view, entry.asked, facts.now);
-    return {.candidates = {{.status = is_its_fault ? Status::failing : Status::answers}},
+    auto status = facts.status_of(balancer);
+    if (fails && !blame(entry.path).excuses_source() && broker::is_any_serving(facts) == true)
+        status.status = Status::failing;
+    return {.candidates = {status},
             .evidence = entry.evidence,
             .says = {.failing = fmt::format("No query passes through {}, but Brokers serve.",
                                             balancer.node),
@@ -169,7 +94,8 @@ Service by_readiness(const Facts& facts, const Balancer& balancer, const EntryPo
         return {holds()};
     if (entry.outcome == EntryPoint::Outcome::fails)
         status.status = Status::down;  // it says so itself
-    const bool do_brokers_serve = has_a_serving_broker(facts, balancer);
+    const auto blamed = blame(path_of_readiness(facts, balancer));
+    const bool do_brokers_serve = blamed.culprit != Culprit::unclear;
     const auto fails =
         fmt::format("No request passes through {}{}.", balancer.node,
                     do_brokers_serve ? ", but Brokers serve"
@@ -183,23 +109,23 @@ Service by_readiness(const Facts& facts, const Balancer& balancer, const EntryPo
                  .unclear =
                      fmt::format("The agent can't ask for readiness through {}.", balancer.node)}};
     if (!do_brokers_serve && broker::explains_entry_point(facts, status.status)) {
-        service.candidates = {unknown_nodes()};
+        service.is_explained_elsewhere = true;
         service.says.unclear = "No Broker serves, so the load balancer can't be checked.";
     } else if (!do_brokers_serve) {
         // If the Brokers have just failed, their alert needs this time.
         if (!facts.druid().brokers.empty()) service.hold = hang_hold;
-    } else if (may_keep_us_on_a_dead_broker(facts, balancer)) {
-        service.candidates = {unknown_nodes()};
+    } else if (blamed.culprit == Culprit::target) {
+        service.is_explained_elsewhere = true;
         service.says.unclear =
             fmt::format("{} may only send the agent to {}, which does not serve.", balancer.node,
-                        balancer.recent_backends.front());
-    } else if (entry.outcome == EntryPoint::Outcome::fails && have_brokers_just_returned(facts)) {
+                        blamed.target.node);
+    } else if (blamed.culprit == Culprit::late_checks) {
         // The balancer's checks need some seconds to find the Brokers. When the Brokers failed,
         // this alert may have been pending for up to `hang_hold`, and that time still counts.
-        service.hold = hang_hold + down_hold;
+        service.hold = hang_hold + balancer_finds_broker_within;
     } else {
         // A balancer has no garbage collection, and no other witness will come.
-        if (!does_any_broker_hang(facts)) service.hold_without_proof = down_hold;
+        if (blamed.culprit == Culprit::source) service.hold_without_proof = down_hold;
         service.patience_if_silent = 0s;
     }
     return service;
@@ -215,20 +141,6 @@ milliseconds missed_by_chance(std::size_t brokers) {
 }
 
 }  // namespace
-
-bool has_answered(const cluster::Broker& broker, const Names& recent_backends) {
-    return std::ranges::any_of(recent_backends,
-                               [&](const auto& name) { return broker.is_called(name); });
-}
-
-bool may_be_behind(const cluster::Broker& broker, const std::list<cluster::Broker>& brokers,
-                   const Names& recent_backends) {
-    return !are_recognised(brokers, recent_backends) ||
-           std::ranges::any_of(brokers, [&](const cluster::Broker& other) {
-               return other.service_name() == broker.service_name() &&
-                      has_answered(other, recent_backends);
-           });
-}
 
 Verdicts down(const Facts& facts) {
     if (!facts.view.druid) return {};
@@ -251,7 +163,7 @@ Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now) {
 Verdicts skewed(const Facts& facts) {
     const auto& view = facts.view;
     if (!view.druid || view.druid->balancers.empty()) return {};
-    Names recent_backends;
+    Backends recent_backends;
     bool all_answer = true;
     bool all_answered_often = true;
     for (const auto& balancer : view.druid->balancers) {
@@ -265,10 +177,11 @@ Verdicts skewed(const Facts& facts) {
     const auto& brokers = view.druid->brokers;
     // Routers are behind the balancer, or the Brokers have names that the agent does not know.
     if (!recent_backends.empty() && !are_recognised(brokers, recent_backends)) return {};
+    const auto behind = brokers_behind(brokers, recent_backends);
     return evaluate_each(brokers, [&](const cluster::Broker& broker) {
         const auto is_serving = serves(facts, broker);
-        if (has_answered(broker, recent_backends) ||
-            !may_be_behind(broker, brokers, recent_backends) || is_serving == false) {
+        if (has_answered(broker, recent_backends) || std::ranges::count(behind, &broker) == 0 ||
+            is_serving == false) {
             return holds();
         }
         EvidenceList evidence;

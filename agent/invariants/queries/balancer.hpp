@@ -19,16 +19,4 @@ Verdict single_point(const cluster::ClusterView& view, Monotonic now);
 /// Whether this is a Service of Kubernetes. Every worker forwards its address, so no host can fail.
 bool is_service(const cluster::ClusterView& view, const cluster::Balancer& balancer);
 
-/// host:port of the Brokers that answered through balancers, as they call themselves.
-using Names = std::vector<std::string>;
-
-/// Whether this Broker gave one of the answers.
-bool has_answered(const cluster::Broker& broker, const Names& recent_backends);
-
-/// Whether the balancers may lead to this Broker. They lead to the Brokers of certain values of
-/// druid.service: those of the Brokers that answered. If none of these is known, they may lead to
-/// any Broker.
-bool may_be_behind(const cluster::Broker& broker, const std::list<cluster::Broker>& brokers,
-                   const Names& recent_backends);
-
 }  // namespace druidwatch::invariants::balancer

@@ -162,7 +162,7 @@ void add_entry_points(Service& service, const Facts& facts) {
     std::vector<std::string> failing;
     bool do_all_hang = true;
     for (const auto& entry : entry_points(facts)) {
-        if (entry.outcome != EntryPoint::Outcome::fails || entry.is_single_hang) continue;
+        if (entry.outcome != EntryPoint::Outcome::fails || entry.path.is_single_hang) continue;
         failing.push_back(entry.process->node);
         do_all_hang = do_all_hang && entry.hangs;
         append(service.users_fail, entry.evidence);
@@ -172,6 +172,7 @@ void add_entry_points(Service& service, const Facts& facts) {
         fmt::format("Druid answers no queries through {}, and no Broker answers this agent.",
                     enumerate(failing));
     if (!is_any_ready_behind_balancer(facts)) return;
+    if (service.may_have_unknown_nodes) service.users_fail.clear();
     for (auto& one : service.candidates) {
         if (is_unclear(one.status)) one.status = Status::answers;
     }
@@ -196,7 +197,7 @@ Service unknown_brokers(const Facts& facts) {
         service.evidence = {said(view.zookeeper ? "announcements" : "the leading Coordinator",
                                  reported, fmt::format("Historicals: {}; no Broker", historicals))};
     }
-    service.candidates = {unknown_nodes(!says.down.empty())};
+    service.may_have_unknown_nodes = says.down.empty();
     says.unclear = why_none_is_watched(view, Tier::broker, "Broker", facts.now);
     service.ends_alert_if_unclear = is_any_ready_behind_balancer(facts);
     add_entry_points(service, facts);

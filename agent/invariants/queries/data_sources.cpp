@@ -6,6 +6,7 @@
 #include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/limited_brokers.hpp"
+#include "analysis/paths/to_brokers.hpp"
 
 namespace druidwatch::invariants::data_sources {
 namespace {
@@ -231,9 +232,9 @@ Verdict queries_fail_through(const Facts& facts, const auto& node) {
     auto verdict = queries_fail_at(facts, node);
     if (verdict.state != State::violated) return verdict;
     const auto asked = node.data_queries.newest()->asked.mono;
-    const auto* broker = may_have_failed_query(facts.view, asked, facts.now);
-    if (!broker) return verdict;
-    return unknown(fmt::format("{} Broker {} may be the cause.", verdict.text, broker->node),
+    const auto blamed = blame(path_of_request(facts, node, asked));
+    if (!blamed.excuses_source()) return verdict;
+    return unknown(fmt::format("{} Broker {} may be the cause.", verdict.text, blamed.target.node),
                    std::move(verdict.evidence));
 }
 

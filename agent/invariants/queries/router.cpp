@@ -44,36 +44,6 @@ std::string why_route_is_unclear(const Router& router, Monotonic now) {
     return fmt::format("{} was not asked whether it reaches the leaders.", router.node);
 }
 
-/// Whether a Broker hangs and stays announced. Then Routers go on sending queries to it.
-bool hangs_in_rotation(const Facts& facts, const cluster::Broker& broker, Monotonic query_asked) {
-    const auto& view = facts.view;
-    if (view.zookeeper && !(reported_processes(view, facts.now) && facts.ensemble->proven))
-        return false;
-    // ZooKeeper tells of each change. The Coordinator's list shows only the time of its request.
-    // If no new list comes, a later query that fails counts instead.
-    const auto* list = view.zookeeper ? nullptr : last_reported_processes(view);
-    // Discovery ignores the last list of a Coordinator that has stopped leading.
-    const auto is_its = [&](const auto& process) { return is_announced_as(broker, process); };
-    if (list && broker.was_announced && std::ranges::none_of(list->answer->processes, is_its))
-        return false;
-    const auto announced_until = list ? std::max(list->asked.mono, query_asked) : facts.now;
-    return broker.ready.timeline().was_accepted_while_silent() && !facts.is_down(broker) &&
-           *broker.ready.failing_since() + failover_budget(view) < announced_until;
-}
-
-/// Whether each Broker in the Router's own list is known to be another one than `broker`.
-bool has_dropped(const Facts& facts, const Router& router, const cluster::Broker& broker) {
-    const auto is_another = [&](const std::string& name) {
-        return std::ranges::any_of(facts.druid().brokers, [&](const cluster::Broker& one) {
-            return &one != &broker && one.is_called(name);
-        });
-    };
-    const auto* known = router.brokers.current(facts.now);
-    return known && std::ranges::all_of(known->services, [&](const auto& service) {
-               return std::ranges::all_of(service.brokers, is_another);
-           });
-}
-
 /// nullopt if the Router neither forwards SQL nor lists its Brokers.
 std::optional<Verdict> broker_route_of(const Facts& facts, const Router& router) {
     const auto now = facts.now;
@@ -103,18 +73,18 @@ std::optional<Verdict> broker_route_of(const Facts& facts, const Router& router)
                                     router.node, enumerate(missing)),
                         std::move(entry.evidence));
     }
-    const auto* failing = may_have_failed_query(facts.view, entry.asked, now);
-    if (!failing) {
+    const auto blamed = blame(entry.path);
+    if (!blamed.excuses_source()) {
         return violated(fmt::format("Queries through Router {} fail, although Brokers serve.",
                                     router.node),
                         std::move(entry.evidence))
             .proved_by(router.query);
     }
-    append(entry.evidence, analysis::evidence_of(*failing));
-    if (hangs_in_rotation(facts, *failing, entry.asked) && !has_dropped(facts, router, *failing)) {
+    append(entry.evidence, blamed.target.evidence);
+    if (blamed.culprit == Culprit::kept_target) {
         return violated(fmt::format("Queries through Router {} hang. It may send them to Broker "
                                     "{}, which hangs but is still announced.",
-                                    router.node, failing->node),
+                                    router.node, blamed.target.node),
                         std::move(entry.evidence));
     }
     return unknown(fmt::format("A query through {} failed, perhaps at a Broker.", router.node),
@@ -132,12 +102,7 @@ Service routers(const Facts& facts) {
             return {holds()};
         append(service.evidence, entry.evidence);
         auto& status = service.candidates.emplace_back(facts.status_of(router));
-        // A Router takes its Brokers in turn, so one broken Broker does not fail each query.
-        const bool fails_again =
-            !entry.hangs && router.query.failing_since().value_or(now) < entry.asked;
-        if (entry.outcome == fails && !entry.is_single_hang &&
-            (router.knows_no_broker(now) || fails_again ||
-             !may_have_failed_query(facts.view, entry.asked, now)))
+        if (entry.outcome == fails && blame(entry.path).stops_source)
             status.status = Status::failing;
         if (entry.outcome == down && !entry.hangs)
             status.status = Status::down;  // it says so itself
@@ -154,11 +119,11 @@ Service routers(const Facts& facts) {
     says.silent = "No Router has answered";
     says.unclear = "It is not known whether a Router can pass queries to a Broker.";
     if (service.candidates.empty()) {
-        service.candidates = {unknown_nodes(!service.evidence.empty())};
+        service.may_have_unknown_nodes = service.evidence.empty();
         says.unclear = why_none_is_watched(facts.view, Tier::router, "Router", now);
     }
     if (do_brokers_serve != true && broker::explains_entry_point(facts, service.best_status()))
-        service.candidates.push_back(unknown_nodes());
+        service.is_explained_elsewhere = true;
     return service;
 }
 
