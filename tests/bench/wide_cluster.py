@@ -4,6 +4,7 @@ All processes are stand-ins in this program, each at its own loopback address. Z
 """
 import argparse
 import asyncio
+import collections
 import functools
 import gzip
 import json
@@ -18,6 +19,7 @@ from lab.place import Lab
 from lab.registration import Registration
 from lab.standin_answers import API, SQL, Process, plain
 from lab.standin_druid import Conversation
+from lab.standin_timeline import QUERY, SOURCES
 from lab.usage import cpu_seconds, peak_bytes
 from lab.zookeeper import Ensemble
 
@@ -43,6 +45,8 @@ class Connection(Conversation):
         self.sockets.append(transport)
 
     def answer(self, path, _, body):
+        if path == QUERY or path.startswith(SOURCES + "/"):
+            self.process.facts["requests"][f"queries at {self.process.kind}s" if path == QUERY else "requests of the search"] += 1
         self.transport.write(self.process.facts["answers"].get("sys.servers" if path == SQL and "sys.servers" in body else path)
                              or self.process.answer(path, body))
 
@@ -53,7 +57,9 @@ class WideCluster:
         port = lab.port("druid")
         self.nodes = {kind: [f"127.{block}.{number // 250}.{number % 250 + 1}:{port}" for number in range(count)]
                       for block, (kind, count) in enumerate({"master": 2, "broker": brokers, "historical": historicals}.items(), 101)}
-        self.facts = {"leader": dict.fromkeys(API, f"http://{self.nodes['master'][0]}"), "properties": {}, "users": {}}
+        self.requests, self.unreachable = collections.Counter(), set()
+        self.facts = {"leader": dict.fromkeys(API, f"http://{self.nodes['master'][0]}"), "properties": {}, "users": {},
+                      "holders": tuple(self.nodes["historical"]), "unreachable": self.unreachable, "requests": self.requests}
         self.list_servers()
         self.loop, self.sockets = Loop(), {}  # by node: its listening socket and its connections
         self.loop.run(self.listen(port))
@@ -92,7 +98,7 @@ class WideCluster:
                        "loadstatus?full": {"_default_tier": {"events": 0}}}
         rows = [{"server": node, "server_type": kind, "curr_size": sizes.get(node)}
                 for kind in ("broker", "historical") for node in self.nodes[kind]]
-        self.facts["answers"] = {"sys.servers": plain(200, json.dumps(rows)), "/druid/historical/v1/readiness": plain(200),
+        self.facts["answers"] = {"sys.servers": plain(200, json.dumps(rows)),
                                  **{f"{API['coordinator']}/{path}": plain(200, json.dumps(body)) for path, body in coordinator.items()}}
 
     def lose_historical(self):

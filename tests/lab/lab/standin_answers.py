@@ -8,6 +8,8 @@ import time
 from datetime import datetime, timezone
 from pathlib import Path
 
+from .standin_timeline import QUERY, SOURCES, timeline_of
+
 CAPTURES = Path(__file__).resolve().parents[2] / "fixtures" / "druid"
 API = {"coordinator": "/druid/coordinator/v1", "overlord": "/druid/indexer/v1"}
 SQL = "/druid/v2/sql"
@@ -57,7 +59,8 @@ class Process:
 
     `facts` has what all processes of a stand-in know: `leader` (a URL for each role, or "" if there is no leader), `properties`,
     `historicals` (host:port of each), `cluster` (the processes of each kind) and `users`. Each user has a password and the resources
-    that it may read, such as STATE; without users, there is no security.
+    that it may read, such as STATE; without users, there is no security. `holders` are the Historicals with segments, and the Brokers
+    can't connect to those in `unreachable`.
 
     `said` has answers that a test has set, by path. `late` has the seconds by which an answer is delayed, by path.
     """
@@ -74,7 +77,7 @@ class Process:
             return denial
         if (told := self.said.get(path, self.said.get(self._as_told(plain_path, body)))) is not None:
             return plain(**told) if told else None
-        return getattr(self, f"_{self.kind}")(plain_path, body) or self._anybody(plain_path) or NOT_FOUND
+        return self._about_segments(path, body) or getattr(self, f"_{self.kind}")(plain_path, body) or self._anybody(plain_path) or NOT_FOUND
 
     def _as_told(self, path, body):
         return "sys.servers" if path == SQL and "sys.servers" in body else path
@@ -96,6 +99,8 @@ class Process:
         return captured("secure37.leader.druid-coordinator-v1-leader.nobody").answer()
 
     def _anybody(self, path):
+        if path == "/status":
+            return plain(200, '{"version":"33.0.0","modules":[]}')
         if path == "/status/health":
             return captured("healthy33.router.status-health").answer()
         if path == "/status/properties":
@@ -177,6 +182,24 @@ class Process:
             {**{role: told(role, "coordinator", known["master"]) for role in API}, "historical": [],
              **{kind: told(kind, kind, known[kind]) for kind in ("broker", "router") if known[kind] or kind == "broker"}}))
 
+    # segments
+
+    def _timeline(self):
+        return timeline_of(tuple(self.facts.get("holders", ())))
+
+    def _about_segments(self, path, body):
+        if self.kind == "broker" and path.startswith(SOURCES):
+            return plain(200, json.dumps(self._timeline().describe(path)))
+        if path.rstrip("/") != QUERY or '"segments"' not in body:
+            return None
+        if self.kind != "broker":
+            return plain(200, json.dumps(self._timeline().at_historical(json.loads(body), self.url.partition("//")[2])))
+        status, document = self._timeline().at_broker(json.loads(body), self.facts.get("unreachable", ()))
+        return plain(status, json.dumps(document))
+
+    def _historical(self, path, _):
+        return plain(200) if path == "/druid/historical/v1/readiness" else None
+
     # Brokers and Routers
 
     def _broker(self, path, body):
@@ -184,6 +207,8 @@ class Process:
             return captured("healthy33.broker1.readiness").answer()
         if path != SQL:
             return None
+        if "INFORMATION_SCHEMA.TABLES" in body:
+            return captured("healthy33.broker1.sql-select1").answer(json.dumps([{"TABLE_NAME": name} for name in self._timeline().sources]))
         if "sys.servers" not in body:
             return captured("healthy33.broker1.sql-select1").answer()
         rows = [{"server": node, "server_type": "historical"} for node in self.facts["historicals"]]

@@ -23,6 +23,8 @@ class StandInSegments:
         self.historicals = StandInDruid(lab, "historicals", masters=0, routers=historicals, leader=druid.leader).start().await_ready()
         self.nodes = [url.removeprefix("http://") for url in self.historicals.urls]
         druid.await_ready()
+        for processes in (druid, self.historicals):
+            processes.know(holders=self.nodes)
         half = copies // 2
         for number, node in enumerate(self.nodes):
             self.historicals.say(f"http://{node}", READINESS)
