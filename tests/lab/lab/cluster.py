@@ -1,6 +1,6 @@
 """Runs a whole Druid cluster as in production: a ZooKeeper ensemble, a replicated metadata store behind one address, masters that can
 take over from each other, Brokers behind a balancer, and a Router."""
-from . import wait, yaml, znodes
+from . import segment_files, wait, yaml, znodes
 from .agent import Agent, password_file
 from .artifacts import druid_classpath
 from .data import FAST_COORDINATOR, Data, Indexer
@@ -47,7 +47,7 @@ class DruidCluster:
         shared = shared_properties(lab.folder("storage"), self.ensemble.connect_string, f"127.0.0.1:{self.endpoint.port}",
                                    shape["session_timeout_ms"])
         self.data = Data(self) if shape.get("data") else None
-        shared |= FAST_COORDINATOR if self.data else {}
+        shared |= FAST_COORDINATOR | segment_files.OWN_FILES if self.data else {}
         # Each master has its own path to ZooKeeper, and so has the first Broker. So a fault can cut off one process alone.
         masters = [f"master{number}" for number in range(1, shape["masters"] + 1)]
         brokers = [f"broker{number}" for number in range(1, shape["brokers"] + 1)]
@@ -205,6 +205,8 @@ class DruidCluster:
         self.endpoint.await_ready().point_at(self.replication.first)
         if self.data:
             self.data.restore_deep_storage()
+        for historical in self.historicals:
+            segment_files.restore(historical)
         if self.ingestion:
             self.ingestion.start()
         for druid in self.druids:

@@ -86,9 +86,10 @@ class Data:
         wait.for_server(is_whole, "all segments have their copies", poll=1)
 
     def rows(self, name: str = "single", interval: str = "2024-01-01/P1D") -> int | None:
-        """What a query counts; None if it fails or hangs."""
+        """What a query counts; None if it fails or hangs. It also reads a column, because Druid counts rows without reading files."""
         query = {"queryType": "timeseries", "dataSource": name, "intervals": [interval], "granularity": "all",
-                 "aggregations": [{"type": "count", "name": "rows"}], "context": {"timeout": 1000, "useCache": False}}
+                 "aggregations": [{"type": "count", "name": "rows"}, {"type": "longMax", "name": "newest", "fieldName": "__time"}],
+                 "context": {"timeout": 1000, "useCache": False}}
         try:
             answer = ask.post(self.cluster.brokers[-1].url + "/druid/v2", query, 2)
             return sum(row["result"]["rows"] for row in answer.json) if answer.status == 200 else None

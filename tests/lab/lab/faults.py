@@ -2,6 +2,7 @@
 import signal
 
 from . import master_faults  # noqa: F401 adds its faults to FAULTS
+from . import segment_files
 from .fault import FAULTS, Fault, NotPossible, fault, freeze, kill
 
 __all__ = ["FAULTS", "Fault", "NotPossible"]
@@ -105,6 +106,16 @@ def historical(cluster):
 @fault("historical-frozen", "Such a Historical is frozen: queries hang, and then count less.", "SegmentsUnavailable", "historical")
 def historical_frozen(cluster):
     return freeze(_holder_of_only_copies(cluster))
+
+
+@fault("historical-unreadable", "A Historical can't read its files: it says that it is ready, and each query that reaches it fails.",
+       "DataQueriesFail", "broker", "historical")
+def historical_unreadable(cluster):
+    if not cluster.data:
+        raise NotPossible("this lab has no segments")
+    holder = cluster.data.holder_of_only_copies()
+    segment_files.make_unreadable(holder)
+    return [holder.name]
 
 
 @fault("stream", "Kafka is frozen: no new row comes, and Druid calls the supervisor healthy. The alert takes three minutes.",

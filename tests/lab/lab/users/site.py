@@ -58,7 +58,6 @@ class Site:
         self.cluster: Any = DruidCluster(data=True, session_timeout_ms=30_000, topics=[STREAM] if setup.stream else [])
         for druid in self.cluster.druids:
             druid.properties["druid.server.http.numThreads"] = None  # with few threads, each hanging request would soon stop the node
-            druid.properties["druid.storage.zip"] = "true"  # else all copies of a segment are hard links to the same files
             druid.properties["druid.javascript.enabled"] = "true"  # for queries that sleep
         if setup.query_limit:
             for broker in self.cluster.brokers:
