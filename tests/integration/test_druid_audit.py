@@ -6,12 +6,15 @@ import unittest
 
 from stage import DruidCluster, Unavailable, wait
 from lab.agent import default_binary, password_file
+from lab import segment_files
+from lab.rolling_restart import load_rows
 
 # The sentences that the changed cluster breaks. It has two ZooKeeper members (so no member may fail), one Broker, no database standby, and
 # a master with another metadata store.
 BROKEN = {"zookeeper.size", "zookeeper.members", "metadata.replication", "metadata.failover", "masters.metadata", "broker.several"}
 ELSEWHERE = "elsewhere"
 CHECKS_IN_A_ROW = 3  # the usual max_check_attempts of Nagios
+PAGED_WITHIN = 120  # seconds
 
 
 def druidwatch(*arguments):
@@ -54,7 +57,9 @@ class Audited(unittest.TestCase):
 
 class Whole(Audited):
     def test_a_whole_cluster_keeps_every_sentence_and_is_discovered_from_any_address(self):
-        self.begin(DruidCluster(historical=True))
+        cluster = DruidCluster(data=True)
+        del cluster.historicals[2:]
+        self.begin(cluster)
         answers, status, document = self.await_answers({})
         self.assertEqual(status, 0)
         self.assertEqual(len(answers), 25)
@@ -74,6 +79,23 @@ class Whole(Audited):
         nobody = druidwatch("discover", f"127.0.0.1:{self.cluster.lab.port('nobody')}")
         self.assertEqual((nobody.returncode, nobody.stdout), (1, ""))
         self.assertIn("refused", nobody.stderr)
+        self.a_historical_that_fails_queries_is_named()  # in this test, because another cluster would take a minute to start
+
+    def a_historical_that_fails_queries_is_named(self):
+        """The agent has the file that `discover` wrote."""
+        load_rows(self.cluster)
+        sick, healthy = self.cluster.historicals
+        agent = self.cluster.agent((self.cluster.root / "found.yml").read_text()).start().await_ready()
+        wait.until(lambda: agent.clusters()[0]["stands"], 30, "the agent says healthy")
+        segment_files.make_unreadable(sick)
+        checked = druidwatch("check", self.cluster.routers[0].url)
+        self.assertEqual(checked.returncode, 2, checked.stdout)
+        page = agent.await_alert("DruidHaDataQueriesFail", PAGED_WITHIN, severity="critical")
+        (finding,) = [line for line in checked.stdout.splitlines() if line.startswith("critical: ")]
+        for text in (finding, page["description"]):
+            print(text, flush=True)
+            self.assertIn(sick.address, text)
+            self.assertNotIn(healthy.address, text)
 
     def every_process_was_asked(self, document):
         (versions,) = [one for one in document["sentences"] if one["id"] == "all.version"]

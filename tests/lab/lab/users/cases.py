@@ -24,7 +24,6 @@ ANY, HURTS, HARMLESS = Expectation(), Expectation(hurts=True), Expectation(is_ha
 NAMED, WARNS = Expectation(hurts=True, page_names_culprit=True), Expectation(warns_within=120)
 PLAIN, STREAM, DISKS = Setup(), Setup(stream=True), Setup(stalling_disks=True)
 
-NO_REAL_QUERY = "the agent's queries read no real rows"
 NO_PROOF_OF_WRITES = "the agent does not check that Druid's writes reach the database and end"
 NO_PROOF_OF_ARRIVAL = "the agent does not follow tasks until their segments are loaded"
 
@@ -57,10 +56,10 @@ CONNECTIONS = [
     *connection("balancer", "one-broker"),
     *connection("router", "brokers", HURTS, has_balancer=False),
     *connection("router", "masters"),
-    *connection("brokers", "historicals", NAMED, NO_REAL_QUERY),
-    *connection("brokers", "one-historical", NAMED, NO_REAL_QUERY),
-    *connection("one-broker", "historicals", NAMED, NO_REAL_QUERY),
-    *connection("brokers", "worker", NAMED, NO_REAL_QUERY, setup=STREAM),
+    *connection("brokers", "historicals", NAMED),
+    *connection("brokers", "one-historical", NAMED),
+    *connection("one-broker", "historicals", NAMED),
+    *connection("brokers", "worker", NAMED, setup=STREAM),
     *connection("masters", "historicals", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
     *connection("masters", "worker", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
     *connection("worker", "masters", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
@@ -81,10 +80,9 @@ CONNECTIONS = [
 ]
 
 RESOURCES = [
-    Case("historical-threads-used-up", causes.threads_used_up, ["one-historical"], replace(HURTS, is_overload=True), NO_REAL_QUERY),
-    Case("historical-files-unreadable", causes.files_unreadable, ["one-historical"], NAMED, NO_REAL_QUERY),
-    Case("brokers-capacity-used-up", causes.capacity_used_up, ["brokers"], HURTS,
-         "a Broker that refuses all queries with 429 counts as serving", Setup(query_limit=True)),
+    Case("historical-threads-used-up", causes.threads_used_up, ["one-historical"], replace(HURTS, is_overload=True)),
+    Case("historical-files-unreadable", causes.files_unreadable, ["one-historical"], NAMED),
+    Case("brokers-capacity-used-up", causes.capacity_used_up, ["brokers"], HURTS, setup=Setup(query_limit=True)),
     Case("deep-storage-unwritable", causes.deep_storage_unwritable, [], HURTS, NO_PROOF_OF_ARRIVAL),
     Case("database-password-changed", causes.password_changed, ["primary"], HURTS, NO_PROOF_OF_WRITES),
     Case("database-connection-limit", causes.connection_limit_reached, ["primary"], HURTS, NO_PROOF_OF_WRITES),
