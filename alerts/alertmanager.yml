@@ -172,7 +172,15 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaViewDiverges"
+      - alertname = "DruidHaNotAnnounced"
+      - tier = "historical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaQuorumLost"
+      - tier = "zookeeper"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(DataQueriesFail|NotAnnounced|ViewDiverges)"
       - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
@@ -558,7 +566,7 @@ inhibit_rules:
       - tier = "historical"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(SegmentsUnderReplicated|NodeDown)"
+      - alertname =~ "DruidHa(SegmentsUnderReplicated|NodeDown|NotAnnounced)"
       - tier = "historical"
     equal: [druid_cluster]
   - source_matchers:
@@ -566,7 +574,7 @@ inhibit_rules:
       - tier = "historical"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaDataSourceDown"
+      - alertname =~ "DruidHa(DataQueriesFail|DataSourceDown)"
       - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
@@ -601,8 +609,40 @@ inhibit_rules:
       - tier = "broker"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(DataSourceDown|NoRedundancy|NodeDown|NotReady|QueryFails)"
+      - alertname =~ "DruidHa(DataSourceDown|NoRedundancy|NodeDown|NotReady|QueryFails|NotAnnounced)"
       - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataQueriesFail"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(SegmentsUnreadable|QueriesTimeOut)"
+      - tier = "historical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataQueriesFail"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(DataSourceDown|DataServersUnreachable|DataSourceFails)"
+      - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataQueriesFail"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "balancer"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataQueriesFail"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "router"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaDataSourceDown"
@@ -643,6 +683,15 @@ inhibit_rules:
       - severity !~ "info|none"
     target_matchers:
       - alertname = "DruidHaNodeDown"
+      - tier = "broker"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaDataServersUnreachable"
+      - tier = "broker"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
       - tier = "broker"
       - severity != "critical"
     equal: [druid_cluster, node]

@@ -166,9 +166,8 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     if (input.looks_back > 0ms && input.since) alert.happened_at = input.since->wall;
     entry.evidence_until = input.since.value_or(now).mono + input.looks_back;
     const auto proved_for = entry.violated_for - unconfirmed_time(input, now.mono);
-    const bool is_disputed =
-        input.peers.state == State::holds || (entry.stays_disputed && input.if_disputed.stays);
-    entry.stays_disputed = is_disputed && proved_for >= input.hold;
+    const bool is_disputed = input.peers.state == State::holds || entry.stays_disputed;
+    entry.stays_disputed |= is_disputed && input.if_disputed.stays && proved_for >= input.hold;
     entry.hold = is_disputed ? std::max(input.hold, input.if_disputed.hold) : input.hold;
     const bool fires_now = alert.state != AlertState::firing && proved_for >= entry.hold;
     if (fires_now) {

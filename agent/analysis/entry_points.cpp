@@ -18,7 +18,9 @@ Outcome outcome_of_query(const ObservationHistory<QueryResult>& query,
     if (seen->answer)
         return *seen->answer == QueryResult::not_found ? Outcome::untested : Outcome::answers;
     const auto& failure = seen->answer.error();
-    if (failure.reason == Reason::exhausted) return Outcome::answers;  // 429 of a busy Broker
+    // A busy Broker answers 429. So does a proxy that limits only the agent.
+    if (failure.reason == Reason::exhausted)
+        return refuses_all_queries(query, now) ? Outcome::untested : Outcome::answers;
     const bool hangs = failure.reason == Reason::timed_out && liveness.was_in_sight_during(*seen);
     return hangs || is_server_error(failure) ? Outcome::fails : Outcome::untested;
 }

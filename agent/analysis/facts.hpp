@@ -34,6 +34,12 @@ class Facts {
     bool is_down(const auto& node) const { return status_of(node).status == Status::down; }
     bool is_any_down() const;
 
+    /// Whether the process was announced, and is not now.
+    bool has_left(const cluster::Process& process) const;
+
+    /// The Brokers or Historicals that are ready, but that Druid does not announce any more.
+    std::vector<const cluster::Process*> unannounced(Tier tier) const;
+
     /// Computed at the first call, because it goes over all checks of all nodes.
     const NewestResults& newest_results() const;
 

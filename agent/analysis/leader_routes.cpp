@@ -69,6 +69,17 @@ std::optional<cluster::Evidence> reached_leader_since(const ClusterView& view, R
     return {};
 }
 
+bool is_witness_blocked(const ClusterView& view, Role role, Monotonic now) {
+    const auto other = role == Role::coordinator ? Role::overlord : Role::coordinator;
+    return !view.druid->is_led(other, now) &&
+           std::ranges::any_of(view.druid->routers, [&](const Router& router) {
+               const auto* last = router.routed_leader[static_cast<std::size_t>(role)].newest();
+               return last && last->answer == true &&
+                      probe_status(router.routed_leader[static_cast<std::size_t>(other)], now) ==
+                          ProbeStatus::no_response;
+           });
+}
+
 EvidenceList none_reaches_leader(const ClusterView& view, Role role, Monotonic now) {
     EvidenceList evidence;
     for (const auto& router : view.druid->routers) {

@@ -19,6 +19,10 @@ std::optional<cluster::Evidence> reached_leader_since(const cluster::ClusterView
                                                       cluster::Role role, cluster::Epoch epoch,
                                                       Monotonic now);
 
+/// Whether a Router reached this leader when it was last asked, and now can't be asked, because its
+/// request to the leader of the other role hangs.
+bool is_witness_blocked(const cluster::ClusterView& view, cluster::Role role, Monotonic now);
+
 /// The Routers that fail to reach the leader; empty if another one reaches it.
 cluster::EvidenceList none_reaches_leader(const cluster::ClusterView& view, cluster::Role role,
                                           Monotonic now);

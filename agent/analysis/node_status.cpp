@@ -279,6 +279,31 @@ bool Facts::is_any_down() const {
                                [](const auto& one) { return one.second.status == Status::down; });
 }
 
+bool Facts::has_left(const cluster::Process& process) const {
+    return announced(*this, process) == false;
+}
+
+std::vector<const cluster::Process*> Facts::unannounced(Tier tier) const {
+    std::vector<const cluster::Process*> found;
+    const auto* listed = reported_processes(view, now);
+    if (!listed || !listed->whole) return found;
+    const auto add = [&]<class Node>(const std::list<Node>& nodes) {
+        const bool lacks_any =
+            std::ranges::count(listed->processes, Node::kind.announced_as.front(),
+                               &cluster::Announcement::role) < std::ssize(nodes);
+        for (const auto& node : nodes) {
+            const auto* is_ready = node.ready.current(now);
+            // Without a service, only DNS has listed the node.
+            const bool may_be_gone =
+                view.zookeeper ? lacks_any || node.unannounced_since : !node.service.empty();
+            if (may_be_gone && is_ready && *is_ready && has_left(node)) found.push_back(&node);
+        }
+    };
+    if (tier == Tier::broker) add(druid().brokers);
+    if (tier == Tier::historical) add(druid().historicals);
+    return found;
+}
+
 const NewestResults& Facts::newest_results() const {
     if (!newest_results_) newest_results_ = find_newest_results(view, now);
     return *newest_results_;

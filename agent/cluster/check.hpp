@@ -21,6 +21,8 @@ enum class Cost : std::uint8_t {
     /// It may wait for data servers, but not for ZooKeeper or a leader. So it has a limit of its
     /// own.
     query_of_data,
+    /// The same. But the next query needs other data servers, and shows which of them hangs.
+    query_of_samples,
     /// The leader reads the metadata store for it, and waits as long as the store hangs.
     reads_store,
 };
@@ -35,12 +37,12 @@ enum class Precondition : std::uint8_t {
     polls_segments,
 };
 
-/// What is sent over HTTP: a GET of `path`, the query `sql`, or the query of `data_source`. The
+/// What is sent over HTTP: a GET of `path`, the query `sql`, or `native_query`. The
 /// defaults are the careful ones.
 struct CheckRequest {
     std::string_view path{};
     std::string_view sql{};           ///< must need no escapes in JSON
-    std::string_view data_source{};   ///< see `data_query_of`
+    std::string_view native_query{};  ///< JSON; the gate applies `with_limits`
     std::size_t max_body = 64 << 10;  ///< bytes of the answer
     Cost cost = Cost::may_block;
     Precondition precondition = Precondition::none;

@@ -89,6 +89,7 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
     view.looks_for_masters = druid.finds_all_kinds() || !druid.coordinators.empty();
     view.looks_for_brokers = druid.finds_all_kinds() || !druid.brokers.empty();
     view.data_sources = druid.data_sources;
+    view.has_sample_queries = druid.sample_queries;
     auto list = configured_nodes(druid);
     auto before = node_list(view);
     std::set<std::string> old_masters;

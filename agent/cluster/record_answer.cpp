@@ -62,6 +62,36 @@ struct AnswerRecorder {
         return check.of(node)->record(seen);
     }
 
+    bool record(Broker& broker, const Check<Broker, SampleCoverage>&,
+                const Observation<SampleCoverage>& seen) const {
+        effects.suspect.reset();
+        return broker.sample_search.record(seen);
+    }
+
+    bool record(Broker& broker, const Check<Broker, SampleRound>&,
+                const Observation<SampleRound>& seen) const {
+        effects.suspect.reset();
+        const bool had_failures = !broker.failed_paths.all.empty();
+        broker.failed_paths.add(seen, broker.sample_queries.stale_after());
+        return broker.sample_queries.record(seen) || had_failures;
+    }
+
+    bool record(Historical& node, const Check<Historical, SampleRound>&,
+                const Observation<SampleRound>& seen) const {
+        effects.suspect.reset();
+        if (seen.answer && seen.answered.mono - seen.asked.mono > 1s)
+            node.was_busy_at = seen.answered.mono;
+        return node.sample_queries.record(seen);
+    }
+
+    /// An error that SELECT 1 gets, too, has nothing to do with the data servers.
+    static bool record(Broker& broker, const Check<Broker, QueryResult>&,
+                       const Observation<QueryResult>& seen) {
+        if (!seen.answer)
+            std::erase_if(broker.failed_paths.all, std::mem_fn(&FailedPath::is_error_of_broker));
+        return broker.query.record(seen);
+    }
+
     static bool record(Balancer& balancer, const Check<Balancer, bool>& check,
                        const Observation<bool>& seen) {
         return check.is_liveness ? balancer.record_request(seen) : check.of(balancer)->record(seen);

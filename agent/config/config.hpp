@@ -37,6 +37,7 @@ struct Poll {
     PollInterval broker_query{10s, 1s};
     PollInterval broker_view{30s, 30s};
     PollInterval data_sources{1min, 1min};
+    PollInterval sample_queries{30s, 30s};
     PollInterval supervisors{15s, 15s};
     PollInterval balancer{1s, 250ms};
     PollInterval router{1s, 250ms};
@@ -255,6 +256,7 @@ struct Druid {
     std::string selector{};
     std::string pod_namespace{};              ///< empty: that of the section `kubernetes`
     std::vector<std::string> data_sources{};  ///< the agent queries each of them
+    bool sample_queries = true;
 
     /// Whether discovery also finds the kinds of processes that are not listed here.
     bool finds_all_kinds() const {

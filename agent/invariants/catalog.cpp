@@ -22,6 +22,7 @@
 #include "invariants/queries/broker.hpp"
 #include "invariants/queries/data_sources.hpp"
 #include "invariants/queries/router.hpp"
+#include "invariants/queries/samples.hpp"
 #include "invariants/target_unknown.hpp"
 #include "invariants/unreachable.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
@@ -43,11 +44,10 @@ constexpr InvariantId lag_severe{Tier::metadata, "ReplicationLagSevere"};
 constexpr InvariantId endpoint_not_primary{Tier::metadata, "EndpointNotPrimary"};
 constexpr InvariantId no_master{Tier::master, "NoneServing"};
 constexpr InvariantId master_down{Tier::master, "NodeDown"};
-constexpr InvariantId data_source_down{Tier::broker, "DataSourceDown"};
 constexpr InvariantId view_diverges{Tier::broker, "ViewDiverges"};
+constexpr InvariantId cut_from_data{Tier::broker, "DataServersUnreachable"};
 constexpr InvariantId no_overlord{Tier::overlord, "NoLeader"};
 constexpr InvariantId named_stream_stopped{Tier::ingestion, "IngestionStopped"};
-constexpr InvariantId no_router{Tier::router, "NoneServing"};
 constexpr InvariantId routes_to_dead{Tier::balancer, "RoutesToDead"};
 constexpr InvariantId host_of_member{Tier::zookeeper, "HostDown"};
 constexpr InvariantId host_of_database{Tier::metadata, "HostDown"};
@@ -155,8 +155,10 @@ Invariant data_source_fails_row(std::string_view node) {
             .longest_hold = data_sources::timeout_hold,
             .of_a_node = true,
             .because_of = Which == Tier::broker
-                              ? std::vector{data_source_down}
-                              : std::vector{data_source_down, {Tier::broker, "DataSourceFails"}},
+                              ? std::vector{data_source_down, data_queries_fail, cut_from_data}
+                              : std::vector{data_source_down,
+                                            {Tier::broker, "DataSourceFails"},
+                                            data_queries_fail},
             .shared_runbook = "broker/DataSourceFails",
             .summary = fmt::format("A data source can't be queried through a {}.", node),
             .phrase = fmt::format("has a {} that fails queries of a data source", node),
@@ -179,6 +181,22 @@ Invariant fails_often_row(std::string_view node, std::vector<InvariantId> sympto
             .rule = rule<nodes_with_failures, Which>,
             .reports_failure_rate = true,
             .symptoms = std::move(symptoms)};
+}
+
+/// A tier's row for nodes that run on, but have left the cluster. A process that stops normally
+/// ends its announcement first, and the hold outlasts that.
+template <Tier Which>
+Invariant not_announced_row(std::string_view node) {
+    return {.id = {Which, "NotAnnounced"},
+            .severity = warning,
+            .hold = 90s,
+            .of_a_node = true,
+            .ends_proof_of = Which,
+            .because_of = {quorum_lost, Which == Tier::broker ? no_broker : segments_lost},
+            .shared_runbook = "cluster/NotAnnounced",
+            .summary = fmt::format("A {} runs, but is not announced.", node),
+            .phrase = fmt::format("has a {} that is not announced", node),
+            .rule = rule<not_announced, Which>};
 }
 
 std::vector<Invariant> of_cluster() {
@@ -758,6 +776,27 @@ std::vector<Invariant> of_historical() {
          .summary = "A Historical is down.",
          .phrase = "has a Historical down",
          .rule = rule<processes_down, Tier::historical>},
+        not_announced_row<Tier::historical>("Historical"),
+        {.id = {Tier::historical, "SegmentsUnreadable"},
+         .severity = warning,
+         .hold = cluster::default_session_timeout + samples::warning_after_session,
+         .of_a_node = true,
+         .ends_proof_of = Tier::broker,
+         .because_of = {data_queries_fail},
+         .summary = "A Historical is ready, but fails queries of its segments.",
+         .phrase = "has a Historical that fails queries",
+         .applies_to = samples::are_sent,
+         .rule = rule<samples::segments_unreadable>},
+        {.id = {Tier::historical, "QueriesTimeOut"},
+         .severity = warning,
+         .hold = data_sources::timeout_hold,
+         .of_a_node = true,
+         .ends_proof_of = Tier::broker,
+         .because_of = {data_queries_fail},
+         .summary = "A Historical or a task is so busy that small queries time out.",
+         .phrase = "has a Historical or a task at which queries time out",
+         .applies_to = samples::are_sent,
+         .rule = rule<samples::queries_time_out>},
     };
 }
 
@@ -781,18 +820,27 @@ std::vector<Invariant> of_broker() {
          .if_intermittent = {"The Brokers fail most of the time.",
                              "has Brokers that fail most of the time"},
          .symptoms = {{Tier::broker, "NodeDown"},
+                      cut_from_data,
                       {Tier::broker, "QueryFails"},
                       {Tier::broker, "NoRedundancy"},
                       {Tier::balancer, "Down"},
                       routes_to_dead,
                       no_router,
                       {Tier::router, "NoBrokerRoute"}}},
+        {.id = data_queries_fail,
+         .severity = critical,
+         .hold = cluster::default_session_timeout + samples::page_after_session,
+         .because_of = {quorum_lost, segments_lost},
+         .summary = "Queries of real data fail through most Brokers.",
+         .phrase = "fails queries of real data",
+         .applies_to = samples::are_sent,
+         .rule = rule<samples::data_queries_fail>},
         {.id = data_source_down,
          .severity = critical,
          .hold = cluster::default_session_timeout + 5s + data_sources::after_failover,
          .shortest_hold = data_sources::lost_tables_hold,
          .longest_hold = data_sources::timeout_hold,
-         .because_of = {no_broker, segments_lost},
+         .because_of = {no_broker, segments_lost, data_queries_fail},
          .summary = "A data source can't be queried through any Broker.",
          .phrase = "has a data source that can't be queried",
          .applies_to = needs_brokers,
@@ -829,6 +877,7 @@ std::vector<Invariant> of_broker() {
          .hold = 1min,
          .of_a_node = true,
          .because_of = {no_broker},
+         .hides = {.its_node = true},
          .summary = "A Broker runs but is not ready.",
          .phrase = "has a Broker that is not ready",
          .applies_to = has_brokers,
@@ -838,10 +887,22 @@ std::vector<Invariant> of_broker() {
          .hold = 15s,
          .of_a_node = true,
          .because_of = {no_broker},
+         .hides = {.its_node = true},
          .summary = "A Broker says that it is ready, but fails a query.",
          .phrase = "has a Broker that fails queries",
          .applies_to = has_brokers,
          .rule = rule<broker::query_fails>},
+        {.id = cut_from_data,
+         .severity = warning,
+         .hold = cluster::default_session_timeout + samples::warning_after_session,
+         .of_a_node = true,
+         .ends_proof_of = Tier::broker,
+         .because_of = {data_queries_fail},
+         .summary = "A Broker gets no rows from a Historical or a task.",
+         .phrase = "has a Broker that gets no rows from a Historical or a task",
+         .applies_to = samples::are_sent,
+         .rule = rule<samples::data_servers_unreachable>},
+        not_announced_row<Tier::broker>("Broker"),
         data_source_fails_row<Tier::broker>("Broker"),
         {.id = view_diverges,
          .severity = warning,

@@ -37,6 +37,9 @@ inline constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
 inline constexpr InvariantId other_stream_stopped{Tier::overlord, "IngestionStopped"};
 inline constexpr InvariantId lost_supervisor{Tier::ingestion, "SupervisorLost"};
 inline constexpr InvariantId no_broker{Tier::broker, "NoneServing"};
+inline constexpr InvariantId data_queries_fail{Tier::broker, "DataQueriesFail"};
+inline constexpr InvariantId data_source_down{Tier::broker, "DataSourceDown"};
+inline constexpr InvariantId no_router{Tier::router, "NoneServing"};
 inline constexpr InvariantId unknown_target{Tier::agent, "TargetUnknown"};
 }  // namespace rows
 
@@ -67,6 +70,8 @@ struct Invariant {
     bool of_a_node = false;      ///< its verdicts and its alert are about single nodes
     bool of_a_host = false;      ///< it is violated if all nodes on a host are down
     bool counts_spares = false;  ///< it is violated if the next failure stops the tier
+    /// For a warning: while it is violated, the part of this tier is not proved to work.
+    std::optional<Tier> ends_proof_of{};
     /// The first of these that is violated is named as the cause.
     std::vector<InvariantId> because_of{};
     bool has_cause_on_other_node = false;  ///< see `on_the_same_node`

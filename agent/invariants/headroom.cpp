@@ -2,6 +2,7 @@
 
 #include "analysis/brokers.hpp"
 #include "analysis/failover_manager.hpp"
+#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/standbys.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "invariants/data/segments.hpp"
@@ -71,7 +72,8 @@ std::optional<int> of_balancers(const Facts& facts) {
     return passing - 1;
 }
 
-/// How many nodes of the tier work at this moment, and so were counted, although they fail often.
+/// How many nodes of the tier work at this moment, and so were counted, although they fail often,
+/// or although Druid can't use them.
 int unreliable_spares(const Facts& facts, Tier tier) {
     using enum cluster::Intermittence;
     const auto& recent = facts.view.recent_failures;
@@ -79,10 +81,12 @@ int unreliable_spares(const Facts& facts, Tier tier) {
     const bool is_broken = std::ranges::any_of(recent.services, [&](const auto& one) {
         return std::get<Tier>(one.first) == tier && one.second.fault == confirmed;
     });
+    const auto unusable = tier == Tier::broker ? unusable_brokers(facts) : std::set<std::string>();
     const auto count = [&](const auto& nodes, auto was_counted) {
         return static_cast<int>(std::ranges::count_if(nodes, [&](const auto& node) {
             const auto* failures = recent.of(tier, node.node);
-            return failures && (is_broken || failures->fault == confirmed) && was_counted(node);
+            const bool fails_often = failures && (is_broken || failures->fault == confirmed);
+            return (fails_often || unusable.contains(node.node)) && was_counted(node);
         }));
     };
     const auto answers = [&](const auto& node) {

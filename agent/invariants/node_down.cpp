@@ -45,6 +45,31 @@ Verdicts processes_down(const Facts& facts, Tier tier) {
     return all;
 }
 
+Verdicts not_announced(const Facts& facts, Tier tier) {
+    if (!facts.view.druid) return {};
+    const bool is_broker = tier == Tier::broker;
+    if (!is_broker && !watches_historicals(facts.druid())) return {};
+    const auto unannounced = facts.unannounced(tier);
+    const bool has_list = reported_processes(facts.view, facts.now) != nullptr;
+    const auto evaluate = [&](const auto& node) {
+        // Some files give no list at all. Then only a process that was seen to leave is in doubt.
+        if (!has_list &&
+            (!node.ready.current(facts.now) || (node.was_announced && node.unannounced_since)))
+            return unknown(fmt::format("It is not known whether {} is announced.", node.node));
+        if (std::ranges::count(unannounced, &node) == 0) return holds();
+        return violated(
+            fmt::format("{} {} answers, but is not announced any more. {}",
+                        is_broker ? "Broker" : "Historical", node.node,
+                        is_broker ? "Routers don't use it, and it may not learn of new segments."
+                                  : "Brokers don't use its segments."),
+            {said(node.node, *node.ready.newest(), "readiness: 200"),
+             said("announcements", *last_reported_processes(facts.view),
+                  node.node + " is not among them")});
+    };
+    return is_broker ? evaluate_each(facts.druid().brokers, evaluate)
+                     : evaluate_each(facts.druid().historicals, evaluate);
+}
+
 Verdict reached_by_peer(const NodeStatus& status) {
     auto verdict = holds_by_witness(
         fmt::format("This agent can't reach {}, but {} can. The network is broken, not the node.",

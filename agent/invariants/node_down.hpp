@@ -7,6 +7,9 @@ namespace druidwatch::invariants {
 /// The row NodeDown of masters, Historicals, Brokers or Routers.
 Verdicts processes_down(const Facts& facts, Tier tier);
 
+/// NotAnnounced of the Brokers or the Historicals.
+Verdicts not_announced(const Facts& facts, Tier tier);
+
 /// The verdict about a node that only a peer reaches: the network path from here is broken, not the
 /// node. The verdict is `holds` and not `unknown`, because `unknown` would let an alert that fires
 /// already go on firing. TargetUnknown reports the broken path.

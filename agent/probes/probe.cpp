@@ -40,9 +40,18 @@ std::uint64_t Probe::missed_rounds() const {
     return missed;
 }
 
+milliseconds Probe::phase_of(const cluster::CheckInfo& check) const {
+    return Cadence::phase_of(fmt::format("{} {}", target_, check.id));
+}
+
+std::size_t Probe::number_of_round(const cluster::CheckInfo& check) const {
+    const auto interval = interval_of(check).interval;
+    return static_cast<std::size_t>(
+        (loop().now().mono.time_since_epoch() + interval - phase_of(check) % interval) / interval);
+}
+
 Poller& Probe::ask_every(const cluster::CheckInfo& check, Poller::Ask ask) {
-    const auto phase = Cadence::phase_of(fmt::format("{} {}", target_, check.id));
-    return ask_every(interval_of(check), phase, std::move(ask));
+    return ask_every(interval_of(check), phase_of(check), std::move(ask));
 }
 
 Poller& Probe::ask_every(config::PollInterval intervals, milliseconds phase, Poller::Ask ask) {

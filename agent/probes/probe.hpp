@@ -107,6 +107,10 @@ class Probe : public std::enable_shared_from_this<Probe> {
         return *context_.poll.*check.interval;
     }
 
+    /// Grows by one when the check is due by its normal interval. All targets count alike, but each
+    /// at its own phase.
+    std::size_t number_of_round(const cluster::CheckInfo& check) const;
+
     net::Loop& loop() const { return context_.loop; }
     LoginMemory& logins() const { return *context_.logins; }
     milliseconds timeout() const { return context_.timeout; }
@@ -116,6 +120,8 @@ class Probe : public std::enable_shared_from_this<Probe> {
   private:
     bool measure(std::string_view id, Round& round, Monotonic asked, Monotonic ended,
                  Failure* failure) const;
+
+    milliseconds phase_of(const cluster::CheckInfo& check) const;
 
     ProbeContext context_;
     Tier tier_;

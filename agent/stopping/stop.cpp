@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "analysis/evidence_lines.hpp"
+#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/reported_processes.hpp"
 #include "base/text.hpp"
 #include "cluster/all_checks.hpp"
@@ -77,6 +78,14 @@ cluster::ClusterView without(cluster::ClusterView view, const Names& gone, Monot
                                 [&](const auto& check) { refuse(check.of(node)); });
         if constexpr (std::same_as<One, cluster::DatabaseNode>) refuse(&node.state);
     });
+    if (!view.druid) return view;
+    const auto is_gone = [&](const std::string& server) {
+        return gone.contains(analysis::label_of_server(*view.druid, server));
+    };
+    for (auto& broker : view.druid->brokers)
+        std::erase_if(broker.failed_paths.all, [&](const auto& path) {
+            return std::ranges::all_of(path.suspects, is_gone);
+        });
     return view;
 }
 
@@ -126,6 +135,13 @@ void require_all_parts(Stop& stop, Situation& situation) {
     std::erase_if(leaving, [&](const auto& node) {
         return stop.has(node) && has_fresh_result(stop.before, node);
     });
+    // The stop of a Historical that fails queries is the repair.
+    if (stop.before.view.druid) {
+        for (const auto& server : analysis::unusable_servers(stop.before)) {
+            if (stop.has(server))
+                leaving.insert(analysis::label_of_server(stop.before.druid(), server));
+        }
+    }
     const auto& at_present = situation.unproved_without({});
     for (const auto& part : situation.unproved_without(leaving)) {
         const auto known = std::ranges::find(at_present, part.name, &watch::Part::name);

@@ -2,6 +2,7 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/limited_brokers.hpp"
+#include "analysis/paths/to_data_servers.hpp"
 #include "invariants/data/segments.hpp"
 #include "stopping/stop.hpp"
 
@@ -48,11 +49,13 @@ bool do_brokers_know(const Stop& stop, const SegmentServer& server) {
     });
 }
 
-Standing standing_of(const Stop& stop, const SegmentServer& server) {
+Standing standing_of(const Stop& stop, const SegmentServer& server,
+                     const std::set<std::string>& unusable) {
     if (stop.has(server.name)) return Standing::stops;
     if (std::ranges::count(stop.details.segments->config.clones, server.name) > 0)
         return Standing::clone;
     if (!server.is_ready) return Standing::silent;
+    if (unusable.contains(server.name)) return Standing::not_yet;
     // A pod that is gone has no address any more, but its node still has the old name.
     const bool is_leaving =
         stop.is_pod_unready(server.name) ||
@@ -318,7 +321,9 @@ void judge_historicals(Stop& stop) {
                             "Ask again."});
     std::vector<Standing> servers;
     servers.reserve(stop.details.servers.size());
-    for (const auto& server : stop.details.servers) servers.push_back(standing_of(stop, server));
+    const auto unusable = analysis::unusable_servers(stop.before);
+    for (const auto& server : stop.details.servers)
+        servers.push_back(standing_of(stop, server, unusable));
     judge_fates(stop, servers, {}, {});
     for (const auto& [broker, usable] : brokers) judge_fates(stop, servers, usable, broker);
     if (stop.request.remove) judge_removal(stop, servers);

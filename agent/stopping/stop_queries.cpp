@@ -2,6 +2,7 @@
 
 #include "analysis/brokers.hpp"
 #include "analysis/entry_points.hpp"
+#include "analysis/paths/to_data_servers.hpp"
 #include "cluster/discovery/node_list.hpp"
 #include "invariants/queries/balancer.hpp"
 #include "invariants/queries/data_sources.hpp"
@@ -92,9 +93,11 @@ void judge_brokers(Stop& stop) {
     const auto more = analysis::unwatched_brokers(stop.before.view, stop.now);
     if (more && std::ranges::all_of(brokers, [&](const auto& one) { return stop.has(one.node); }))
         return stop.object({Outcome::unknown, more->said + "."});
+    const auto unusable = analysis::unusable_brokers(stop.before);
     const auto lacks_data = [&](const cluster::Broker& broker) {
-        return invariants::data_sources::fails_at(stop.before, broker).state ==
-               invariants::State::violated;
+        return unusable.contains(broker.node) ||
+               invariants::data_sources::fails_at(stop.before, broker).state ==
+                   invariants::State::violated;
     };
     // A Broker that fails a data source replaces only one that does the same.
     const bool is_data_needed = std::ranges::any_of(

@@ -3,6 +3,8 @@
 #include "cluster/data/count_schedule.hpp"
 #include "cluster/discovery/discovery.hpp"
 #include "probes/druid/balancer_probe.hpp"
+#include "probes/druid/broker_probe.hpp"
+#include "probes/druid/historical_probe.hpp"
 #include "probes/druid/master_probe.hpp"
 #include "probes/druid/router_probe.hpp"
 #include "watch/druid_caller.hpp"
@@ -23,6 +25,8 @@ template <>
 constexpr std::type_identity<probes::druid::BalancerProbe> probe_for<cluster::Balancer>;
 template <>
 constexpr std::type_identity<probes::druid::RouterProbe> probe_for<cluster::Router>;
+template <>
+constexpr std::type_identity<probes::druid::HistoricalProbe> probe_for<cluster::Historical>;
 
 template <class Node>
 TierProbe make_http_probe(const ProbeSetup& setup, const Node& node) {
@@ -89,7 +93,11 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
             [&loop, leader_called](const std::string& node) {
                 const auto* leader = leader_called(node);
                 return leader && is_last_run_current(*leader, loop.now());
-            }});
+            },
+        .view = [known]() -> const cluster::DruidView& { return *known->view().druid; },
+        .samples = cluster.druid->sample_queries && !is_probe
+                       ? std::make_shared<probes::druid::SamplePlan>()
+                       : nullptr});
 }
 
 void add_druid_probes(const ProbeSetup& setup, TierProbes& probes) {

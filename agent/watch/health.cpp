@@ -13,6 +13,7 @@
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/queries/data_sources.hpp"
+#include "invariants/queries/samples.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -82,6 +83,7 @@ struct PartRule {
     std::vector<invariants::InvariantId> proofs;  ///< each must have a verdict, and hold
     bool is_of_druid;
     bool (*is_watched)(const cluster::ClusterView&);
+    std::vector<invariants::InvariantId> further_proofs{};  ///< each must hold if it has a verdict
 
     bool has(Tier tier) const { return std::ranges::count(tiers, tier) > 0; }
 };
@@ -130,7 +132,10 @@ const std::array<PartRule, 6> part_rules{{
      {Tier::broker, Tier::balancer, Tier::router},
      {{Tier::broker, "NoneServing"}},
      true,
-     watches_queries},
+     watches_queries,
+     // Brokers that serve are of no use without a Router before them, or data behind them.
+     {invariants::rows::no_router, invariants::rows::data_source_down,
+      invariants::rows::data_queries_fail}},
     {"data",
      "the segments",
      {Tier::historical},
@@ -166,6 +171,17 @@ bool is_druid_user_unknown(const HealthInput& input) {
     });
 }
 
+/// A warning that ends the proof of this part; else nullptr.
+const Alert* alert_against(const PartRule& part, const HealthInput& input) {
+    const auto found = std::ranges::find_if(input.alerts, [&](const Alert& alert) {
+        const auto* row = is_open_fault(alert) && !alert.in_maintenance
+                              ? invariants::find({alert.key.tier, alert.key.name})
+                              : nullptr;
+        return row && row->ends_proof_of && part.has(*row->ends_proof_of);
+    });
+    return found == input.alerts.end() ? nullptr : &*found;
+}
+
 PartState state_of(const PartRule& part, const HealthInput& input) {
     const auto is_its = [&](const Alert& alert) {
         return is_critical_now(alert) && part.has(alert.key.tier);
@@ -183,14 +199,11 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
         const auto* verdict = input.verdict_of(id);
         is_proved = is_proved && verdict && verdict->state == State::holds;
     }
-    // Brokers that serve are of no use while no Router passes the queries of users to them.
-    const auto* routers =
-        part.has(Tier::router) ? input.verdict_of({Tier::router, "NoneServing"}) : nullptr;
-    if (routers && routers->state != State::holds) is_proved = false;
-    if (part.has(Tier::broker) && !input.view.druid->data_sources.empty()) {
-        const auto* named = input.verdict_of({Tier::broker, "DataSourceDown"});
-        is_proved = is_proved && named && named->state == State::holds;
+    for (const auto id : part.further_proofs) {
+        const auto* verdict = input.verdict_of(id);
+        is_proved = is_proved && (!verdict || verdict->state == State::holds);
     }
+    if (alert_against(part, input)) is_proved = false;
     if (part.has(Tier::metadata) && is_druid_user_unknown(input)) is_proved = false;
     for (const auto role : cluster::both_roles) {
         if (part.has(tier_of(role)) &&
@@ -239,6 +252,7 @@ std::string why_not_proved(const PartRule& part, const HealthInput& input) {
         const auto* verdict = input.verdict_of(id);
         if (verdict && verdict->state != State::holds) return " " + verdict->text;
     }
+    if (const auto* alert = alert_against(part, input)) return " " + alert->description;
     for (const auto& [invariant, verdicts] : input.evaluated) {
         if (!part.has(invariant->id.tier)) continue;
         const auto unknown =
@@ -333,6 +347,8 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
             titles.emplace_back("queries (SQL is switched off)");
         std::ranges::move(invariants::data_sources::not_watched(*view.druid, input.now.mono),
                           std::back_inserter(titles));
+        if (auto title = invariants::samples::not_watched(view, input.now.mono); !title.empty())
+            titles.push_back(std::move(title));
         std::ranges::move(analysis::unwatched_ingestion(view, input.now.mono),
                           std::back_inserter(titles));
         if (invariants::role::lists_no_duties(view, input.now.mono))

@@ -5,6 +5,7 @@
 #include "analysis/entry_points.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/latch_place.hpp"
+#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/standbys.hpp"
 #include "exporters/rows/tier_rows.hpp"
 
@@ -86,7 +87,10 @@ std::vector<NodeRow> master_rows(const analysis::Facts& facts, Role role) {
     return rows;
 }
 
-std::vector<NodeRow> historical_rows(const cluster::ClusterView& view, Monotonic now) {
+std::vector<NodeRow> historical_rows(const analysis::Facts& facts) {
+    const auto& view = facts.view;
+    const auto now = facts.now;
+    const auto unusable = analysis::unusable_servers(facts);
     std::vector<NodeRow> rows;
     if (!analysis::watches_historicals(*view.druid)) return rows;
     for (const auto& node : view.druid->historicals) {
@@ -97,6 +101,10 @@ std::vector<NodeRow> historical_rows(const cluster::ClusterView& view, Monotonic
         if (row.state == NodeState::up && !server->second.is_listed) {
             row.state = NodeState::degraded;
             row.note = "not listed by the Coordinator";
+        } else if (row.state == NodeState::up && unusable.contains(server->first)) {
+            row.state = NodeState::degraded;
+            row.note =
+                analysis::failed_direct_query(node, now) ? "queries fail" : "Brokers can't use it";
         }
         row.note = row.state == NodeState::up ? server->second.tier
                                               : server->second.tier + " · " + row.note;
@@ -106,13 +114,20 @@ std::vector<NodeRow> historical_rows(const cluster::ClusterView& view, Monotonic
     return rows;
 }
 
-std::vector<NodeRow> broker_rows(const cluster::DruidView& view, Monotonic now) {
+std::vector<NodeRow> broker_rows(const analysis::Facts& facts) {
+    const auto now = facts.now;
+    const auto unusable = analysis::unusable_brokers(facts);
     std::vector<NodeRow> rows;
-    for (const auto& broker : view.brokers) {
+    for (const auto& broker : facts.druid().brokers) {
         auto row = ready_row(broker.node, broker.ready, now);
         if (row.state == NodeState::up && answers_query(broker, now) == false) {
             row.state = NodeState::degraded;
             row.note = "ready · SELECT 1 fails";
+        } else if (row.state == NodeState::up && unusable.contains(broker.node)) {
+            row.state = NodeState::degraded;
+            row.note = analysis::data_faults(facts, broker).empty()
+                           ? "ready · not announced"
+                           : "ready · queries of data fail";
         }
         rows.push_back(std::move(row));
     }

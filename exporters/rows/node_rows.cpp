@@ -67,8 +67,8 @@ std::vector<TierRows> node_rows(const analysis::Facts& facts) {
         for (const auto role : cluster::both_roles) {
             add(tier_of(role), master_rows(facts, role));
         }
-        add(Tier::historical, historical_rows(view, now));
-        add(Tier::broker, broker_rows(*view.druid, now));
+        add(Tier::historical, historical_rows(facts));
+        add(Tier::broker, broker_rows(facts));
         add(Tier::balancer, balancer_rows(*view.druid, now));
         add(Tier::router, router_rows(facts));
     }

@@ -46,8 +46,8 @@ std::vector<NodeRow> metadata_rows(const analysis::Facts& facts);
 /// The masters that have the role. If two say that they lead, Druid's election entry in ZooKeeper
 /// (the latch) names the real leader.
 std::vector<NodeRow> master_rows(const analysis::Facts& facts, cluster::Role role);
-std::vector<NodeRow> historical_rows(const cluster::ClusterView& view, Monotonic now);
-std::vector<NodeRow> broker_rows(const cluster::DruidView& view, Monotonic now);
+std::vector<NodeRow> historical_rows(const analysis::Facts& facts);
+std::vector<NodeRow> broker_rows(const analysis::Facts& facts);
 std::vector<NodeRow> balancer_rows(const cluster::DruidView& view, Monotonic now);
 std::vector<NodeRow> router_rows(const analysis::Facts& facts);
 

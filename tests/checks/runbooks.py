@@ -84,6 +84,7 @@ def catalog(program):
         if len(tiers) > 1:
             summary = re.sub(r"\b(Coordinator|Overlord)(s?)\b", r"Coordinator\2 or Overlord\2", summary)
             summary = re.sub(r"^A .+ (?=fails again)", "A node ", summary)
+            summary = re.sub(r"^A \w+ (?=runs, but is not announced)", "A Broker or Historical ", summary)
         holds = (told.get("shortest_hold", told["hold"]), told.get("longest_hold", told["hold"]))
         rows[page] = Row(tiers, told["severity"], holds, tuple(told["lasts"]), summary)
     return rows

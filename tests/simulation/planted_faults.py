@@ -63,6 +63,9 @@ FAULTS = {
         "agent/invariants/intermittent/follow.cpp", "has_other_cause(facts_, check.first, name, check.second)", "false"),
     "the agent's own lossy network pages beside a peer": Fault(
         "agent/invariants/intermittent/follow.cpp", "is_lost_only_here(facts, tier, node)", "false"),
+    "a busy Historical pages": Fault("agent/analysis/paths/blame.cpp", "first_that(busy)", "nullptr"),
+    "a query that waits for a dropped Historical pages": Fault(
+        "agent/analysis/paths/to_data_servers.cpp", "since_suspects_changed(facts, path)", "Epoch()"),
 }
 
 

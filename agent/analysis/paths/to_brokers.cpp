@@ -86,6 +86,22 @@ bool has_dropped(const Facts& facts, const Router& router, const Broker& broker)
            });
 }
 
+/// The Brokers in the Router's list that discovery does not find, although it finds the others. On
+/// Kubernetes, DNS drops a pod on a lost host, but Druid's announcement stays.
+std::vector<std::string> lost_to_discovery(const Facts& facts, const Router& router) {
+    const auto& brokers = facts.druid().brokers;
+    const auto* known = router.brokers.current(facts.now);
+    if (!known || std::ranges::any_of(brokers, &Broker::configured)) return {};
+    std::vector<std::string> lost;
+    for (const auto& service : known->services) {
+        if (!are_recognised(brokers, service.brokers)) continue;
+        std::ranges::copy_if(
+            service.brokers, std::back_inserter(lost),
+            [&](const std::string& name) { return !are_recognised(brokers, {name}); });
+    }
+    return lost;
+}
+
 // Load balancers
 
 /// Whether a request has passed while this Broker gave no answer. Then another Broker got it.
@@ -137,21 +153,23 @@ bool has_just_returned(const Broker& broker, Monotonic now) {
 
 }  // namespace
 
-Path path_of_request(const Facts& facts, const Balancer& /*balancer*/, Monotonic asked) {
+Path path_of_request(const Facts& facts, const Balancer& balancer, Monotonic asked) {
     Path path;
-    for (const auto& broker : facts.druid().brokers)
-        path.to_one_of.push_back(as_target(facts, broker, asked));
+    for (const auto* broker : brokers_behind(facts, balancer))
+        path.to_one_of.push_back(as_target(facts, *broker, asked));
     return path;
 }
 
 Path path_of_request(const Facts& facts, const Router& router, Monotonic asked) {
     Path path;
-    for (const auto& broker : facts.druid().brokers) {
-        auto& target = path.to_one_of.emplace_back(as_target(facts, broker, asked));
-        if (target.state == Target::State::fails && hangs_in_rotation(facts, broker, asked) &&
-            !has_dropped(facts, router, broker))
+    for (const auto* broker : brokers_behind(facts, router)) {
+        auto& target = path.to_one_of.emplace_back(as_target(facts, *broker, asked));
+        if (target.state == Target::State::fails && hangs_in_rotation(facts, *broker, asked) &&
+            !has_dropped(facts, router, *broker))
             target.state = Target::State::hangs_in_use;
     }
+    for (auto& name : lost_to_discovery(facts, router))
+        path.to_one_of.push_back({std::move(name), Target::State::fails});
     return path;
 }
 
@@ -193,6 +211,20 @@ Path path_of_readiness(const Facts& facts, const Balancer& balancer) {
     return path;
 }
 
+Path path_of_some_requests(const Facts& facts, const Balancer& balancer) {
+    Path path;
+    for (const auto* broker : brokers_behind(facts, balancer)) {
+        const auto* window = facts.view.recent_failures.window(Tier::broker, broker->node,
+                                                               cluster::Signal::liveness);
+        const bool has_failed = window && window->last_failed_at().mono >=
+                                              balancer.recent_requests.back().answered.mono;
+        path.to_one_of.push_back({broker->node, has_failed || serves(facts, *broker) == false
+                                                    ? Target::State::fails
+                                                    : Target::State::works});
+    }
+    return path;
+}
+
 bool has_answered(const Broker& broker, const Backends& recent_backends) {
     return std::ranges::any_of(recent_backends,
                                [&](const auto& name) { return broker.is_called(name); });
@@ -215,6 +247,14 @@ std::vector<const Broker*> brokers_behind(const std::list<Broker>& brokers,
 std::vector<const Broker*> brokers_behind(const Facts& facts, const Balancer& balancer) {
     return brokers_behind(facts.druid().brokers,
                           {balancer.recent_backends.begin(), balancer.recent_backends.end()});
+}
+
+std::vector<const Broker*> brokers_behind(const Facts& facts, const Router& router) {
+    std::set<std::string> services;
+    if (const auto* known = router.brokers.last_answer()) {
+        for (const auto& service : known->answer->services) services.insert(service.name);
+    }
+    return of_services(facts.druid().brokers, services);
 }
 
 }  // namespace druidwatch::analysis

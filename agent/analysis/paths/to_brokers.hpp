@@ -22,6 +22,9 @@ Path path_of_query(const Facts& facts, const cluster::Router& router);
 /// same, so this path leaves out those that the load balancer should have dropped.
 Path path_of_readiness(const Facts& facts, const cluster::Balancer& balancer);
 
+/// The path if only some of these requests fail. The load balancer may have missed a dead Broker.
+Path path_of_some_requests(const Facts& facts, const cluster::Balancer& balancer);
+
 /// host:port of the Brokers that answered through balancers, as they call themselves.
 using Backends = std::vector<std::string>;
 
@@ -37,5 +40,9 @@ std::vector<const cluster::Broker*> brokers_behind(const std::list<cluster::Brok
                                                    const Backends& recent_backends);
 std::vector<const cluster::Broker*> brokers_behind(const Facts& facts,
                                                    const cluster::Balancer& balancer);
+
+/// The Brokers of the services in the Router's list.
+std::vector<const cluster::Broker*> brokers_behind(const Facts& facts,
+                                                   const cluster::Router& router);
 
 }  // namespace druidwatch::analysis

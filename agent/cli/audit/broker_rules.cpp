@@ -58,7 +58,7 @@ Reached through(const BalancerAnswers& balancer, const std::list<cluster::Broker
         reached.evidence.push_back(
             analysis::said(balancer.node, seen, "reaches " + seen.answer->broker));
     }
-    const Names recent_backends(reached.by.begin(), reached.by.end());
+    const Backends recent_backends(reached.by.begin(), reached.by.end());
     for (const auto& broker : brokers) {
         if (!has_answered(broker, recent_backends) &&
             std::ranges::count(brokers_behind(brokers, recent_backends), &broker) > 0) {
@@ -106,7 +106,7 @@ Outcome balancer_reaches_all(const AuditInput& input) {
     if (!has_brokers(input)) return no_broker_known();
     if (input.answers.balancers.empty()) return unknown("No load balancer is configured.");
     Outcome outcome = kept("Every Broker answered requests through the load balancer.", {});
-    Names recent_backends;
+    Backends recent_backends;
     for (const auto& balancer : input.answers.balancers) {
         auto reached = through(balancer, input.druid()->brokers);
         std::ranges::copy(reached.by, std::back_inserter(recent_backends));

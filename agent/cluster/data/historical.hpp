@@ -2,6 +2,8 @@
 
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/process.hpp"
+#include "cluster/druid/properties.hpp"
+#include "cluster/samples/sample_answers.hpp"
 
 namespace druidwatch::cluster {
 
@@ -12,6 +14,9 @@ struct Historical : Process {
 
     /// It has loaded the segments on its disk.
     ObservationHistory<bool> ready{};
+    ObservationHistory<SegmentStorage> storage{};
+    ObservationHistory<SampleRound> sample_queries{};
+    std::optional<Monotonic> was_busy_at{};  ///< when such a query last took more than a second
     Boxed<PeerObservation> peer_observation{};
 
     const PeerObservation* reached_by(Monotonic now) const {
@@ -31,9 +36,24 @@ inline constexpr Check<Historical, bool> historical_readiness{
     stored_in<&Historical::ready>,
     parse_readiness};
 
+inline constexpr Check<Historical, SegmentStorage> historical_storage{
+    {.tier = Tier::historical,
+     .id = "properties",
+     .title = "properties",
+     .interval = &config::Poll::properties,
+     .request = properties_request,
+     .schedule = Schedule::by_probe,
+     .is_optional = true},
+    stored_in<&Historical::storage>,
+    parse_storage_of_properties};
+
+inline constexpr Check<Historical, SampleRound> historical_samples{
+    sample_queries_in(Tier::historical), stored_in<&Historical::sample_queries>};
+
 }  // namespace checks
 
 template <>
-inline constexpr auto checks_of<Historical> = std::tie(checks::historical_readiness);
+inline constexpr auto checks_of<Historical> =
+    std::tie(checks::historical_readiness, checks::historical_storage, checks::historical_samples);
 
 }  // namespace druidwatch::cluster

@@ -4,6 +4,7 @@
 #include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/process.hpp"
 #include "cluster/druid/properties.hpp"
+#include "cluster/samples/failed_paths.hpp"
 
 namespace druidwatch::cluster {
 
@@ -18,6 +19,10 @@ struct Broker : Process {
     ObservationHistory<BrokerSettings> settings{};
     ObservationHistory<Tables> tables{};
     ObservationHistory<DataQueries> data_queries{};
+    ObservationHistory<SegmentStorage> storage{};  ///< of the Historicals, by this Broker's version
+    ObservationHistory<SampleCoverage> sample_search{};
+    ObservationHistory<SampleRound> sample_queries{};
+    FailedPaths failed_paths{};
     Boxed<PeerObservation> peer_observation{};
 
     /// druid.service, as it announces it or as its properties have it; empty if not known.
@@ -75,11 +80,38 @@ inline constexpr Check<Broker, Tables> broker_tables{{.tier = Tier::broker,
 inline constexpr Check<Broker, DataQueries> broker_data_sources{data_queries_in(Tier::broker),
                                                                 stored_in<&Broker::data_queries>};
 
+inline constexpr Check<Broker, SegmentStorage> broker_storage{
+    {.tier = Tier::broker,
+     .id = "version",
+     .title = "version",
+     .interval = &config::Poll::properties,
+     .request = version_request,
+     .schedule = Schedule::by_probe,
+     .is_optional = true},
+    stored_in<&Broker::storage>,
+    parse_storage_of_version};
+
+inline constexpr Check<Broker, SampleCoverage> sample_search{
+    {.tier = Tier::broker,
+     .id = "sample_search",
+     .title = "search for samples",
+     .interval = &config::Poll::segments,
+     .request = {.path = data_sources_request.path,
+                 .max_body = 8 << 20,
+                 .cost = Cost::query_of_samples},
+     .schedule = Schedule::by_probe,
+     .is_alike_on_all_nodes = true},
+    stored_in<&Broker::sample_search>};
+
+inline constexpr Check<Broker, SampleRound> broker_samples{sample_queries_in(Tier::broker),
+                                                           stored_in<&Broker::sample_queries>};
+
 }  // namespace checks
 
 template <>
 inline constexpr auto checks_of<Broker> =
     std::tie(checks::broker_readiness, checks::broker_query, checks::broker_servers,
-             checks::broker_properties, checks::broker_tables, checks::broker_data_sources);
+             checks::broker_properties, checks::broker_tables, checks::broker_data_sources,
+             checks::broker_storage, checks::sample_search, checks::broker_samples);
 
 }  // namespace druidwatch::cluster

@@ -57,16 +57,25 @@ std::string describe(const Tables& tables) {
                        tables.known.size() + tables.missing.size());
 }
 
-std::string data_query_of(std::string_view data_source, std::string_view query_id) {
-    const json::object context{{"queryId", query_id},
-                               {"timeout", data_query_timeout.count()},
-                               {"priority", -1},
-                               {"useCache", false},
-                               {"populateCache", false},
-                               {"useResultLevelCache", false},
-                               {"populateResultLevelCache", false}};
-    return json::serialize(json::object{
-        {"queryType", "timeBoundary"}, {"dataSource", data_source}, {"context", context}});
+std::string time_boundary_query(std::string_view data_source, bool with_oldest) {
+    json::object query{{"queryType", "timeBoundary"}, {"dataSource", data_source}};
+    if (!with_oldest) query["bound"] = "maxTime";
+    return json::serialize(query);
+}
+
+std::string with_limits(std::string_view query, std::string_view query_id) {
+    json::object context{{"queryId", query_id},
+                         {"timeout", data_query_timeout.count()},
+                         {"priority", -1},
+                         {"useCache", false},
+                         {"populateCache", false},
+                         {"useResultLevelCache", false},
+                         {"populateResultLevelCache", false}};
+    auto document = parse_json(query);
+    auto& own = document.as_object()["context"];
+    if (own.is_object()) context.insert(own.get_object().begin(), own.get_object().end());
+    own = std::move(context);
+    return json::serialize(document);
 }
 
 DataQuery parse_data_query(int status, std::string_view body) {
@@ -79,6 +88,7 @@ DataQuery parse_data_query(int status, std::string_view body) {
     if (status != 200) return {Outcome::not_allowed, error_of(status, body)};
     // If a server fails late, Druid has sent 200 already, and breaks off the body.
     const auto document = parse_json(body);
+    if (body.empty()) return {Outcome::fails, "HTTP 200, but the answer breaks off"};
     if (!document.is_array()) return {Outcome::fails, unreadable(body).answer};
     return {document.get_array().empty() ? Outcome::no_segments : Outcome::answered};
 }

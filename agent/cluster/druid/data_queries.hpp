@@ -52,7 +52,11 @@ inline constexpr milliseconds data_query_timeout = 5s;
 /// A timeBoundary query. The Broker sends it only to the servers with the oldest and the newest
 /// segments (TimeBoundaryQueryQueryToolChest.java), and each of these reads one or two times. It
 /// needs no SQL, whose planning would cost the Broker ten times as much.
-std::string data_query_of(std::string_view data_source, std::string_view query_id);
+/// Without `with_oldest`, it needs only the newest segments.
+std::string time_boundary_query(std::string_view data_source, bool with_oldest);
+
+/// Adds to the context of a native query: its id, the timeout, a low priority, and no cache.
+std::string with_limits(std::string_view query, std::string_view query_id);
 
 /// What became of the query of one data source.
 struct DataQuery {

@@ -106,6 +106,7 @@ struct DruidView : DiscoveryState {
     CopyOnWrite<DataState> data{DataState()};
     CopyOnWrite<IngestionState> ingestion{IngestionState()};
     std::vector<std::string> data_sources;  ///< those that the file names
+    bool has_sample_queries = true;         ///< by the file
     /// The tables that any Broker has had, of the data sources that still have segments.
     CopyOnWrite<std::set<std::string>> seen_tables{std::set<std::string>()};
     bool had_workers = false;  ///< a leading Overlord has listed some

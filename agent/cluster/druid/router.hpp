@@ -94,6 +94,7 @@ inline constexpr Check<Router, RouterBrokers> router_brokers{
      .title = "Brokers",
      .interval = &config::Poll::router_slow,
      .request = {.path = "/druid/router/v1/brokers", .cost = Cost::from_memory},
+     .schedule = Schedule::by_probe,
      .is_optional = true},
     stored_in<&Router::brokers>,
     parse_router_brokers};

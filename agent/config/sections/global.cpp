@@ -53,6 +53,8 @@ Codec<Poll> poll_section() {
          interval_key("data_sources", &Poll::data_sources,
                       "The queries of `druid.data_sources` at each Broker, and through each Router "
                       "and load balancer."),
+         interval_key("sample_queries", &Poll::sample_queries,
+                      "The sample queries through the Brokers, and at each Historical."),
          interval_key(
              "supervisors", &Poll::supervisors,
              "The leading Overlord's list of supervisors, and the status of up to 30 of them."),

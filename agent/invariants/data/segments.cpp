@@ -5,6 +5,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/limited_brokers.hpp"
+#include "analysis/paths/to_data_servers.hpp"
 #include "cluster/data/count_schedule.hpp"
 #include "invariants/data/room.hpp"
 
@@ -337,7 +338,8 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
 
 std::vector<DataTier> data_tiers(const Facts& facts) {
     const auto& data = *facts.druid().data;
-    const auto failing = failing_servers(facts);
+    auto failing = failing_servers(facts);
+    failing.merge(unusable_servers(facts));
     const auto sizes = data.tier_sizes({}, failing);
     const auto brokers = limited_brokers(facts.druid());
     auto holders = holders_of_lost_segments(facts.view, facts.now);

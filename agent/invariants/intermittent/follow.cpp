@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "analysis/failure_causes.hpp"
+#include "analysis/paths/failure_causes.hpp"
 #include "analysis/reported_processes.hpp"
 #include "invariants/intermittent/faults.hpp"
 #include "invariants/intermittent/thresholds.hpp"

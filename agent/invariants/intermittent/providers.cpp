@@ -4,7 +4,7 @@
 #include <set>
 
 #include "analysis/brokers.hpp"
-#include "analysis/failure_causes.hpp"
+#include "analysis/paths/failure_causes.hpp"
 
 namespace druidwatch::invariants {
 
@@ -139,7 +139,7 @@ ProviderGroups proxies(const Facts& facts, Tier tier, const std::string& node) {
                    const bool needs_no_broker =
                        one.first == std::pair(Tier::router, Signal::liveness);
                    return window.rate(facts.now, 20s).runs > 0 &&
-                          (needs_no_broker || !do_brokers_explain(facts, window));
+                          (needs_no_broker || !do_brokers_explain(facts, name, window));
                });
     };
     group.is_refuted =

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/failure_causes.hpp"
+#include "analysis/paths/failure_causes.hpp"
 #include "cluster/all_checks.hpp"
 #include "invariants/intermittent/faults.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "analysis/failure_causes.hpp"
+#include "analysis/paths/failure_causes.hpp"
 
 namespace druidwatch::invariants {
 
@@ -129,8 +129,11 @@ Intermittence fails_often(const OutcomeWindow& window, Monotonic since, Monotoni
     for (const auto span : spans) {
         const auto rate = window.rate(now, std::min<Monotonic::duration>(span, now - since));
         const int least_runs = span <= 3min ? 4 : 5;
-        const bool is_frequent = rate.runs >= least_runs && rate.repeated_share >= least_share &&
-                                 rate.repeated_failures >= least_failures;
+        // After fast polling, 30 queries measure the share, and may show half of it by chance.
+        const bool is_high =
+            rate.repeated_share >= (rate.runs >= 2 * least_runs ? least_share / 2 : least_share);
+        const bool is_frequent =
+            rate.runs >= least_runs && is_high && rate.repeated_failures >= least_failures;
         if (!is_frequent && rate.restarts < least_runs) continue;
         if (rate.repeated_for >= warning_after) return Intermittence::confirmed;
         found = Intermittence::suspected;

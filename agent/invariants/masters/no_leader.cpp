@@ -158,6 +158,18 @@ void add_unknown_masters(Service& service, const ClusterView& view, Role role, M
     }
 }
 
+/// Whether no master answers, and those of this role have no other role and accept no connection.
+bool may_be_behind_firewall(const Facts& facts, Role role) {
+    return facts.druid().has(role) &&
+           std::ranges::all_of(facts.druid().masters, [&](const Master& master) {
+               const auto status = facts.status_of(master).status;
+               if (!master.role(role)) return status >= Status::failing;
+               return master.role_list().size() == 1 && is_unclear(status) &&
+                      !master.role(role)->leads.timeline().was_accepted_while_silent() &&
+                      probe_status(master.role(role)->leads, facts.now) == ProbeStatus::no_response;
+           });
+}
+
 Service leader(const Facts& facts, Role role) {
     const auto& view = facts.view;
     const auto now = facts.now;
@@ -195,6 +207,11 @@ Service leader(const Facts& facts, Role role) {
         .unclear =
             fmt::format("It is not known who leads: no answer from {}.", enumerate(unclear))};
     add_unknown_masters(service, view, role, now);
+    // Only a Router can tell a firewall from an outage here. Until it can be asked again, the page
+    // about all masters stands for this role, too.
+    service.is_explained_elsewhere = service.users_fail.empty() &&
+                                     may_be_behind_firewall(facts, role) &&
+                                     is_witness_blocked(view, role, now);
     return service;
 }
 

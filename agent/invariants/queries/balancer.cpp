@@ -28,7 +28,19 @@ std::string counted(const Balancer& balancer, std::ptrdiff_t failed) {
                        balancer.recent_requests.size());
 }
 
-Verdict routes_of(const Balancer& balancer, Monotonic now) {
+/// "still sends requests to Broker b1:8082, which fails them"
+std::string why_some_fail(const Facts& facts, const Balancer& balancer) {
+    const auto blamed = blame(path_of_some_requests(facts, balancer));
+    if (blamed.excuses_source())
+        return fmt::format("still sends requests to Broker {}, which fails them",
+                           blamed.target.node);
+    return blamed.culprit == Culprit::source
+               ? "fails requests although each watched Broker behind it answers"
+               : "fails requests, by itself or at a Broker";
+}
+
+Verdict routes_of(const Facts& facts, const Balancer& balancer) {
+    const auto now = facts.now;
     const auto& recent_requests = balancer.recent_requests;
     if (!balancer.ready.evidence(now)) return unknown("No request was sent through it lately.");
     if (std::ranges::none_of(recent_requests, &cluster::BalancerRequest::passed)) {
@@ -53,8 +65,8 @@ Verdict routes_of(const Balancer& balancer, Monotonic now) {
          newest_pass - recent_requests.begin() > timeouts_in_a_row)) {
         return holds();
     }
-    return violated(fmt::format("{} still sends requests to a Broker that does not answer: {}.",
-                                balancer.node, counted(balancer, failed)),
+    return violated(fmt::format("{} {}: {}.", balancer.node, why_some_fail(facts, balancer),
+                                counted(balancer, failed)),
                     {{balancer.node, counted(balancer, failed), newest->answered.wall}});
 }
 
@@ -154,10 +166,10 @@ Verdicts down(const Facts& facts) {
     });
 }
 
-Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now) {
-    if (!view.druid) return {};
-    return evaluate_each(view.druid->balancers,
-                         [&](const Balancer& balancer) { return routes_of(balancer, now); });
+Verdicts routes_to_dead(const Facts& facts) {
+    if (!facts.view.druid) return {};
+    return evaluate_each(facts.druid().balancers,
+                         [&](const Balancer& balancer) { return routes_of(facts, balancer); });
 }
 
 Verdicts skewed(const Facts& facts) {

@@ -11,7 +11,7 @@ inline constexpr milliseconds longest_skewed_hold = 1h;
 
 // Each function is the row of the same name in the catalog's balancer tier.
 Verdicts down(const Facts& facts);
-Verdicts routes_to_dead(const cluster::ClusterView& view, Monotonic now);
+Verdicts routes_to_dead(const Facts& facts);
 /// The verdicts are about Brokers, not balancers.
 Verdicts skewed(const Facts& facts);
 Verdict single_point(const cluster::ClusterView& view, Monotonic now);

@@ -194,6 +194,12 @@ Service unknown_brokers(const Facts& facts) {
         const auto& reported = *last_reported_processes(view);
         const auto historicals = enumerate_some(names_of_kind(*reported.answer, "HISTORICAL"));
         says.down = "Druid runs without a Broker, so it answers no queries.";
+        // A Broker that has lost ZooKeeper goes on serving, until its view of the segments is too
+        // old. With this file, the agent may ask nobody whether that is so.
+        if (!view.druid->looks_for_brokers && entry_points(facts).empty()) {
+            says.down = "Druid announces no Broker, so Routers find none.";
+            service.hold = unannounced_hold;
+        }
         service.evidence = {said(view.zookeeper ? "announcements" : "the leading Coordinator",
                                  reported, fmt::format("Historicals: {}; no Broker", historicals))};
     }

@@ -6,6 +6,8 @@
 namespace druidwatch::invariants::broker {
 
 inline constexpr milliseconds none_serving_hold = 5s;
+/// The hold of NoneServing if the only sign is that no Broker is announced.
+inline constexpr milliseconds unannounced_hold = 2min;
 /// The hold of ViewDiverges if the Broker only lacks the segments of a server.
 inline constexpr milliseconds lacks_segments_hold = 5min;
 

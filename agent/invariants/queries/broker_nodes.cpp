@@ -3,6 +3,7 @@
 
 #include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
+#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/reported_processes.hpp"
 #include "invariants/queries/broker.hpp"
 
@@ -95,10 +96,8 @@ cluster::Epoch since_change_of(const std::string& server, const cluster::DruidVi
     const auto listed = druid.data->servers.find(server);
     if (listed == druid.data->servers.end()) return {};
     const cluster::Epoch epoch(listed->second.listing_changed_at);
-    const auto node = std::ranges::find_if(druid.historicals, [&](const auto& one) {
-        return one.node == server || std::ranges::count(one.also, server) > 0;
-    });
-    const bool runs = node != druid.historicals.end() && !node->ready.failing_since();
+    const auto* node = historical_called(druid, server);
+    const bool runs = node && !node->ready.failing_since();
     return runs ? epoch & node->ready.timeline().since_restart() : epoch;
 }
 
@@ -138,9 +137,11 @@ Verdicts query_fails(const ClusterView& view, Monotonic now) {
                 evidence_of(broker));
         }
         if (!*ready || !fails_query(broker, now)) return holds();
-        return violated(
-                   fmt::format("Broker {} says that it is ready, but fails SELECT 1.", broker.node),
-                   evidence_of(broker))
+        const bool is_full = broker.query.failure(now)->reason == Reason::exhausted;
+        return violated(fmt::format("Broker {} says that it is ready, but fails SELECT 1{}.",
+                                    broker.node,
+                                    is_full ? " with 429: it runs as many queries as it may" : ""),
+                        evidence_of(broker))
             .proved_by(broker.query);
     });
 }

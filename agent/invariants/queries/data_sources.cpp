@@ -63,7 +63,9 @@ Verdict lacks_tables(const Facts& facts, const Broker& broker) {
         .proved_by(broker.tables);
 }
 
-/// Violated if no Broker has any table, or a table that the file names.
+/// Violated if no Broker has any table, or a table that the file names. If they have lost another
+/// table, queries are not proved. That is no page, because the data source may have only
+/// tombstones.
 Verdict all_lack_tables(const Facts& facts) {
     const auto& druid = facts.druid();
     const auto lacks_any = [](const Broker& broker) {
@@ -93,16 +95,23 @@ Verdict all_lack_tables(const Facts& facts) {
         evidence.push_back(evidence_of_tables(broker));
         last_proof = std::max(last_proof, broker.tables.newest()->answered.mono);
     }
+    const auto is_needed = [&](const std::string& name) {
+        return known.empty() || has(druid.data_sources, name);
+    };
     std::erase_if(missing, [&](const std::string& name) {
-        return known.contains(name) || (!known.empty() && !has(druid.data_sources, name));
+        return known.contains(name) || (!is_needed(name) && !druid.seen_tables->contains(name));
     });
     if (missing.empty()) return holds();
     const auto names = enumerate_some({missing.begin(), missing.end()});
+    if (std::ranges::none_of(missing, is_needed))
+        return unknown(fmt::format("The SQL of all Brokers has lost the table of {}.", names),
+                       std::move(evidence));
     if (not_asked)
         return unknown(
             fmt::format("It is not known whether {} has a table for {}.", not_asked->node, names));
-    const bool were_seen = std::ranges::any_of(
-        missing, [&](const std::string& name) { return druid.seen_tables->contains(name); });
+    const bool were_seen = std::ranges::any_of(missing, [&](const std::string& name) {
+        return is_needed(name) && druid.seen_tables->contains(name);
+    });
     return violated(
                fmt::format("The Brokers have segments of {}, but the SQL of no Broker has such "
                            "a table. Queries fail with \"Object not found\".",

@@ -1,11 +1,12 @@
 #pragma once
 
-#include "cluster/druid/process.hpp"
-#include "cluster/ingestion/ingestion_state.hpp"
+#include "cluster/druid/druid_view.hpp"
 #include "probes/gate/gates.hpp"
 #include "probes/probe.hpp"
 
 namespace druidwatch::probes::druid {
+
+class SamplePlan;
 
 /// What the HTTP probes of one cluster share. The functions say what the agent knows now.
 struct Dependencies {
@@ -30,6 +31,11 @@ struct Dependencies {
     std::function<bool(const std::string& node)> is_last_run_current = [](const auto&) {
         return false;
     };
+    /// Don't keep a reference into the view across a request: discovery may remove the node.
+    std::function<const cluster::DruidView&()> view{};
+    std::shared_ptr<SamplePlan> samples{};  ///< nullptr: no sample queries
+
+    bool queries_data() const { return view && (samples || !data_sources.empty()); }
 };
 
 /// Runs the table of checks of one node over HTTP. A kind of node needs a class of its own only for
@@ -71,6 +77,21 @@ class HttpProbe : public Probe {
     void run_blocking_checks_now();
     /// Closes the kept connections, so that the next request opens a new one.
     void reconnect();
+    /// This probe's node; nullptr if discovery has removed it.
+    template <class Node>
+    const Node* find_in(const std::list<Node>& nodes) const {
+        const auto found = std::ranges::find(nodes, target(), &Node::node);
+        return found == nodes.end() ? nullptr : &*found;
+    }
+
+    /// For a check of settings: whether it has no answer from this process and this interval.
+    template <class Node, class T>
+    bool is_outdated(const cluster::Check<Node, T>& check, const Node& node) const {
+        const auto now = loop().now().mono;
+        return !check.of(node)->current(now, node.ready.timeline().since_restart() &
+                                                 cluster::Epoch(now - interval_of(check).interval));
+    }
+
     Gate& gate() const { return *gate_; }
     Dependencies& dependencies() const { return *dependencies_; }
 

@@ -1,5 +1,7 @@
 #include "probes/druid/query_probe.hpp"
 
+#include "cluster/samples/sampling.hpp"
+
 namespace druidwatch::probes::druid {
 
 using cluster::DataQuery;
@@ -15,13 +17,17 @@ net::Task<std::optional<HttpExchange>> QueryProbe::send_query(cluster::CheckRequ
     co_return std::nullopt;
 }
 
-net::Task<std::optional<HttpExchange>> QueryProbe::query_data_source(cluster::CheckRequest what) {
+net::Task<std::optional<HttpExchange>> QueryProbe::query_data_source(cluster::CheckRequest what,
+                                                                     std::string name) {
+    const bool with_oldest = dependencies().view && may_query_old_segments(dependencies().view());
+    const auto body = cluster::time_boundary_query(name, with_oldest);
+    what.native_query = body;
     for (;;) {
         auto went = co_await send_query(what, *queries_);
         if (!is_entry_point_ || !went || !went->response) co_return went;
         const auto query = cluster::parse_data_query(went->response->status, went->response->body);
         const bool is_error = query.outcome == DataQuery::Outcome::fails;
-        auto& was_error = was_error_of_[std::string(what.data_source)];
+        auto& was_error = was_error_of_[name];
         if (std::exchange(was_error, is_error) || !is_error) co_return went;
     }
 }
@@ -31,8 +37,7 @@ net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe:
     cluster::Observation<cluster::DataQueries> seen{.asked = loop().now(),
                                                     .answer = cluster::DataQueries()};
     for (const auto& name : dependencies().data_sources) {
-        what.data_source = name;
-        auto went = co_await query_data_source(what);
+        auto went = co_await query_data_source(what, name);
         if (!went) co_return std::nullopt;
         seen.answered = went->answered;
         if (!went->response) {
@@ -48,35 +53,6 @@ net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe:
         seen.answer->by_data_source[name] = std::move(query);
     }
     co_return seen;
-}
-
-BrokerProbe::BrokerProbe(ProbeContext context, std::shared_ptr<Dependencies> shared,
-                         const cluster::Broker& node)
-    : QueryProbe(std::move(context), std::move(shared), node, checks::broker_data_sources) {
-    if (dependencies().caller.sender != Sender::poll) return;
-    tables_ = &ask_every(checks::broker_tables, [this](Round& round) { return ask_tables(round); });
-}
-
-net::Task<void> BrokerProbe::ask_tables(Round& round) {
-    auto names =
-        observe(*co_await send(cluster::data_sources_request, timeout()), cluster::parse_names);
-    const auto with_segments = names.answer.value_or(std::vector<std::string>());
-    if (!with_segments.empty()) {
-        auto went = co_await send_query(cluster::tables_request, *tables_);
-        if (!went) co_return;
-        names = observe(*std::move(went), cluster::parse_names);
-    }
-    cluster::Observation<cluster::Tables> seen{.asked = names.asked, .answered = names.answered};
-    if (names.answer) {
-        seen.answer = cluster::compare_tables(with_segments, *names.answer);
-    } else if (names.answer.error().reason == Reason::not_allowed) {
-        seen.answer = cluster::Tables();  // the agent needs no right for the tables
-    } else {
-        seen.answer = std::unexpected(names.answer.error());
-    }
-    if (seen.answer && !seen.answer->missing.empty() && seen.answer->known.empty())
-        tables_->ask_again_within(after_failure);
-    report(checks::broker_tables, round, std::move(seen));
 }
 
 }  // namespace druidwatch::probes::druid

@@ -47,7 +47,8 @@ class QueryProbe : public HttpProbe {
 
   private:
     /// At a Router or load balancer, repeats the first query that fails, as `query_through` does.
-    net::Task<std::optional<HttpExchange>> query_data_source(cluster::CheckRequest what);
+    net::Task<std::optional<HttpExchange>> query_data_source(cluster::CheckRequest what,
+                                                             std::string name);
     net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> query_data_sources(
         cluster::CheckRequest what);
 
@@ -55,18 +56,6 @@ class QueryProbe : public HttpProbe {
     bool is_entry_point_ = false;
     bool was_error_ = false;                    ///< the last answer in `query_through`
     std::map<std::string, bool> was_error_of_;  ///< the last answer about each data source
-};
-
-/// Also compares a Broker's tables with the data sources of its segments.
-class BrokerProbe final : public QueryProbe {
-  public:
-    BrokerProbe(ProbeContext context, std::shared_ptr<Dependencies> shared,
-                const cluster::Broker& node);
-
-  private:
-    net::Task<void> ask_tables(Round& round);
-
-    Poller* tables_ = nullptr;
 };
 
 }  // namespace druidwatch::probes::druid

@@ -7,6 +7,7 @@ using cluster::Role;
 RouterProbe::RouterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                          const cluster::Router& node)
     : QueryProbe(std::move(context), std::move(dependencies), node, checks::router_data_sources) {
+    poll(checks::router_brokers, [this](Round& round) { return ask_brokers(round); });
     poll(checks::router_query, [this](Round& round) -> net::Task<void> {
         co_await query_through(checks::router_query, round);
     });
@@ -18,9 +19,22 @@ net::Task<void> RouterProbe::ask_health(Round& round) {
     const auto& check = checks::router_health;
     auto went = *co_await send(check);
     // The first view is complete with this answer, and must have the Router's Brokers.
-    if (went.response && !std::exchange(has_answered_, true))
-        co_await run(checks::router_brokers, round);
+    if (went.response && !std::exchange(has_answered_, true)) co_await ask_brokers(round);
     report(check, round, observe(std::move(went), check.parse));
+}
+
+net::Task<void> RouterProbe::ask_brokers(Round& round) {
+    const auto& check = checks::router_brokers;
+    auto seen = observe(*co_await send(check), check.parse);
+    if (seen.answer) {
+        std::set<std::string> listed;
+        for (const auto& service : seen.answer->services)
+            listed.insert(service.brokers.begin(), service.brokers.end());
+        if (!std::ranges::includes(listed, brokers_) && gate().are_queries_held_back())
+            gate().note_lost_backend();
+        brokers_ = std::move(listed);
+    }
+    report(check, round, std::move(seen));
 }
 
 net::Task<void> RouterProbe::ask_routed_leaders(Round& round) {

@@ -14,12 +14,14 @@ class RouterProbe final : public QueryProbe {
 
   private:
     net::Task<void> ask_health(Round& round);
+    net::Task<void> ask_brokers(Round& round);
     net::Task<void> ask_routed_leaders(Round& round);
     net::Task<void> ask_processes(Round& round);
 
     std::array<const cluster::Check<cluster::Router, bool>*, 2> routed_{
         &checks::routed_leader<cluster::Role::coordinator>,
         &checks::routed_leader<cluster::Role::overlord>};
+    std::set<std::string> brokers_;  ///< in its last list
     bool reaches_coordinator_ = false;
     bool has_management_proxy_ = true;
     bool has_answered_ = false;

@@ -23,20 +23,25 @@ bool BlockingRequestPolicy::allows(Sender sender, Cost cost, Monotonic now) cons
     if (open_.empty()) return true;
     const auto& other = *open_.front();
     if (sender == Sender::on_demand) return other.sender == Sender::poll && now < other.due;
+    if (cost == Cost::query_of_samples) return true;
     if (other.cost == Cost::reads_store && cost != Cost::reads_store) return true;
     return other.sender == Sender::on_demand || now - other.asked >= next_poll_after;
 }
 
 void BlockingRequestPolicy::note_in_time(const SentRequest& request) {
     pauses_[std::to_underlying(request.sender)] = {};
-    if (request.what == last_given_up_) patience_ = first_patience;
+    if (request.what == last_given_up_ &&
+        (request.cost != Cost::query_of_samples || open_.size() <= 1))
+        patience_ = first_patience;
+    // An older sample query may still wait for another data server.
+    if (request.cost == Cost::query_of_samples) return;
     std::erase_if(open_, [&](const Request& one) {
         return one->is_over || (one->what == request.what && one->due <= request.asked);
     });
 }
 
 void BlockingRequestPolicy::note_overdue(const SentRequest& request, milliseconds interval) {
-    if (request.cost == Cost::reads_store) return;
+    if (request.cost == Cost::reads_store || request.cost == Cost::query_of_samples) return;
     auto& pause = pauses_[std::to_underlying(request.sender)];
     pause.length = std::min(2 * std::max(pause.length, interval), longest_pause);
     pause.until = request.due + pause.length;

@@ -27,7 +27,8 @@ struct SentRequest {
 /// on demand have the other one. So a long list for `ok-to-stop` delays no alert. While a request
 /// hangs, only the polls go on: a poll that hangs is followed by one more after three minutes. A
 /// request that waits for the metadata store holds back only polls of its own kind, because the
-/// others must still show whether the leader works.
+/// others must still show whether the leader works. A sample query that hangs is followed by a
+/// second one at once.
 class BlockingRequestPolicy {
   public:
     using Request = std::shared_ptr<SentRequest>;

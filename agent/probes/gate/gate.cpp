@@ -23,7 +23,7 @@ constexpr std::string_view sql_path = "/druid/v2/sql";
 /// As in `attempted_by`.
 std::string name_of_request(const CheckRequest& what) {
     if (!what.sql.empty()) return fmt::format("POST {}", sql_path);
-    return fmt::format("{} {}", what.data_source.empty() ? "GET" : "POST", what.path);
+    return fmt::format("{} {}", what.native_query.empty() ? "GET" : "POST", what.path);
 }
 
 /// Whether Druid has answered a query of a system table with:
@@ -58,7 +58,7 @@ Gate::Gate(Gates& gates, std::string url)
     : gates_(gates), url_(std::move(url)), scheme_(gates.loop()) {}
 
 net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions options) {
-    if (what.cost == Cost::query_of_data)
+    if (what.cost == Cost::query_of_data || what.cost == Cost::query_of_samples)
         return send_query_of_data(caller, what, std::move(options));
     if (what.cost != Cost::from_memory) return send_blocking(caller, what, std::move(options));
     return send_quick(caller, what, std::move(options));
@@ -101,11 +101,11 @@ net::HttpRequest Gate::request_for(const Caller& caller, const CheckRequest& wha
                              .is_poll = is_poll,
                              .waits_for_token = caller.is_command,
                              .take_body = std::move(options.take_body)};
-    if (what.sql.empty() && what.data_source.empty()) return request;
+    if (what.sql.empty() && what.native_query.empty()) return request;
     request.method = "POST";
     request.content_type = "application/json";
     if (what.sql.empty()) {
-        request.body = cluster::data_query_of(what.data_source, gates_.next_query_id());
+        request.body = cluster::with_limits(what.native_query, gates_.next_query_id());
         return request;
     }
     // Queries that wait in another engine say nothing about this one.
@@ -139,6 +139,7 @@ void Gate::note_liveness(Sender sender, bool answers) {
     if (sender != Sender::poll || std::exchange(answers_polls_, answers) || !answers) return;
     if (blocking_) blocking_->note_interruption();
     if (data_queries_) data_queries_->note_interruption();
+    if (sample_queries_) sample_queries_->note_interruption();
     // Behind a load balancer, this answer and the open queries may be of different processes.
     if (queries_ && is_watched_) queries_->forget_open();
 }
@@ -180,18 +181,19 @@ void Gate::note_answer_to_login(const Caller& caller, const CheckRequest& what,
 
 net::Task<Passage> Gate::send_query_of_data(const Caller& caller, CheckRequest what,
                                             SendOptions options) {
-    if (!data_queries_) data_queries_ = std::make_unique<BlockingRequestLimiter>(gates_.loop());
+    auto& limiter = what.cost == Cost::query_of_samples ? sample_queries_ : data_queries_;
+    if (!limiter) limiter = std::make_unique<BlockingRequestLimiter>(gates_.loop());
     const auto turn =
-        co_await data_queries_->wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
-    if (!turn || !data_queries_->allows(caller.sender, what.cost)) {
-        auto hanging = data_queries_->hanging(name_of_request(what));
+        co_await limiter->wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
+    if (!turn || !limiter->allows(caller.sender, what.cost)) {
+        auto hanging = limiter->hanging(name_of_request(what));
         co_return hanging ? Passage(*std::move(hanging)) : std::unexpected(Refusal::busy);
     }
     const auto interval = options.interval;
     auto request = request_for(caller, what, std::move(options));
     if (auto paused = pause_of_login(caller, what, request)) co_return *std::move(paused);
-    auto went = co_await data_queries_->send(caller.sender, client_for(caller.sender, what.cost),
-                                             std::move(request), what.cost, interval);
+    auto went = co_await limiter->send(caller.sender, client_for(caller.sender, what.cost),
+                                       std::move(request), what.cost, interval);
     note_answer_to_login(caller, what, went);
     co_return went;
 }
@@ -263,6 +265,7 @@ std::optional<HttpExchange> Gate::hanging_poll(std::string_view path) const {
 bool Gate::is_any_open() {
     return (blocking_ && !blocking_->open().empty()) ||
            (data_queries_ && !data_queries_->open().empty()) ||
+           (sample_queries_ && !sample_queries_->open().empty()) ||
            (queries_ && queries_->is_any_open());
 }
 

@@ -54,6 +54,13 @@ class Gate {
     std::optional<HttpExchange> hanging_poll(std::string_view path) const;
     /// Whether a query would only report an earlier one that hangs.
     bool are_queries_held_back() { return queries_ && queries_->is_held_back(); }
+    /// Call it when a Router has dropped a Broker. The open queries may wait for that Broker, and
+    /// say
+    /// nothing about the other Brokers.
+    void note_lost_backend() {
+        if (queries_) queries_->forget_open();
+    }
+
     /// Call it when the node begins or ends to lead. Druid 33 and older never answer a count of a
     /// term that has ended (SqlSegmentsMetadataManager.java).
     void note_new_term();
@@ -105,6 +112,7 @@ class Gate {
     std::unique_ptr<BlockingRequestLimiter> blocking_;
     std::unique_ptr<QueryLimiter> queries_;
     std::unique_ptr<BlockingRequestLimiter> data_queries_;
+    std::unique_ptr<BlockingRequestLimiter> sample_queries_;
     bool has_answered_ = false;         ///< a liveness check, ever
     bool is_watched_ = false;           ///< the polls keep a connection, so it is no load balancer
     bool answers_polls_ = true;         ///< the last liveness check of the polls

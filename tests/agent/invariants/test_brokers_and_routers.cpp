@@ -398,4 +398,30 @@ TEST_CASE("the hold of ViewDiverges counts from the first answer that differs") 
     CHECK(judged(scene, Tier::broker, "ViewDiverges", "b2").since == first.asked);
 }
 
+TEST_CASE("only a Broker behind a load balancer or Router excuses its failed query") {
+    auto scene = healthy();
+    const bool is_behind = GENERATE(true, false);
+    scene.broker("b1").service = "druid/broker";
+    scene.broker("b2").service = is_behind ? "druid/broker" : "druid/cold";
+    scene.view().druid->balancers.front().recent_backends = {Scene::node("b1")};
+    scene.at(1s)
+        .router_knows("r1", {{"druid/broker", {Scene::node("b1")}}})
+        .fails_query("b2", Reason::unavailable);
+    scene.fails_query_through("lb", Reason::unavailable)
+        .fails_query_through("r1", Reason::unavailable);
+    const auto expected = is_behind ? State::unknown : State::violated;
+    CHECK(state(scene, Tier::balancer, "Down") == expected);
+    CHECK(state(scene, Tier::router, "NoBrokerRoute") == expected);
+}
+
+TEST_CASE("the errors of a load balancer are blamed on a Broker only if that Broker fails") {
+    auto scene = healthy();
+    for (const auto at : {1s, 2s})
+        scene.at(at).fails_balancer(Reason::unavailable).passes_balancer();
+    CHECK(judged(scene, Tier::balancer, "RoutesToDead")
+              .text.contains("each watched Broker behind it answers"));
+    CHECK(judged(scene.fails_broker("b2", Reason::refused), Tier::balancer, "RoutesToDead")
+              .text.contains(Scene::node("b2")));
+}
+
 }  // namespace test_brokers_and_routers

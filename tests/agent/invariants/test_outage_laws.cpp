@@ -24,9 +24,10 @@ struct Case {
     std::vector<Status> nodes;
     bool do_users_fail = false;
     bool works = false;
+    bool may_have_unknown_nodes = false;
 
     invariants::Verdict after(milliseconds time) const {
-        invariants::Service service;
+        invariants::Service service{.may_have_unknown_nodes = may_have_unknown_nodes};
         if (works) service.proof_of_work = invariants::holds();
         if (do_users_fail) service.users_fail = {{"lb:80", "503", {}}};
         for (const auto status : nodes)
@@ -108,6 +109,16 @@ TEST_CASE("only a page without a witness names the agent's own network") {
         const bool has_witness =
             one.do_users_fail || std::ranges::count(one.nodes, Status::silent) == 0;
         CHECK(verdict.text.contains("this agent's own network may be the cause") == !has_witness);
+    }
+}
+
+TEST_CASE("a node that the agent has not found counts like a node that it may not ask") {
+    for (auto one : cases_of_up_to(2)) {
+        auto with_unknown = one;
+        with_unknown.may_have_unknown_nodes = true;
+        one.nodes.push_back(Status::not_checked);
+        CAPTURE(one.nodes, one.do_users_fail);
+        CHECK(with_unknown.pages_within(90s) == one.pages_within(90s));
     }
 }
 

@@ -25,6 +25,7 @@ config::Global asking_rarely() {
                      .broker_query = rarely,
                      .broker_view = rarely,
                      .data_sources = rarely,
+                     .sample_queries = rarely,
                      .supervisors = rarely,
                      .balancer = rarely,
                      .router = rarely,
@@ -44,6 +45,8 @@ struct TwoClusters {
         master.answer("/druid/indexer/v1/workers", 200, "[]");
         master.answer("/druid/indexer/v1/supervisor", 200, R"(["events"])");
         master.answer("/druid/indexer/v1/supervisor/events/status", 200, "{}");
+        broker.answer("/druid/broker/v1/readiness", 200, "");
+        broker.answer("/druid/v2/sql", 200, R"([{"EXPR$0":1}])");
         const config::Cluster druid{.name = "druid",
                                     .druid = config::Druid{.discovery = config::Discovery::fixed,
                                                            .coordinators = {master.url()},

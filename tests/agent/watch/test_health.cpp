@@ -204,4 +204,26 @@ TEST_CASE("a leader is proved only by work of its term") {
     CHECK(state(health(scene.at(3s).works("m1")), "overlord") == "proved");
 }
 
+TEST_CASE(
+    "a table that all Brokers have lost ends the proof of queries, although it is not named") {
+    auto scene = healthy();
+    const auto with_tables = [&](const std::string& broker, const cluster::Tables& tables) {
+        scene.view().druid->record_tables(scene.broker(broker), scene.answer(tables));
+        return state(health(scene), "queries");
+    };
+    CHECK(with_tables("b1", {{"a", "b"}, {}}) == "proved");
+    CHECK(with_tables("b2", {{"a"}, {"b"}}) == "proved");
+    CHECK(with_tables("b1", {{"a"}, {"b"}}) == "unknown");
+    CHECK(health(scene).sentence.contains("has lost the table of b"));
+}
+
+TEST_CASE("a Broker that is not announced is no spare, and the cluster is not healthy") {
+    auto scene = healthy();
+    scene.at(1s).announces({"m1", "m2", "b1", "r1"});
+    CHECK(health(scene).sentence.ends_with(", no Broker."));
+    auto warning = alert(Tier::broker, "NotAnnounced", 1s);
+    warning.severity = invariants::Severity::warning;
+    CHECK(!health(scene, {warning}).is_healthy.has_value());
+}
+
 }  // namespace test_health

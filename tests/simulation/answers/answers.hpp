@@ -22,10 +22,17 @@ struct Request {
     std::string_view body;
     const Server* backend = nullptr;  ///< a proxy has passed it on to this one
     int backend_stops = 0;
+    const Server* waits_for = nullptr;  ///< a Broker gets no connection to this Historical
+    std::optional<Time> waits_since{};  ///< for a thread of a Historical
 };
 
 /// Also of the load balancer.
 HttpAnswer answer_of_druid(World& world, const Server& server, Request& request);
+/// For the paths below /druid/v2/datasources/events.
+HttpAnswer answer_about_segments(const World& world, const Process& broker, std::string_view path);
+HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Request& request);
+HttpAnswer answer_of_historical(const World& world, const Server& server, Request& request);
+
 /// Of the leading Overlord. `path` begins with "supervisor".
 HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
                                     std::string_view path);

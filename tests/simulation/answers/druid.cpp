@@ -203,15 +203,20 @@ HttpAnswer answer_to_data_query(const World& world, const Process& broker) {
     return http(200, "[]");
 }
 
-HttpAnswer answer_of_broker(const World& world, const Process& broker, const Request& request) {
+HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& request) {
     const auto& segments = world.druid.segments;
     const auto& query = request.body;
     const bool may_read = !broker.server.has(Defect::forbidden_data);
     if (request.path == "/druid/v2/datasources")
         return http(
             200, may_read && (broker.historicals & segments.hot()).any() ? R"(["events"])" : "[]");
+    if (request.path.starts_with("/druid/v2/datasources/"))
+        return answer_about_segments(world, broker, request.path);
     if (broker.server.has(Defect::hanging_queries)) return {};
+    if (broker.server.has(Defect::no_capacity)) return http(429);
     if (!broker.serves() || world.hits(broker.server, Defect::failing_queries)) return http(500);
+    if (may_read && query.contains("timeseries"))
+        return answer_to_sample_query(world, broker, request);
     if (request.path == "/druid/v2")
         return may_read ? answer_to_data_query(world, broker) : http(403);
     if (query.contains("SELECT 1")) return http(200, R"([{"EXPR$0":1}])");
@@ -300,10 +305,12 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
     if (const auto captured = captured_answer(world, server, request.path)) return *captured;
     if (server.kind == Kind::balancer) return pass_to_next_broker(world, server, request);
     const auto& process = world.druid.process_of(server);
+    if (request.path == "/status") return http(200, R"({"version":"33.0.0"})");
     if (request.path == "/status/health") return http(200, "true");
     if (request.path == "/status/properties") return http(200, properties_of(world.setup, server));
     if (request.path.ends_with("/readiness")) return http(process.is_ready() ? 200 : 503);
     if (server.kind == Kind::broker) return answer_of_broker(world, process, request);
+    if (server.kind == Kind::historical) return answer_of_historical(world, server, request);
     if (server.kind == Kind::router) return answer_of_router(world, process, request);
     return answer_of_master(world, server, request.path);
 }

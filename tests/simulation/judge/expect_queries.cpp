@@ -100,7 +100,7 @@ void expect_of_data_sources(Expectations& alerts) {
         const bool finds_none = (world.druid.process_of(*its).historicals & segments.hot()).none();
         return its->has(Defect::missing_tables) ||
                (is_named && (its->has(Defect::failing_data_servers) || finds_none ||
-                             !all_of(historicals, &Server::works)));
+                             !its->cuts.empty() || !all_of(historicals, &Server::works)));
     };
     const auto is_useless = [=, &world](const Server* its) {
         return fails_data(its) || !answers_queries(world, *its);
@@ -137,6 +137,80 @@ void expect_of_data_sources(Expectations& alerts) {
                     {.about = Servers{proxy} + brokers, .witnesses = {proxy}, .needs_past = true},
                     [=] { return all_of(brokers, have(Defect::failing_data_servers)); });
         alerts.may(alert, [=] { return any_of(brokers, fails_data); });
+    }
+}
+
+/// Whether a query over all segments fails at this Broker, for more than a busy Historical.
+bool fails_wide_queries(const World& world, const Process& broker) {
+    using enum Defect;
+    const auto& its = broker.server;
+    if (its.has(refused_by_task) || its.has(dropped_by_task)) return world.setup.has_supervisor;
+    return any_of(world.druid.all(Kind::historical), [&](const Process& historical) {
+        const auto& server = historical.server;
+        return (broker.historicals & world.druid.segments.hot())[server.index] &&
+               world.druid.segments.count_on(server.index) > 0 &&
+               (!server.works() || server.defect == unreadable_files ||
+                its.cuts.contains(&server) || its.has(failing_data_servers));
+    });
+}
+
+void expect_of_samples(Expectations& alerts) {
+    const auto& world = alerts.world;
+    const auto& brokers = world.druid.all(Kind::broker);
+    const auto servers = world.all(Kind::broker);
+    const auto historicals = world.all(Kind::historical);
+    const auto fails = [&](const Process& broker) {
+        return broker.serves() && fails_wide_queries(world, broker);
+    };
+    const auto fails_always = [=](const Process& broker) {
+        return fails(broker) && none_of(historicals, &Server::has_partial_fault);
+    };
+    alerts.must("broker DataQueriesFail", 2min,
+                {.about = servers + historicals, .needs_past = true},
+                [&, fails_always] { return all_of(brokers, fails_always); });
+    alerts.may("broker DataQueriesFail", [&, fails] {
+        const auto is_seen_to_work = [&](const Process& one) {
+            return one.serves() && !fails(one) && !one.server.is_cut_off_from_agent;
+        };
+        return count_if(brokers, fails) > count_if(brokers, is_seen_to_work);
+    });
+    for (const auto& broker : brokers) {
+        const auto alert = "broker DataServersUnreachable " + broker.server.name;
+        alerts.must(alert, 2min,
+                    {.about = Servers{&broker.server} + historicals,
+                     .needs_past = true,
+                     .is_warning_about_pods = true},
+                    [&, fails_always] { return fails_always(broker); });
+        alerts.may(alert, [&, fails] { return fails(broker); });
+    }
+    for (auto* server : historicals) {
+        const Proof proof{
+            .about = Servers{server} + servers, .witnesses = servers, .needs_past = true};
+        const bool is_used = world.druid.segments.hot()[server->index];
+        const auto unreadable = "historical SegmentsUnreadable " + server->name;
+        const auto busy = "historical QueriesTimeOut " + server->name;
+        alerts.must(unreadable, 2min, proof,
+                    [=] { return is_used && server->has(Defect::unreadable_files); });
+        alerts.may(unreadable, [=] { return server->defect == Defect::unreadable_files; });
+        alerts.must(busy, 6min, proof,
+                    [=] { return is_used && server->has(Defect::busy_threads); });
+        // Without direct requests, a Historical that hangs looks like a busy one.
+        alerts.may(busy, [=, &world] {
+            return !world.setup.watches(Kind::historical) && server->is_silent();
+        });
+    }
+}
+
+void expect_of_announcements(Expectations& alerts) {
+    const auto& world = alerts.world;
+    for (auto* server : world.all(Kind::broker) + world.all(Kind::historical)) {
+        const auto& process = world.druid.process_of(*server);
+        alerts.must(alert_about(*server, "NotAnnounced"), 130s,
+                    {.about = Servers{server} + world.all(Kind::member),
+                     .needs_past = true,
+                     .needs_quorum = true,
+                     .is_warning_about_pods = true},
+                    [&] { return process.is_ready() && !process.is_announced; });
     }
 }
 
@@ -236,6 +310,8 @@ void expect_of_routers(Expectations& alerts) {
 void expect_of_queries(Expectations& alerts) {
     expect_of_brokers(alerts);
     expect_of_data_sources(alerts);
+    if (alerts.world.setup.has_sample_queries) expect_of_samples(alerts);
+    expect_of_announcements(alerts);
     if (alerts.world.setup.watches(Kind::router)) expect_of_routers(alerts);
     for (auto* balancer : alerts.world.watched(Kind::balancer))
         expect_of_balancer(alerts, *balancer);

@@ -98,11 +98,17 @@ enum class Defect {
     missing_tables,
     failing_data_servers,
     forbidden_data,
+    no_capacity,
+    refused_by_task,
+    dropped_by_task,
     not_in_balancer,
     unchecked_by_balancer,
     not_in_file,
     full_cache,
     old_certificate,
+    // Of a Historical.
+    unreadable_files,
+    busy_threads,
 };
 
 /// One process of the simulated cluster, its host, and the network around it.

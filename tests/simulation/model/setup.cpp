@@ -25,6 +25,7 @@ std::string druid_section(const Setup& setup, const Servers& servers) {
                             is_one_name ? fmt::format("['http://{}:{}']", key, port)
                                         : list_of(servers, kind, "'http://{}:{}'"));
     }
+    if (!setup.has_sample_queries) text += "    sample_queries: false\n";
     return setup.names_data_source ? text + "    data_sources: [events]\n" : text;
 }
 

@@ -75,6 +75,7 @@ struct Setup {
     ByKind<bool> has_key{{true, true, true, true, true, true, true, true}};
     bool has_second_agent = false;
     bool names_data_source = false;
+    bool has_sample_queries = true;
     Pace pace = Pace::usual;
     milliseconds poll_timeout = 2s;
 

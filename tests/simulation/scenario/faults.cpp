@@ -212,6 +212,11 @@ const std::vector<Fault>& faults() {
         {"miss-historical", "brokers", "does not see h1", with(missing_historical)},
         {"lose-tables", "brokers", "its SQL knows no table", with(missing_tables)},
         {"fail-data-servers", "brokers", "answers SELECT 1, but can't send a query to any data server", with(failing_data_servers)},
+        {"use-up-capacity", "brokers", "answers 429 to each query. Needs judge=no", with(no_capacity)},
+        {"refuse-task", "brokers", "gets a refusal from the task of the stream", with(refused_by_task)},
+        {"drop-task", "brokers", "gets no packets from the task of the stream", with(dropped_by_task)},
+        {"truncate-files", "historicals", "is ready, but can't read its segments", with(unreadable_files)},
+        {"use-up-threads", "historicals", "is ready, but each query times out", with(busy_threads)},
         {"forbid-data", "brokers", "no fault: the agent's user has no READ on the data source", with(forbidden_data)},
         {"skip-balancer-checks", "brokers", "the load balancers use it, whatever its state", with(unchecked_by_balancer)},
         {"leave-out-of-balancer", "brokers", "the load balancers do not use it", with(not_in_balancer)},
@@ -228,8 +233,8 @@ const Fault& fault_of(const Step& step, const World& world) {
     if (fault->of.empty() != step.words.empty())
         throw std::runtime_error(
             fmt::format("`{}` takes {}", step.verb, fault->of.empty() ? "no server" : "servers"));
-    constexpr std::string_view of_single_requests[] = {"fail-requests", "fail-queries", "fail-work",
-                                                       "slow", "ignore-agent"};
+    constexpr std::string_view of_single_requests[] = {
+        "fail-requests", "fail-queries", "fail-work", "slow", "ignore-agent", "truncate-files"};
     if (step.percent < 100 && std::ranges::count(of_single_requests, step.verb) == 0)
         throw std::runtime_error(fmt::format("`{}` takes no share of the requests", step.verb));
     for (const auto* server : servers_named(step.words, world)) {

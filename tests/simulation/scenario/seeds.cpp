@@ -168,6 +168,16 @@ Steps restarted_in_turn(World& world, milliseconds) {
     return steps;
 }
 
+/// Cuts each Broker from the first Historical.
+Plot brokers_cut(const char* verb) {
+    return [=](World& world, milliseconds length) {
+        Steps steps;
+        for (const auto* broker : world.all(Kind::broker))
+            steps.push_back({{0s}, verb, {broker->name, "h1"}, length});
+        return steps;
+    };
+}
+
 /// Druid 33 does this six times of seven.
 Steps two_leaders(World& world, milliseconds length) {
     const auto timeout = world.setup.session_timeout;
@@ -244,6 +254,12 @@ bool has_supervisor_and_name(const Setup& setup) {
 bool names_data_source(const Setup& setup) { return setup.names_data_source; }
 bool names_data_source_and_balancer(const Setup& setup) {
     return setup.names_data_source && enters_by<Kind::balancer>(setup);
+}
+bool watches_data_paths(const Setup& setup) {
+    return setup.watches(Kind::broker) && setup.watches(Kind::historical);
+}
+bool watches_announcements(const Setup& setup) {
+    return setup.watches_zookeeper() && watches_data_paths(setup);
 }
 bool has_one_agent(const Setup& setup) { return !setup.has_second_agent; }
 bool finds_entry_by_dns(const Setup& setup) {
@@ -383,6 +399,13 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {0, 8min, for_share({30}, happens("fail-requests", these("h1")))},
         {0, 8min, for_share({30}, happens("fail-queries", broker))},
         {0, 8min, for_share({30}, happens("fail-requests", these("r1")))},
+        // Of the way to the data.
+        {2, 3min, happens("truncate-files", these("h1")), watches_data_paths},
+        {1, 7min, happens("use-up-threads", these("h1")), watches_data_paths},
+        {1, 3min, brokers_cut("refuse-between"), watches_data_paths},
+        {1, 3min, brokers_cut("drop-between"), watches_data_paths},
+        {0, 4min, happens("isolate", broker), watches_announcements},
+        {0, 4min, happens("isolate", one_of("historicals")), watches_announcements},
     };
     return kinds;
 }

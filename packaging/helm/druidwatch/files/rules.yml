@@ -2599,6 +2599,105 @@ groups:
           summary: 'A Historical is down.'
           description: '{{ $labels.druid_cluster }} has a Historical down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/NodeDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNotAnnounced
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NotAnnounced",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="NotAnnounced",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NotAnnounced",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NotAnnounced",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="NotAnnounced",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNotAnnounced",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NotAnnounced",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NotAnnounced",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m30s
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A Historical runs, but is not announced.'
+          description: '{{ $labels.druid_cluster }} has a Historical that is not announced: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NotAnnounced{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaSegmentsUnreadable
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="SegmentsUnreadable",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="SegmentsUnreadable",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="SegmentsUnreadable",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="SegmentsUnreadable",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="SegmentsUnreadable",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaSegmentsUnreadable",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="SegmentsUnreadable",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="SegmentsUnreadable",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 57s
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A Historical is ready, but fails queries of its segments.'
+          description: '{{ $labels.druid_cluster }} has a Historical that fails queries: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnreadable{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaQueriesTimeOut
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="QueriesTimeOut",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="QueriesTimeOut",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="QueriesTimeOut",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="QueriesTimeOut",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="QueriesTimeOut",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaQueriesTimeOut",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="QueriesTimeOut",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="QueriesTimeOut",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5m
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A Historical or a task is so busy that small queries time out.'
+          description: '{{ $labels.druid_cluster }} has a Historical or a task at which queries time out: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/QueriesTimeOut{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-broker
     rules:
       - alert: DruidHaNoneServing
@@ -2634,6 +2733,39 @@ groups:
           summary: 'No Broker serves.'
           description: '{{ $labels.druid_cluster }} has no serving Broker.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NoneServing{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataQueriesFail
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="DataQueriesFail",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="DataQueriesFail",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataQueriesFail",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="DataQueriesFail",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="DataQueriesFail",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaDataQueriesFail",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="DataQueriesFail",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataQueriesFail",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 50s
+        labels:
+          severity: critical
+          tier: broker
+        annotations:
+          summary: 'Queries of real data fail through most Brokers.'
+          description: '{{ $labels.druid_cluster }} fails queries of real data.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataQueriesFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceDown
         expr: |-
           (
@@ -2865,6 +2997,72 @@ groups:
           summary: 'A Broker says that it is ready, but fails a query.'
           description: '{{ $labels.druid_cluster }} has a Broker that fails queries: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/QueryFails{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataServersUnreachable
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="DataServersUnreachable",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="DataServersUnreachable",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataServersUnreachable",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="DataServersUnreachable",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="DataServersUnreachable",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaDataServersUnreachable",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="DataServersUnreachable",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataServersUnreachable",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 57s
+        labels:
+          severity: warning
+          tier: broker
+        annotations:
+          summary: 'A Broker gets no rows from a Historical or a task.'
+          description: '{{ $labels.druid_cluster }} has a Broker that gets no rows from a Historical or a task: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataServersUnreachable{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNotAnnounced
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NotAnnounced",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="NotAnnounced",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NotAnnounced",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NotAnnounced",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="NotAnnounced",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNotAnnounced",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NotAnnounced",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NotAnnounced",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m30s
+        labels:
+          severity: warning
+          tier: broker
+        annotations:
+          summary: 'A Broker runs, but is not announced.'
+          description: '{{ $labels.druid_cluster }} has a Broker that is not announced: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NotAnnounced{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceFails
         expr: |-
           (

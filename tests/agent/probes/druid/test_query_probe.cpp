@@ -1,6 +1,6 @@
 #include "agent/probes/heard.hpp"
 #include "agent/probes/http_stand_in.hpp"
-#include "probes/druid/query_probe.hpp"
+#include "probes/druid/broker_probe.hpp"
 #include "probes/druid/router_probe.hpp"
 
 namespace test_query_probe {

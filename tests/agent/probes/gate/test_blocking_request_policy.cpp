@@ -128,4 +128,22 @@ TEST_CASE("a command that runs each minute leaves ever fewer counts open") {
     CHECK(!counts.holds_back("m1", Monotonic(200min)));
 }
 
+TEST_CASE("a sample query that hangs keeps its place while others are answered") {
+    Node node;
+    const auto send = [&] {
+        REQUIRE(node.allows(poll, Cost::query_of_samples));
+        auto sent = node.send(poll, "POST /druid/v2");
+        sent->cost = Cost::query_of_samples;
+        return sent;
+    };
+    node.policy.note_overdue(*send(), 10s);
+    node.now += 12s;
+    const auto answered = send();
+    answered->is_over = true;
+    node.policy.note_in_time(*answered);
+    node.policy.note_overdue(*send(), 10s);
+    node.now += 10min;
+    CHECK(!node.allows(poll, Cost::query_of_samples));
+}
+
 }  // namespace test_blocking_request_policy

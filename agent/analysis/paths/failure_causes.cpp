@@ -1,8 +1,9 @@
-#include "analysis/failure_causes.hpp"
+#include "analysis/paths/failure_causes.hpp"
 
 #include <algorithm>
 #include <cmath>
 
+#include "analysis/paths/to_brokers.hpp"
 #include "cluster/all_checks.hpp"
 
 namespace druidwatch::analysis {
@@ -12,8 +13,21 @@ namespace {
 using cluster::OutcomeWindow;
 using cluster::Signal;
 
+/// The labels of the Brokers behind this load balancer or Router.
+std::set<std::string> names_behind(const Facts& facts, const std::string& proxy) {
+    std::set<std::string> names;
+    const auto add = [&](const auto& node) {
+        if (node.node != proxy) return;
+        for (const auto* broker : brokers_behind(facts, node)) names.insert(broker->node);
+    };
+    std::ranges::for_each(facts.druid().balancers, add);
+    std::ranges::for_each(facts.druid().routers, add);
+    return names;
+}
+
 /// Whether the nodes of this tier together fail often enough to explain a proxy in front of them.
-bool do_backends_explain(const Facts& facts, Tier tier, const OutcomeWindow& of_proxy) {
+bool do_backends_explain(const Facts& facts, Tier tier, const std::string& proxy,
+                         const OutcomeWindow& of_proxy) {
     constexpr double noise = 0.02;
     const auto rate = of_proxy.rate(facts.now, recent_span);
     if (rate.restarts > 1) return false;  // only the proxy itself refuses a connection
@@ -24,9 +38,14 @@ bool do_backends_explain(const Facts& facts, Tier tier, const OutcomeWindow& of_
     constexpr double many_samples = 40;
     const auto longer_span = through_proxy.samples < many_samples ? OutcomeWindow::length : span;
 
+    const auto brokers = names_behind(facts, proxy);
+    const auto is_elsewhere = [&](const std::string& name) {
+        return !brokers.contains(name) &&
+               std::ranges::count(facts.druid().brokers, name, &cluster::Broker::node) > 0;
+    };
     double sum = 0;
     for (const auto& [key, node] : facts.view.recent_failures.nodes) {
-        if (key.first != tier) continue;
+        if (key.first != tier || is_elsewhere(key.second)) continue;
         const auto status = facts.status_of(tier, key.second);
         // By now, the proxy should have stopped using this node.
         if (status.status == Status::down && facts.now - status.since > 2 * recent_span) continue;
@@ -82,8 +101,9 @@ bool is_lost_only_here(const Facts& facts, Tier tier, const std::string& node) {
     return is_reached;
 }
 
-bool do_brokers_explain(const Facts& facts, const OutcomeWindow& of_entry_point) {
-    return do_backends_explain(facts, Tier::broker, of_entry_point);
+bool do_brokers_explain(const Facts& facts, const std::string& entry_point,
+                        const OutcomeWindow& window) {
+    return do_backends_explain(facts, Tier::broker, entry_point, window);
 }
 
 bool has_other_cause(const Facts& facts, Tier tier, const std::string& node, Signal signal) {
@@ -91,12 +111,12 @@ bool has_other_cause(const Facts& facts, Tier tier, const std::string& node, Sig
     if (is_lost_only_here(facts, tier, node)) return true;
     // Even the readiness of a load balancer is answered by a node behind it.
     if (tier == Tier::balancer)
-        return do_brokers_explain(facts, window) ||
-               do_backends_explain(facts, Tier::router, window);
+        return do_brokers_explain(facts, node, window) ||
+               do_backends_explain(facts, Tier::router, node, window);
     if (signal == Signal::liveness) return false;
     switch (tier) {
         case Tier::router:
-            return do_brokers_explain(facts, window);
+            return do_brokers_explain(facts, node, window);
         case Tier::zookeeper:  // a new session needs the leader and a quorum
             return is_another_away_often(facts, tier, node);
         case Tier::metadata:  // a standby connects again only some seconds after its primary is

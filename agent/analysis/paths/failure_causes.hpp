@@ -13,7 +13,8 @@ inline constexpr milliseconds recent_span = 2min;
 bool is_lost_only_here(const Facts& facts, Tier tier, const std::string& node);
 
 /// Whether the Brokers fail often enough to be why requests through an entry point fail.
-bool do_brokers_explain(const Facts& facts, const cluster::OutcomeWindow& of_entry_point);
+bool do_brokers_explain(const Facts& facts, const std::string& entry_point,
+                        const cluster::OutcomeWindow& window);
 
 /// Whether the failures in this window of the node are probably not its own.
 bool has_other_cause(const Facts& facts, Tier tier, const std::string& node,

@@ -1,0 +1,83 @@
+#pragma once
+
+// A *sample* is a segment that the agent queries to reach the data servers that have it. A *data
+// server* is a Historical, or a task that serves the newest rows of a stream.
+
+#include "cluster/druid/data_queries.hpp"
+
+namespace druidwatch::cluster {
+
+/// With virtual storage, a Historical downloads a segment when a query needs it. So the agent must
+/// not query old segments there.
+enum class SegmentStorage { unknown, on_disk, on_demand };
+BOOST_DESCRIBE_ENUM(SegmentStorage, unknown, on_disk, on_demand)
+std::string describe(SegmentStorage storage);
+
+/// Reads the properties of a Historical. Missing rights give `unknown`.
+///
+///     {"druid.segmentCache.virtualStorage":"true"}
+Result<SegmentStorage> parse_storage_of_properties(int status, std::string_view body);
+
+/// Reads `/status`. Before version 35, Druid has no virtual storage.
+///
+///     {"version":"33.0.0","modules":[]}
+Result<SegmentStorage> parse_storage_of_version(int status, std::string_view body);
+
+/// What a search for samples has found. The samples stay with the probes, because no rule needs
+/// them. Names are in ascending order.
+struct SampleCoverage {
+    SharedList<std::string> servers{};   ///< that have a sample
+    SharedList<std::string> left_out{};  ///< Historicals with segments, but without a sample
+    bool is_only_recent = false;         ///< because of virtual storage
+    std::string error{};                 ///< of the first request that failed
+    bool operator==(const SampleCoverage&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(SampleCoverage, (), (servers, left_out, is_only_recent, error))
+std::string describe(const SampleCoverage& coverage);
+
+/// What became of one query of samples.
+struct SampleQuery {
+    using Outcome = DataQuery::Outcome;
+
+    Outcome outcome = Outcome::answered;
+    std::string error{};
+    std::string data_source{};
+    std::vector<std::string> servers{};  ///< that have these samples, in ascending order
+    std::string host{};                  ///< the data server that Druid's error names
+
+    bool has_failed() const { return outcome == Outcome::fails || outcome == Outcome::times_out; }
+    bool operator==(const SampleQuery&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(SampleQuery, (), (outcome, error, data_source, servers, host))
+std::string describe(const SampleQuery& query);
+
+/// The queries that one node got in a row. A failure ends a round.
+struct SampleRound {
+    std::vector<SampleQuery> queries{};
+
+    /// nullptr if no query has failed.
+    const SampleQuery* failed() const {
+        return !queries.empty() && queries.back().has_failed() ? &queries.back() : nullptr;
+    }
+    bool operator==(const SampleRound&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(SampleRound, (), (queries))
+std::string describe(const SampleRound& round);
+
+/// Each round has other samples, so only a failure is news.
+inline bool same_meaning(const SampleRound& a, const SampleRound& b) {
+    return !a.failed() && !b.failed();
+}
+
+/// The check of a Broker, and of a Historical.
+constexpr CheckInfo sample_queries_in(Tier tier) {
+    return {
+        .tier = tier,
+        .id = "sample_queries",
+        .title = "sample queries",
+        .interval = &config::Poll::sample_queries,
+        .request = {.path = native_query_path, .max_body = 1 << 20, .cost = Cost::query_of_samples},
+        .schedule = Schedule::by_probe};
+}
+
+}  // namespace druidwatch::cluster

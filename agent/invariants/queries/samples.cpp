@@ -1,0 +1,252 @@
+#include "invariants/queries/samples.hpp"
+
+#include <fmt/ranges.h>
+
+#include "analysis/brokers.hpp"
+#include "analysis/historicals.hpp"
+#include "analysis/paths/to_data_servers.hpp"
+#include "base/text.hpp"
+#include "cluster/samples/sampling.hpp"
+
+namespace druidwatch::invariants::samples {
+
+using cluster::Broker;
+using cluster::DruidView;
+using cluster::Historical;
+using Outcome = cluster::DataQuery::Outcome;
+using Faults = std::vector<DataFault>;
+
+namespace {
+
+/// Without ZooKeeper, the masters' timeout is that of their lock, and says nothing of data servers.
+milliseconds crash_noticed_within(const cluster::ClusterView& view) {
+    return view.druid->discovery_type() == "k8s" ? cluster::default_session_timeout
+                                                 : session_timeout(view);
+}
+
+/// "Historical h1:8083"
+std::string title_of(const DruidView& druid, const std::string& server) {
+    return fmt::format("{} {}", is_task(druid, server) ? "the task at" : "Historical",
+                       label_of_server(druid, server));
+}
+
+/// One sentence about the culprit of some faults that have the same kind of culprit.
+std::string describe_culprit(const DruidView& druid, const Faults& faults) {
+    std::vector<std::string> certain;
+    std::vector<std::string> possible;
+    for (const auto& [broker, path, blamed, since] : faults) {
+        const auto servers =
+            blamed.excuses_source() ? std::vector{blamed.target.node} : path->suspects;
+        for (const auto& server : servers)
+            (servers.size() == 1 ? certain : possible).push_back(title_of(druid, server));
+    }
+    auto& titles = certain.empty() ? possible : certain;
+    sort_without_doubles(titles);
+    const auto servers = (certain.empty() ? "one of " : "") + enumerate_some(titles);
+    switch (faults.front().blamed.culprit) {
+        case Culprit::target:
+            return fmt::format("The fault is at {}, where the agent's direct requests fail, too.",
+                               servers);
+        case Culprit::link:
+            return fmt::format("The connection to {} is cut: direct queries are answered there.",
+                               servers);
+        case Culprit::source:
+            return fmt::format(
+                "The fault is on the Broker's side: no data server is reached, although direct "
+                "queries are answered by {}.",
+                enumerate_some(titles));
+        default:
+            return fmt::format("They fail for {}, which the agent has not queried directly.",
+                               servers);
+    }
+}
+
+void add_evidence_of(const DataFault& fault, const Facts& facts, cluster::EvidenceList& list) {
+    const auto& seen = fault.path->last;
+    auto lines = fault.blamed.target.evidence;
+    if (const auto* node = historical_called(facts.druid(), fault.path->suspects.front());
+        node && lines.empty())
+        lines = evidence_of_direct_query(*node);
+    lines.insert(lines.begin(), said(fault.broker->node, seen,
+                                     fmt::format("query of {}: {}", seen.answer->data_source,
+                                                 seen.answer->error)));
+    for (auto& line : lines) {
+        if (std::ranges::count(list, line) == 0) list.push_back(std::move(line));
+    }
+}
+
+/// "Queries of events fail through Broker b1:8082. The connection to Historical h1:8083 is cut:
+/// ..."
+Verdict violation_of(const Faults& faults, const Facts& facts) {
+    std::vector<std::string> brokers;
+    std::vector<std::string> data_sources;
+    std::map<Culprit, Faults> by_culprit;
+    auto verdict = violated({}, {});
+    for (const auto& fault : faults) {
+        brokers.push_back(fault.broker->node);
+        data_sources.push_back(fault.path->last.answer->data_source);
+        by_culprit[fault.blamed.culprit].push_back(fault);
+        add_evidence_of(fault, facts, verdict.evidence);
+        verdict.last_proof = std::max(verdict.last_proof, {fault.path->last.answered.mono});
+    }
+    sort_without_doubles(brokers);
+    sort_without_doubles(data_sources);
+    verdict.text =
+        fmt::format("Queries of {} fail through {} {}.", enumerate_some(data_sources),
+                    brokers.size() == 1 ? "Broker" : "the Brokers", enumerate_some(brokers));
+    for (const auto& [culprit, its] : by_culprit)
+        verdict.text += ' ' + describe_culprit(facts.druid(), its);
+    return verdict;
+}
+
+/// Oldest first.
+Faults faults_without_overload(const Facts& facts, const Broker& broker) {
+    auto faults = data_faults(facts, broker);
+    std::erase_if(faults, std::mem_fn(&DataFault::is_overload));
+    std::ranges::sort(faults, {}, [](const DataFault& one) { return one.since.mono; });
+    return faults;
+}
+
+bool has_result(const Broker& broker, Monotonic now) {
+    return takes_sample_queries(broker, now) && broker.sample_queries.current(now);
+}
+
+/// Evaluates the last direct query of each Historical. `violation` gets one with this outcome.
+Verdicts evaluate_direct_queries(const Facts& facts, Outcome outcome, const auto& violation) {
+    const auto* coverage = sample_coverage(facts.druid());
+    if (!coverage || !watches_historicals(facts.druid())) return {};
+    const auto has_sample = [&](const std::string& name) {
+        return std::ranges::binary_search(coverage->servers, name);
+    };
+    return evaluate_each(facts.druid().historicals, [&](const Historical& node) {
+        if (const auto* failed = failed_direct_query(node, facts.now);
+            failed && failed->outcome == outcome)
+            return violated(violation(node, *failed), evidence_of_direct_query(node))
+                .proved_by(node.sample_queries);
+        // A Historical that has stopped fails no query any more, and has its own alerts.
+        const auto* is_ready = node.ready.current(facts.now);
+        const bool is_awaited =
+            is_ready && *is_ready && !node.sample_queries.newest() &&
+            (has_sample(node.node) || std::ranges::any_of(node.also, has_sample));
+        return is_awaited
+                   ? unknown(fmt::format("{} has not answered a sample query yet.", node.node))
+                   : holds();
+    });
+}
+
+/// The error of the Brokers' last queries, if none of them was run; else empty.
+std::string why_queries_are_refused(const DruidView& druid, Monotonic now) {
+    std::string why;
+    for (const auto& broker : druid.brokers) {
+        const auto* round = broker.sample_queries.current(now);
+        if (!round) continue;
+        for (const auto& query : round->queries) {
+            if (query.outcome != Outcome::not_allowed && query.outcome != Outcome::busy) return {};
+            why = describe(query);
+        }
+    }
+    return why;
+}
+
+}  // namespace
+
+bool are_sent(const cluster::ClusterView& view) {
+    return view.druid && view.druid->has_sample_queries &&
+           std::ranges::any_of(view.druid->brokers,
+                               [](const Broker& one) { return one.storage.newest() != nullptr; });
+}
+
+Verdict data_queries_fail(const Facts& facts) {
+    for (const auto& group : deciding_brokers(facts.druid(), facts.now)) {
+        Faults faults;
+        std::vector<Instant> beginnings;  // one for each Broker that fails
+        for (const auto* broker : group) {
+            const auto its = faults_without_overload(facts, *broker);
+            if (!its.empty()) beginnings.push_back(its.front().since);
+            faults.insert(faults.end(), its.begin(), its.end());
+        }
+        if (2 * beginnings.size() <= group.size()) continue;
+        std::ranges::sort(beginnings, {}, &Instant::mono);
+        return violation_of(faults, facts)
+            .from(beginnings[group.size() / 2])
+            .after(crash_noticed_within(facts.view) + page_after_session);
+    }
+    const bool is_proved = std::ranges::any_of(facts.druid().brokers, [&](const Broker& broker) {
+        return serves(facts, broker) == true && broker.sample_queries.current(facts.now);
+    });
+    return is_proved ? holds() : unknown("No Broker has answered a query of real data lately.");
+}
+
+Verdicts data_servers_unreachable(const Facts& facts) {
+    return evaluate_each(facts.druid().brokers, [&](const Broker& broker) {
+        const auto faults = faults_without_overload(facts, broker);
+        if (faults.empty() && has_result(broker, facts.now) &&
+            !broker.failed_paths.awaits_confirmation())
+            return holds();
+        // Until the queries of the other Brokers have timed out, this may be part of the page.
+        const auto is_new_timeout = [&](const DataFault& one) {
+            return one.path->has_timed_out() && facts.now - one.path->since.mono < 30s;
+        };
+        if (!std::ranges::all_of(faults, is_new_timeout))
+            return violation_of(faults, facts)
+                .after(crash_noticed_within(facts.view) + warning_after_session);
+        return unknown(
+            fmt::format("It is not known whether {} reaches the Historicals.", broker.node));
+    });
+}
+
+Verdicts segments_unreadable(const Facts& facts) {
+    return evaluate_direct_queries(
+        facts, Outcome::fails, [](const Historical& node, const auto& query) {
+            return fmt::format("Historical {} is ready, but fails a query of {}: {}.", node.node,
+                               query.data_source, query.error);
+        });
+}
+
+Verdicts queries_time_out(const Facts& facts) {
+    auto verdicts = evaluate_direct_queries(
+        facts, Outcome::times_out, [](const Historical& node, const auto& query) {
+            return fmt::format(
+                "Historical {} runs, but is so busy that a small query of {} times out.", node.node,
+                query.data_source);
+        });
+    for (const auto& fault : data_faults(facts)) {
+        if (!fault.is_overload()) continue;
+        const auto& server = fault.blamed.target.node;
+        const auto node = label_of_server(facts.druid(), server);
+        auto verdict = std::ranges::find(verdicts, node, &Verdict::node);
+        if (verdict == verdicts.end()) verdict = verdicts.emplace(verdict);
+        if (verdict->state == State::violated) continue;
+        *verdict =
+            violated(
+                fmt::format("Small queries of {} time out at {}, which may only be busy.",
+                            fault.path->last.answer->data_source, title_of(facts.druid(), server)),
+                {})
+                .proved_at(fault.path->last.answered.mono)
+                .of(node);
+        add_evidence_of(fault, facts, verdict->evidence);
+    }
+    return verdicts;
+}
+
+std::string not_watched(const cluster::ClusterView& view, Monotonic now) {
+    const auto& druid = *view.druid;
+    if (!druid.has_sample_queries && !druid.brokers.empty())
+        return "queries of real data (sample_queries is off)";
+    const auto* coverage = sample_coverage(druid);
+    if (!coverage) return {};
+    if (const auto why = why_queries_are_refused(druid, now); !why.empty())
+        return fmt::format("queries of real data ({})", why);
+    if (coverage->left_out.empty() && (!coverage->servers.empty() || coverage->error.empty()))
+        return {};
+    const auto* usual_reason =
+        coverage->is_only_recent
+            ? "with virtual storage, they need READ on a DATASOURCE with rows of the last day"
+            : "they need READ on a DATASOURCE";
+    return fmt::format(
+        "queries of real data{} ({})",
+        coverage->servers.empty() ? "" : " at " + enumerate_some(coverage->left_out.items()),
+        coverage->error.empty() ? usual_reason : coverage->error);
+}
+
+}  // namespace druidwatch::invariants::samples

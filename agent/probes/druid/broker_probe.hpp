@@ -1,0 +1,40 @@
+#pragma once
+
+#include "probes/druid/query_probe.hpp"
+#include "probes/druid/samples/sample_sender.hpp"
+
+namespace druidwatch::probes::druid {
+
+/// Asks a Broker. Compares its tables with the data sources of its segments, and sends sample
+/// queries through it.
+class BrokerProbe final : public QueryProbe {
+  public:
+    BrokerProbe(ProbeContext context, std::shared_ptr<Dependencies> shared,
+                const cluster::Broker& node);
+
+  private:
+    net::Task<void> ask_tables(Round& round);
+    net::Task<void> ask_samples(Round& round);
+    net::Task<void> search_samples(Round& round);
+    net::Task<void> query_samples(std::vector<SampleRequest> queries, Round& round);
+    /// Sends one query; after a first failure, as many as are needed to confirm or clear it.
+    net::Task<void> query_suspects(Round& round);
+    /// A query for the suspect that has waited longest; nullopt if none is due.
+    std::optional<SampleRequest> next_suspect(const cluster::Broker& broker);
+    /// This Broker in the view, if it takes sample queries now; else nullptr.
+    const cluster::Broker* serving() const;
+
+    /// The queries for one suspect.
+    struct Tries {
+        Monotonic last{};
+        std::size_t count = 0;
+    };
+
+    Poller* tables_ = nullptr;
+    Poller* samples_ = nullptr;
+    SampleSender sender_{dependencies(), gate()};
+    std::optional<std::size_t> sampled_in_;  ///< the number of the last regular round
+    std::map<std::string, Tries> tries_;
+};
+
+}  // namespace druidwatch::probes::druid

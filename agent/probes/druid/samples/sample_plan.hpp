@@ -1,0 +1,83 @@
+#pragma once
+
+#include "cluster/druid/druid_view.hpp"
+#include "probes/druid/samples/sample_search.hpp"
+
+namespace druidwatch::probes::druid {
+
+/// Has the samples of one cluster. Decides which of them each node gets, and when a Broker searches
+/// for new ones. The probes share it, so that the number of queries grows with Brokers plus
+/// Historicals, and not with their product. It does no I/O.
+class SamplePlan {
+  public:
+    static constexpr std::size_t most_per_query = 8;
+
+    /// Takes from the view what all probes need. Does nothing if that was done within `max_age`.
+    void follow(const cluster::DruidView& druid, Instant now, milliseconds max_age);
+
+    // Searches
+
+    bool has_searched() const { return searched_at_.has_value(); }
+    bool is_search_due_at(const cluster::Broker& broker) const;
+    /// No other search is due while the result exists.
+    std::shared_ptr<const WantedSamples> begin_search();
+    cluster::SampleCoverage end_search(const cluster::Broker& broker, const WantedSamples& wanted,
+                                       const SampleSearch& search, Monotonic began, Monotonic now);
+    /// A sample was moved, compacted or dropped.
+    void note_missing_sample() { is_outdated_ = true; }
+
+    // Queries
+
+    /// The Broker's share of the data servers in this round. In each round, all Brokers together
+    /// reach all servers. Leaves out the suspects, so the answers show whether the Broker works.
+    std::vector<SampleRequest> regular_queries(const cluster::Broker& broker,
+                                               std::size_t round) const;
+    /// For a command, which has only one round: each data source, and also the suspects.
+    std::vector<SampleRequest> queries_of_command(const cluster::Broker& broker) const;
+    /// A query for one server. Each `turn` takes another of its samples. nullopt if it has none.
+    std::optional<SampleRequest> query_through_broker(const std::string& server, std::size_t turn,
+                                                      std::set<std::string> other_suspects) const;
+    std::optional<SampleRequest> direct_query(const cluster::Historical& node,
+                                              std::size_t turn) const;
+
+    /// The next `follow` takes effect, whatever its `max_age` is.
+    void note_failure() { now_.mono = {}; }
+
+    /// The servers for which a query has failed, through any Broker or directly.
+    const std::set<std::string>& suspects() const { return suspects_; }
+    /// Whether the Historical has a replica of the samples in a query that has failed.
+    bool is_involved(const cluster::Historical& node) const;
+    /// See `cluster::deciding_brokers`.
+    bool decides(const cluster::Broker& broker) const { return deciding_.contains(broker.node); }
+
+  private:
+    void follow_failures(const cluster::DruidView& druid);
+    std::vector<SampleRequest> queries_of_share(const cluster::Broker& broker, std::size_t round,
+                                                bool tries_more,
+                                                const std::set<std::string>& avoided) const;
+    /// Takes the data sources in turn, but stays with one that has failed.
+    /// nullptr if the server has no sample without a replica on `avoided`.
+    const Sample* sample_of(const std::string& server, std::size_t turn,
+                            const std::set<std::string>& avoided = {}) const;
+    std::string name_of_server(const cluster::Historical& node) const;
+
+    Instant now_{};
+    WantedSamples wanted_;
+    std::vector<std::string> brokers_;  ///< that take sample queries
+    std::string searcher_;              ///< the Broker for the next search
+    std::set<std::string> suspects_;
+    std::map<std::string, std::string> involved_;  ///< with the data source of the failed query
+    std::set<std::string> deciding_;
+
+    Samples samples_;
+    std::vector<std::string> servers_;  ///< the keys of `samples_`
+    WantedSamples searched_for_;
+    std::weak_ptr<const WantedSamples> running_search_;
+    std::optional<Monotonic> searched_at_;
+    std::size_t searches_ = 0;
+    Monotonic::duration last_duration_{};
+    Monotonic::duration search_interval_{};
+    bool is_outdated_ = false;
+};
+
+}  // namespace druidwatch::probes::druid

@@ -1,0 +1,73 @@
+#pragma once
+
+// The requests that find and query samples, and their parsers.
+
+#include <span>
+
+#include "cluster/samples/sample_answers.hpp"
+
+namespace druidwatch::probes::druid {
+
+struct Interval {
+    WallTime begin;
+    WallTime end;
+    bool operator==(const Interval&) const = default;
+};
+
+/// One segment, and a short interval in it.
+struct Sample {
+    std::string data_source;
+    Interval interval;
+    std::string version;
+    std::int64_t partition = 0;
+    std::vector<std::string> servers{};  ///< that have a replica, in ascending order
+    bool operator==(const Sample&) const = default;
+};
+
+/// The length of a sample's interval. A query needs one millisecond for each try.
+inline constexpr milliseconds sample_length{32};
+
+std::string path_of_intervals(std::string_view data_source, Interval within);
+
+/// Reads in which intervals a Broker has segments. It joins time chunks with the same columns
+/// (ClientInfoResource.java):
+///
+///     {"2024-01-01T00:00:00.000Z/2024-01-01T12:00:00.000Z":{"dimensions":["id"],"metrics":[]}}
+Result<std::vector<Interval>> parse_intervals(int status, std::string_view body);
+
+std::string path_of_candidates(std::string_view data_source, std::span<const Interval> intervals);
+
+/// Reads which servers have the segments in some intervals. Leaves out tombstones, which no query
+/// reaches. The caller adds the data source.
+///
+///     [{"interval":"2024-01-01T00:59:59.968Z/2024-01-01T01:00:00.000Z","version":"v1",
+///       "partitionNumber":0,"size":1839,"locations":[{"name":"h1:8083","type":"historical"}]}]
+Result<std::vector<Sample>> parse_candidates(int status, std::string_view body);
+
+/// A query that reads the column `__time` in some samples of one data source.
+///
+/// It names its segments, so it touches no other partition of their time chunks. No query can
+/// choose a replica. But the Broker chooses again for each interval of a segment
+/// (CachingClusteredClient.java). With two replicas and eight intervals of 1 ms, it misses one of
+/// the servers in 1 of 256 queries.
+struct SampleRequest {
+    std::vector<Sample> samples{};
+    int tries_per_replica = 1;
+
+    /// For `CheckRequest::native_query`.
+    std::string body() const;
+
+    /// The result if no answer comes.
+    cluster::SampleQuery with_outcome(cluster::DataQuery outcome) const;
+
+    /// Reads the answer, which has an entry for each interval whose segment was found, or an error:
+    ///
+    ///     [{"timestamp":"2024-01-01T00:00:00.000Z","result":{"results":[],"segment":"events_..."}}]
+    ///     {"errorMessage":"Faulty channel in resource pool","host":"h1:8083"}
+    cluster::SampleQuery parse(int status, std::string_view answer) const;
+
+  private:
+    std::int64_t tries_of(const Sample& sample) const;
+};
+
+}  // namespace druidwatch::probes::druid

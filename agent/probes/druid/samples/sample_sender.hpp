@@ -1,0 +1,42 @@
+#pragma once
+
+#include "probes/druid/http_probe.hpp"
+#include "probes/druid/samples/sample_plan.hpp"
+
+namespace druidwatch::probes::druid {
+
+/// Sends the requests about samples to one Broker or Historical, through its gate.
+class SampleSender {
+  public:
+    /// A probe looks so often whether a query is due. After a failure, it asks again so often.
+    static constexpr milliseconds tick = 5s;
+
+    SampleSender(Dependencies& dependencies, Gate& gate)
+        : dependencies_(dependencies), gate_(gate) {}
+
+    /// The plan of the cluster, by the present view.
+    SamplePlan& plan() const;
+
+    /// The time until the next look, while the first samples or answers are missing.
+    milliseconds first_tick() const { return dependencies_.caller.is_command ? 50ms : 500ms; }
+
+    /// Sends the queries until one fails. A timeout or a lost connection is a failed query if the
+    /// node still `answers` other checks, and else a failure of the check. nullopt if the gate
+    /// refuses.
+    net::Task<std::optional<cluster::Observation<cluster::SampleRound>>> send(
+        std::vector<SampleRequest> queries, std::function<bool()> answers);
+
+    /// Runs a search to its end. A command takes what it has found after two seconds.
+    net::Task<SampleSearch> search(WantedSamples wanted);
+
+  private:
+    net::Task<Passage> pass_gate(cluster::CheckRequest what, milliseconds timeout);
+    net::Task<Result<net::HttpResponse>> get(std::string path);
+
+    Dependencies& dependencies_;
+    Gate& gate_;
+    SampleRequest unanswered_;                ///< the last query that got no answer
+    bool may_have_lost_connections_ = false;  ///< a firewall drops all kept connections at once
+};
+
+}  // namespace druidwatch::probes::druid
