@@ -19,6 +19,7 @@ from stage import Journal, wait
 MINUTES = float(os.environ.get("DRUIDWATCH_WORK_MINUTES", "60"))
 PAGED_WITHIN = 30  # seconds after queries begin to count less
 CHECK_PAUSE = 11  # seconds; no part of the Coordinator's period
+DROPPED = "abandoned"  # a data source
 FAULTS = ("critical", "warning")
 LOST = {"alert": "DruidHaSegmentsUnavailable", "tier": "historical", "severity": "critical"}
 # While a process is away, these warnings about it are true.
@@ -35,6 +36,9 @@ class Streams(unittest.TestCase):
     def setUpClass(cls):
         cls.work = cls.enterClassContext(WorkingCluster(cls.copies))
         cls.cluster = cluster = cls.work.cluster
+        cls.work.data.set_copies(DROPPED, cls.copies)
+        cls.work.data.ingest(DROPPED)
+        wait.for_server(lambda: cls.work.data.rows(DROPPED) == ROWS, f"{DROPPED} is loaded", poll=1)
         file = cluster.druidwatch_config(cluster={"druid": {"data_sources": [*SOURCES, SOURCE]}},
                                          storage={"path": str(cluster.lab.folder("history"))},
                                          alerting={"flap_damping": {"calm": "0s"}})  # or the second loss would find the alert firing
@@ -86,6 +90,26 @@ class Streams(unittest.TestCase):
         leader.kill().start().await_ready()
         self.cluster.await_settled()
 
+    def crash_historical(self):
+        victim = self.cluster.historicals[0].kill()
+        wait.let_pass(self.cluster.session_timeout + 45)  # the Brokers send queries to it until its session ends
+        victim.start().await_ready()
+
+    def move_and_drop_segments(self):
+        """Decommissioning makes the Coordinator move segments. Its own balancing may move none in so small a cluster."""
+        data = self.work.data
+        leaving = max(self.cluster.historicals, key=lambda one: len(self.work.segments_at(one, SOURCE)))
+        held = self.work.segments_at(leaving, SOURCE)
+
+        def is_done():
+            self.calm.firing()
+            return held - self.work.segments_at(leaving, SOURCE) and data.rows(DROPPED) == 0
+
+        self.work.drop(DROPPED)
+        data.configure(decommissioningNodes=[leaving.address])
+        wait.for_server(is_done, f"segments have moved, and {DROPPED} is gone", poll=1)
+        data.configure(decommissioningNodes=[])
+
     def restart_all(self):
         ask = ask_first(f"--url={self.agent.url}")
 
@@ -97,9 +121,11 @@ class Streams(unittest.TestCase):
     def test_1_an_hour_of_work_raises_nothing(self):
         self.checks, self.wrong, self.calm = collections.Counter(), [], Journal(self.agent)
         began = time.monotonic()
+        self.move_and_drop_segments()
         self.check_until(began + MINUTES * 15)
         self.during(self.kill_leader)
         if self.copies > 1:
+            self.during(self.crash_historical)
             self.check_until(began + MINUTES * 25)
             self.during(self.restart_all)
         self.check_until(began + MINUTES * 60)
@@ -113,8 +139,8 @@ class Streams(unittest.TestCase):
 
     def holders_of_most_segments(self):
         """As many Historicals as a segment has copies."""
-        data, historicals = self.work.data, self.cluster.historicals
-        held = {one: {name for name in data.get(f"servers/{one.address}/segments") if name.startswith(SOURCE)} for one in historicals}
+        historicals = self.cluster.historicals
+        held = {one: self.work.segments_at(one, SOURCE) for one in historicals}
 
         def only_there(group):
             return set.union(*held.values()).difference(*(held[one] for one in historicals if one not in group))

@@ -57,6 +57,10 @@ def post_nothing(url, timeout=30.0):
     return _request("POST", url, None, {}, timeout, None)
 
 
+def delete(url, timeout=30.0):
+    return _request("DELETE", url, None, {}, timeout, None)
+
+
 def says_ok(url, timeout=2.0, context=None):
     """True if `url` answers 200; False for every other status, and if there is no answer."""
     try:

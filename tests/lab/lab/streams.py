@@ -82,6 +82,14 @@ class WorkingCluster:
             if indexer.address in nodes:
                 ask.post_nothing(indexer.url + "/druid/worker/v1/disable")
 
+    def segments_at(self, historical: Any, source: str) -> set[str]:
+        return {name for name in self.data.get(f"servers/{historical.address}/segments") if name.startswith(source)}
+
+    def drop(self, source: str) -> None:
+        """Marks all its segments as unused. The Historicals drop them after the Coordinator's next run."""
+        url = f"{self.cluster.leader().url}{API}datasources/{source}"
+        wait.for_server(lambda: ask.delete(url).status == 200, f"Druid drops {source}", poll=1)
+
     def finished_tasks(self) -> list[str]:
         """The type of each task that has ended well."""
         tasks = ask.get(self.cluster.leader("overlord").url + "/druid/indexer/v1/completeTasks", timeout=30).json
