@@ -150,11 +150,20 @@ class FaultFollower {
         node.fault = fault;
         // Before an entry point is blamed, the Brokers must get as many queries.
         const bool is_entry_point = row.id.tier == Tier::router || row.id.tier == Tier::balancer;
-        if (is_entry_point && fault == Intermittence::suspected)
+        if (is_entry_point &&
+            (fault == Intermittence::suspected || has_unexplained_errors(row.id.tier, name)))
             in_doubt_.push_back(rows::no_broker);
     }
 
   private:
+    /// Whether several queries through this entry point have failed, and the Brokers seem to work.
+    bool has_unexplained_errors(Tier tier, const std::string& name) const {
+        const auto* window = recent_.window(tier, name, Signal::work);
+        return window && window->last_failure().http_status != 0 &&
+               window->rate(facts_.now, recent_span).runs >= 3 &&
+               !do_brokers_explain(facts_, name, *window);
+    }
+
     bool does_a_symptom_page(const Invariant& row, const ProviderGroups& groups) const {
         if (groups.empty()) return false;
         return std::ranges::any_of(row.symptoms, [&](InvariantId id) {

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "analysis/brokers.hpp"
+#include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/paths/to_data_servers.hpp"
 #include "base/text.hpp"

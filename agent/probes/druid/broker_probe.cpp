@@ -43,34 +43,40 @@ const cluster::Broker* BrokerProbe::serving() const {
 
 net::Task<void> BrokerProbe::ask_samples(Round& round) {
     const auto* broker = find_in(dependencies().view().brokers);
-    const bool is_awaited = dependencies().samples && (!sampled_in_ || !serving());
-    samples_->ask_again_within(is_awaited ? sender_.first_tick() : SampleSender::tick);
+    samples_->ask_again_within(SampleSender::tick);
     if (broker &&
         (!broker->storage.newest() || (serving() && is_outdated(checks::broker_storage, *broker))))
         co_await run(checks::broker_storage, round);
-    if (!serving()) sampled_in_.reset();
-    if (!serving() || !dependencies().samples) co_return;
-    if (sender_.plan().is_search_due_at(*serving())) co_await search_samples(round);
-    if (!serving() || !sender_.plan().has_searched()) co_return;
+    if (!dependencies().samples) co_return;
+    co_await search_samples_if_due(round);
+    broker = serving();
+    if (!broker || !sender_.plan().has_share_for(*broker)) {
+        samples_->ask_again_within(sender_.first_tick());
+        co_return;
+    }
 
     const auto number = number_of_round(checks::broker_samples);
     const auto last = std::exchange(sampled_in_, number);
     if (!last && dependencies().caller.is_command) {
-        co_await query_samples(sender_.plan().queries_of_command(*serving()), round);
-    } else if (last != number || !serving()->sample_queries.current(round.began)) {
-        co_await query_samples(sender_.plan().regular_queries(*serving(), number), round);
+        co_await query_samples(sender_.plan().queries_of_command(*broker), round);
+    } else if (last != number || !broker->sample_queries.current(
+                                     round.began, broker->ready.timeline().since_restart())) {
+        co_await query_samples(sender_.plan().regular_queries(*broker, number), round);
     }
     co_await query_suspects(round);
 }
 
-net::Task<void> BrokerProbe::search_samples(Round& round) {
+net::Task<void> BrokerProbe::search_samples_if_due(Round& round) {
+    const auto* broker = serving();
+    if (!broker || !sender_.plan().is_search_due_at(*broker)) co_return;
     const auto wanted = sender_.plan().begin_search();
     cluster::Observation<cluster::SampleCoverage> seen{.asked = loop().now()};
     const auto search = co_await sender_.search(*wanted);
-    if (!serving()) co_return;  // another Broker tries
+    broker = serving();
+    if (!broker) co_return;  // another Broker tries
     seen.answered = loop().now();
     seen.answer =
-        sender_.plan().end_search(*serving(), *wanted, search, seen.asked.mono, seen.answered.mono);
+        sender_.plan().end_search(*broker, *wanted, search, seen.asked.mono, seen.answered.mono);
     report(checks::sample_search, round, std::move(seen));
 }
 
@@ -82,9 +88,10 @@ net::Task<void> BrokerProbe::query_samples(std::vector<SampleRequest> queries, R
 net::Task<void> BrokerProbe::query_suspects(Round& round) {
     // Enough to clear the other servers of the largest query.
     constexpr auto most_queries = 2 * SamplePlan::most_per_query;
-    for (std::size_t i = 0; i < most_queries && serving(); ++i) {
-        if (i > 0 && !serving()->failed_paths.awaits_confirmation()) break;
-        auto query = next_suspect(*serving());
+    for (std::size_t i = 0; i < most_queries; ++i) {
+        const auto* broker = serving();
+        if (!broker || (i > 0 && !broker->failed_paths.awaits_confirmation())) break;
+        auto query = next_suspect(*broker);
         if (!query) break;
         std::vector queries{*std::move(query)};
         co_await query_samples(std::move(queries), round);

@@ -15,7 +15,7 @@ class BrokerProbe final : public QueryProbe {
   private:
     net::Task<void> ask_tables(Round& round);
     net::Task<void> ask_samples(Round& round);
-    net::Task<void> search_samples(Round& round);
+    net::Task<void> search_samples_if_due(Round& round);
     net::Task<void> query_samples(std::vector<SampleRequest> queries, Round& round);
     /// Sends one query; after a first failure, as many as are needed to confirm or clear it.
     net::Task<void> query_suspects(Round& round);

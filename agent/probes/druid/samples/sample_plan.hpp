@@ -28,6 +28,10 @@ class SamplePlan {
 
     // Queries
 
+    /// False until the first search has ended, and until `follow` has seen that the Broker serves.
+    bool has_share_for(const cluster::Broker& broker) const {
+        return has_searched() && std::ranges::count(brokers_, broker.node) > 0;
+    }
     /// The Broker's share of the data servers in this round. In each round, all Brokers together
     /// reach all servers. Leaves out the suspects, so the answers show whether the Broker works.
     std::vector<SampleRequest> regular_queries(const cluster::Broker& broker,
