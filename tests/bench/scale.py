@@ -64,7 +64,7 @@ frontend masters
             answer(200, "{}", "{ path /status/properties } or { path /druid/coordinator/v1/config }"),
             answer(404, "", "{ path /druid/coordinator/v1/duties }"),
             f"  http-request redirect location {leader}%[pathq] code 307 if !leads\n",
-            answer(200, "[]", "{ path /druid/coordinator/v1/servers }"),
+            answer(200, "[]", "{ path /druid/coordinator/v1/servers } or { path_end /history }"),
             answer(200, '{"_default":[{"type":"loadForever","tieredReplicants":{"hot":2}}]}', "{ path /druid/coordinator/v1/rules }"),
             answer(200, "{}", "TRUE")])
 

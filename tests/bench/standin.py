@@ -15,6 +15,7 @@ import sys
 
 IS_LEADER = ("/druid/coordinator/v1/isLeader", "/druid/indexer/v1/isLeader")
 LEADERS_WORK = ("/druid/coordinator/v1/loadstatus", "/druid/coordinator/v1/loadqueue?simple", "/druid/indexer/v1/workers")
+HISTORY = ("/druid/coordinator/v1/config/history", "/druid/indexer/v1/worker/history")
 LEADER = ("/druid/coordinator/v1/leader", "/druid/indexer/v1/leader")
 
 counts = collections.Counter()
@@ -28,6 +29,8 @@ def answer(path, address, leads):
         return 200, f"http://{address}" if leads else ""
     if path in LEADERS_WORK and leads:
         return 200, "{}"
+    if path.startswith(HISTORY) and leads:
+        return 200, "[]"
     if path == "/status/health":
         return 200, "true"
     if path == "/status/properties":

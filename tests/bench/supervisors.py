@@ -54,8 +54,9 @@ class Overlord(BaseHTTPRequestHandler):
     statuses = 0
 
     def do_GET(self) -> None:
-        parts = self.path.split("/")
-        answers = {"isLeader": {"leader": True}, "workers": [], "supervisor": [f"stream{number}" for number in range(self.supervisors)]}
+        parts = self.path.partition("?")[0].split("/")
+        answers = {"isLeader": {"leader": True}, "workers": [], "history": [],
+                   "supervisor": [f"stream{number}" for number in range(self.supervisors)]}
         Overlord.statuses += parts[-1] == "status"
         body = json.dumps(status(parts[-2]) if parts[-1] == "status" else answers.get(parts[-1], {})).encode()
         self.send_response(200)

@@ -3,8 +3,10 @@ import http.client
 import json
 
 LEADS = [("GET", f"/druid/{role}/v1/isLeader", None) for role in ("coordinator", "indexer")]
+READS_DATABASE = [("GET", f"/druid/{path}/history?interval=1970-01-01/PT1S", None)
+                  for path in ("coordinator/v1/config", "indexer/v1/worker")]
 QUESTIONS = {
-    "coordinator": [*LEADS, *(("GET", "/druid/" + path, None) for path in (
+    "coordinator": [*LEADS, *READS_DATABASE, *(("GET", "/druid/" + path, None) for path in (
         "coordinator/v1/leader", "indexer/v1/leader", "coordinator/v1/loadqueue?simple", "indexer/v1/workers", "coordinator/v1/duties", "coordinator/v1/config",
         "coordinator/v1/servers?simple"))],
     "broker": [("GET", "/druid/broker/v1/readiness", None), *(("POST", "/druid/v2/sql", json.dumps({"query": query})) for query in (
