@@ -14,9 +14,10 @@ CAPTURES = Path(__file__).resolve().parents[2] / "fixtures" / "druid"
 API = {"coordinator": "/druid/coordinator/v1", "overlord": "/druid/indexer/v1"}
 SQL = "/druid/v2/sql"
 
-# The requests that only the leader answers. A standby redirects them.
-LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules", "config/history"),
-               "overlord": ("workers", "supervisor", "worker/history")}
+# The requests that only the leader answers. A standby redirects them. The audit history gets 404, unless a test sets an answer:
+# a 200 would prove to the agent that the database works, and a stand-in has no database.
+LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules"),
+               "overlord": ("workers", "supervisor")}
 UNSECURED = ("/isLeader", "/status/health", "/readiness")
 NOT_FOUND = b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"
 
@@ -137,10 +138,7 @@ class Process:
             return plain(503)
         if leader != self.url:
             return captured("healthy33.standby.coordinator-loadstatus").answer(Location=leader + path)
-        return getattr(self, "_" + question.rpartition("/")[2])()
-
-    def _history(self):
-        return plain(200, "[]")
+        return getattr(self, f"_{question}")()
 
     def _loadstatus(self):
         return captured("healthy33.leader.coordinator-loadstatus").answer()
