@@ -50,6 +50,14 @@ def druid_classpath(release: int = DEFAULT) -> str:
     return ":".join(map(str, [*extension, *jars]))
 
 
+def mysql_extension(release: int) -> Path:
+    """The folder with Druid's own extension for MySQL, and with MariaDB's driver."""
+    version = RELEASES[release].version
+    folder = download.cache(f"druid-mysql-{version}")
+    with download.locked(folder):
+        return maven.fetch(folder, f"the MySQL extension of Druid {version}", "druid/mysql-extension.xml", druid_version=version)[0].parent
+
+
 if __name__ == "__main__":
     try:
         print(f"{len(druid_classpath().split(':'))} jars in {cache()}")

@@ -5,6 +5,8 @@ import subprocess
 from collections.abc import Iterable
 from pathlib import Path
 
+from .process import Process
+
 
 def possible():
     """Whether this machine lets us mount in a namespace. In containers, this is often forbidden."""
@@ -15,32 +17,39 @@ def possible():
         return False
 
 
-def _flags():
-    return ["--mount"] if os.getuid() == 0 else ["--user", "--map-root-user", "--mount"]
+def _flags(user=None):
+    return ["--mount"] if os.getuid() == 0 and not user else ["--user", "--map-root-user", "--mount"]
 
 
 class SmallDisk:
     """A small disk at `path`, for a command that is started by `inside`. It is in memory, in a mount namespace of the server, and empty
-    after each start."""
+    after each start. `user` is the account of the server, if it has its own."""
 
-    def __init__(self, path, megabytes=8):
-        self.path, self.megabytes = Path(path), megabytes
+    def __init__(self, path, megabytes=8, user=None):
+        self.path, self.megabytes, self.user = Path(path), megabytes, user
 
     def inside(self, command):
         """Returns `command`, changed so that it runs with this disk."""
         self.path.mkdir(parents=True, exist_ok=True)
-        mount = 'mount -t tmpfs -o size="$1"m none "$2" && shift 2 && exec "$@"'
-        return ["unshare", *_flags(), "sh", "-c", mount, "sh", str(self.megabytes), str(self.path), *map(str, command)]
+        # The filler is made here, because root can't create a file in the namespace of another user.
+        mount = 'mount -t tmpfs -o size="$1"m,mode=777 none "$2" && touch "$2/filler" && shift 2 && exec "$@"'
+        return ["unshare", *_flags(self.user), "sh", "-c", mount, "sh", str(self.megabytes), str(self.path), *map(str, command)]
 
     def fill(self, process):
         """Writes until the disk is full. `process` is a process that runs inside."""
-        with open(f"/proc/{process.pid}/root{self.path}/filler", "wb", buffering=0) as filler:
+        with open(self._filler(process), "wb", buffering=0) as filler:
             try:
                 while True:
                     filler.write(bytes(4096))
             except OSError as trouble:
                 if trouble.errno != errno.ENOSPC:
                     raise
+
+    def free(self, process: Process) -> None:
+        os.truncate(self._filler(process), 0)
+
+    def _filler(self, process: Process) -> str:
+        return f"/proc/{process.pid}/root{self.path}/filler"
 
 
 class StallingDisk:
@@ -58,6 +67,11 @@ class StallingDisk:
 
     def stall(self) -> None:
         self.stalled.touch()
+
+    def slow_down(self, milliseconds: int) -> None:
+        new = self.stalled.with_suffix(".new")  # the server must never see the file empty
+        new.write_text(str(milliseconds))
+        new.rename(self.stalled)
 
     def recover(self) -> None:
         self.stalled.unlink(missing_ok=True)

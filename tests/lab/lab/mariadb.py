@@ -59,6 +59,8 @@ class MariaDB(Server):
     password."""
 
     roles = ROLES
+    program = installed() or "mariadbd"
+    site = None  # a disk of disk.py
 
     def __init__(self, lab, name, settings=None):
         super().__init__(lab, name)
@@ -72,7 +74,8 @@ class MariaDB(Server):
             os.chown(self.folder, pwd.getpwnam(self.user).pw_uid, -1)
 
     def command(self):
-        return [installed() or "mariadbd", f"--defaults-file={self.folder}/my.cnf"]
+        command = [self.program, f"--defaults-file={self.folder}/my.cnf"]
+        return self.site.inside(command) if self.site else command
 
     def prepare(self):
         if not self.data.exists():

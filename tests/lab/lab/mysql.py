@@ -43,9 +43,6 @@ class MySQL(MariaDB):
         self.version = version
         self.program = conda.package(f"mysql-server=={version}") / "bin" / "mysqld"
 
-    def command(self):
-        return [self.program, *super().command()[1:]]
-
     def lay_data(self):
         shutil.copytree(empty_data(self.lab, self.version, self.program), self.data)
 

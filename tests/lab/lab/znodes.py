@@ -28,8 +28,13 @@ class Session:
         self.stream = self.socket.makefile("rb")
         self.requests = 0
         # protocol version, last zxid seen, session timeout in ms, session id, password, read-only
-        self._send(struct.pack(">iqiqi16s?", 0, 0, 1000 * lasts, 0, 16, b"", False))
-        self._receive()
+        try:
+            self._send(struct.pack(">iqiqi16s?", 0, 0, 1000 * lasts, 0, 16, b"", False))
+            self._receive()
+        except OSError:
+            self.stream.close()
+            self.socket.close()
+            raise
 
     def __enter__(self):
         return self

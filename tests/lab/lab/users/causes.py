@@ -8,7 +8,7 @@ from functools import partial
 from threading import Event
 from typing import Any
 
-from .. import ask, wait
+from .. import ask, table_locks, wait
 from ..data import SEGMENTS
 from ..harm import COUNT, SOURCE
 from ..postgresql import DRUID_PASSWORD
@@ -152,16 +152,11 @@ def rights_revoked(_: Site, primaries: Servers) -> AbstractContextManager[None]:
 
 @contextmanager
 def tables_locked(_: Site, primaries: Servers) -> Iterator[None]:
-    """CREATE INDEX takes the same lock. With NOWAIT, the lab does not deadlock with a transaction of Druid."""
-    (primary,) = primaries
-    tables = primary.query("SELECT string_agg(tablename, ', ') FROM pg_tables WHERE schemaname = 'public'", "druid")
-    holder = primary.session("locks", f"LOCK {tables} IN SHARE MODE NOWAIT; SELECT pg_sleep(3600)", user="postgres")
-    session = "FROM pg_stat_activity WHERE application_name = 'locks'"
     try:
-        wait.for_server(lambda: holder.start() and primary.query(f"SELECT 1 {session} AND wait_event = 'PgSleep'"), "the locks are held")
+        table_locks.lock(primaries[0])
         yield
     finally:
-        primary.query(f"SELECT pg_terminate_backend(pid) {session}")
+        table_locks.unlock(primaries[0])
 
 
 @contextmanager
