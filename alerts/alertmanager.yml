@@ -132,7 +132,7 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(MemberDown|MemberNotServing|LearnersOutOfSync|SessionUnusable)"
+      - alertname =~ "DruidHa(MemberDown|MemberNotServing|LearnersOutOfSync|SessionUnusable|NewConnectionsFail|LogStalled)"
       - tier = "zookeeper"
     equal: [druid_cluster]
   - source_matchers:
@@ -231,7 +231,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NodeDown|ReplicationBroken|NoFailoverCandidate|EndpointNotPrimary)"
+      - alertname =~ "DruidHa(NodeDown|ReplicationBroken|NoFailoverCandidate|EndpointNotPrimary|LeaderWithoutDatabase)"
       - tier = "metadata"
     equal: [druid_cluster]
   - source_matchers:
@@ -316,8 +316,112 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaDruidOnStandby"
+      - alertname =~ "DruidHa(DruidOnStandby|LeaderWithoutDatabase|NewConnectionsFail)"
       - tier = "metadata"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaCommitsStalled"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(WritesBlocked|LeaderWithoutDatabase|ConnectionLimitReached)"
+      - tier = "metadata"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaWritesBlocked"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(ReplicationLagSevere|ReplicationLag|NoFailoverCandidate|LeaderWithoutDatabase|ConnectionLimitReached|NewConnectionsFail)"
+      - tier = "metadata"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaWritesBlocked"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDutiesStale"
+      - tier = "coordinator"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaWritesBlocked"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaWritesBlocked"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaRightsMissing"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaLeaderWithoutDatabase"
+      - tier = "metadata"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaRightsMissing"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaRightsMissing"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaLeaderWithoutDatabase"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(ConnectionLimitReached|NewConnectionsFail)"
+      - tier = "metadata"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaLeaderWithoutDatabase"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaStandbyWithoutDatabase"
+      - tier = "master"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaLeaderWithoutDatabase"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(LeaderNotInitialized|DutiesStale)"
+      - tier = "coordinator"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaLeaderWithoutDatabase"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(LeaderNotInitialized|IngestionStopped)"
+      - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaLeaderWithoutDatabase"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaNoneServing"
@@ -389,6 +493,24 @@ inhibit_rules:
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaNodeDown"
+      - tier = "master"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNoStandby"
+      - tier = "overlord"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaStandbyWithoutDatabase"
+      - tier = "master"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNoStandby"
+      - tier = "coordinator"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaStandbyWithoutDatabase"
       - tier = "master"
       - severity !~ "info|none"
     target_matchers:

@@ -8,6 +8,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/latch_place.hpp"
 #include "analysis/reported_processes.hpp"
+#include "analysis/store_access.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/discovery/announced_names.hpp"
 
@@ -60,6 +61,8 @@ Readiness readiness_of(const Facts& facts, Role role, const cluster::Master& mas
     }
     if (*leads) return Readiness::leads;
     if (fails_to_read_election(facts.view, role, master, facts.now)) return Readiness::unfit;
+    if (access_of_standby(facts.view, master, facts.now).access == DatabaseAccess::fails)
+        return Readiness::unfit;
     switch (place_in_latch(facts.view, role, master, facts.now)) {
         case LatchPlace::waits:
             // While ZooKeeper can't write, the entry of a process that has died stays.

@@ -20,7 +20,8 @@ enum class Readiness {
 bool fails_to_read_election(const cluster::ClusterView& view, cluster::Role role,
                             const cluster::Master& master, Monotonic now);
 
-/// A master is ready if it is healthy and waits in the latch. Without a latch, it must answer
+/// A master is ready if it is healthy, waits in the latch, and is not cut off from the metadata
+/// store. Without a latch, it must answer
 /// `/leader`.
 Readiness readiness_of(const Facts& facts, cluster::Role role, const cluster::Master& master);
 

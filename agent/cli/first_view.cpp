@@ -27,11 +27,25 @@ bool were_supervisors_asked(const cluster::ClusterView& view, Monotonic now) {
            view.druid->ingestion->is_first_round_over();
 }
 
+bool were_leaders_asked_for_store(const cluster::ClusterView& view, Monotonic now) {
+    return !view.druid || std::ranges::all_of(cluster::both_roles, [&](cluster::Role role) {
+        const auto* leader = view.druid->sole_leader(role, now);
+        return !leader || !leader->role(role)->request.current(now) || leader->store_read.newest();
+    });
+}
+
+bool are_logs_known(const cluster::ClusterView& view) {
+    return !view.zookeeper || std::ranges::none_of(view.zookeeper->members, [](const auto& member) {
+        return member.trends.log.is_in_doubt() && !member.trends.log.is_stalled();
+    });
+}
+
 }  // namespace
 
 bool are_parts_known(const watch::ClusterSnapshot& cluster, Monotonic now) {
     return cluster.complete && were_balancers_queried(cluster.view) &&
            were_tables_asked(cluster.view) && were_supervisors_asked(cluster.view, now) &&
+           were_leaders_asked_for_store(cluster.view, now) && are_logs_known(cluster.view) &&
            std::ranges::count(cluster.health.parts, watch::PartState::unknown,
                               &watch::Part::state) == 0;
 }

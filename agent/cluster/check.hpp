@@ -25,6 +25,9 @@ enum class Cost : std::uint8_t {
     query_of_samples,
     /// The leader reads the metadata store for it, and waits as long as the store hangs.
     reads_store,
+    /// The same. But it may soon follow a read that hangs, and shows whether other connections of
+    /// the leader work.
+    tests_store,
 };
 
 /// What `probes::Gate` proves right before it sends a request.

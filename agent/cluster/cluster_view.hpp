@@ -33,6 +33,14 @@ struct LostHost {
     bool by_peer = false;                      ///< only other agents reach a node there
 };
 
+/// A verdict that is unknown, although no alert says why.
+struct UnknownVerdict {
+    std::string row;  ///< "metadata EndpointNotPrimary"
+    std::string node;
+    std::string text;
+    Monotonic due;  ///< when somebody must be told
+};
+
 /// Everything that is known of one cluster: plain values, each with the time of its answer.
 struct ClusterView {
     std::string name;
@@ -48,6 +56,7 @@ struct ClusterView {
     std::map<std::string, std::string> same_hosts{};
     std::map<std::string, LostHost> lost_hosts{};  ///< by the name of the host
     RecentFailures recent_failures{};
+    std::vector<UnknownVerdict> unknown_verdicts{};  ///< of the last evaluation
     CopyOnWrite<ServerList> servers{ServerList()};
     CopyOnWrite<KubernetesView> kubernetes{};  ///< empty if the agent does not ask the API server
     CopyOnWrite<Certificates> certificates{};  ///< empty without TLS

@@ -41,6 +41,12 @@ struct AnswerRecorder {
         return master.record_load_queues(seen);
     }
 
+    bool record(Master& master, const Check<Master, StoreRead>&,
+                const Observation<StoreRead>& seen) const {
+        effects.suspect.reset();  // the probe repeats only this request
+        return master.store_read.record(seen);
+    }
+
     /// When a Historical comes or leaves, each Broker has a new list. That is no sign of trouble,
     /// and can wait for the next regular evaluation.
     static bool record(Broker& broker, const Check<Broker, ServersSeen>&,
@@ -125,6 +131,7 @@ struct AnswerRecorder {
 
     bool record(DatabaseNode& node, const Check<DatabaseNode, DatabaseState>& check,
                 const Observation<DatabaseState>& seen) const {
+        if (&check == &checks::database_login) effects.suspect.reset();
         if (&check != &checks::database_node) return check.of(node)->record(seen);
         auto& store = *view.metadata;
         const auto now = seen.answered.mono;

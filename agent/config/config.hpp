@@ -48,6 +48,8 @@ struct Poll {
 
     // These have no key in the file.
 
+    /// A new session with a database node to which the endpoint does not lead.
+    PollInterval database_login{45s, 45s};
     /// The failover manager of each database node. Patroni runs a statement for each answer.
     PollInterval failover_manager{5s, 2s};
     PollInterval patroni_config{15s, 15s};

@@ -15,6 +15,7 @@
 #include "invariants/intermittent/faults.hpp"
 #include "invariants/masters/master.hpp"
 #include "invariants/masters/role.hpp"
+#include "invariants/metadata/druid_writes.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/node_down.hpp"
 #include "invariants/pods.hpp"
@@ -24,6 +25,7 @@
 #include "invariants/queries/router.hpp"
 #include "invariants/queries/samples.hpp"
 #include "invariants/target_unknown.hpp"
+#include "invariants/unknown_verdicts.hpp"
 #include "invariants/unreachable.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 
@@ -42,6 +44,10 @@ constexpr InvariantId database_down{Tier::metadata, "NodeDown"};
 constexpr InvariantId replication_broken{Tier::metadata, "ReplicationBroken"};
 constexpr InvariantId lag_severe{Tier::metadata, "ReplicationLagSevere"};
 constexpr InvariantId endpoint_not_primary{Tier::metadata, "EndpointNotPrimary"};
+constexpr InvariantId commits_stalled{Tier::metadata, "CommitsStalled"};
+constexpr InvariantId writes_blocked{Tier::metadata, "WritesBlocked"};
+constexpr InvariantId rights_missing{Tier::metadata, "RightsMissing"};
+constexpr InvariantId standby_without_database{Tier::master, "StandbyWithoutDatabase"};
 constexpr InvariantId no_master{Tier::master, "NoneServing"};
 constexpr InvariantId master_down{Tier::master, "NodeDown"};
 constexpr InvariantId view_diverges{Tier::broker, "ViewDiverges"};
@@ -56,6 +62,11 @@ constexpr InvariantId host_of_broker{Tier::broker, "HostDown"};
 constexpr InvariantId host_of_router{Tier::router, "HostDown"};
 constexpr InvariantId host_of_historical{Tier::historical, "HostDown"};
 constexpr InvariantId segments_lost{Tier::historical, "SegmentsUnavailable"};
+constexpr InvariantId not_loaded{Tier::coordinator, "SegmentsUnavailable"};
+constexpr InvariantId under_replicated{Tier::historical, "SegmentsUnderReplicated"};
+
+/// A new Coordinator counts its segments only after druid.coordinator.startDelay, 5 min by default.
+constexpr milliseconds first_count_within = 15min;
 
 /// The functions of the invariants take only what they need, and return one verdict or several.
 /// `rule<Rule>` has the same type for all of them. If the cluster does not have what a function
@@ -319,6 +330,30 @@ std::vector<Invariant> of_zookeeper() {
          .summary = "A ZooKeeper member rejects new sessions.",
          .phrase = "has a ZooKeeper member that rejects sessions",
          .rule = rule<zookeeper::session_unusable>},
+        {.id = {Tier::zookeeper, "NewConnectionsFail"},
+         .severity = warning,
+         .hold = 30s,
+         .of_a_node = true,
+         .because_of = {quorum_lost},
+         .hides = {.its_node = true},
+         .summary = "A ZooKeeper member accepts no new connection.",
+         .phrase = "has a ZooKeeper member that accepts no new connection",
+         .rule = rule<zookeeper::new_connections_fail>},
+        {.id = {Tier::zookeeper, "LogStalled"},
+         .severity = warning,
+         .hold = 15s,
+         .of_a_node = true,
+         .because_of = {quorum_lost},
+         .summary = "A ZooKeeper member serves, but does not write its log.",
+         .phrase = "has a ZooKeeper member that does not write its log",
+         .rule = rule<zookeeper::log_stalled>},
+        {.id = {Tier::zookeeper, "DataDiffers"},
+         .severity = warning,
+         .hold = 30s,
+         .of_a_node = true,
+         .summary = "A ZooKeeper member has other data than its leader.",
+         .phrase = "has a ZooKeeper member with other data than its leader",
+         .rule = rule<zookeeper::data_differs>},
     };
 }
 
@@ -376,7 +411,7 @@ std::vector<Invariant> of_metadata() {
          .severity = critical,
          .hold = 30s,
          .of_a_node = true,
-         .because_of = {replication_broken},
+         .because_of = {replication_broken, writes_blocked},
          .summary = "A metadata store standby is far behind.",
          .phrase = "has a metadata store standby far behind",
          .rule = rule<metadata::replication_lag, 10>},
@@ -384,7 +419,7 @@ std::vector<Invariant> of_metadata() {
          .severity = warning,
          .hold = 30s,
          .of_a_node = true,
-         .because_of = {replication_broken, lag_severe},
+         .because_of = {replication_broken, lag_severe, writes_blocked},
          .summary = "A metadata store standby lags.",
          .phrase = "has a metadata store standby that lags",
          .rule = rule<metadata::replication_lag, 1>},
@@ -392,7 +427,7 @@ std::vector<Invariant> of_metadata() {
          .severity = warning,
          .hold = 15s,
          .counts_spares = true,
-         .because_of = {host_of_database, no_primary},
+         .because_of = {host_of_database, no_primary, writes_blocked},
          .summary = "No metadata store standby would be promoted without data loss.",
          .phrase = "has no metadata store standby that can be promoted",
          .applies_to = needs_standby,
@@ -430,12 +465,57 @@ std::vector<Invariant> of_metadata() {
          .summary = "Druid is connected to a database node that is not the primary.",
          .phrase = "has Druid connected to a standby",
          .rule = rule<metadata::druid_on_standby>},
-        {.id = {Tier::metadata, "CommitsStalled"},
+        {.id = commits_stalled,
          .severity = critical,
          .hold = 10s,
          .summary = "Commits in the metadata store wait.",
          .phrase = "has commits that wait in the metadata store",
          .rule = rule<metadata::commits_stalled>},
+        // MySQL ends the wait for a row after 50 s. Then Druid tries again, and waits anew.
+        {.id = writes_blocked,
+         .severity = critical,
+         .hold = 20s,
+         .found_after = metadata::long_wait,
+         .keep_firing = 20s,
+         .because_of = {commits_stalled},
+         .summary = "Druid's writes to the metadata store wait.",
+         .phrase = "has writes that wait in the metadata store",
+         .rule = rule<metadata::writes_blocked>},
+        {.id = rights_missing,
+         .severity = critical,
+         .hold = 15s,
+         .summary = "Druid's database user may not write to Druid's tables.",
+         .phrase = "has a database user that may not write to Druid's tables",
+         .rule = rule<metadata::rights_missing>},
+        // The hold outlasts a switchover of a database that the agent does not watch.
+        {.id = leader_without_database,
+         .severity = critical,
+         .hold = 30s,
+         .because_of = {no_primary, endpoint_not_primary, commits_stalled, writes_blocked,
+                        rights_missing},
+         .summary = "A leader of Druid can't use the metadata store.",
+         .phrase = "has a leader that can't use the metadata store",
+         .applies_to = has_masters,
+         .rule = rule<metadata::leader_without_database>,
+         .providers = providers::none,
+         .if_intermittent = {"A leader of Druid can't use the metadata store most of the time.",
+                             "has a leader that can't use the metadata store most of the time"}},
+        {.id = {Tier::metadata, "ConnectionLimitReached"},
+         .severity = warning,
+         .hold = 45s,
+         .because_of = {leader_without_database, writes_blocked, commits_stalled},
+         .summary = "Druid's database user has reached its connection limit.",
+         .phrase = "has a database user at its connection limit",
+         .rule = rule<metadata::connection_limit_reached>},
+        {.id = {Tier::metadata, "NewConnectionsFail"},
+         .severity = warning,
+         .hold = 20s,
+         .of_a_node = true,
+         .because_of = {endpoint_not_primary, leader_without_database, writes_blocked},
+         .hides = {.rows = {endpoint_not_primary}},
+         .summary = "A metadata store node accepts no new connection.",
+         .phrase = "has a metadata store node that accepts no new connection",
+         .rule = rule<metadata::new_connections_fail>},
         {.id = {Tier::metadata, "RetainedWalGrowing"},
          .severity = warning,
          .hold = 1min,
@@ -494,6 +574,15 @@ std::vector<Invariant> of_master() {
          .phrase = "has a master down",
          .applies_to = has_masters,
          .rule = rule<processes_down, Tier::master>},
+        {.id = standby_without_database,
+         .severity = warning,
+         .hold = 30s,
+         .of_a_node = true,
+         .because_of = {leader_without_database},
+         .summary = "A standby master does not reach the metadata store.",
+         .phrase = "has a standby master that does not reach the metadata store",
+         .applies_to = has_masters,
+         .rule = rule<metadata::standby_without_database>},
         {.id = {Tier::master, "ConfigurationDiverges"},
          .severity = critical,
          .hold = 1min,
@@ -571,7 +660,7 @@ std::vector<Invariant> of_role() {
          .hold = 35s,
          .waits_for_failover = true,
          .of_a_node = true,
-         .because_of = {no_primary},
+         .because_of = {no_primary, leader_without_database},
          .summary = fmt::format("The leading {} does not do its work.", named),
          .phrase = fmt::format("has a leading {} that does not work", named),
          .rule = rule<role::leader_not_initialized, Which>},
@@ -602,7 +691,8 @@ std::vector<Invariant> of_role() {
          .severity = warning,
          .hold = 15s,
          .counts_spares = true,
-         .because_of = {no_leader, several, host_of_master, master_down, not_candidate},
+         .because_of = {no_leader, several, host_of_master, master_down, not_candidate,
+                        standby_without_database},
          .summary = "No standby can take over from the leader.",
          .phrase = fmt::format("has no standby {}", named),
          .rule = rule<role::no_standby, Which>},
@@ -654,16 +744,17 @@ std::vector<Invariant> of_coordinator() {
                     .longest_hold = role::no_duties_hold,
                     .looks_back = 15min,  // it takes minutes to see that no duty finishes
                     .of_a_node = true,
-                    .because_of = {no_primary},
+                    .because_of = {no_primary, leader_without_database, writes_blocked},
                     .summary = "The Coordinator's duties do not finish.",
                     .phrase = "has a Coordinator whose duties do not finish",
                     .applies_to = has_role<Role::coordinator>,
                     .compares_nodes = true,
                     .rule = rule<role::duties_stale, Role::coordinator>});
-    rows.push_back({.id = {Tier::coordinator, "SegmentsUnavailable"},
+    rows.push_back({.id = not_loaded,
                     .severity = warning,
                     .hold = 15min,
                     .shortest_hold = data::full_tier_hold,
+                    .may_be_unknown_for = first_count_within,
                     .because_of = {segments_lost, {Tier::coordinator, "DutiesStale"}},
                     .summary = "Segments are not loaded, so queries return less data.",
                     .phrase = "has segments that are not loaded",
@@ -672,6 +763,7 @@ std::vector<Invariant> of_coordinator() {
     rows.push_back({.id = {Tier::coordinator, "CoordinationPaused"},
                     .severity = warning,
                     .hold = 2h,
+                    .hides = {.rows = {segments_lost, not_loaded, under_replicated}},
                     .summary = "The Coordinator is paused, and loads no segments.",
                     .phrase = "has a paused Coordinator",
                     .applies_to = has_role<Role::coordinator>,
@@ -696,17 +788,18 @@ std::vector<Invariant> of_overlord() {
                     .summary = "No worker of the Overlord takes new tasks.",
                     .phrase = "has no enabled worker",
                     .rule = rule<ingestion::no_workers_enabled>});
-    rows.push_back({.id = other_stream_stopped,
-                    .severity = warning,
-                    .hold = 5s,
-                    .found_after = cluster::stopped_after,
-                    .of_a_node = true,
-                    .because_of = {quorum_lost, no_primary, no_master, no_overlord, no_workers,
-                                   named_stream_stopped},
-                    .shared_runbook = "ingestion/IngestionStopped",
-                    .summary = "A stream is not ingested.",
-                    .phrase = "has a stream that is not ingested",
-                    .rule = rule<ingestion::others_stopped>});
+    rows.push_back(
+        {.id = other_stream_stopped,
+         .severity = warning,
+         .hold = 5s,
+         .found_after = cluster::stopped_after,
+         .of_a_node = true,
+         .because_of = {quorum_lost, no_primary, leader_without_database, writes_blocked,
+                        rights_missing, no_master, no_overlord, no_workers, named_stream_stopped},
+         .shared_runbook = "ingestion/IngestionStopped",
+         .summary = "A stream is not ingested.",
+         .phrase = "has a stream that is not ingested",
+         .rule = rule<ingestion::others_stopped>});
     return rows;
 }
 
@@ -717,7 +810,8 @@ std::vector<Invariant> of_ingestion() {
          .hold = 5s,
          .found_after = cluster::stopped_after,
          .of_a_node = true,
-         .because_of = {quorum_lost, no_primary, no_master, no_overlord, no_workers},
+         .because_of = {quorum_lost, no_primary, leader_without_database, writes_blocked,
+                        rights_missing, no_master, no_overlord, no_workers},
          .summary = "The stream of an important data source is not ingested.",
          .phrase = "has a stream that is not ingested",
          .rule = rule<ingestion::named_stopped>},
@@ -737,14 +831,16 @@ std::vector<Invariant> of_historical() {
         {.id = segments_lost,
          .severity = critical,
          .hold = 15s,
+         .may_be_unknown_for = first_count_within,
          .summary = "A Historical with the only loaded replica of some segments is down, so "
                     "queries return less data.",
          .phrase = "has lost segments with a Historical",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::segments_lost>},
-        {.id = {Tier::historical, "SegmentsUnderReplicated"},
+        {.id = under_replicated,
          .severity = warning,
          .hold = 15min,
+         .may_be_unknown_for = first_count_within,
          .because_of = {segments_lost, {Tier::historical, "NodeDown"}},
          .summary = "Segments have fewer replicas than the load rules demand.",
          .phrase = "has segments with too few replicas",
@@ -1024,6 +1120,14 @@ std::vector<Invariant> of_the_agents_view() {
          .summary = "Some checks of a node can't run.",
          .phrase = "has a node on which some checks can't run",
          .rule = rule<target_unknown>},
+        {.id = {Tier::agent, "VerdictUnknown"},
+         .severity = warning,
+         .hold = 0s,
+         .found_after = usual_time_unknown,
+         .looks_back = usual_time_unknown + 1min,
+         .summary = "A check has had no result for minutes, so a fault may be hidden.",
+         .phrase = "has a check without a result",
+         .rule = rule<verdict_unknown>},
         {.id = {Tier::agent, "AddressOfOthers"},
          .severity = info,
          .hold = 5min,

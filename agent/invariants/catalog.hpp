@@ -33,6 +33,7 @@ namespace rows {
 inline constexpr InvariantId out_of_reach{Tier::cluster, "Unreachable"};
 inline constexpr InvariantId quorum_lost{Tier::zookeeper, "QuorumLost"};
 inline constexpr InvariantId no_primary{Tier::metadata, "NoPrimary"};
+inline constexpr InvariantId leader_without_database{Tier::metadata, "LeaderWithoutDatabase"};
 inline constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
 inline constexpr InvariantId other_stream_stopped{Tier::overlord, "IngestionStopped"};
 inline constexpr InvariantId lost_supervisor{Tier::ingestion, "SupervisorLost"};
@@ -42,6 +43,8 @@ inline constexpr InvariantId data_source_down{Tier::broker, "DataSourceDown"};
 inline constexpr InvariantId no_router{Tier::router, "NoneServing"};
 inline constexpr InvariantId unknown_target{Tier::agent, "TargetUnknown"};
 }  // namespace rows
+
+inline constexpr milliseconds usual_time_unknown = 5min;
 
 /// One row of the catalog. An invariant has one rule, one alert and one runbook.
 struct Invariant {
@@ -60,6 +63,9 @@ struct Invariant {
 
     /// How long a fault lasts before the verdict is violated. The hold comes after that.
     milliseconds found_after{0};
+
+    /// After this time, VerdictUnknown tells of an unknown verdict that no fault explains.
+    milliseconds may_be_unknown_for = usual_time_unknown;
 
     /// How long the alert goes on firing after the violation has ended.
     milliseconds keep_firing{0};

@@ -23,7 +23,10 @@ std::optional<int> of_zookeeper(const Ensemble& ensemble, Monotonic now) {
         return member.status == Status::down || member.serves || member.answers_at_all;
     });
     if (all_silent) return {};
-    const auto headroom = ensemble.quorum.headroom(ensemble.alive());
+    const auto alive = ensemble.alive();
+    // A log may have been stalled only until a moment ago. So it takes away spares, and no more.
+    const auto headroom = std::max(ensemble.quorum.headroom(ensemble.without_stalled(alive)),
+                                   std::min(0, ensemble.quorum.headroom(alive)));
     // Members may say that they serve without a quorum. Only a granted session proves a quorum.
     return ensemble.proven ? headroom : std::min(headroom, -1);
 }

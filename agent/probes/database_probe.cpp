@@ -12,6 +12,11 @@ namespace {
 /// logins (`LoginBackoff::most_early`).
 constexpr milliseconds first_pause = 5s;
 
+const auto& check_of(DatabaseProbe::Kind kind) {
+    if (kind == DatabaseProbe::Kind::node) return checks::database_node;
+    return kind == DatabaseProbe::Kind::login ? checks::database_login : checks::database_endpoint;
+}
+
 }  // namespace
 
 DatabaseProbe::DatabaseProbe(ProbeContext context, const Endpoint& endpoint, Kind kind,
@@ -19,7 +24,7 @@ DatabaseProbe::DatabaseProbe(ProbeContext context, const Endpoint& endpoint, Kin
     : Probe(context, Tier::metadata, to_string(endpoint)),
       host_(endpoint.host),
       kind_(kind),
-      check_(is_endpoint() ? checks::database_endpoint : checks::database_node),
+      check_(check_of(kind)),
       login_(std::move(counted_login)),
       logins_(login_.empty() ? std::make_shared<LoginMemory>() : std::move(context.logins)),
       poller_(ask_every(check_, [this](Round& round) { return ask(round); })) {}
@@ -33,7 +38,7 @@ void DatabaseProbe::look_for_primary() {
 }
 
 void DatabaseProbe::session_lost() {
-    if (stopped() || is_endpoint()) return;
+    if (stopped() || !keeps_session()) return;
     if (close_detector_.closed(loop().now().mono) == net::Loss::unexpected) {
         poller_.ask_now(Trigger::connection_closed);
     }
@@ -43,7 +48,7 @@ void DatabaseProbe::session_lost() {
 void DatabaseProbe::note_failed_login(const Failure& failure, Monotonic now, bool went_on) {
     auto trace = trace_of_login();
     if (went_on && trace != LoginTrace::nothing && trace != LoginTrace::wrong_password) return;
-    if (trace == LoginTrace::wrong_password && !is_endpoint() &&
+    if (trace == LoginTrace::wrong_password && keeps_session() &&
         std::exchange(has_password_worked_, false))
         retry_password();
     const bool is_counted = !login_.empty();
@@ -52,8 +57,9 @@ void DatabaseProbe::note_failed_login(const Failure& failure, Monotonic now, boo
 }
 
 net::Task<void> DatabaseProbe::ask(Round& round) {
+    if (!is_needed_()) co_return;
     const auto until = deadline();
-    const bool keeps_session = !is_endpoint() && !is_session_in_the_way_();
+    const bool stays_open = keeps_session() && !is_session_in_the_way_();
     cluster::Observation<DatabaseState> seen{.asked = loop().now()};
     if (const auto now = seen.asked.mono; primary_found_at_ && now >= next_early_login_) {
         next_early_login_ =
@@ -69,7 +75,7 @@ net::Task<void> DatabaseProbe::ask(Round& round) {
         close_session();
     }
     const auto failure = logins_->holds_back(login_, seen.asked.mono);
-    if (!failure && (is_endpoint() || trace_of_login() == LoginTrace::hanging)) {
+    if (!failure && (!keeps_session() || trace_of_login() == LoginTrace::hanging)) {
         // A new connection may lead to another server than the one that does not answer.
         close_session();
         // The name may lead to another server than before. `read_state` connects to what it finds
@@ -91,12 +97,13 @@ net::Task<void> DatabaseProbe::ask(Round& round) {
         close_detector_.answered();
     } else {
         close_detector_.failed();
+        if (kind_ == Kind::login) poller_.ask_again_within(5s);
     }
     // If a question failed but the session goes on, the login did not fail.
     if (connected()) {
         logins_->succeeded(login_);
         has_password_worked_ = true;
-        if (!keeps_session) close_session();
+        if (!stays_open) close_session();
     } else if (!seen.answer && seen.answer.error().reason != Reason::local) {
         note_failed_login(seen.answer.error(), seen.answered.mono, goes_on);
     }

@@ -15,6 +15,7 @@ class DatabaseProbe : public Probe {
     enum class Kind {
         node,      ///< it keeps its session: if this ends, the server may be gone
         endpoint,  ///< each question has a new session, because only that shows where it leads now
+        login,     ///< the same at a node, to see whether it accepts new sessions
     };
 
     /// Asks at once.
@@ -39,10 +40,16 @@ class DatabaseProbe : public Probe {
         is_session_in_the_way_ = std::move(is_in_the_way);
     }
 
+    /// The probe leaves out each round in which `is_needed` is false.
+    void ask_only_if(std::function<bool()> is_needed) { is_needed_ = std::move(is_needed); }
+
     /// Counts the sessions of this user as Druid's from now on.
     virtual void set_druid_user(std::string user) = 0;
 
   protected:
+    /// How often a primary is asked when each host of Druid last used a session.
+    static constexpr milliseconds activity_interval = 20s;
+
     /// `counted_login` names this login if the server counts unfinished handshakes. Such logins are
     /// remembered together with those of other probes, and after the run.
     DatabaseProbe(ProbeContext context, const Endpoint& endpoint, Kind kind,
@@ -67,7 +74,7 @@ class DatabaseProbe : public Probe {
             close_session();
     }
 
-    bool is_endpoint() const { return kind_ == Kind::endpoint; }
+    bool keeps_session() const { return kind_ == Kind::node; }
 
   private:
     net::Task<void> ask(Round& round);
@@ -81,6 +88,7 @@ class DatabaseProbe : public Probe {
     std::shared_ptr<LoginMemory> logins_;
     Poller& poller_;
     std::function<bool()> is_session_in_the_way_ = [] { return false; };
+    std::function<bool()> is_needed_ = [] { return true; };
     std::optional<Monotonic> primary_found_at_;
     Monotonic next_early_login_{};
     bool has_password_worked_ = false;

@@ -51,7 +51,10 @@ struct Stop {
     bool is_pod_unready(const std::string& node) const;
     /// If its risk is accepted, the objection becomes an effect.
     void object(Objection objection);
-    void note(std::string effect) { answer.effects.push_back(std::move(effect)); }
+    void note(std::string effect) {
+        if (std::ranges::count(answer.effects, effect) == 0)
+            answer.effects.push_back(std::move(effect));
+    }
     /// Objects unless the verdict holds. Returns whether it does.
     bool require(const invariants::Verdict& verdict, std::string impact);
     /// Says how many more nodes of this kind may then fail. `kind` is "Broker", for example.

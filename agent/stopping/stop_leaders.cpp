@@ -3,6 +3,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/latch_place.hpp"
 #include "analysis/standbys.hpp"
+#include "analysis/store_access.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/metadata/metadata.hpp"
@@ -72,6 +73,37 @@ void require_no_dead_entry(Stop& stop) {
     }
 }
 
+/// Any standby may win the next election. Returns those whose access was not checked.
+std::vector<std::string> require_database_of_standbys(Stop& stop, Role role) {
+    using enum analysis::DatabaseAccess;
+    const auto& view = stop.before.view;
+    std::vector<std::string> unchecked;
+    for (const auto& master : stop.after.druid().masters) {
+        const auto* leads =
+            master.role(role) ? master.role(role)->leads.current(stop.now) : nullptr;
+        // It may lead in the other role.
+        if (!leads || *leads || analysis::access_of_leader(view, master, stop.now).access == works)
+            continue;
+        const auto access = analysis::access_of_standby(view, master, stop.now).access;
+        if (access == not_checked) unchecked.push_back(master.node);
+        if (access < in_doubt) continue;
+        stop.object(
+            {access == fails ? Outcome::not_now : Outcome::unknown,
+             fmt::format("{} may become the leader, but has not used the metadata store lately.",
+                         master.node),
+             "A leader without the metadata store can't write.",
+             "Wait a minute. If nothing changes, look for database errors in its log."});
+    }
+    return unchecked;
+}
+
+/// Why a member that serves must not be counted on; empty if it may.
+std::string defect_of(const cluster::ZooKeeperMember& member, Monotonic now) {
+    if (member.trends.log.is_stalled()) return member.node + " does not write its log.";
+    if (member.trends.log.is_in_doubt()) return member.node + " may not write its log.";
+    return member.has_other_data(now) ? member.node + " has other data than its leader." : "";
+}
+
 void judge_new_leader(Stop& stop, Role role, const std::string& old_leader) {
     const auto& view = stop.before.view;
     if (view.metadata)
@@ -110,11 +142,16 @@ void judge_zookeeper(Stop& stop) {
     auto staying = before.quorum.voters();
     analysis::ServerIds serving;  // the leader's count is left out: it still has those that stop
     std::vector<std::string> absent;
+    std::string problem = "ZooKeeper would lose its quorum.";
     for (std::size_t i = 0; i < before.members.size(); ++i) {
         const auto& member = before.members[i];
         if (!member.voter) continue;
         if (stop.has(member.asked->node)) {
             staying.erase(member.id);
+        } else if (const auto defect = defect_of(*member.asked, stop.now);
+                   member.serves && !defect.empty()) {
+            absent.push_back(member.asked->node);
+            problem += ' ' + defect;
         } else if (after.members[i].serves &&
                    after.members[i].asked->new_session.current(stop.now)) {
             serving.insert(member.id);
@@ -128,7 +165,7 @@ void judge_zookeeper(Stop& stop) {
     if (!before.quorum.has_quorum(serving)) {
         if (const auto others = unwatched_voters(before))
             return stop.object({Outcome::unknown, "ZooKeeper: " + others->said + "."});
-        return stop.wait_for(absent, "ZooKeeper would lose its quorum.", impact);
+        return stop.wait_for(absent, problem, impact);
     }
     stop.note_spares("ZooKeeper member", before.quorum.headroom(serving));
     for (const auto& node : stop.nodes) {
@@ -139,10 +176,11 @@ void judge_zookeeper(Stop& stop) {
     }
     require_no_election(stop);
     require_no_dead_entry(stop);
-    if (stop.before.view.druid)
-        stop.note(
-            "A leading master that loses its connection to ZooKeeper steps down. The election "
-            "takes some seconds.");
+    if (!stop.before.view.druid) return;
+    for (const auto role : cluster::both_roles) require_database_of_standbys(stop, role);
+    stop.note(
+        "A leading master that loses its connection to ZooKeeper steps down. The election "
+        "takes some seconds.");
 }
 
 void judge_role(Stop& stop, Role role) {
@@ -171,12 +209,16 @@ void judge_role(Stop& stop, Role role) {
         require_working_leader(stop, stop.after, role);
         return stop.note_spares(kind, ready);
     }
+    const auto unchecked = require_database_of_standbys(stop, role);
     const auto* leader = stop.before.druid().sole_leader(role, stop.now);
     if (!leader || !stop.has(leader->node) || ready == 0 || !is_next_in_latch_ready(stop, role))
         return stop.wait_for(others,
                              fmt::format("No other {} leads, or could take over at once.", kind),
                              impact_without(role));
     judge_new_leader(stop, role, leader->node);
+    if (!unchecked.empty())
+        stop.note(fmt::format("It was not checked whether {} can reach the metadata store.",
+                              analysis::enumerate(unchecked)));
     stop.note_spares(kind, ready - 1);
 }
 

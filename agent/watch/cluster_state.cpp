@@ -11,6 +11,7 @@
 #include "cluster/zookeeper/memberships.hpp"
 #include "invariants/intermittent/faults.hpp"
 #include "invariants/metadata/metadata.hpp"
+#include "invariants/unknown_verdicts.hpp"
 #include "watch/health.hpp"
 
 namespace druidwatch::watch {
@@ -98,6 +99,13 @@ bool ClusterState::evaluate(Instant now) {
     evaluated_ = apply_stages(std::move(drafts), facts);
     auto inputs =
         alerting::make_alert_inputs(view_.name, evaluated_.rows(), overrides_, &lifecycle_);
+    const auto is_turned_off = [&](invariants::InvariantId id, const std::string& node) {
+        return std::ranges::any_of(inputs, [&](const auto& input) {
+            return input.severity == invariants::Severity::none && input.key.tier == id.tier &&
+                   input.key.name == id.name && input.key.node == node;
+        });
+    };
+    view_.unknown_verdicts = follow_unknown_verdicts(evaluated_, facts, is_turned_off);
     alerting::add_peer_verdicts(inputs, peers_, now.mono);
     const bool changed = lifecycle_.step(inputs, now);
     fast_polling_.note_pending(lifecycle_.pending(), now.mono);

@@ -77,6 +77,8 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
                               : nullptr;
             },
         .had_workers = [known] { return known->view().druid->had_workers; },
+        .has_lost_primary = [known,
+                             &loop] { return known->view().has_lost_primary(loop.now().mono); },
         .next_supervisors =
             is_probe ? nullptr : std::function([known, &loop](const std::string& last_asked) {
                 if (known->view().has_lost_primary(loop.now().mono))

@@ -11,6 +11,7 @@
 #include "analysis/supervisors.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/masters/role.hpp"
+#include "invariants/metadata/druid_writes.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/queries/data_sources.hpp"
 #include "invariants/queries/samples.hpp"
@@ -171,6 +172,12 @@ bool is_druid_user_unknown(const HealthInput& input) {
     });
 }
 
+/// A leader's read concerns the metadata store, also if the file does not name the store.
+bool is_leaders_access_in_doubt(const HealthInput& input) {
+    const auto* verdict = input.verdict_of(invariants::rows::leader_without_database);
+    return verdict && verdict->state == State::unknown;
+}
+
 /// A warning that ends the proof of this part; else nullptr.
 const Alert* alert_against(const PartRule& part, const HealthInput& input) {
     const auto found = std::ranges::find_if(input.alerts, [&](const Alert& alert) {
@@ -194,6 +201,7 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
         // A new Coordinator proves at once that the data is there, but counts copies minutes later.
         is_proved = is_proved && (nodes.has_value() || tier == Tier::historical);
     }
+    if (part.has(Tier::metadata) && is_leaders_access_in_doubt(input)) return PartState::unknown;
     if (!part.is_watched(input.view)) return PartState::not_watched;
     for (const auto id : part.proofs) {
         const auto* verdict = input.verdict_of(id);
@@ -351,6 +359,9 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
             titles.push_back(std::move(title));
         std::ranges::move(analysis::unwatched_ingestion(view, input.now.mono),
                           std::back_inserter(titles));
+        if (auto title = invariants::metadata::unwatched_access(view, input.now.mono);
+            !title.empty())
+            titles.push_back(std::move(title));
         if (invariants::role::lists_no_duties(view, input.now.mono))
             titles.emplace_back("single runs of the Coordinator's duties (before Druid 32)");
     }

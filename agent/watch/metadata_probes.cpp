@@ -1,3 +1,4 @@
+#include "cluster/metadata/druid_sessions.hpp"
 #include "probes/mysql/node_probe.hpp"
 #include "probes/postgresql/manager_probe.hpp"
 #include "probes/postgresql/node_probe.hpp"
@@ -60,6 +61,18 @@ bool is_session_in_the_way(const ProbeSetup& setup, const std::string& name) {
     return !seen || !seen->answer->writable || seen->answer->druid_sessions.value_or(0) == 0;
 }
 
+/// Whether only a login can show that the node accepts new sessions: the kept session answers, and
+/// the endpoint does not lead there.
+bool needs_login(const ProbeSetup& setup, const std::string& name) {
+    const auto& store = *setup.view.metadata;
+    const auto now = setup.context.loop.now().mono;
+    const auto node = std::ranges::find(store.nodes, name, &cluster::DatabaseNode::node);
+    const auto* state = node == store.nodes.end() ? nullptr : node->state.current(now);
+    // The kept session is new itself after a start.
+    if (!state || now - setup.view.started.mono < 30s) return false;
+    return node->new_session.failing_since() || !does_endpoint_lead_to(store, *state, now);
+}
+
 TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target, Kind kind,
                    const cluster::ServerAddress& server = {}) {
     const bool mysql = setup.cluster.metadata_store->kind == config::DatabaseKind::mysql;
@@ -71,6 +84,8 @@ TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target
         made.react = [probe](const cluster::Effects& effects) {
             if (effects.primary_found) probe->look_for_primary();
         };
+    } else if (kind == Kind::login) {
+        probe->ask_only_if([&setup, node = server.node] { return needs_login(setup, node); });
     } else {
         probe->close_sessions_while(
             [&setup, node = server.node] { return is_session_in_the_way(setup, node); });
@@ -126,8 +141,10 @@ void add_metadata_probes(const ProbeSetup& setup, TierProbes& probes) {
     if (!setup.cluster.metadata_store) return;
     const auto& store = *setup.cluster.metadata_store;
     const auto& servers = setup.view.servers->databases;
-    for (const auto& server : servers)
-        probes.push_back(probe_of(setup, store.nodes[server.line], Kind::node, server));
+    for (const auto& server : servers) {
+        for (const auto kind : {Kind::node, Kind::login})
+            probes.push_back(probe_of(setup, store.nodes[server.line], kind, server));
+    }
     if (store.endpoint) probes.push_back(probe_of(setup, *store.endpoint, Kind::endpoint));
     const auto manager = store.failover_manager.value_or(config::FailoverManager{});
     if (store.kind == config::DatabaseKind::mysql ||

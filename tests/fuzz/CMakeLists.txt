@@ -7,9 +7,9 @@ foreach(source
         base/answer_text base/iso_duration base/json_fields
         cluster/data/data_answers cluster/epoch cluster/failure_log cluster/druid/answers cluster/druid/balancer
         cluster/druid/master_answers cluster/druid/permission cluster/druid/properties cluster/druid/router
-        cluster/druid/data_queries cluster/samples/sample_answers
+        cluster/druid/data_queries cluster/druid/store_read cluster/samples/sample_answers
         cluster/data/usable_copies cluster/ingestion/stream cluster/ingestion/supervisor_answers
-        probes/mysql/dialect probes/mysql/figures probes/mysql/group_state
+        probes/mysql/dialect probes/mysql/druid_activity probes/mysql/figures probes/mysql/group_state
         probes/mysql/mariadb_positions probes/mysql/node_state probes/mysql/replica_channels
         probes/postgresql/node_state cluster/metadata/manager_answers
         probes/zookeeper/member_answers probes/zookeeper/session_handshake probes/zookeeper/znodes

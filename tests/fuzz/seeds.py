@@ -135,6 +135,7 @@ SEEDS = {
     "leader_request": lambda: http_bodies("druid/*loadstatus*.txt") | http_bodies("druid/*workers*.txt") | locations(),
     "supervisors": lambda: captures("supervisors/*.json"),
     "duties": lambda: http_bodies("druid/*duties*.txt") | durations(),
+    "store_read": lambda: http_bodies("druid/*config-history.txt"),
     "servers_seen": lambda: http_bodies("druid/*servers*.txt"),
     "cluster_listing": lambda: http_bodies("druid/*cluster*.txt"),
     "answered_by": lambda: http_bodies("druid/*broker1.status-properties*.txt"),

@@ -40,11 +40,13 @@ FAULTS = {
     "a silent Historical counts as healthy": Fault(
         "agent/invariants/data/segments.cpp", "unproved_servers(facts)", "failing_servers(facts)"),
     "a standby that streams is no sign of its primary": Fault(
-        "agent/invariants/metadata/no_primary.cpp", "is_there_sign_of_primary(view, now)", "false"),
+        "agent/invariants/metadata/no_primary.cpp", "is_there_sign_of_primary(facts)", "false"),
     "a dead Router pages nobody": Fault(
         "agent/invariants/queries/router.cpp",
         "do_brokers_serve != true && broker::explains_entry_point(facts, service.best_status())", "true"),
     "two leaders are never proved": Fault("agent/invariants/masters/leaders.cpp", "claims_still(overlap->other)", "false"),
+    "a member whose disk hangs is a voter": Fault("agent/analysis/zookeeper/ensemble.cpp", "member.trends.log.is_stalled()", "false"),
+    "ok-to-stop trusts a standby without the database": Fault("agent/stopping/stop_leaders.cpp", "access < in_doubt", "true"),
     "ok-to-stop forgets the quorum": Fault("agent/stopping/stop_leaders.cpp", "!before.quorum.has_quorum(serving)", "false"),
     "a lost quorum counts from a member's earlier restart": Fault(
         "agent/analysis/zookeeper/ensemble.cpp", "!since || failing->mono > since->mono", "!since || failing->mono < since->mono"),

@@ -144,6 +144,7 @@ void check_hanging_druid(Limits& limits) {
     const std::pair<std::string_view, Hangs> faults[] = {
         {"all that may block", may_block},
         {"counts", path_has("/loadstatus")},
+        {"reads of the metadata store", path_has("/history")},
         {"lists of segments", path_has("/segments")}};
     for (const auto& [name, hangs] : faults) {
         int most = 0;

@@ -90,6 +90,7 @@ Scene& Scene::says_zxid(const std::string& name, std::uint64_t zxid) {
 
 void Scene::pings_again() {
     for (std::size_t i = 0; i < view_.zookeeper->members.size(); ++i) {
+        if (view_.zookeeper->members[i].ruok.failing_since()) continue;
         if (const auto& log = view_.zookeeper->members[i].log) {
             view_.zookeeper->record_zxid(
                 i, {.asked = now_ + -1ms, .answered = now_, .answer = log->zxid});

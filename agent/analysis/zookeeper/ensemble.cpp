@@ -93,7 +93,8 @@ Ensemble::Member evaluate(const ZooKeeperMember& member, ServerId id, Membership
             .ours = ours,
             .voter = false,
             .serves = serves,
-            .answers_at_all = answers};
+            .answers_at_all = answers,
+            .is_log_stalled = state && member.trends.log.is_stalled()};
 }
 
 /// For how long the growth of the leader's log proves a quorum. This is short, because a frozen
@@ -266,7 +267,9 @@ void mark_lost_members(Ensemble& ensemble, Monotonic now) {
     const bool one_may_lead = is_led_by_a_silent_member(ensemble, now);
     for (auto& member : ensemble.members) {
         const auto& sessions = member.asked->new_session;
-        if (probe_status(sessions, now) != ProbeStatus::no_response) continue;
+        if (probe_status(sessions, now) != ProbeStatus::no_response ||
+            member.asked->answers_only_old_connections(now))
+            continue;
         const auto since = sessions.failing_since();
         const bool is_long = since && now - *since >= silence_means_down;
         const bool may_lead = one_may_lead && !member.asked->observes();
@@ -302,6 +305,13 @@ ServerIds Ensemble::alive() const {
         if (member.may_follow && out_of_reach-- > 0) ids.insert(member.id);
     }
     return ids;
+}
+
+ServerIds Ensemble::without_stalled(ServerIds voters) const {
+    for (const auto& member : members) {
+        if (member.voter && member.is_log_stalled) voters.erase(member.id);
+    }
+    return voters;
 }
 
 Ensemble assess(const ZooKeeperView& view, Monotonic now) {

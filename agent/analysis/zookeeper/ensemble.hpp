@@ -27,6 +27,8 @@ struct Ensemble {
         bool may_be_counted =
             false;             ///< the leader counts some members that do not answer the agent
         bool is_lost = false;  ///< it is silent, and the others have lost it, too
+        /// It serves, but does not write its log, so it acknowledges no transaction.
+        bool is_log_stalled = false;
         Status status = Status::not_checked;  ///< `Facts` sets it
     };
 
@@ -47,6 +49,8 @@ struct Ensemble {
     /// up to the leader's number: voters that are not configured here, and then those that do not
     /// answer the agent, for example because they have only a secureClientPort now.
     ServerIds alive() const;
+    /// These voters, without those that do not write their log.
+    ServerIds without_stalled(ServerIds voters) const;
     int seen_alive() const;  ///< how many of the watched voters serve
 };
 

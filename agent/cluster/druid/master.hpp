@@ -4,6 +4,7 @@
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/master_answers.hpp"
 #include "cluster/druid/properties.hpp"
+#include "cluster/druid/store_read.hpp"
 #include "cluster/ingestion/supervisor_answers.hpp"
 
 namespace druidwatch::cluster {
@@ -53,8 +54,9 @@ struct Master : Process {
 
     std::array<Boxed<RoleAnswers>, 2> roles{};  ///< by Role; a combined master has both
     ObservationHistory<DruidProperties> properties{};
-    ObservationHistory<Duties> duties{};        ///< of the leading Coordinator
-    ObservationHistory<ServersSeen> servers{};  ///< of the leading Coordinator
+    ObservationHistory<StoreRead> store_read{};  ///< of a leader in either role
+    ObservationHistory<Duties> duties{};         ///< of the leading Coordinator
+    ObservationHistory<ServersSeen> servers{};   ///< of the leading Coordinator
     /// All processes that the leading Coordinator knows; asked only if nodes are discovered that
     /// way.
     ObservationHistory<Announcements> cluster{};
@@ -157,6 +159,17 @@ inline constexpr Check<Master, DruidProperties> master_properties{
      .schedule = Schedule::by_probe},
     stored_in<&Master::properties>,
     parse_properties};
+/// Both roles of a process share their connections to the store. So the probe asks once, with the
+/// path of a role in which the master leads.
+inline constexpr Check<Master, StoreRead> store_read{
+    {.tier = Tier::master,
+     .id = "store_read",
+     .title = "metadata store",
+     .interval = &config::Poll::master_slow,
+     .request = {.path = store_read_path(Role::coordinator), .cost = Cost::tests_store},
+     .schedule = Schedule::by_probe},
+    stored_in<&Master::store_read>,
+    parse_store_read};
 inline constexpr Check<Master, Duties> duties{{.tier = Tier::coordinator,
                                                .id = "duties",
                                                .title = "duties",
@@ -286,6 +299,6 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::master_properties, checks::duties, checks::coordinator_servers,
     checks::coordinator_processes, checks::dynamic_config, checks::rules, checks::loaded_shares,
     checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues,
-    checks::supervisor_list, checks::supervisor_status);
+    checks::supervisor_list, checks::supervisor_status, checks::store_read);
 
 }  // namespace druidwatch::cluster

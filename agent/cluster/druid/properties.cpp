@@ -187,6 +187,7 @@ DruidProperties properties_of(const json::object& properties) {
     };
     const auto base_path = value_if_reported("druid.zk.paths.base", "druid");
     const auto authorizers = value_if_reported("druid.auth.authorizers", "[]");
+    const auto runner = value_if_reported("druid.indexer.runner.type", "httpRemote");
     DruidProperties reported{
         .session_timeout = default_session_timeout,
         .zookeeper = value_if_reported("druid.zk.service.host", "localhost"),
@@ -201,8 +202,10 @@ DruidProperties properties_of(const json::object& properties) {
         .database_user = excerpt(value("druid.metadata.storage.connector.user", "")),
         .default_rule = excerpt(value("druid.manager.rules.defaultRule", usual_default_rule)),
         .has_authorizer = authorizers != "[]" && authorizers != R"(["allowAll"])",
-        .runs_tasks_without_workers = value("druid.indexer.runner.type", "") == "k8sAndWorker" ||
-                                      value("druid.indexer.autoscale.doAutoscale", "") == "true",
+        .runs_tasks_without_workers =
+            runner == "k8sAndWorker" || value("druid.indexer.autoscale.doAutoscale", "") == "true",
+        .has_audit_table = value_if_reported("druid.audit.manager.type", "sql") == "sql",
+        .has_remote_runner = runner == "httpRemote" || runner == "remote",
     };
     if (value("druid.zk.service.enabled", "true") == "false") reported.zookeeper.clear();
     const auto timeout = to_integer<std::uint32_t>(value("druid.zk.service.sessionTimeoutMs", ""));
@@ -230,6 +233,7 @@ DruidProperties properties_of(const json::object& properties) {
     }
     reported.start_delay = duration("druid.coordinator.startDelay", reported.start_delay);
     reported.coordinator_period = duration("druid.coordinator.period", reported.coordinator_period);
+    reported.config_poll = duration("druid.manager.config.pollDuration", reported.config_poll);
     constexpr std::string_view coordinator_path = "druid.zk.paths.coordinatorPath";
     if (is_reference(properties, coordinator_path)) {
         reported.coordinator_path.reset();

@@ -42,6 +42,9 @@ struct DruidProperties {
     bool has_authorizer = false;                   ///< druid.auth.authorizers
     /// The Overlord runs tasks as pods beside its workers, or starts workers itself.
     bool runs_tasks_without_workers = false;
+    bool has_audit_table = true;      ///< druid.audit.manager.type is `sql`
+    bool has_remote_runner = false;   ///< druid.indexer.runner.type is `httpRemote` or `remote`
+    milliseconds config_poll = 1min;  ///< druid.manager.config.pollDuration
 
     bool operator==(const DruidProperties&) const = default;
 };
@@ -49,7 +52,8 @@ BOOST_DESCRIBE_STRUCT(DruidProperties, (),
                       (session_timeout, zookeeper, base_path, connect_uri, storage_type,
                        tables_base, discovery, time_zone, start_delay, coordinator_path, host,
                        plaintext_port, tls_port, has_tls, database_user, coordinator_period,
-                       default_rule, has_authorizer, runs_tasks_without_workers))
+                       default_rule, has_authorizer, runs_tasks_without_workers, has_audit_table,
+                       has_remote_runner, config_poll))
 std::string describe(const DruidProperties& properties);
 
 /// What a Broker's properties say about its place among the Brokers.

@@ -12,7 +12,8 @@ namespace {
 
 auto decisive(const DatabaseState& s) {
     return std::tie(s.product, s.standby, s.writable, s.lineage, s.identity, s.timeline, s.errant,
-                    s.delay, s.restored_segment, s.group, s.hidden, s.hidden_sessions);
+                    s.delay, s.restored_segment, s.group, s.hidden, s.hidden_sessions,
+                    s.missing_rights);
 }
 
 bool stalls(const DatabaseState& s) {

@@ -138,6 +138,37 @@ BOOST_DESCRIBE_STRUCT(SessionOrigin, (), (host))
 /// Reads "10.1.2.3,master2.example".
 std::vector<SessionOrigin> parse_origins(std::string_view hosts);
 
+/// When Druid's user last sent a statement from one host.
+struct OriginActivity {
+    std::string host;
+    double idle = 0;  ///< seconds ago; 0 while a statement runs
+
+    bool operator==(const OriginActivity&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(OriginActivity, (), (host, idle))
+
+/// A statement of Druid's user that waits now: a write, a commit, or a read of a locked table of
+/// Druid. Such a read counts because most transactions of Druid read before they write.
+struct WaitingStatement {
+    /// The agent asks only about statements of this age, and about the oldest few.
+    static constexpr seconds least_age{2};
+    static constexpr std::size_t most_listed = 5;
+    /// A regular expression for the statement. The prefix of the tables is a setting of Druid.
+    static constexpr std::string_view tables_of_druid =
+        "_(segments|pendingsegments|tasks|tasklocks|datasource|supervisors)";
+
+    std::int64_t session = 0;
+    std::string verb;       ///< "INSERT". The rest of a statement may contain secrets
+    double age = 0;         ///< seconds since the statement began
+    std::string reason;     ///< in the server's words: "IO WALSync", "Waiting for backup lock"
+    std::string blocker{};  ///< "session 4711 of the user backup"; empty if the server shows none
+    /// It may change many rows, and so wait for the disk again and again while it works.
+    bool may_be_working = false;
+
+    bool operator==(const WaitingStatement&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(WaitingStatement, (), (session, verb, age, reason, blocker, may_be_working))
+
 /// The answer of one database node to the agent's node statement.
 ///
 /// One type serves PostgreSQL, MySQL and MariaDB. A primary's position is counted in bytes of log
@@ -192,6 +223,17 @@ struct DatabaseState {
     std::vector<SessionOrigin> druid_origins{};
     bool has_druid_write = false;  ///< PostgreSQL: the last statement of such a session writes
 
+    std::string agent_origin{};  ///< where the agent's own session comes from
+
+    // About Druid's user, if the server accepts writes.
+
+    bool shows_waits = false;
+    std::vector<WaitingStatement> waits{};
+    std::vector<OriginActivity> activity{};  ///< most answers lack it, because it is asked rarely
+    bool shows_rights = false;     ///< PostgreSQL: the agent's database has Druid's tables
+    std::string missing_rights{};  ///< "INSERT on druid_segments, UPDATE on druid_tasks"
+    std::optional<int> connection_limit{};
+
     bool has_patroni_session = false;
     std::string repmgr_database{};  ///< empty if nothing shows repmgr
 
@@ -206,7 +248,8 @@ BOOST_DESCRIBE_STRUCT(DatabaseState, (),
                        stopped_channels, delay, restored_segment, clients, slots, slot_limit,
                        synchronous, group, flow_paused, hidden, druid_sessions, hidden_sessions,
                        may_have_clients, druid_origins, has_druid_write, has_patroni_session,
-                       repmgr_database, is_read_only_on, binlog_readers))
+                       repmgr_database, is_read_only_on, binlog_readers, agent_origin, shows_waits,
+                       waits, activity, shows_rights, missing_rights, connection_limit))
 
 /// Whether both answers come from one server that has two names. PostgreSQL's identity is the
 /// lineage and the start time. Where a role may not read the lineage, the time must be enough.

@@ -37,6 +37,8 @@ bool are_all_origins_at_primary(const MetadataView& view, const DatabaseNode& st
            });
 }
 
+}  // namespace
+
 bool does_endpoint_lead_to(const MetadataView& view, const DatabaseState& state, Monotonic now) {
     return view.endpoint &&
            std::ranges::any_of(view.endpoint->hosts, [&](const DatabaseNode& host) {
@@ -44,8 +46,6 @@ bool does_endpoint_lead_to(const MetadataView& view, const DatabaseState& state,
                return led_to && is_same_server(*led_to, state);
            });
 }
-
-}  // namespace
 
 void note_druid_sessions(MetadataView& view, DatabaseNode& node, Monotonic now) {
     const auto* state = node.state.current(now);

@@ -10,6 +10,9 @@ namespace druidwatch::cluster {
 // primary. After a failover, one host of Druid may have sessions on two nodes, too. So the agent
 // recognises a proxy only at a standby that Druid had no other reason to connect to.
 
+/// Whether a new session at Druid's address has just reached this server.
+bool does_endpoint_lead_to(const MetadataView& view, const DatabaseState& state, Monotonic now);
+
 /// Updates what the view concludes from Druid's sessions. Call it after each answer of the node.
 void note_druid_sessions(MetadataView& view, DatabaseNode& node, Monotonic now);
 

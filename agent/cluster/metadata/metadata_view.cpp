@@ -232,6 +232,10 @@ bool MetadataView::record(std::size_t index, Observation<DatabaseState> observat
         remember(writable, {node.node, state.writable, observation.asked, observation.answered});
         note_writes_beside_another(node, state, now);
         if (state.writable) note_primary(node, observation);
+        node.waits.add(observation, node.state.last_answer());
+        if (state.writable) activity.add(observation, node.state.last_answer());
+        // The reads of a standby may have fallen into the outage.
+        if (state.writable && node.state.failing_since()) activity.resumed_at = now;
         if (state.standby && primary(now)) node.lag = lag_of(state, now);
     }
     note_interruption(node, observation);
@@ -556,6 +560,7 @@ void MetadataView::note_failover(const DatabaseNode& node,
     for (auto& old : nodes) {
         if (old.node == failover.from && &old != &node) old.led_before = true;
     }
+    activity = {};  // the new primary may see the hosts at other addresses
     failovers.insert(failovers.begin(), std::move(failover));
     if (failovers.size() > failovers_kept) failovers.pop_back();
 }

@@ -11,6 +11,7 @@
 #include "cluster/claims.hpp"
 #include "cluster/metadata/connect_uri.hpp"
 #include "cluster/metadata/database_state.hpp"
+#include "cluster/metadata/druid_usage.hpp"
 #include "cluster/metadata/manager_answers.hpp"
 #include "cluster/peer_observation.hpp"
 #include "cluster/probe_status.hpp"
@@ -33,6 +34,7 @@ struct NodeManager {
 struct DatabaseNode {
     std::string node;                             ///< host:port as configured
     ObservationHistory<DatabaseState> answers{};  ///< as the server gave them
+    ObservationHistory<DatabaseState> new_session{};
     NodeManager manager{};
 
     // What the agent concludes from the answers.
@@ -46,6 +48,7 @@ struct DatabaseNode {
     std::string source{};  ///< the node that streams to it, as that node or this one last reported
     /// MySQL: since when commits wait and none is acknowledged.
     std::optional<Monotonic> commits_stand_since{};
+    StatementWaits waits{};
     /// Galera: how long flow control has stopped commits without a break, up to the last answer.
     Monotonic::duration flow_stopped_for{};
     /// MariaDB: the last transaction that it wrote itself while it was a replica, by domain.
@@ -92,6 +95,15 @@ inline constexpr Check<DatabaseNode, DatabaseState> database_endpoint{
      .interval = &config::Poll::database_endpoint},
     stored_in<&DatabaseNode::state>};
 
+/// The kept session with a node does not show whether the node accepts new ones.
+inline constexpr Check<DatabaseNode, DatabaseState> database_login{
+    {.tier = Tier::metadata,
+     .id = "new_session",
+     .title = "new session",
+     .interval = &config::Poll::database_login,
+     .is_listed = false},
+    stored_in<&DatabaseNode::new_session>};
+
 inline constexpr Check<DatabaseNode, PatroniStatus> patroni_status{
     {.tier = Tier::metadata,
      .id = "patroni",
@@ -121,8 +133,9 @@ inline constexpr Check<DatabaseNode, RepmgrStatus> repmgr_status{
 }  // namespace checks
 
 template <>
-inline constexpr auto checks_of<DatabaseNode> = std::tie(
-    checks::database_node, checks::patroni_status, checks::patroni_config, checks::repmgr_status);
+inline constexpr auto checks_of<DatabaseNode> =
+    std::tie(checks::database_node, checks::patroni_status, checks::patroni_config,
+             checks::repmgr_status, checks::database_login);
 
 /// What Druid's JDBC driver connects to: one address, or several that it tries in their order.
 struct DatabaseEndpoint {
@@ -203,6 +216,7 @@ struct MetadataView {
     std::optional<Interruption> interruption;
     /// When a proxy last kept sessions of Druid on a standby: see druid_sessions.hpp.
     std::optional<Monotonic> proxy_seen_at;
+    HostActivity activity;  ///< since the last failover
 
     LogPositions positions;                   ///< of the primary's log, in bytes or transactions
     Claims writable;                          ///< each node's answers to whether it is writable

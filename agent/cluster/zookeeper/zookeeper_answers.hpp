@@ -35,6 +35,19 @@ BOOST_DESCRIBE_ENUM(ServerMode, leader, follower, observer, standalone, read_onl
 
 std::string_view name_of(ServerMode mode);
 
+/// The counters of a thread that takes requests from a queue, since the start of the member.
+/// ZooKeeper has them since 3.6.
+struct QueueCounters {
+    std::optional<double> queued{};
+    std::optional<double> taken{};
+
+    /// An election drops the requests in the queue, and the counters then differ for ever.
+    bool may_have_backlog() const { return queued && taken && *queued - *taken >= 3; }
+
+    bool operator==(const QueueCounters&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(QueueCounters, (), (queued, taken))
+
 /// What a member tells by `mntr`; or by `srvr` or the AdminServer if `mntr` is not allowed. Only
 /// the leader tells the counts.
 struct ServerState {
@@ -52,17 +65,23 @@ struct ServerState {
     std::optional<double> connections;
     std::optional<int> local_sessions;  ///< sessions that no quorum committed; 3.6 and later
 
+    QueueCounters log_queue{};      ///< of the thread that writes the transaction log
+    QueueCounters request_queue{};  ///< of the leader's thread that makes transactions of requests
+    /// Transactions after which the member's data had another digest than the leader's.
+    std::optional<double> digest_mismatches{};
+
     bool operator==(const ServerState&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ServerState, (),
                       (told_by, mode, version, zxid, quorum_size, synced_followers,
                        synced_non_voting_followers, outstanding_requests, latency_sum,
-                       latency_count, connections, local_sessions))
+                       latency_count, connections, local_sessions, log_queue, request_queue,
+                       digest_mismatches))
 
 /// Whether the server says that it leads, follows or observes.
 bool takes_part(const ServerState& state);
 
-/// Ignores the numbers that change at every poll. `ZooKeeperView::backlogged` evaluates some of
+/// Ignores the numbers that change at every poll. `MemberTrends` evaluates some of
 /// them.
 bool same_meaning(const ServerState& a, const ServerState& b);
 

@@ -20,36 +20,6 @@ std::set<std::string> nodes_of(const Announcements& announcements) {
     return nodes;
 }
 
-/// The mean latency of the requests between two answers; nullopt if the counters are not told, did
-/// not grow or started again.
-std::optional<double> mean_latency_between(const ServerState& before, const ServerState& after) {
-    if (!before.latency_sum || !before.latency_count || !after.latency_sum ||
-        !after.latency_count) {
-        return {};
-    }
-    const auto sum = *after.latency_sum - *before.latency_sum;
-    const auto count = *after.latency_count - *before.latency_count;
-    if (count <= 0 || sum < 0) return {};
-    return sum / count;
-}
-
-/// Whether updates were slow in both intervals between the last three answers. An interval may have
-/// only one update, so a single slow interval can be one fsync or one garbage collection.
-bool stays_slow(const ObservationHistory<ServerState>& history, milliseconds limit) {
-    const ServerState* after = nullptr;
-    int slow_intervals = 0;
-    for (const auto& before : history.observations()) {
-        if (!before.answer) continue;
-        if (after) {
-            const auto latency = mean_latency_between(*before.answer, *after).value_or(0);
-            if (latency <= static_cast<double>(limit.count())) return false;
-            if (++slow_intervals == 2) return true;
-        }
-        after = &*before.answer;
-    }
-    return false;
-}
-
 template <class Reported>
 milliseconds longest_reported(const std::vector<ZooKeeperMember>& members, milliseconds usual,
                               Reported reported) {
@@ -86,14 +56,27 @@ const LogProgress* ZooKeeperMember::current_log(Monotonic now) const {
     return log && now <= log->reported.mono + log_stale_after ? &*log : nullptr;
 }
 
+bool ZooKeeperMember::answers_only_old_connections(Monotonic now) const {
+    const auto times_out = [&](const auto& check) {
+        return probe_status(check, now) == ProbeStatus::no_response &&
+               log->asked.mono > *check.failing_since() + 5s;
+    };
+    return current_log(now) && times_out(ruok) && times_out(new_session);
+}
+
 bool ZooKeeperView::record_state(std::size_t index, Observation<ServerState> observation) {
     auto& member = members[index];
     const auto now = observation.answered.mono;
-    const bool was_backlogged = backlogged(member, now);
+    const auto crossed_limits = [&] {
+        return std::tuple(backlogged(member, now), member.trends.log.is_stalled(),
+                          member.has_other_data(now));
+    };
+    const auto crossed_before = crossed_limits();
     const auto* before = member.state.last_answer();
-    member.mean_latency = before && observation.answer
-                              ? mean_latency_between(*before->answer, *observation.answer)
-                              : std::nullopt;
+    member.trends.mean_latency.reset();
+    if (observation.answer)
+        member.trends.add(*observation.answer, before ? &*before->answer : nullptr, max_latency,
+                          now);
     if (observation.answer && observation.answer->mode != ServerMode::not_serving) {
         member.refuses_mntr = observation.answer->told_by == "srvr";
     }
@@ -102,7 +85,7 @@ bool ZooKeeperView::record_state(std::size_t index, Observation<ServerState> obs
     }
     const bool changed = member.state.record(std::move(observation));
     if (member.state.current(now)) remember_server(*this, index, now);
-    return changed || backlogged(member, now) != was_backlogged;
+    return changed || crossed_limits() != crossed_before;
 }
 
 bool ZooKeeperView::record_zxid(std::size_t index, const Observation<std::uint64_t>& ping) {
@@ -158,8 +141,9 @@ bool ZooKeeperView::has_local_sessions() const {
 bool ZooKeeperView::backlogged(const ZooKeeperMember& member, Monotonic now) const {
     const auto* state = member.state.current(now);
     if (!state) return false;
+    // A single slow interval can be one fsync or one garbage collection.
     return state->outstanding_requests.value_or(0) > max_outstanding ||
-           stays_slow(member.state, max_latency);
+           member.trends.slow_intervals >= 2;
 }
 
 bool ZooKeeperView::belongs(const std::string& name, Monotonic now) const {

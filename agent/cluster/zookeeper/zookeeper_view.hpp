@@ -14,6 +14,7 @@
 #include "cluster/log_positions.hpp"
 #include "cluster/peer_observation.hpp"
 #include "cluster/probe_status.hpp"
+#include "cluster/zookeeper/member_trends.hpp"
 #include "cluster/zookeeper/zookeeper_answers.hpp"
 
 namespace druidwatch::cluster {
@@ -47,8 +48,8 @@ struct ZooKeeperMember {
 
     // What the agent concludes from the answers.
 
-    std::optional<double> mean_latency;  ///< ms, of the requests between the last two answers
-    bool has_local_sessions = false;     ///< by the last answer that reported them
+    MemberTrends trends{};
+    bool has_local_sessions = false;  ///< by the last answer that reported them
     /// It answers `srvr`, but not `mntr`. While it does not serve, nobody can tell that, so this is
     /// by its last answer before.
     bool refuses_mntr = false;
@@ -65,6 +66,15 @@ struct ZooKeeperMember {
         const auto* reported = state.last_answer();
         return reported && reported->answer->mode == ServerMode::observer;
     }
+
+    /// Whether its data has differed from the leader's lately. Each transaction compares them, and
+    /// the agent's own sessions are transactions.
+    bool has_other_data(Monotonic now) const {
+        return trends.digest_differed_at && now - *trends.digest_differed_at < state.stale_after();
+    }
+
+    /// Whether the held session has answered after new connections had timed out.
+    bool answers_only_old_connections(Monotonic now) const;
 
     /// What a peer says that reaches the member while we don't; else nullptr.
     const PeerObservation* reached_by(Monotonic now) const {

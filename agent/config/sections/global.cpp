@@ -24,6 +24,21 @@ Key<Poll> interval_key(std::string name, PollInterval Poll::* member, std::strin
         std::move(write)};
 }
 
+/// An operator who wants fewer logins at the endpoint also gets fewer at the other nodes.
+Key<Poll> database_endpoint_key() {
+    auto key =
+        interval_key("database_endpoint", &Poll::database_endpoint,
+                     "Which database node a new session at `endpoint` reaches. The other nodes get "
+                     "a new session after nine such intervals, and at most every 45 s.");
+    key.read = [read = key.read](Poll& poll, const Value& value, Problems& problems) {
+        read(poll, value, problems);
+        const auto every =
+            std::max(Poll{}.database_login.interval, 9 * poll.database_endpoint.interval);
+        poll.database_login = {every, every};
+    };
+    return key;
+}
+
 Codec<Poll> poll_section() {
     return map_of(Section<Poll>{
         "a map with a duration for each kind of check, such as {master: 1s}",
@@ -32,8 +47,7 @@ Codec<Poll> poll_section() {
          interval_key("zookeeper_member", &Poll::zookeeper_member,
                       "Sends ruok and mntr to each member, or srvr if mntr is not allowed."),
          interval_key("database", &Poll::database, "The state of each database node."),
-         interval_key("database_endpoint", &Poll::database_endpoint,
-                      "Which database node a new session at `endpoint` reaches."),
+         database_endpoint_key(),
          interval_key("master", &Poll::master, "isLeader for each role of each master."),
          interval_key(
              "master_slow", &Poll::master_slow,

@@ -5,6 +5,7 @@
 #include "analysis/latch_place.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/standbys.hpp"
+#include "analysis/store_access.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/node_down.hpp"
@@ -236,8 +237,9 @@ Verdict no_standby(const Facts& facts, Role role) {
         return unknown("Druid has masters that are not watched.", {*std::move(others)});
     if (const auto url = unknown_leader(view, role, facts.now); !url.empty())
         return unknown(fmt::format("The leader may be {}, which is not watched.", url));
-    return violated(fmt::format("No other {} is healthy{}.", display_name(role),
-                                view.zookeeper ? " and in the latch" : ""),
+    return violated(fmt::format("No other {} is healthy{}.{}", display_name(role),
+                                view.zookeeper ? " and in the latch" : "",
+                                masters_without_database(view, role, facts.now)),
                     std::move(evidence));
 }
 

@@ -3,6 +3,7 @@
 #include "analysis/leader_routes.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/standbys.hpp"
+#include "analysis/store_access.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/outage.hpp"
@@ -86,7 +87,7 @@ std::string why_nobody_leads(const ClusterView& view, Role role, EvidenceList& e
         return fmt::format("{} The masters can't reach {}, where they elect it.", text,
                            place_of_election(view));
     }
-    return text + failed_starts(view, role, now);
+    return text + failed_starts(view, role, now) + masters_without_database(view, role, now);
 }
 
 /// The status of a master that may lead without saying so; nullopt if it can't be the leader.

@@ -30,6 +30,12 @@ Verdicts errant_transactions(const cluster::MetadataView& view, Monotonic now);
 Verdicts druid_on_standby(const cluster::MetadataView& view, Monotonic now);
 Verdicts retained_wal_growing(const cluster::MetadataView& view, Monotonic now);
 
+/// Has no verdict about a node at which the agent has tried no second login.
+Verdicts new_connections_fail(const cluster::MetadataView& view, Monotonic now);
+
+/// Whether NoPrimary is violated, or will be if nothing changes.
+bool is_primary_missing(const Facts& facts);
+
 /// Evidence that Druid may use this read-only node under another name than the default: that user
 /// was never seen, and the node may have sessions of others.
 std::optional<cluster::Evidence> unknown_druid_user(const cluster::MetadataView& view,

@@ -3,6 +3,7 @@
 #include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/failover_manager.hpp"
+#include "analysis/store_access.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/outage.hpp"
 
@@ -58,9 +59,19 @@ bool druid_writes_to_a_replica(const MetadataView& view, Monotonic now) {
     });
 }
 
-/// Whether a server that the agent does not reach may be the primary: a standby streams from it, or
-/// Druid's address leads to it.
-bool is_there_sign_of_primary(const MetadataView& view, Monotonic now) {
+/// Whether a server that the agent does not reach may be the primary: a standby streams from it,
+/// Druid's address leads to it, or a leader reads from it.
+bool is_there_sign_of_primary(const Facts& facts) {
+    const auto& view = facts.store();
+    const auto now = facts.now;
+    const auto any_leader = [&](DatabaseAccess access) {
+        return std::ranges::any_of(leading_masters(facts.view, now), [&](const auto* leader) {
+            return access_of_leader(facts.view, *leader, now).access == access;
+        });
+    };
+    const auto may_serve_reads = [&](const DatabaseNode& node) {
+        return node.state.current(now) && node.state.current(now)->druid_sessions != 0;
+    };
     const auto streams = [&](const DatabaseNode& node) {
         const auto* state = node.state.current(now);
         return state && is_streaming(*state) && !follows_a_standby(view, node, now);
@@ -68,7 +79,9 @@ bool is_there_sign_of_primary(const MetadataView& view, Monotonic now) {
     const auto writes = [&](const DatabaseNode& host) {
         return host.state.current(now) && host.state.current(now)->writable;
     };
-    return std::ranges::any_of(view.nodes, streams) ||
+    return (std::ranges::any_of(view.nodes, streams) && !any_leader(DatabaseAccess::fails)) ||
+           (any_leader(DatabaseAccess::works) &&
+            std::ranges::none_of(view.nodes, may_serve_reads)) ||
            (view.endpoint && std::ranges::any_of(view.endpoint->hosts, writes));
 }
 
@@ -108,7 +121,7 @@ Service primary(const Facts& facts) {
         status.since = without_primary_since(facts);
         if (status.status == Status::down) continue;
         unclear.push_back(node.node);
-        if (is_there_sign_of_primary(view, now)) status.status = Status::answers;
+        if (is_there_sign_of_primary(facts)) status.status = Status::answers;
     }
     service.says = {.down = "No node of the metadata store is writable.",
                     .failing = "No node of the metadata store is writable for this agent.",
@@ -134,6 +147,11 @@ Service primary(const Facts& facts) {
 
 Verdict no_primary(const Facts& facts) {
     return unless_switching_over(outage(primary(facts), facts.now), facts.store(), facts.now);
+}
+
+bool is_primary_missing(const Facts& facts) {
+    const auto service = primary(facts);
+    return !service.proof_of_work && service.best_status() >= Status::silent;
 }
 
 Verdict unless_switching_over(Verdict verdict, const MetadataView& view, Monotonic now) {

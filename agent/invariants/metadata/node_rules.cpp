@@ -146,6 +146,32 @@ Verdicts node_down(const Facts& facts) {
     });
 }
 
+Verdicts new_connections_fail(const MetadataView& view, Monotonic now) {
+    Verdicts all;
+    for (const auto& node : view.nodes) {
+        const auto* login = node.new_session.newest();
+        if (!login) continue;
+        const auto& kept = node.state.timeline();
+        const bool fails = node.new_session.failure(now) &&
+                           probe_status(node.new_session, now) != ProbeStatus::not_allowed &&
+                           (kept.since_silence() & kept.since_restart()).contains(*login);
+        auto verdict = holds();
+        if (!node.state.current(now)) {
+            verdict = no_answer(node);
+        } else if (fails) {
+            verdict =
+                violated(fmt::format("Database node {} answers in an open session, but accepts "
+                                     "no new one.",
+                                     node.node),
+                         {said(node.node, *login, {})})
+                    .proved_by(node.new_session);
+            append(verdict.evidence, evidence_from(node));
+        }
+        all.push_back(std::move(verdict).of(node.node));
+    }
+    return all;
+}
+
 Verdicts replication_lag(const MetadataView& view, int factor, Monotonic now) {
     return evaluate_each(view.nodes, [&](const DatabaseNode& node) {
         const auto* state = node.state.current(now);

@@ -160,6 +160,8 @@ Verdicts not_ready(const ClusterView& view, Monotonic now) {
 }
 
 Verdicts view_diverges(const ClusterView& view, Monotonic now) {
+    // The configuration may leave out the Coordinators. Then there is nothing to compare with.
+    if (!view.druid->has(cluster::Role::coordinator)) return {};
     const auto* leader = view.druid->sole_leader(cluster::Role::coordinator, now);
     const auto* known = leader ? leader->servers.current(now) : nullptr;
     return evaluate_those_with_sql(view, [&](const Broker& broker) {

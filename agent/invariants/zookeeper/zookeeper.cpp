@@ -52,6 +52,21 @@ bool says_that_it_works(const Ensemble::Member& member, Monotonic now) {
            (state->mode == ServerMode::leader || state->mode == ServerMode::follower);
 }
 
+/// Names the threads that have stopped, in sentences that each follow a space.
+std::string stalled_threads(const Ensemble& ensemble, Monotonic now) {
+    std::string text;
+    for (const auto& member : ensemble.members) {
+        if (!member.ours || !member.asked->state.current(now)) continue;
+        const auto& trends = member.asked->trends;
+        if (trends.requests.stalled_for() > 0s)
+            text += fmt::format(" The leader {} is stuck: it takes no request from its queue.",
+                                member.asked->node);
+        if (trends.log.stalled_for() > 0s)
+            text += fmt::format(" {} does not write its log.", member.asked->node);
+    }
+    return text;
+}
+
 /// Whether each member that grants sessions has just restarted, and was not asked for its ensemble
 /// since. With a wrong file it runs alone, and grants them without the others.
 bool is_granted_only_after_restart(const Ensemble& ensemble, Monotonic now) {
@@ -112,7 +127,7 @@ bool may_lead(const Ensemble& ensemble, const Ensemble::Member& member, Monotoni
            (member.status == Status::answers && leaders_of(ensemble, now).empty());
 }
 
-/// The voters that do not serve.
+/// The voters that do not serve, or do not write their log.
 struct AbsentVoters {
     std::vector<std::string> missing;  ///< these do not vote
     std::vector<std::string> unclear;  ///< these may vote
@@ -126,8 +141,13 @@ AbsentVoters absent_voters(const Ensemble& ensemble, Monotonic now) {
     const bool leader_counts_more =
         ensemble.synced_voters > static_cast<int>(absent.may_vote.size());
     for (const auto& member : ensemble.members) {
-        if (!member.voter || member.serves) continue;
+        if (!member.voter || (member.serves && !member.is_log_stalled)) continue;
         add_member(absent.evidence, *member.asked);
+        if (member.is_log_stalled) {
+            absent.missing.push_back(member.asked->node);
+            absent.may_vote.erase(member.id);
+            continue;
+        }
         const bool may_vote = leader_counts ? leader_counts_more && may_follow(member, now)
                                             : may_lead(ensemble, member, now);
         (may_vote ? absent.unclear : absent.missing).push_back(member.asked->node);
@@ -200,6 +220,7 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
                       human(now - ensemble.last_sign.mono))
                 : "No member grants a new session: there is no quorum, or its new leader is not "
                   "ready yet.";
+        text += stalled_threads(ensemble, now);
         return violated(std::move(text), all_sessions(ensemble))
             .after(std::clamp<milliseconds>(3 * view.tick_time() / 2, quorum_lost_hold,
                                             cluster::longest_delay_by_server))
@@ -220,7 +241,7 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
 Verdict quorum_at_risk(const Ensemble& ensemble, Monotonic now) {
     const auto& view = *ensemble.view;
     if (!ensemble.proven) return unknown("It is not known whether ZooKeeper has a quorum.");
-    if (ensemble.quorum.headroom(ensemble.alive()) > 0) return holds();
+    if (ensemble.quorum.headroom(ensemble.without_stalled(ensemble.alive())) > 0) return holds();
     const auto [missing, unclear, may_vote, evidence] = absent_voters(ensemble, now);
     if (ensemble.quorum.headroom(may_vote) > 0) {
         if (!unclear.empty()) {

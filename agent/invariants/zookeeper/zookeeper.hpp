@@ -25,5 +25,10 @@ Verdicts member_removed(const Ensemble& ensemble);
 Verdicts learners_out_of_sync(const Ensemble& ensemble, Monotonic now);
 Verdicts requests_backlogged(const Ensemble& ensemble, Monotonic now);
 Verdicts session_unusable(const Ensemble& ensemble, Monotonic now);
+Verdicts new_connections_fail(const Ensemble& ensemble, Monotonic now);
+
+// These have no verdict about a member that has never shown what they need.
+Verdicts log_stalled(const Ensemble& ensemble, Monotonic now);
+Verdicts data_differs(const Ensemble& ensemble, Monotonic now);
 
 }  // namespace druidwatch::invariants::zookeeper

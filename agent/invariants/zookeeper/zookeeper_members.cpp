@@ -310,7 +310,8 @@ Verdicts learners_out_of_sync(const Ensemble& ensemble, Monotonic now) {
         const auto& node = member.asked->node;
         if (!ensemble.proven) return unknown(std::string(quorum_unproved));
         if (member.status == Status::down || !member.ours) return holds();
-        if (&member == leader) return holds();
+        const auto* state = member.asked->state.current(now);
+        if (&member == leader || (state && state->mode == ServerMode::standalone)) return holds();
         const auto* log = member.asked->current_log(now);
         if (!log || !leader || !leader->asked->current_log(now)) {
             return unknown(fmt::format("It is not known how far {} is behind its leader.", node),
@@ -344,8 +345,10 @@ Verdicts requests_backlogged(const Ensemble& ensemble, Monotonic now) {
                            evidence_of(member));
         }
         if (!view.backlogged(*member.asked, now)) return holds();
-        auto said = fmt::format("{} requests wait in {}", *state->outstanding_requests, node);
-        if (const auto latency = member.asked->mean_latency)
+        auto said =
+            fmt::format("{} {} in {}", *state->outstanding_requests,
+                        state->outstanding_requests == 1 ? "request waits" : "requests wait", node);
+        if (const auto latency = member.asked->trends.mean_latency)
             said += fmt::format(", and an update took {:.0f} ms on average", *latency);
         const auto at = member.asked->state.newest()->answered.wall;
         return violated(said + ".", {{node, fmt::format("{}: {}", state->told_by, said), at}});

@@ -46,6 +46,9 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
         return session_ && !awaits_answer_ && PQstatus(session_.get()) == CONNECTION_OK;
     }
     void close();
+    void note_server_process(int process) {
+        is_direct_ = connected() && process != 0 && process == PQbackendPID(session_.get());
+    }
     void note_handshake(const Endpoint& server) {
         auto* tls = static_cast<SSL*>(PQsslStruct(session_.get(), "OpenSSL"));
         loop_.certificates().note(server, handshake_of(tls), loop_.now());
@@ -88,6 +91,7 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
     void cancel_statement();
     bool has_received_all() const;
     Task<Result<PgResult>> exchange(const std::string& sql, std::vector<std::string> params);
+    Task<Result<PgResult>> answer_to(bool was_sent);
     Task<Result<void>> flush();
     Task<Result<PgResult>> next_result();
     bool borrow_socket();
@@ -106,6 +110,8 @@ class PostgresConnection::Impl : public std::enable_shared_from_this<Impl> {
     Monotonic deadline_;
     std::size_t received_ = 0;  // bytes that could be read since the last question
     bool busy_ = false;
+    bool is_direct_ = false;
+    std::vector<std::size_t> prepared_;  // the hashes of the statements, which are their names
     bool may_send_clear_text_ = false;
     PostgresPollingStatusType login_step_ = PGRES_POLLING_FAILED;
     bool awaits_login_ = false;   // between two calls of `connect`
@@ -159,7 +165,8 @@ Rows read_rows(const PGresult* result) {
 }  // namespace
 
 void PostgresConnection::Impl::close() {
-    awaits_login_ = awaits_answer_ = false;
+    awaits_login_ = awaits_answer_ = is_direct_ = false;
+    prepared_.clear();
     if (socket_.is_open()) socket_.release();
     session_.reset();
 }
@@ -351,10 +358,24 @@ Task<Result<PgResult>> PostgresConnection::Impl::exchange(const std::string& sql
                                                           std::vector<std::string> params) {
     std::vector<const char*> values;
     for (const auto& param : params) values.push_back(param.c_str());
-    if (!PQsendQueryParams(session_.get(), sql.c_str(), static_cast<int>(values.size()), nullptr,
-                           values.data(), nullptr, nullptr, 0)) {
-        co_return std::unexpected(failure_of_session());
+    const auto count = static_cast<int>(values.size());
+    if (!is_direct_)
+        co_return co_await answer_to(PQsendQueryParams(session_.get(), sql.c_str(), count, nullptr,
+                                                       values.data(), nullptr, nullptr, 0) != 0);
+    const auto hash = std::hash<std::string>()(sql);
+    const auto name = std::to_string(hash);
+    if (std::ranges::count(prepared_, hash) == 0) {
+        auto prepared = co_await answer_to(
+            PQsendPrepare(session_.get(), name.c_str(), sql.c_str(), count, nullptr) != 0);
+        if (!prepared) co_return std::move(prepared);
+        prepared_.push_back(hash);
     }
+    co_return co_await answer_to(PQsendQueryPrepared(session_.get(), name.c_str(), count,
+                                                     values.data(), nullptr, nullptr, 0) != 0);
+}
+
+Task<Result<PgResult>> PostgresConnection::Impl::answer_to(bool was_sent) {
+    if (!was_sent) co_return std::unexpected(failure_of_session());
     if (PQflush(session_.get()) != 0) {
         if (auto sent = co_await flush(); !sent) co_return std::unexpected(std::move(sent.error()));
     }
@@ -439,6 +460,8 @@ Task<Result<Rows>> PostgresConnection::query(const std::string& sql,
     const auto impl = impl_;
     co_return co_await impl->query(sql, std::move(params), deadline);
 }
+
+void PostgresConnection::note_server_process(int process) { impl_->note_server_process(process); }
 
 bool PostgresConnection::connected() const { return impl_->connected(); }
 

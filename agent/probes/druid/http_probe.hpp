@@ -18,6 +18,7 @@ struct Dependencies {
     std::function<const cluster::CheckInfo*(const std::string& node)> due_data_check =
         [](const auto&) { return nullptr; };
     std::function<bool()> had_workers = [] { return false; };
+    std::function<bool()> has_lost_primary = [] { return false; };
     /// See `IngestionState::next_round`. Empty: no supervisor is asked.
     std::function<std::vector<cluster::IngestionState::Question>(const std::string& last_asked)>
         next_supervisors{};

@@ -65,6 +65,13 @@ void MasterProbe::record_is_leader(RoleState& state, const Result<bool>& answer)
     if (before) gate().note_new_term();
     // A Service of Kubernetes may lead to another process now. Its properties tell which one leads.
     if (*says) properties_.ask_now();
+    if (*says && !store_) {
+        // Druid logs each failure with a stack trace, so the fast interval is not used.
+        const auto interval = interval_of(checks::store_read).interval;
+        store_ = &ask_every({interval, interval}, Cadence::phase_of(target()),
+                            [this](Round& round) { return ask_store(round); });
+    }
+    if (*says) store_->ask_now();
     // After the first answer, the blocking requests have their first round anyway.
     if (std::exchange(state.has_answered, true)) run_blocking_checks_now();
     if (is_leading_coordinator() && !data_) add_checks_of_leader();
@@ -137,6 +144,7 @@ bool MasterProbe::report_work(RoleState& state, std::optional<unsigned> term, Ht
     report(state.work, round, std::move(seen));
     const bool is_first = !std::exchange(state.answers_work, works) && works;
     if (is_first && data_) data_->ask_now();
+    if (is_first && store_ && is_store_held_back_) store_->ask_now();
     if (works && state.role == Role::overlord) follow_workers(body, is_first);
     return has_no_workers;
 }

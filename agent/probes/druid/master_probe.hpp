@@ -91,6 +91,10 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> report_shares(cluster::Observation<cluster::LoadedShares> seen, Round& round);
     bool is_leading_coordinator() const;
 
+    /// Makes a leader of either role read the metadata store.
+    net::Task<void> ask_store(Round& round);
+    void report_store(HttpExchange went, Round& round);
+
     /// Call it with each list of workers of the leading Overlord.
     void follow_workers(std::string_view workers, bool is_first_of_term);
     /// nullopt if the request was not sent, or if the master does not lead any more.
@@ -104,6 +108,10 @@ class MasterProbe final : public HttpProbe {
     Poller* blocking_round_ = nullptr;
     Poller* data_ = nullptr;                   ///< once it has led as Coordinator
     std::optional<Monotonic> unproved_since_;  ///< when the gate first refused a count in this term
+    Poller* store_ = nullptr;                  ///< once it has led
+    bool does_store_fail_ = false;
+    bool is_store_held_back_ = false;  ///< by the gate
+    Monotonic store_is_suspect_until_{};
     bool has_asked_duties_ = false;
     bool has_counted_once_ = false;
     EarlyRepeat properties_recheck_;

@@ -58,4 +58,15 @@ net::Task<HttpExchange> BlockingRequestLimiter::send(Sender sender, net::HttpCli
     co_return std::move(sent->exchange());
 }
 
+net::Task<HttpExchange> BlockingRequestLimiter::wait_longer(HttpExchange timed_out,
+                                                            Monotonic deadline) {
+    const auto found = std::ranges::find_if(policy_.open(), [&](const auto& one) {
+        return one->what == timed_out.attempted && one->asked == timed_out.asked.mono;
+    });
+    if (found == policy_.open().end() || loop_.now().mono >= deadline) co_return timed_out;
+    const auto request = std::static_pointer_cast<OpenRequest>(*found);
+    if (!co_await request->wait_until(deadline)) co_return request->timed_out(loop_.now());
+    co_return request->exchange();
+}
+
 }  // namespace druidwatch::probes

@@ -32,6 +32,9 @@ class BlockingRequestLimiter {
     net::Task<HttpExchange> send(Sender sender, net::HttpClient& client, net::HttpRequest request,
                                  cluster::Cost cost, milliseconds interval);
 
+    /// Goes on waiting for the request that `send` has reported as timed out. Needs no turn.
+    net::Task<HttpExchange> wait_longer(HttpExchange timed_out, Monotonic deadline);
+
     void note_interruption() { policy_.note_interruption(); }
     /// The requests that have no answer yet, oldest first.
     const std::vector<BlockingRequestPolicy::Request>& open();

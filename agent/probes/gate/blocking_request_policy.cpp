@@ -7,6 +7,12 @@ namespace druidwatch::probes {
 
 using cluster::Cost;
 
+namespace {
+
+bool waits_for_store(Cost cost) { return cost == Cost::reads_store || cost == Cost::tests_store; }
+
+}  // namespace
+
 void BlockingRequestPolicy::update(Monotonic now) {
     std::erase_if(open_, [&](const Request& one) {
         return one->is_over || (one->may_be_lost && now - one->asked >= next_poll_after);
@@ -24,7 +30,9 @@ bool BlockingRequestPolicy::allows(Sender sender, Cost cost, Monotonic now) cons
     const auto& other = *open_.front();
     if (sender == Sender::on_demand) return other.sender == Sender::poll && now < other.due;
     if (cost == Cost::query_of_samples) return true;
-    if (other.cost == Cost::reads_store && cost != Cost::reads_store) return true;
+    if (waits_for_store(other.cost) && !waits_for_store(cost)) return true;
+    if (waits_for_store(other.cost) && cost == Cost::tests_store)
+        return now - other.asked >= next_test_of_store_after;
     return other.sender == Sender::on_demand || now - other.asked >= next_poll_after;
 }
 
@@ -41,7 +49,7 @@ void BlockingRequestPolicy::note_in_time(const SentRequest& request) {
 }
 
 void BlockingRequestPolicy::note_overdue(const SentRequest& request, milliseconds interval) {
-    if (request.cost == Cost::reads_store || request.cost == Cost::query_of_samples) return;
+    if (waits_for_store(request.cost) || request.cost == Cost::query_of_samples) return;
     auto& pause = pauses_[std::to_underlying(request.sender)];
     pause.length = std::min(2 * std::max(pause.length, interval), longest_pause);
     pause.until = request.due + pause.length;

@@ -35,6 +35,9 @@ class BlockingRequestPolicy {
 
     static constexpr std::size_t most_open = 2;
     static constexpr milliseconds next_poll_after = 3min;
+    /// One read may hang on a dead connection of Druid's pool while new connections work. So no
+    /// page may rest on a single read.
+    static constexpr milliseconds next_test_of_store_after = 20s;
     /// After this time, a request that hangs is given up, and its place is free. Druid's thread may
     /// stay busy for ever, and Jetty has 40. So the time doubles with each one that is given up.
     static constexpr milliseconds first_patience = 15min;

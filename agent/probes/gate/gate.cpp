@@ -49,7 +49,7 @@ std::string_view describe(Refusal refusal) {
         case Refusal::no_run_yet:
             return "the Coordinator has not begun to run its duties";
         case Refusal::count_is_open:
-            return "an earlier run of this command got no answer to its count of segments";
+            return "an earlier run of this command got no answer to this request";
     }
     std::unreachable();
 }
@@ -229,8 +229,8 @@ net::Task<Passage> Gate::send_in_turn(const Caller& caller, CheckRequest what,
                                       SendOptions options) {
     if (const auto refusal = refusal_of_blocking(caller, what.cost))
         co_return hanging_or(*refusal, what);
-    const bool is_count = what.cost == Cost::grows_with_data;
-    if (is_count && gates_.open_counts_.holds_back(url_, gates_.loop().now().mono))
+    const auto key = key_if_left_open(what.cost);
+    if (gates_.open_counts_.holds_back(key, gates_.loop().now().mono))
         co_return std::unexpected(Refusal::count_is_open);
     const auto interval = options.interval;
     auto request = request_for(caller, what, std::move(options));
@@ -238,7 +238,7 @@ net::Task<Passage> Gate::send_in_turn(const Caller& caller, CheckRequest what,
     auto went = co_await blocking_->send(caller.sender, client_for(caller.sender, what.cost),
                                          std::move(request), what.cost, interval);
     note_answer_to_login(caller, what, went);
-    if (is_count && went.response) gates_.open_counts_.note_answer(url_);
+    if (went.response) gates_.open_counts_.note_answer(key);
     co_return went;
 }
 
@@ -269,12 +269,19 @@ bool Gate::is_any_open() {
            (queries_ && queries_->is_any_open());
 }
 
-/// A command may also end while a count is on its way.
-bool Gate::has_slow_count() {
-    const auto long_ago = gates_.loop().in(-1s);
-    return blocking_ && std::ranges::any_of(blocking_->open(), [&](const auto& one) {
-               return one->cost == Cost::grows_with_data && one->asked < long_ago;
-           });
+std::string Gate::key_if_left_open(Cost cost) const {
+    if (cost == Cost::tests_store) return url_ + "#store";
+    return cost == Cost::grows_with_data ? url_ : "";
+}
+
+/// A command may also end while a request is on its way.
+void Gate::note_left_open(OpenCounts& counts) {
+    if (!blocking_) return;
+    const auto now = gates_.loop().now().mono;
+    for (const auto& one : blocking_->open()) {
+        const auto key = key_if_left_open(one->cost);
+        if (!key.empty() && now - one->asked > 1s) counts.note_left_open(key, now);
+    }
 }
 
 // Connections

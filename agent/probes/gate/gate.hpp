@@ -3,6 +3,7 @@
 #include "cluster/check.hpp"
 #include "probes/gate/blocking_request_limiter.hpp"
 #include "probes/gate/caller.hpp"
+#include "probes/gate/open_counts.hpp"
 #include "probes/gate/query_limiter.hpp"
 #include "probes/gate/url_scheme.hpp"
 
@@ -52,6 +53,13 @@ class Gate {
     /// Counts are left out because they may be slow. So is what waits for ZooKeeper or the metadata
     /// store.
     std::optional<HttpExchange> hanging_poll(std::string_view path) const;
+    HttpExchange as_failure(Refusal refusal, const cluster::CheckRequest& what) const;
+    /// For a blocking request that has timed out: waits until `patience` after it was sent. Other
+    /// requests go on meanwhile.
+    net::Task<HttpExchange> wait_longer(HttpExchange timed_out, milliseconds patience) {
+        const auto deadline = timed_out.asked.mono + patience;
+        return blocking_->wait_longer(std::move(timed_out), deadline);
+    }
     /// Whether a query would only report an earlier one that hangs.
     bool are_queries_held_back() { return queries_ && queries_->is_held_back(); }
     /// Call it when a Router has dropped a Broker. The open queries may wait for that Broker, and
@@ -79,7 +87,7 @@ class Gate {
                                  SendOptions options);
     net::HttpClient& client_for(Sender sender, cluster::Cost cost);
     std::string node() const;
-    HttpExchange as_failure(Refusal refusal, const cluster::CheckRequest& what) const;
+
     void note_liveness(Sender sender, bool answers);
 
     std::array<std::string, 2> login_names(const Caller& caller,
@@ -103,7 +111,9 @@ class Gate {
     net::Task<std::optional<Passage>> objection_to_count(const Caller& caller, SendOptions options);
 
     bool is_any_open();
-    bool has_slow_count();
+    /// The key in `OpenCounts` for requests of this cost; empty if it does not remember them.
+    std::string key_if_left_open(cluster::Cost cost) const;
+    void note_left_open(OpenCounts& counts);
 
     Gates& gates_;
     std::string url_;

@@ -35,9 +35,7 @@ void Gates::drop_unused() {
 
 OpenCounts Gates::open_counts() {
     auto counts = open_counts_;
-    for (const auto& [url, gate] : gates_) {
-        if (gate->has_slow_count()) counts.note_left_open(url, loop_.now().mono);
-    }
+    for (const auto& [url, gate] : gates_) gate->note_left_open(counts);
     return counts;
 }
 

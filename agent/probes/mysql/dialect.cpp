@@ -30,6 +30,8 @@ constexpr std::string_view identity_of_mysql =
     "@@global.innodb_read_only AS innodb_read_only, @@global.gtid_mode AS gtid_mode, "
     "@@global.gtid_executed AS executed";
 
+constexpr std::string_view own_origin = ", SUBSTRING_INDEX(USER(), '@', -1) AS agent_origin";
+
 constexpr std::string_view fences_of_mysql =
     ", @@global.super_read_only AS super_read_only, @@global.offline_mode AS offline_mode";
 
@@ -76,8 +78,9 @@ constexpr std::string_view storage_of_aurora =
     "WHERE SERVER_ID = @@aurora_server_id";
 
 std::string identity(const Dialect& dialect) {
-    if (dialect.product == Product::mariadb) return std::string(identity_of_mariadb);
-    return fmt::format("{}{}", identity_of_mysql,
+    if (dialect.product == Product::mariadb)
+        return fmt::format("{}{}", identity_of_mariadb, own_origin);
+    return fmt::format("{}{}{}", identity_of_mysql, own_origin,
                        dialect.version >= has_super_read_only ? fences_of_mysql : "");
 }
 
@@ -97,6 +100,17 @@ std::string hex_literal(std::string_view text) {
     return fmt::format("X'{}'", digits);
 }
 
+bool has_threads_by_user(const Dialect& dialect, Tables tables) {
+    return dialect.product == Product::mysql && dialect.version >= has_index_by_user &&
+           tables == Tables::filled;
+}
+
+std::string_view processlist(const Dialect& dialect, Tables tables) {
+    const bool has_table = dialect.product == Product::mysql &&
+                           dialect.version >= has_processlist_table && tables != Tables::empty;
+    return has_table ? "performance_schema.processlist" : "information_schema.processlist";
+}
+
 // A user with the right to read performance_schema.threads sees all sessions there. The statement
 // uses an index. So it does not get into the slow log because of log_queries_not_using_indexes.
 // The index does not show whether other users have sessions, so `clients` assumes that they do.
@@ -104,6 +118,8 @@ std::string sessions_by_index(const std::string& druid_user) {
     return fmt::format(
         "SELECT COUNT(*) AS sessions, SUBSTRING_INDEX(USER(), '@', 1) = {0} AS is_ours, "
         "GROUP_CONCAT(DISTINCT PROCESSLIST_HOST) AS origins, "
+        "COALESCE(MAX(IF(PROCESSLIST_COMMAND = 'Sleep', 0, PROCESSLIST_TIME)), 0) AS oldest, "
+        "@@global.max_user_connections AS connection_limit, "
         "(SELECT COUNT(*) FROM performance_schema.threads WHERE NAME = 'thread/sql/one_connection' "
         "AND PROCESSLIST_COMMAND LIKE 'Binlog Dump%') AS binlog_readers, "
         "1 AS clients, 1 AS process FROM performance_schema.threads WHERE PROCESSLIST_USER = "
@@ -116,12 +132,7 @@ std::string sessions_by_index(const std::string& druid_user) {
 // sessions of other users are visible.
 std::string sessions(const Dialect& dialect, std::string_view druid_user, Tables tables) {
     const auto user = hex_literal(druid_user);
-    const bool is_mysql = dialect.product == Product::mysql;
-    if (is_mysql && dialect.version >= has_index_by_user && tables == Tables::filled) {
-        return sessions_by_index(user);
-    }
-    const bool has_table =
-        is_mysql && dialect.version >= has_processlist_table && tables != Tables::empty;
+    if (has_threads_by_user(dialect, tables)) return sessions_by_index(user);
     return fmt::format(
         "SELECT COALESCE(SUM(USER = {0}), 0) AS sessions, "
         "SUBSTRING_INDEX(USER(), '@', 1) = {0} AS is_ours, "
@@ -130,11 +141,64 @@ std::string sessions(const Dialect& dialect, std::string_view druid_user, Tables
         "user')), 0) AS clients, "
         "GROUP_CONCAT(DISTINCT IF(USER = {0}, LEFT(HOST, CHAR_LENGTH(HOST) - LOCATE(':', "
         "REVERSE(HOST))), NULL)) AS origins, "
+        "MAX(IF(USER = {0} AND COMMAND <> 'Sleep', TIME, 0)) AS oldest, "
+        "@@global.max_user_connections AS connection_limit, "
         "COALESCE(SUM(COMMAND LIKE 'Binlog Dump%'), 0) AS binlog_readers, "
         "(SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'PROCESS' "
         "AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')) AS process "
-        "FROM {1}.processlist",
-        user, has_table ? "performance_schema" : "information_schema");
+        "FROM {1}",
+        user, processlist(dialect, tables));
+}
+
+// An UPDATE that needs a page which InnoDB is writing has the same state as one that works. So the
+// agent also reads how many calls of fsync have begun, if one of them is pending.
+constexpr std::string_view open_fsync =
+    ", IF(PROCESSLIST_STATE = 'updating', (SELECT IF(MIN(VARIABLE_VALUE + 0) > 0, "
+    "MAX(CAST(VARIABLE_VALUE AS UNSIGNED)), 0) FROM performance_schema.global_status WHERE "
+    "VARIABLE_NAME IN ('Innodb_data_fsyncs', 'Innodb_data_pending_fsyncs')), 0) AS open_fsync";
+
+// Of a statement, the agent reads only the beginning, because the rest may contain secrets.
+std::string activity(const Dialect& dialect, std::string_view druid_user, Tables tables) {
+    const bool by_index = has_threads_by_user(dialect, tables);
+    return fmt::format(
+        "SELECT {0}ID AS id, {1} AS host, {0}COMMAND AS command, {0}TIME AS time, {0}STATE AS "
+        "state, LEFT({0}INFO, 16) AS beginning, LOWER(LEFT({0}INFO, 1024)) REGEXP '{2}' AS "
+        "names_table{6} FROM {3} WHERE {0}USER = {4}{5} ORDER BY {0}COMMAND = 'Sleep', {0}TIME "
+        "LIMIT 1000",
+        by_index ? "PROCESSLIST_" : "",
+        by_index ? "PROCESSLIST_HOST"
+                 : "LEFT(HOST, CHAR_LENGTH(HOST) - LOCATE(':', REVERSE(HOST)))",
+        cluster::WaitingStatement::tables_of_druid,
+        by_index ? "performance_schema.threads" : processlist(dialect, tables),
+        by_index ? "_utf8mb4 " : "", hex_literal(druid_user), by_index ? open_fsync : "");
+}
+
+// The locks of normal reads and writes block no write of Druid, except for those on rows.
+constexpr std::string_view blockers_of_mysql_8 =
+    "SELECT waiter.PROCESSLIST_ID AS waiter, holder.PROCESSLIST_ID AS holder FROM ("
+    "SELECT REQUESTING_THREAD_ID AS waits, BLOCKING_THREAD_ID AS holds "
+    "FROM performance_schema.data_lock_waits UNION "
+    "SELECT pending.OWNER_THREAD_ID, held.OWNER_THREAD_ID "
+    "FROM performance_schema.metadata_locks AS pending JOIN performance_schema.metadata_locks AS "
+    "held "
+    "ON held.OBJECT_TYPE = pending.OBJECT_TYPE AND held.OBJECT_SCHEMA <=> pending.OBJECT_SCHEMA "
+    "AND held.OBJECT_NAME <=> pending.OBJECT_NAME WHERE pending.LOCK_STATUS = 'PENDING' "
+    "AND held.LOCK_TYPE NOT IN ('SHARED_READ', 'SHARED_WRITE', 'INTENTION_EXCLUSIVE')) AS pairs "
+    "JOIN performance_schema.threads AS waiter ON waiter.THREAD_ID = waits "
+    "JOIN performance_schema.threads AS holder ON holder.THREAD_ID = holds LIMIT 1000";
+
+constexpr std::string_view blockers_of_rows =
+    "SELECT waiter.trx_mysql_thread_id AS waiter, holder.trx_mysql_thread_id AS holder "
+    "FROM information_schema.INNODB_LOCK_WAITS "
+    "JOIN information_schema.INNODB_TRX AS waiter ON waiter.trx_id = requesting_trx_id "
+    "JOIN information_schema.INNODB_TRX AS holder ON holder.trx_id = blocking_trx_id LIMIT 1000";
+
+std::string_view blockers(const Dialect& dialect, Tables tables) {
+    if (has_threads_by_user(dialect, tables)) return blockers_of_mysql_8;
+    if (!has_threads_by_user(dialect, Tables::filled)) return blockers_of_rows;
+    // MySQL 8 shows the holder only in performance_schema.
+    return "SELECT trx_mysql_thread_id AS waiter FROM information_schema.INNODB_TRX "
+           "WHERE trx_state = 'LOCK WAIT' LIMIT 1000";
 }
 
 /// Returns 'mon'@'10.0.%' for mon@10.0.%.
@@ -190,6 +254,10 @@ std::string statement_of(const Dialect& dialect, Part part, std::string_view dru
             return std::string(mariadb ? std::string_view{} : storage_of_aurora);
         case Part::sessions:
             return sessions(dialect, druid_user, tables);
+        case Part::activity:
+            return activity(dialect, druid_user, tables);
+        case Part::blockers:
+            return std::string(blockers(dialect, tables));
     }
     std::unreachable();
 }
@@ -211,6 +279,8 @@ std::string grant_for(const Dialect& dialect, Part part, std::string_view accoun
         case Part::settings:
         case Part::status:
         case Part::storage:
+        case Part::activity:
+        case Part::blockers:
             return {};
     }
     std::unreachable();

@@ -17,8 +17,11 @@ enum class Part {
     applier,   ///< whether the applier of Group Replication runs; needs a grant
     sessions,  ///< the sessions of Druid's user; needs a grant
     storage,   ///< how far a reader of Aurora is behind the writer's storage
+    activity,  ///< what each session of Druid's user does
+    blockers,  ///< which sessions wait for a lock, and who holds it
 };
 
+/// Without the parts that depend on the answer to `sessions`: see `parts_about_druid`.
 inline constexpr Part all_parts[] = {Part::identity, Part::replicas, Part::settings, Part::status,
                                      Part::group,    Part::applier,  Part::sessions, Part::storage};
 

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "base/answer_text.hpp"
+#include "probes/mysql/druid_activity.hpp"
 
 namespace druidwatch::probes::mysql {
 
@@ -55,8 +56,10 @@ std::vector<std::string> settings_of_session(const Dialect& dialect, millisecond
     return statements;
 }
 
-std::string name_of_login(const net::MariadbTarget& target) {
+/// The answers in a node's kept session must not end the pause after a failed login there.
+std::string name_of_login(const net::MariadbTarget& target, DatabaseProbe::Kind kind) {
     auto login = to_string(target.endpoint);
+    if (kind == DatabaseProbe::Kind::login) login += " again";
     if (!target.address.empty()) login += " at " + target.address;
     for (const auto& [key, value] : target.parameters) login += fmt::format(" {}={}", key, value);
     return login;
@@ -66,7 +69,7 @@ std::string name_of_login(const net::MariadbTarget& target) {
 
 NodeProbe::NodeProbe(ProbeContext context, Settings settings)
     : DatabaseProbe(std::move(context), settings.target.endpoint, settings.kind,
-                    name_of_login(settings.target)),
+                    name_of_login(settings.target, settings.kind)),
       settings_(std::move(settings)),
       session_(loop()) {
     settings_.target.application_name = application_name;
@@ -88,10 +91,10 @@ net::Task<Result<cluster::DatabaseState>> NodeProbe::read_state(Instant& asked, 
     if (!reported && held && is_disconnect(reported.error().reason)) {
         reported = co_await read_on_session(asked, until);
     }
-    if (is_endpoint() && session_.connected()) (void)co_await query("COMMIT", until);
+    if (!keeps_session() && session_.connected()) (void)co_await query("COMMIT", until);
     if (!reported) co_return std::unexpected(std::move(reported.error()));
     const bool is_old = loop().now().mono >= logged_in_at_ + logs_in_again_after;
-    if (!is_endpoint() && is_old && lacks_a_grant(*reported)) session_.close();
+    if (keeps_session() && is_old && lacks_a_grant(*reported)) session_.close();
     co_return parse_node_state(*reported);
 }
 
@@ -106,12 +109,12 @@ net::Task<Result<void>> NodeProbe::connect(Monotonic until) {
     const auto dialect = dialect_of(session_.server_version());
     // A new session may have more rights, so all statements are tried again. An endpoint gets a new
     // session each time, mostly on the same server, so there we keep what we have learned.
-    if (!is_endpoint() || dialect != usable_.dialect()) usable_ = statements_for(dialect);
+    if (keeps_session() || dialect != usable_.dialect()) usable_ = statements_for(dialect);
     // A proxy that splits reads from writes, such as ProxySQL, sends a SELECT to a replica. But it
     // sends a whole transaction to one server, which is the one that gets Druid's writes. No
     // setting is changed there, because the proxy may give this session to Druid next.
-    auto first = is_endpoint() ? std::vector<std::string>{"START TRANSACTION"}
-                               : settings_of_session(dialect, timeout());
+    auto first = keeps_session() ? settings_of_session(dialect, timeout())
+                                 : std::vector<std::string>{"START TRANSACTION"};
     for (auto& statement : first) {
         auto answers = co_await query(std::move(statement), until);
         if (!session_.connected()) co_return std::unexpected(std::move(*answers.stopped));
@@ -120,7 +123,7 @@ net::Task<Result<void>> NodeProbe::connect(Monotonic until) {
 }
 
 UsableStatements NodeProbe::statements_for(const Dialect& dialect) const {
-    return UsableStatements(dialect, is_endpoint() ? Extent::role : Extent::whole);
+    return UsableStatements(dialect, keeps_session() ? Extent::whole : Extent::role);
 }
 
 /// If the server does not answer in time, the session is closed. But the server does not notice
@@ -147,6 +150,7 @@ net::Task<Result<NodeAnswers>> NodeProbe::read_on_session(Instant& asked, Monoto
         answered = co_await ask_all(reported, until);
     }
     if (!answered) co_return std::unexpected(std::move(answered.error()));
+    if (reported.rows.contains(Part::activity)) activity_due_at_ = loop().in(activity_interval);
     for (auto& [part, why] : usable_.left_out(loop().now().mono)) {
         reported.missing.try_emplace(part, std::move(why));
     }
@@ -154,7 +158,11 @@ net::Task<Result<NodeAnswers>> NodeProbe::read_on_session(Instant& asked, Monoto
 }
 
 std::vector<Part> NodeProbe::open_parts(const NodeAnswers& reported) const {
-    auto parts = usable_.wanted(loop().now().mono);
+    const auto now = loop().now().mono;
+    auto parts = usable_.wanted(now);
+    for (const auto part : parts_about_druid(reported, now >= activity_due_at_)) {
+        if (!usable_.is_left_out(part, now)) parts.push_back(part);
+    }
     std::erase_if(parts, [&](Part part) {
         return reported.rows.contains(part) || reported.missing.contains(part);
     });

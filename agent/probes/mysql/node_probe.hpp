@@ -39,6 +39,7 @@ class NodeProbe final : public DatabaseProbe {
     net::MariadbConnection session_;
     UsableStatements usable_{Dialect{}};
     Monotonic logged_in_at_{};
+    Monotonic activity_due_at_{};
     bool gave_up_statement_ = false;  ///< the server let us in, and then did not answer in time
 };
 

@@ -6,6 +6,7 @@
 
 #include "base/answer_text.hpp"
 #include "base/endpoint.hpp"
+#include "probes/mysql/druid_activity.hpp"
 #include "probes/mysql/figures.hpp"
 #include "probes/mysql/group_state.hpp"
 #include "probes/mysql/mariadb_positions.hpp"
@@ -17,13 +18,8 @@ namespace {
 using cluster::DatabaseState;
 using cluster::Product;
 
-const net::Rows* rows_of(const NodeAnswers& reported, Part part) {
-    const auto found = reported.rows.find(part);
-    return found == reported.rows.end() ? nullptr : &found->second;
-}
-
 Figures figures_of(const NodeAnswers& reported, Part part) {
-    const auto* rows = rows_of(reported, part);
+    const auto* rows = reported.rows_of(part);
     return rows ? Figures(*rows) : Figures{};
 }
 
@@ -42,6 +38,7 @@ void take_identity(DatabaseState& state, const Figures& identity) {
     const auto port = to_integer<std::uint16_t>(identity.text("port"));
     const auto host = excerpt(identity.text("hostname"));
     if (port && !host.empty()) state.address = to_string(Endpoint{host, *port});
+    state.agent_origin = excerpt(identity.text("agent_origin"));
     // MariaDB has no server_uuid.
     state.identity = state.product == Product::mysql
                          ? excerpt(identity.text("server_uuid"))
@@ -142,7 +139,7 @@ void take_synchronous(DatabaseState& state, const Figures& settings, const Figur
 
 void take_sessions(DatabaseState& state, const NodeAnswers& reported, const Figures& sessions) {
     state.hidden_sessions = why_missing(reported, Part::sessions);
-    if (!rows_of(reported, Part::sessions)) return;
+    if (!reported.rows_of(Part::sessions)) return;
     if (sessions.is_on("is_ours")) {
         state.hidden_sessions = "the agent needs a database user of its own, not Druid's";
     } else if (sessions.number("process").value_or(0) == 0 &&
@@ -155,6 +152,12 @@ void take_sessions(DatabaseState& state, const NodeAnswers& reported, const Figu
         state.may_have_clients = sessions.number("clients") > 0;
         state.druid_origins = cluster::parse_origins(sessions.text("origins"));
         state.binlog_readers = sessions.number("binlog_readers");
+        state.shows_waits = sessions.number("oldest") && !reported.missing.contains(Part::activity);
+        // With more sessions, the account has a higher limit of its own, which the agent can't
+        // read.
+        const auto limit = sessions.number("connection_limit");
+        if (limit > 0 && limit >= state.druid_sessions) state.connection_limit = limit;
+        take_activity(state, reported);
     }
 }
 
@@ -170,7 +173,7 @@ Result<DatabaseState> parse_node_state(const NodeAnswers& reported) {
         return std::unexpected(unreadable("a row without the values that every node has"));
     }
     std::vector<ReplicaChannel> channels;
-    if (const auto* rows = rows_of(reported, Part::replicas)) {
+    if (const auto* rows = reported.rows_of(Part::replicas)) {
         auto read = parse_replicas(*rows);
         if (!read) return std::unexpected(std::move(read.error()));
         channels = std::move(*read);
@@ -181,12 +184,12 @@ Result<DatabaseState> parse_node_state(const NodeAnswers& reported) {
     take_transactions(state, identity, channels);
     take_channels(state, channels);
     take_shared_storage(state, settings, figures_of(reported, Part::storage));
-    const auto* members = rows_of(reported, Part::group);
+    const auto* members = reported.rows_of(Part::group);
     if (members && settings.is_in_group()) {
         take_group(state,
-                   group_replication(settings, status, *members, rows_of(reported, Part::applier),
+                   group_replication(settings, status, *members, reported.rows_of(Part::applier),
                                      identity.text("server_uuid")));
-    } else if (rows_of(reported, Part::status) && is_in_galera(settings, status)) {
+    } else if (reported.rows_of(Part::status) && is_in_galera(settings, status)) {
         take_group(state, galera(status));
         state.flow_paused = flow_paused(status);
     } else if (settings.is_in_group() && !reported.missing.contains(Part::group)) {

@@ -16,6 +16,12 @@ struct NodeAnswers {
     /// Why a statement has no answer, as a text for people. Statements that were not asked because
     /// they are useless on this server are not listed.
     std::map<Part, std::string> missing;
+
+    /// nullptr if the statement has no answer.
+    const net::Rows* rows_of(Part part) const {
+        const auto found = rows.find(part);
+        return found == rows.end() ? nullptr : &found->second;
+    }
 };
 
 /// Makes the state of a MySQL or MariaDB node. It is a failure if the identity is missing, or a

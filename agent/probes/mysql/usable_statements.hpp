@@ -52,6 +52,7 @@ class UsableStatements {
 
     /// Returns which statements are left out now, and why.
     std::map<Part, std::string> left_out(Monotonic now) const;
+    bool is_left_out(Part part, Monotonic now) const;
 
   private:
     struct LeftOut {
@@ -60,7 +61,6 @@ class UsableStatements {
     };
 
     bool is_of_use(Part part) const;
-    bool is_left_out(Part part, Monotonic now) const;
 
     Dialect dialect_;
     Extent extent_;

@@ -1,5 +1,7 @@
 #include "probes/postgresql/node_probe.hpp"
 
+#include "base/answer_text.hpp"
+#include "probes/postgresql/druid_user.hpp"
 #include "probes/postgresql/node_state.hpp"
 
 namespace druidwatch::probes::postgresql {
@@ -46,14 +48,53 @@ net::Task<Result<cluster::DatabaseState>> NodeProbe::read_state(Instant& asked, 
     const auto rows = co_await statement(asked, until);
     if (!rows) co_return std::unexpected(rows.error());
     auto state = parse_node_state(*rows);
-    if (state && hides_replication(extent_, *state)) {
+    if (!state) co_return state;
+    if (!keeps_session()) {
+        state->channels.clear();  // they were not asked for
+        co_return state;
+    }
+    if (hides_replication(extent_, *state)) {
         state->hidden = "this server does not report it: " + why_less_;
+    }
+    session_.note_server_process(to_integer<int>(rows->at(0, "process").value_or("")).value_or(0));
+    if (state->writable && rows->at(0, "has_druid_user") == "t") {
+        auto added = co_await add_druid_user(*state, *rows, until);
+        if (!added) co_return std::unexpected(std::move(added.error()));
     }
     co_return state;
 }
 
+net::Task<Result<void>> NodeProbe::add_druid_user(cluster::DatabaseState& state,
+                                                  const net::Rows& node, Monotonic until) {
+    const auto oldest = to_finite(node.at(0, "oldest_waiting").value_or(""));
+    if (oldest >= static_cast<double>(cluster::WaitingStatement::least_age.count())) {
+        const auto rows = co_await query(waits_statement(), until);
+        if (!rows && !session_.connected()) co_return std::unexpected(rows.error());
+        state.shows_waits = rows.has_value();
+        if (rows) state.waits = parse_waits(*rows);
+    }
+    const bool is_due = loop().now().mono >= account_due_at_;
+    if (is_due) {
+        const auto rows = co_await query(account_statement(), until);
+        if (!rows && !session_.connected()) co_return std::unexpected(rows.error());
+        const bool is_refused = !rows && is_not_supported(rows.error());
+        account_due_at_ = loop().in(is_refused ? whole_statement_again_after : activity_interval);
+        account_ = rows.value_or(net::Rows());
+        state.activity = parse_activity(account_);
+    }
+    take_account(state, account_);
+    // No page may rest on an old answer.
+    if (is_due && !state.missing_rights.empty()) account_due_at_ = loop().in(3s);
+    co_return Result<void>{};
+}
+
+net::Task<Result<net::Rows>> NodeProbe::query(const std::string& sql, Monotonic until) {
+    if (extent_ == Extent::role) return session_.query(sql, {}, until);
+    return session_.query(sql, {settings_.druid_user, std::string(application_name)}, until);
+}
+
 net::Task<Result<net::Rows>> NodeProbe::statement(Instant& asked, Monotonic until) {
-    if (loop().now().mono >= whole_again_at_) extent_ = Extent::whole;
+    if (loop().now().mono >= whole_again_at_) extent_ = widest_extent();
     const bool held = session_.connected();
     auto rows = co_await statement_on_session(asked, until);
     if (rows) co_return rows;
@@ -64,7 +105,7 @@ net::Task<Result<net::Rows>> NodeProbe::statement(Instant& asked, Monotonic unti
     // reason to ask less later.
     while (!rows && extent_ != Extent::least && session_.connected() &&
            (is_not_supported(rows.error()) || (had_wrong_state && is_wrong_state(rows.error())))) {
-        if (extent_ == Extent::whole) {
+        if (extent_ == widest_extent()) {
             why_less_ = rows.error().answer;
             whole_again_at_ = loop().in(whole_statement_again_after);
         }
@@ -80,9 +121,7 @@ net::Task<Result<net::Rows>> NodeProbe::statement_on_session(Instant& asked, Mon
         if (!connected) co_return std::unexpected(std::move(connected.error()));
     }
     asked = loop().now();
-    // GCC 14 crashes if this list is a part of the co_await.
-    std::vector parameters{settings_.druid_user, std::string(application_name)};
-    co_return co_await session_.query(statement_of(extent_), std::move(parameters), until);
+    co_return co_await query(statement_of(extent_), until);
 }
 
 }  // namespace druidwatch::probes::postgresql

@@ -17,7 +17,10 @@ class NodeProbe final : public DatabaseProbe {
 
     NodeProbe(ProbeContext context, Settings settings);
 
-    void set_druid_user(std::string user) override { settings_.druid_user = std::move(user); }
+    void set_druid_user(std::string user) override {
+        settings_.druid_user = std::move(user);
+        account_due_at_ = {};
+    }
 
   private:
     net::Task<Result<cluster::DatabaseState>> read_state(Instant& asked, Monotonic until) override;
@@ -31,11 +34,19 @@ class NodeProbe final : public DatabaseProbe {
     net::Task<Result<net::Rows>> statement(Instant& asked, Monotonic until);
     net::Task<Result<net::Rows>> statement_on_session(Instant& asked, Monotonic until);
 
+    /// Fails only if the session ends. `node` is the answer to the node statement.
+    net::Task<Result<void>> add_druid_user(cluster::DatabaseState& state, const net::Rows& node,
+                                           Monotonic until);
+    net::Task<Result<net::Rows>> query(const std::string& sql, Monotonic until);
+    Extent widest_extent() const { return keeps_session() ? Extent::whole : Extent::role; }
+
     Settings settings_;
     net::PostgresConnection session_;
     Extent extent_ = Extent::whole;
     std::string why_less_;  ///< why we do not ask the whole statement
     Monotonic whole_again_at_{};
+    net::Rows account_;  ///< the last answer to `account_statement`
+    Monotonic account_due_at_{};
 };
 
 }  // namespace druidwatch::probes::postgresql

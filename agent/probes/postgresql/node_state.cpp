@@ -177,7 +177,8 @@ void for_each_row(const json::value& document, Take take) {
 void take_clients(DatabaseState& state, const Cells& cells) {
     // Without the grant we still see that a standby has no receiver. But we do not see which
     // commits of a primary wait.
-    if (!state.standby && cells.text("sees_all") == "f") state.hidden = grant;
+    if (!state.standby && cells.text("clients") && cells.text("sees_all") == "f")
+        state.hidden = grant;
     for_each_row(cells.document("clients"), [&](const json::object& row) {
         if (is_null(row, "state")) state.hidden = grant;
         state.clients.push_back(client_of(row));
@@ -240,6 +241,8 @@ Result<DatabaseState> parse_node_state(const net::Rows& rows) {
     state.druid_origins = cluster::parse_origins(cells.text("druid_origins").value_or(""));
     // On the primary it changes all the time, and no rule needs it there.
     state.has_druid_write = !state.writable && cells.flag("has_druid_write");
+    state.agent_origin = excerpt(cells.text("agent_origin").value_or(""));
+    state.shows_waits = rows.has("oldest_waiting") && cells.flag("sees_all");
     state.has_patroni_session = cells.flag("has_patroni");
     state.repmgr_database = excerpt(cells.text("repmgr_database").value_or(""));
     if (const auto delay = to_finite(cells.text("delay").value_or("")); delay && *delay > 0) {

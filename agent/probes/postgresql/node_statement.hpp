@@ -13,6 +13,7 @@ enum class Extent {
     whole,   ///< also replication
     aurora,  ///< what every server answers, how far a reader of Aurora is behind, and its slots
     least,   ///< what every server answers
+    role,    ///< for a new session: which server it is, and whether it takes writes; no parameters
 };
 
 /// One statement that returns one row with all that we ask a node. It works with PostgreSQL 10 to

@@ -101,16 +101,24 @@ void take_figure(ServerState& state, std::string_view key, std::string_view valu
     if (key == "local_sessions") state.local_sessions = count(value);
     if (key == "outstanding_requests") state.outstanding_requests = waiting_requests(value);
     if (key == "num_alive_connections") state.connections = figure(value);
-    // The latency of updates is what a client waits for. avg_latency is the mean since the start of
-    // the server, and each ping counts in it as a read of 0 ms (FinalRequestProcessor.java).
-    constexpr std::string_view kind = "updatelatency";
+    if (key == "digest_mismatches_count") state.digest_mismatches = figure(value);
+    if (key == "sync_processor_request_queued") state.log_queue.queued = figure(value);
+    if (key == "prep_processor_request_queued") state.request_queue.queued = figure(value);
     // The key is sum_x, or x_sum with PrometheusMetricsProvider.
-    const auto is = [&](std::string_view part) {
-        return key.size() == kind.size() + part.size() + 1 && key.contains(kind) &&
+    const auto is = [&](std::string_view part, std::string_view summary) {
+        return key.size() == summary.size() + part.size() + 1 && key.contains(summary) &&
                (key.starts_with(part) || key.ends_with(part));
     };
-    if (is("sum")) state.latency_sum = figure(value);
-    if (is("cnt") || is("count")) state.latency_count = figure(value);
+    const auto counts = [&](std::string_view summary) {
+        return is("cnt", summary) || is("count", summary);
+    };
+    // The latency of updates is what a client waits for. avg_latency is the mean since the start of
+    // the server, and each ping counts in it as a read of 0 ms (FinalRequestProcessor.java).
+    if (is("sum", "updatelatency")) state.latency_sum = figure(value);
+    if (counts("updatelatency")) state.latency_count = figure(value);
+    // Not fsynctime, which stays at 0 with forceSync=no.
+    if (counts("sync_processor_queue_time_ms")) state.log_queue.taken = figure(value);
+    if (counts("prep_processor_queue_time_ms")) state.request_queue.taken = figure(value);
 }
 
 }  // namespace

@@ -95,6 +95,9 @@ net::Task<void> MemberProbe::send_commands(Round& round) {
 
 void MemberProbe::take_note(const Observation<ServerState>& seen) {
     if (!seen.answer || stopped()) return;
+    early_rounds_left_ =
+        seen.answer->log_queue.may_have_backlog() ? std::max(0, early_rounds_left_ - 1) : 0;
+    if (early_rounds_left_ > 0) commands_.ask_again_within(1s);
     const bool serves = seen.answer->mode != ServerMode::not_serving;
     const bool served = std::exchange(serves_, serves);
     // A member that does not serve does not tell its client port, so its AdminServer can't be found

@@ -53,6 +53,8 @@ class MemberProbe final : public Probe {
     bool serves_ = true;  ///< false only if its last answer said so
     bool membership_known_ = false;
     unsigned sessions_lost_ = 0;
+    /// Only further answers show whether a member writes its log, and a command can't wait long.
+    int early_rounds_left_ = 5;
     std::optional<cluster::ServerMode> mode_;  ///< the mode in which it last served
 };
 

@@ -26,6 +26,11 @@ std::map<std::string, std::string> same_hosts(
         const auto endpoint = parse_endpoint(node.node);
         if (endpoint) hosts.emplace(is_numeric(endpoint->host), endpoint->host);
     });
+    if (view.metadata) {
+        for (const auto& [origin, used_at] : view.metadata->activity.last_use) {
+            if (is_numeric(origin)) hosts.emplace(true, origin);
+        }
+    }
     std::map<boost::asio::ip::address, std::string> name_at;
     std::map<std::string, std::string> same;
     for (const auto& [is_address, host] : hosts) {

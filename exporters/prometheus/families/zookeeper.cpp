@@ -86,8 +86,8 @@ std::optional<double> log_lag(const ZooKeeperMember& member, Monotonic now) {
 }
 
 std::optional<double> latency(const ZooKeeperMember& member, Monotonic now) {
-    if (!member.state.current(now) || !member.mean_latency) return {};
-    return *member.mean_latency / 1000;
+    if (!member.state.current(now) || !member.trends.mean_latency) return {};
+    return *member.trends.mean_latency / 1000;
 }
 
 /// One figure of a member's newest state.

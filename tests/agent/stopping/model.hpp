@@ -35,6 +35,9 @@ struct Model {
     std::map<std::string, ModelPod> pods{};  ///< empty without Kubernetes
     std::set<std::string> disabled{};        ///< workers of Druid
     Manager manager = Manager::person;
+    /// They answer like the others: members whose disk hangs, and masters without the database.
+    std::set<std::string> unable_to_write{};
+    bool are_tables_locked = false;
 
     void add(const std::string& prefix, unsigned count) {
         for (unsigned i = 1; i <= count; ++i)
@@ -47,7 +50,10 @@ struct Model {
         return found;
     }
     Names well_in(const std::string& tier) const { return well(tiers.at(tier)); }
-    bool has_quorum() const { return 2 * well_in("zk").size() > tiers.at("zk").size(); }
+    bool has_quorum() const {
+        const auto writes = [&](const auto& one) { return !unable_to_write.contains(one); };
+        return 2 * std::ranges::count_if(well_in("zk"), writes) > std::ssize(tiers.at("zk"));
+    }
 
     /// Whether the database commits, after a failover if pg1 is away.
     bool commits() const {
@@ -63,8 +69,10 @@ struct Model {
     std::set<std::string> what_works() const {
         std::set<std::string> works;
         if (has_quorum()) works.insert("quorum");
-        if (commits()) works.insert("writes");
-        if (has_quorum() && !well_in("m").empty()) works.insert("leader");
+        if (commits() && !are_tables_locked) works.insert("writes");
+        if (has_quorum() && !well_in("m").empty() &&
+            !unable_to_write.contains(well_in("m").front()))
+            works.insert("leader");
         if (!well_in("b").empty()) works.insert("queries");
         if (!well_in("b").empty() && !well_in("r").empty()) works.insert("routes");
         if (!std::ranges::includes(disabled, well_in("w"))) works.insert("new tasks");
@@ -93,6 +101,7 @@ inline Model draw_model(std::mt19937& random, bool is_whole) {
     if (model.tiers["pg"].size() > 1) model.manager = static_cast<Manager>(below(6));
     if (is_whole && model.manager == Manager::strict && model.tiers["pg"].size() == 2)
         model.manager = Manager::synchronous;  // else it would not be redundant
+    model.are_tables_locked = !is_whole && below(30) == 0;
     const bool has_pods = below(3) > 0;
     for (auto& [name, health] : model.health) {
         using enum ModelPod::Known;
@@ -103,6 +112,8 @@ inline Model draw_model(std::mt19937& random, bool is_whole) {
         if (is_whole) continue;
         if (below(12) == 0) health = static_cast<Health>(1 + below(3));
         if (name[0] == 'w' && below(4) == 0) model.disabled.insert(name);
+        if ((name[0] == 'z' || name[0] == 'm') && below(12) == 0)
+            model.unable_to_write.insert(name);
         if (!has_pods) continue;
         if (below(12) == 0) health = Health::ending;
         if (!is_of_druid && below(25) == 0) model.pods[name].known = hidden;

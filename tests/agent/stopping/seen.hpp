@@ -31,7 +31,7 @@ struct Seen {
                                          {"r", &config.druid->routers}})
             std::ranges::transform(model.tiers[tier], std::back_inserter(*urls), Scene::url);
         scene.view() = cluster::empty_view(config, {}, scene.instant());
-        for (const auto time : {1s, 2s}) {
+        for (const auto time : {-2s, 1s, 2s}) {
             scene.at(time);
             for (const auto& [name, health] : model.health) {
                 if (health == Health::dead || health == Health::frozen) {
@@ -63,18 +63,36 @@ struct Seen {
                    model.well_in(tier).front() == name;
         };
         if (name[0] == 'z' && is_well && model.has_quorum()) {
-            scene.grants_session(name).says_state(name,
-                                                  test::state_of(leads("zk") ? leader : follower));
+            auto state = test::state_of(leads("zk") ? leader : follower);
+            transactions += 2;
+            state.log_queue = {transactions,
+                               model.unable_to_write.contains(name) ? 0 : transactions};
+            scene.grants_session(name).says_state(name, state);
         } else if (name[0] == 'z') {
             scene.fails_session(name, Reason::closed).says_state(name, test::state_of(not_serving));
         }
         if (name[0] == 'p') answer_as_database(name, is_well);
-        if (name[0] == 'm')
-            leads("m") ? scene.leads_both(name).works(name) : scene.denies_both(name);
+        if (name[0] == 'm') answer_as_master(name, leads("m"));
         if (name[0] == 'b') is_well ? scene.broker_serves(name) : scene.broker_not_ready(name);
         if (name[0] == 'r')
             is_well ? scene.checks_router(name).passes_query(name)
                     : scene.checks_router(name).fails_query_through(name, Reason::unavailable);
+    }
+
+    void answer_as_master(const std::string& name, bool leads) {
+        using enum cluster::StoreRead::Status;
+        scene.tells(name, {.session_timeout = 30s, .host = name});
+        leads ? scene.leads_both(name).works(name) : scene.denies_both(name);
+        if (!leads) return;
+        const cluster::StoreRead read{model.unable_to_write.contains(name) ? failed : succeeded};
+        record_answer(scene.view(),
+                      {cluster::checks::store_read, Scene::node(name), scene.answer(read)}, {});
+    }
+
+    std::string address_of(const std::string& name) const {
+        if (model.pods.empty()) return name;
+        return fmt::format("10.0.0.{}",
+                           1 + std::distance(model.pods.begin(), model.pods.find(name)));
     }
 
     bool works_now(const std::string& name) const {
@@ -91,6 +109,11 @@ struct Seen {
     cluster::DatabaseState state_of_primary() const {
         auto state = test::primary_state("pg1", 0x3000000, 1);
         state.clients.clear();
+        state.shows_waits = true;
+        if (model.are_tables_locked) state.waits = {{.age = 60}};
+        for (const auto& name : model.tiers.at("m"))
+            state.activity.push_back(
+                {address_of(name), model.unable_to_write.contains(name) ? 600.0 : 1.0});
         state.synchronous = {.configured = sync_state_of("pg2") != "async", .acknowledging = 0};
         for (const auto& name : model.tiers.at("pg") | std::views::drop(1)) {
             if (!works_now(name)) continue;
@@ -170,13 +193,12 @@ struct Seen {
         kubernetes.was_listed = true;
         for (const auto& [name, its] : model.pods) {
             const auto health = model.health.at(name);
-            const cluster::Pod pod{
-                .name = name,
-                .tier = name[0] == 'z' ? Tier::zookeeper : Tier::agent,
-                .address = fmt::format("10.0.0.{}", details.addresses.size() + 1),
-                .port = parse_endpoint(label_of(name))->port,
-                .worker = its.worker,
-                .state = health == Health::ending ? ending : ready};
+            const cluster::Pod pod{.name = name,
+                                   .tier = name[0] == 'z' ? Tier::zookeeper : Tier::agent,
+                                   .address = address_of(name),
+                                   .port = parse_endpoint(label_of(name))->port,
+                                   .worker = its.worker,
+                                   .state = health == Health::ending ? ending : ready};
             details.addresses[name] = pod.address;
             details.zones[pod.worker] = "zone-" + pod.worker;
             if (its.known == watched) kubernetes.pods.push_back(pod);
@@ -198,6 +220,7 @@ struct Seen {
     Model model;
     Scene scene;
     Details details;
+    double transactions = 0;
 };
 
 }  // namespace test_stop

@@ -138,6 +138,14 @@ TEST_CASE("what looks like a spare does not always count") {
     }
 }
 
+TEST_CASE("a yes says if the standby's access to the database was not checked") {
+    const auto* note = "It was not checked whether m2:8081 can reach the metadata store.";
+    Seen seen(small_model());
+    CHECK(!text_of(seen.ask("host=m1")).contains(note));
+    seen.scene.view().metadata->activity.last_use = {{"proxy", seen.scene.now()}};
+    CHECK_THAT(text_of(seen.ask("host=m1")), Catch::StartsWith("Yes") && Catch::Contains(note));
+}
+
 TEST_CASE("a part that the stop does not touch must be proved, too") {
     auto model = small_model();
     model.health["pg1"] = GENERATE(Health::dead, Health::frozen);

@@ -42,7 +42,8 @@ std::string announcement_of(const Server& server);
 
 net::HttpResponse answer_of_patroni(const World& world, const Server& server,
                                     std::string_view path);
-net::Rows answer_of_postgresql(const World& world, const Server& server);
+net::Rows answer_of_postgresql(const World& world, const Server& server,
+                               std::string_view statement);
 net::Rows answer_of_mysql(const World& world, const Server& server, std::string_view statement);
 
 /// The pods or the lock that `path` asks for, as JSON.

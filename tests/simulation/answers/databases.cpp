@@ -58,10 +58,61 @@ bool has_druid(const World& world, const Node& node) {
     return &world.databases.used_by_druid() == &node;
 }
 
+/// For each host with sessions at the server: how many seconds ago it used one.
+std::map<std::string, long> idle_hosts(const World& world, const Server& server) {
+    std::map<std::string, long> hosts;
+    for (const auto kind : {Kind::master, Kind::overlord}) {
+        for (const auto& master : world.druid.all(kind)) {
+            if (master.database != &server) continue;
+            const auto idle = (world.now - master.used_database_at) / 1s;
+            auto& least = hosts.try_emplace(master.server.address, idle).first->second;
+            least = std::min(least, idle);
+        }
+    }
+    return hosts;
+}
+
+std::string age_of_write(const Node& node) { return std::to_string(node.write_waits_for / 1s); }
+
+net::Rows account_at_postgresql(const World& world, const Server& server) {
+    std::vector<std::string> hosts;
+    for (const auto& [host, idle] : idle_hosts(world, server))
+        hosts.push_back(fmt::format(R"("{}":{})", host, idle));
+    return {{"connection_limit", "missing_rights", "activity"},
+            {{server.has(Defect::connection_limit) ? "5" : "100",
+              server.has(Defect::revoked_rights) ? "INSERT on druid_segments" : "",
+              fmt::format("{{{}}}", fmt::join(hosts, ","))}}};
+}
+
+net::Rows waits_at_postgresql(const Node& node) {
+    const bool is_locked = node.server.has(Defect::locked_tables);
+    return one_row({{"pid", "812"},
+                    {"verb", is_locked ? "INSERT" : "COMMIT"},
+                    {"age", age_of_write(node)},
+                    {"reason", is_locked ? "Lock relation" : "IO WALSync"},
+                    {"blocker", is_locked ? "session 790 of the user dba (psql, active)" : ""}});
+}
+
+net::Rows activity_at_mysql(const World& world, const Node& node) {
+    net::Rows rows{{"id", "host", "command", "time", "state", "beginning"}, {}};
+    for (const auto& [host, idle] : idle_hosts(world, node.server))
+        rows.cells.push_back({"1", host, "Sleep", std::to_string(idle), "", ""});
+    if (node.write_waits_for > 0s)
+        rows.cells.push_back({"812", world.server("m1").address, "Query", age_of_write(node),
+                              node.server.has(Defect::locked_tables)
+                                  ? "Waiting for global read lock"
+                                  : "waiting for handler commit",
+                              "INSERT INTO drui"});
+    return rows;
+}
+
 }  // namespace
 
-net::Rows answer_of_postgresql(const World& world, const Server& server) {
+net::Rows answer_of_postgresql(const World& world, const Server& server,
+                               std::string_view statement) {
     const auto& node = world.databases.nodes()[server.index];
+    if (statement.starts_with("\nWITH")) return account_at_postgresql(world, server);
+    if (statement.starts_with("\nSELECT pid")) return waits_at_postgresql(node);
     const auto flag = [](bool so) { return so ? "t" : "f"; };
     const auto receiver = !node.streams
                               ? ""
@@ -84,6 +135,9 @@ net::Rows answer_of_postgresql(const World& world, const Server& server) {
          {"waiting_commits", server.has(Defect::waiting_commits) ? R"({"sessions":3})" : ""},
          {"druid_sessions", has_druid(world, node) ? "5" : "0"},
          {"druid_origins", has_druid(world, node) ? "10.0.2.1" : ""},
+         {"has_druid_user", "t"},
+         {"sees_all", "t"},
+         {"oldest_waiting", age_of_write(node)},
          {"has_patroni", flag(world.setup.store == Store::patroni)}});
 }
 
@@ -108,7 +162,12 @@ net::Rows answer_of_mysql(const World& world, const Server& server, std::string_
         return one_row({{"sessions", has_druid(world, node) ? "5" : "0"},
                         {"origins", has_druid(world, node) ? "10.0.2.1" : ""},
                         {"binlog_readers", std::to_string(clients_of(world, node).size())},
+                        {"oldest", age_of_write(node)},
+                        {"connection_limit", server.has(Defect::connection_limit) ? "5" : "0"},
                         {"process", "1"}});
+    if (statement.contains(" AS beginning")) return activity_at_mysql(world, node);
+    if (statement.contains(" AS holder") && server.has(Defect::locked_tables))
+        return one_row({{"waiter", "812"}, {"holder", "790"}});
     return {};
 }
 

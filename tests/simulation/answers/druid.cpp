@@ -148,6 +148,20 @@ HttpAnswer redirect(const Election& election, const Master& master, std::string_
     return net::HttpResponse{.status = 307, .location = holder->server().url().append(path)};
 }
 
+/// For the history of a configuration.
+HttpAnswer read_of_database(const World& world, const Server& master) {
+    const auto& database = world.databases.used_by_druid().server;
+    const auto cut = master.cuts.find(&database);
+    if (database.is_silent() || (cut != master.cuts.end() && cut->second == Server::Cut::dropped))
+        return {};
+    if (database.works() && world.databases.admit(master)) return http(200, "[]");
+    return http(500,
+                fmt::format("<title>Error 500 org.postgresql.util.PSQLException: {}</title>",
+                            database.has(Defect::changed_password)
+                                ? "FATAL: password authentication failed for user &quot;druid&quot;"
+                                : "Connection to db:5432 refused."));
+}
+
 HttpAnswer answer_of_master(const World& world, const Server& server, std::string_view path) {
     const auto& election = election_for(world, path);
     const auto* master = election.find(server);
@@ -159,7 +173,9 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     // This needs only the announcements, and no database (ClusterResource.java).
     if (what == "cluster") return http(200, list_of_processes(world));
     if (server.has(Defect::hanging_work)) return {};
-    if (!master->does_its_work() || world.hits(server, Defect::failing_work)) return http(500);
+    if (world.hits(server, Defect::failing_work)) return http(500);
+    if (what.contains("/history?interval=")) return read_of_database(world, server);
+    if (!master->does_its_work()) return http(500);
     if (what.starts_with("supervisor")) return answer_about_supervisors(world, server, what);
     return http(200, election.role() == Role::overlord ? work_of_overlord(world, what)
                                                        : work_of_coordinator(world, *master, what));

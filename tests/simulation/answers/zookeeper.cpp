@@ -42,6 +42,12 @@ std::string answer_to_word(const World& world, const Member& member, std::string
                            waiting, member.zxid, mode);
     auto text = fmt::format("zk_version\t3.8.0\nzk_server_state\t{}\nzk_outstanding_requests\t{}\n",
                             mode, waiting);
+    text += fmt::format(
+        "zk_prep_processor_request_queued\t{0}\nzk_cnt_prep_processor_queue_time_ms\t{1}\n"
+        "zk_sync_processor_request_queued\t{1}\nzk_cnt_sync_processor_queue_time_ms\t{2}\n"
+        "zk_digest_mismatches_count\t{3}\nzk_cnt_updatelatency\t{4}\nzk_sum_updatelatency\t{5}\n",
+        member.requests, member.prepared, member.logged, member.digest_mismatches, member.updates,
+        member.latency.count());
     if (leads && !world.ensemble.is_standalone(member))
         text += fmt::format("zk_synced_followers\t{}\n",
                             member.is_foreign() ? 0 : world.ensemble.followers());
@@ -65,6 +71,7 @@ bool answer_of_member(const World& world, const Server& server, std::string_view
     const bool commits =
         member.is_foreign() || (world.ensemble.writes() && member.votes() && !member.is_behind());
     if (!connection.elections) {
+        if (server.has(Defect::stuck_listener)) return false;
         const bool is_full = server.has(Defect::no_free_connection);
         if (request.size() == 4 && !is_full)
             connection.output = answer_to_word(world, member, request);

@@ -56,6 +56,45 @@ void expect_of_database(Expectations& alerts, const Databases::Node& node) {
                 [&] { return server.has(Defect::lost_slot); });
     alerts.must("metadata CommitsStalled", 20s, itself,
                 [&] { return server.has(Defect::waiting_commits); });
+    alerts.must("metadata WritesBlocked", 35s, itself, [&] { return node.write_waits_for > 0s; });
+    alerts.must("metadata RightsMissing", 40s, itself,
+                [&] { return server.has(Defect::revoked_rights); });
+    alerts.must("metadata ConnectionLimitReached", 70s, itself,
+                [&] { return server.has(Defect::connection_limit); });
+    alerts.must(named("NewConnectionsFail"), 100s, {.about = {&node.server}, .needs_past = true},
+                [&] { return server.has(Defect::stuck_listener); });
+}
+
+void expect_of_access(Expectations& alerts, Server& master) {
+    const auto& world = alerts.world;
+    const auto& databases = world.databases;
+    const auto leads = [&] {
+        return any_of(world.druid.elections(), [&](const Election& one) {
+            return one.find(master) && one.find(master)->leads();
+        });
+    };
+    alerts.must("metadata LeaderWithoutDatabase", 75s,
+                {.about = {&master}, .needs_past = true, .needs_blocking_request = true},
+                [&, leads] {
+                    return leads() && !databases.admit(master) && databases.take_writes() &&
+                           !databases.block_writes();
+                });
+    alerts.may("metadata LeaderWithoutDatabase",
+               [&, leads] { return leads() && !databases.can_be_read_by(master); });
+    // The page about a fault that comes and goes ends within 3 min (docs/health.md).
+    alerts.may(
+        "metadata LeaderWithoutDatabase",
+        [&, leads] { return leads() && master.has_partial_fault && !databases.admit(master); },
+        3min);
+    const auto alert = alert_about(master, "StandbyWithoutDatabase");
+    alerts.may(alert, [&] { return !databases.admit(master); }, 90s);
+    // Sessions don't tell two processes on one host apart.
+    if (world.setup.shares_machines && world.setup.has_separate_overlords()) return;
+    alerts.must(alert, 4min,
+                {.about = world.all(Kind::database) + Servers{&master},
+                 .witnesses = without(world.all(master.kind), master) + world.all(Kind::database),
+                 .needs_past = true},
+                [&, leads] { return master.works() && !leads() && !databases.admit(master); });
 }
 
 }  // namespace
@@ -95,7 +134,8 @@ void expect_of_databases(Expectations& alerts) {
     }
 
     const auto can_be_promoted = [](const Databases::Node& node) {
-        return node.streams && (node.server.is_sound() || node.server.has(Defect::keeps_druid));
+        return node.streams && (node.server.is_sound() || node.server.has(Defect::keeps_druid) ||
+                                node.server.has(Defect::stuck_listener));
     };
     const auto has_no_candidate = [&, can_be_promoted] { return none_of(nodes, can_be_promoted); };
     const auto is_slow = [](const Server* its) { return its->has(Defect::slow_replay); };
@@ -107,6 +147,13 @@ void expect_of_databases(Expectations& alerts) {
     });
     expect_failovers(alerts, "metadata", alerts.past.primaries(), servers);
     for (const auto& node : nodes) expect_of_database(alerts, node);
+    for (auto* master : world.all(Kind::master) + world.all(Kind::overlord))
+        expect_of_access(alerts, *master);
+    alerts.must("agent VerdictUnknown", 5min + 20s,
+                {.about = servers + world.all(Kind::master),
+                 .witnesses = world.servers,
+                 .needs_past = true},
+                [&] { return world.agent.has_no_route_to_endpoint; });
 }
 
 }  // namespace druidwatch::simulation

@@ -18,7 +18,8 @@ std::vector<std::string> alerts_about(const Losses::Service& service) {
         case Kind::member:
             return {"zookeeper QuorumLost"};
         case Kind::database:
-            return {"metadata NoPrimary", "metadata EndpointNotPrimary"};
+            return {"metadata NoPrimary", "metadata EndpointNotPrimary",
+                    "metadata LeaderWithoutDatabase"};
         case Kind::broker:
             return {"broker NoneServing"};
         case Kind::router:

@@ -148,6 +148,14 @@ void expect_of_role(Expectations& alerts, const Election& election) {
                any_of(masters, [](const auto& master) { return !master.process.can_read(); });
     });
 
+    // After the repair, a standby shows its access only with its next read.
+    alerts.may(
+        tier + " NoStandby",
+        [&, servers] {
+            return !all_of(servers, [&](const Server* its) { return world.databases.admit(*its); });
+        },
+        90s);
+
     const auto& leaders = past.leaders_of(election.role());
     const auto count_within = [&](const std::vector<Time>& times, milliseconds within) {
         return count_if(times, [&](Time one) { return past.is_recent(one, within); });
@@ -233,6 +241,13 @@ void expect_of_masters(Expectations& alerts) {
                  .needs_past = true,
                  .needs_blocking_request = true},
                 [=] { return any_of(servers, has_other_base_path); });
+
+    // The configuration takes the Coordinators for Overlords, so no row about that role has a
+    // result.
+    alerts.may("agent VerdictUnknown", [&setup = world.setup] {
+        return setup.has_separate_overlords() && !setup.watches(Kind::overlord) &&
+               setup.watches(Kind::master);
+    });
 
     // Until a Coordinator answers, the agent takes those in the file for the Overlords, too.
     for (const auto* alert : {"master NoneServing", "overlord NoLeader", "overlord NoStandby"}) {

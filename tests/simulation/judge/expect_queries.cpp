@@ -150,7 +150,8 @@ bool fails_wide_queries(const World& world, const Process& broker) {
         return (broker.historicals & world.druid.segments.hot())[server.index] &&
                world.druid.segments.count_on(server.index) > 0 &&
                (!server.works() || server.defect == unreadable_files ||
-                its.cuts.contains(&server) || its.has(failing_data_servers));
+                server.defect == failing_requests || its.cuts.contains(&server) ||
+                its.has(failing_data_servers));
     });
 }
 

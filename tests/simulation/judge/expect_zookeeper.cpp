@@ -40,7 +40,17 @@ void expect_of_member(Expectations& alerts, const Ensemble::Member& member) {
     alerts.may(named("LearnersOutOfSync"), [&] { return !member.votes(); });
     alerts.must(named("RequestsBacklogged"), 80s, by_others,
                 [&] { return server.has(Defect::backlog); });
-    if (!only_srvr) return;
+    alerts.must(named("NewConnectionsFail"), 1min, by_change,
+                [&] { return server.has(Defect::stuck_listener); });
+    if (!only_srvr) {
+        alerts.must(named("RequestsBacklogged"), 100s, by_quorum,
+                    [&] { return server.has(Defect::slow_disk) && member.votes(); });
+        alerts.must(named("LogStalled"), 45s, by_others,
+                    [&] { return member.votes() && !member.acknowledges(); });
+        alerts.must(named("DataDiffers"), 1min, by_others,
+                    [&] { return server.has(Defect::lost_znodes) && member.votes(); });
+        return;
+    }
     // No leader counts its followers. Then a silence of a minute must be proof enough.
     for (const auto& alert : {named("MemberDown"), std::string("zookeeper QuorumAtRisk")})
         alerts.allow(alert, Allowance::long_silence, [&] { return world.is_out_of_sight(server); });
@@ -64,8 +74,10 @@ void expect_of_zookeeper(Expectations& alerts) {
         });
     });
     const auto has_no_spare = [&] {
-        return 2 * (count_if(ensemble.members(), &Ensemble::Member::votes) - 1) <=
-               std::ssize(ensemble.members());
+        // `srvr` does not show whether a member writes its log.
+        const auto counts = world.setup.allows_only_srvr ? &Ensemble::Member::votes
+                                                         : &Ensemble::Member::acknowledges;
+        return 2 * (count_if(ensemble.members(), counts) - 1) <= std::ssize(ensemble.members());
     };
     alerts.must("zookeeper QuorumAtRisk", world.setup.allows_only_srvr ? 100s : 45s,
                 {.about = servers, .needs_quorum = true, .is_warning_about_pods = true},

@@ -10,7 +10,9 @@ bool is_master(const Server* server) {
 
 /// A leader without a free connection does not answer `mntr`.
 bool is_full_leader(const Ensemble::Member& member) {
-    return member.mode == Ensemble::Mode::leading && member.server.has(Defect::no_free_connection);
+    return member.mode == Ensemble::Mode::leading &&
+           (member.server.has(Defect::no_free_connection) ||
+            member.server.has(Defect::stuck_listener));
 }
 
 }  // namespace
@@ -115,8 +117,9 @@ void Past::follow_sessions() {
         auto& session = sessions_[server.index];
         if (do_all_end || !member.votes() || world_.is_out_of_sight(server))
             session.ended_at = world_.now;
-        const bool grants_none =
-            server.has(Defect::behind_leader) || server.has(Defect::no_free_connection);
+        const bool grants_none = server.has(Defect::behind_leader) ||
+                                 server.has(Defect::stuck_listener) ||
+                                 server.has(Defect::no_free_connection);
         session.is_held = !is_recent(session.ended_at, 5s) && (session.is_held || !grants_none);
     }
 }

@@ -35,6 +35,11 @@ Users::Users(const World& world, const Past& past, const Alertmanager& alertmana
                           10s,
                           90s,
                           {.about = world.all(Kind::database)}});
+        needs_.push_back({"users commits",
+                          [&world] { return !world.databases.block_writes(); },
+                          25s,
+                          90s,
+                          {.about = world.all(Kind::database)}});
     }
     for (const auto& election : world.druid.elections()) {
         if (!world.setup.watches(election.masters().front().server().kind)) continue;

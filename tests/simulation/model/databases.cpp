@@ -14,6 +14,8 @@ void Databases::step(Time now) {
     }
     for (auto& node : nodes_) {
         replicate(node, now);
+        node.write_waits_for = node.blocked.of(
+            node.server.has(Defect::locked_tables) || node.server.has(Defect::stalled_disk), now);
         if (node.is_writable || node.applied == primary().applied) node.caught_up_at = now;
     }
 }
@@ -71,6 +73,17 @@ const Databases::Node& Databases::used_by_druid() const {
     const auto keeping = std::ranges::find_if(
         nodes_, [](const Node& node) { return node.server.has(Defect::keeps_druid); });
     return keeping == nodes_.end() ? endpoint() : *keeping;
+}
+
+bool Databases::block_writes() const {
+    return used_by_druid().write_waits_for > 0s ||
+           used_by_druid().server.has(Defect::revoked_rights);
+}
+
+bool Databases::admit(const Server& master) const {
+    const auto& server = used_by_druid().server;
+    return !master.cuts.contains(&server) && master.defect != Defect::no_database &&
+           !server.has(Defect::changed_password);
 }
 
 bool Databases::take_writes() const {

@@ -25,6 +25,8 @@ class Databases {
         Log applied{1, 1, 1};
         Duration silence{};  ///< of its stream
         Time caught_up_at{0};
+        Duration blocked{};
+        milliseconds write_waits_for{0};  ///< Druid always has something to write
 
         bool leads() const { return server.works() && is_writable; }
     };
@@ -49,8 +51,15 @@ class Databases {
     const Node& standby() const { return nodes_[(primary_ + 1) % nodes_.size()]; }
     const Node& endpoint() const { return is_endpoint_wrong ? standby() : primary(); }
     const Node& used_by_druid() const;
-    /// Whether Druid can write.
+    /// Whether Druid's server is a primary that commits.
     bool take_writes() const;
+    /// Whether that server lets Druid's writes wait, or refuses them.
+    bool block_writes() const;
+    /// Whether the network and the password let this master in.
+    bool admit(const Server& master) const;
+    bool can_be_read_by(const Server& master) const {
+        return endpoint().server.works() && admit(master);
+    }
     Time store_seen_at() const { return store_seen_at_; }
     bool has_leader_key() const { return has_leader_key_; }
 

@@ -25,7 +25,8 @@ void Druid::step(Time now) {
     for (auto& one : elections_) one.step(now);
     const auto* overlord = election(Role::overlord).leader();
     supervisor.step(now, overlord && overlord->does_its_work() ? overlord : nullptr, has_workers,
-                    databases_.take_writes());
+                    databases_.take_writes() && !databases_.block_writes() &&
+                        (!overlord || databases_.admit(overlord->server())));
     for (const auto& master : election(Role::coordinator).masters()) {
         auto& run = runs_[master.server().index];
         if (master.does_its_work() && !master.server().has(Defect::hanging_duties) &&
@@ -42,6 +43,7 @@ void Druid::step(Process& process, Time now) {
     if (process.client) process.client->step(now);
     const bool was_announced = process.is_announced;
     announce(process);
+    if (server.kind <= Kind::overlord) use_database(process, now);
     const auto stopped_for = process.stopped.of(server.is_stopped(), now);
     if (process.client && was_announced != process.is_announced) {
         process.has_lost_session_early =
@@ -62,6 +64,22 @@ void Druid::step(Process& process, Time now) {
         process.unready.of(!process.is_ready(), now) >= (server.is_silent() ? 4200ms : 2s);
     process.is_in_rotation = server.defect == Defect::unchecked_by_balancer ||
                              (!fails_checks && server.defect != Defect::not_in_balancer);
+}
+
+/// A leader uses the database all the time, and a standby once a minute.
+void Druid::use_database(Process& master, Time now) {
+    if (master.server.is_stopped()) {
+        master.database = nullptr;
+        master.reads_config_at = now;
+    }
+    const bool leads = any_of(elections_, [&](const Election& one) {
+        return one.find(master.server) && one.find(master.server)->claims;
+    });
+    if (!master.server.is_alive() || (!leads && now < master.reads_config_at)) return;
+    master.reads_config_at = now + 1min;
+    if (!databases_.can_be_read_by(master.server)) return;
+    master.database = &databases_.used_by_druid().server;
+    master.used_database_at = now;
 }
 
 /// In ZooKeeper, an announcement ends with its session. In Kubernetes it is a label, which stays

@@ -51,6 +51,7 @@ class Druid {
 
   private:
     void announce(Process& process);
+    void use_database(Process& master, Time now);
     void step(Process& process, Time now);
 
     const Setup& setup_;

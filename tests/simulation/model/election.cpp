@@ -24,8 +24,8 @@ void Election::step(Time now) {
         } else if (master.server().is_alive()) {
             follow_lock(master);
         }
-        master.has_read_database =
-            master.claims && (master.has_read_database || databases_.endpoint().server.works());
+        master.has_read_database = master.claims && (master.has_read_database ||
+                                                     databases_.can_be_read_by(master.server()));
     }
 }
 
@@ -66,7 +66,7 @@ void Election::follow_latch(Master& master) {
     // An Overlord says that it leads when it is ready, a Coordinator before. An Overlord that can't
     // read the database tries for 3 s, and then waits as long (measured with Druid 33).
     if (role_ == Role::coordinator ? first_for > 0ms
-                                   : first_for >= 200ms && databases_.endpoint().server.works()) {
+                                   : first_for >= 200ms && databases_.can_be_read_by(server)) {
         begin_to_lead(master);
     } else if (first_for > 3s) {
         leave_latch(master, 3s);

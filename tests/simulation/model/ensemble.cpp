@@ -12,6 +12,18 @@ void enter_election(Ensemble::Member& member) {
     member.unheard = {};
 }
 
+/// The agent itself sends two requests a second that are transactions.
+void count_request(Ensemble::Member& member, Time now) {
+    const auto& server = member.server;
+    ++member.requests;
+    if (!member.is_stuck()) member.prepared = member.requests;
+    if (!server.has(Defect::stalled_disk)) member.logged = member.prepared;
+    if (server.has(Defect::lost_znodes)) ++member.digest_mismatches;
+    if (server.has(Defect::slow_disk) && now % 2s != 0s) return;
+    ++member.updates;
+    member.latency += server.has(Defect::slow_disk) ? 1900ms : 2ms;
+}
+
 }  // namespace
 
 Ensemble::Ensemble(const Servers& servers, Random& random) : random_(random) {
@@ -24,6 +36,7 @@ void Ensemble::step(Time now) {
     writes_ = false;
     for (auto& member : members_) {
         if (member.server.is_stopped()) enter_election(member);
+        if (member.votes() && now % 500ms == 0s) count_request(member, now);
     }
     const auto leader = std::ranges::find(members_, Mode::leading, &Member::mode);
     if (leader == members_.end()) return elect();
@@ -72,10 +85,8 @@ void Ensemble::lead(const Member& leader) {
         }
     }
     if (!is_majority(1 + followers())) return elect();
-    // A member acknowledges a transaction when its disk has it.
-    writes_ = leader.can_vote() && is_majority(count_if(members_, [](const Member& member) {
-                  return member.votes() && !member.server.has(Defect::stalled_disk);
-              }));
+    writes_ = leader.can_vote() && !leader.is_stuck() &&
+              is_majority(count_if(members_, &Member::acknowledges));
 }
 
 std::ptrdiff_t Ensemble::followers() const {
@@ -84,7 +95,8 @@ std::ptrdiff_t Ensemble::followers() const {
 
 bool Ensemble::grants_sessions(const Member& member) const {
     return writes_ && member.votes() && !member.is_behind() &&
-           !member.server.has(Defect::no_free_connection);
+           !member.server.has(Defect::no_free_connection) &&
+           !member.server.has(Defect::stuck_listener);
 }
 
 /// Sessions end in groups, up to 2.3 s late (measured with Druid: 6.7 and 32.3 s for timeouts of 6

@@ -20,6 +20,13 @@ class Ensemble {
         Duration unheard{};  ///< by its leader
         std::optional<Time> joins_at{};  ///< when it follows the leader that it has found
         std::uint64_t zxid = 0;
+        // The counters of `mntr`.
+        int requests = 0;
+        int prepared = 0;
+        int logged = 0;
+        int digest_mismatches = 0;
+        int updates = 0;
+        milliseconds latency{0};  ///< of all updates
 
         bool serves() const { return mode != Mode::looking; }
         bool is_foreign() const {
@@ -27,6 +34,11 @@ class Ensemble {
         }
         bool can_vote() const { return server.works() && !server.is_isolated && !is_foreign(); }
         bool votes() const { return serves() && can_vote(); }
+        /// A member acknowledges a transaction when its disk has it.
+        bool acknowledges() const { return votes() && !server.has(Defect::stalled_disk); }
+        bool is_stuck() const {
+            return mode == Mode::leading && server.has(Defect::stuck_requests);
+        }
         bool is_behind() const {
             return mode == Mode::following && server.has(Defect::behind_leader);
         }

@@ -17,6 +17,9 @@ struct Process {
     Ensemble::SessionId announced_by = 0;
     /// It has been connected for 3 s since its start. It stays ready without ZooKeeper.
     bool has_started = false;
+    const Server* database = nullptr;  ///< at which a master has sessions
+    Time used_database_at{0};
+    Time reads_config_at{0};
     Duration connected{};
     Indexes brokers{};           ///< that were announced when it last could read that
     Indexes historicals{};       ///< the same

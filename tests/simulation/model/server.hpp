@@ -59,8 +59,13 @@ enum class Defect {
     refuses_agent,
     ignores_agent,
     slow_answers,
-    // Of a ZooKeeper member.
+    // Of a ZooKeeper member or a database.
     stalled_disk,
+    stuck_listener,
+    // Of a ZooKeeper member.
+    slow_disk,
+    stuck_requests,
+    lost_znodes,
     backlog,
     no_free_connection,
     behind_leader,
@@ -74,6 +79,10 @@ enum class Defect {
     lost_slot,
     keeps_druid,
     paused_patroni,
+    locked_tables,
+    revoked_rights,
+    changed_password,
+    connection_limit,
     // Of a master.
     old_curator,
     no_candidate,
@@ -84,6 +93,7 @@ enum class Defect {
     hanging_work,
     hanging_duties,
     no_rules,
+    no_database,
     lacks_extension,
     failing_supervisor_status,
     wrong_redirect,

@@ -72,6 +72,7 @@ class World {
         bool runs = true;
         bool is_starved = false;  ///< it gets no CPU time
         bool has_no_name_server = false;
+        bool has_no_route_to_endpoint = false;
         int restarts = 0;
     } agent;
     /// Is called when a process of Druid gets a request of an agent. If it returns true, the

@@ -406,6 +406,21 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {1, 3min, brokers_cut("drop-between"), watches_data_paths},
         {0, 4min, happens("isolate", broker), watches_announcements},
         {0, 4min, happens("isolate", one_of("historicals")), watches_announcements},
+        // Of servers that answer, and don't write.
+        {2, 2min, happens("lock-tables", these("primary"))},
+        {1, 2min, happens("stall-disk", these("primary"))},
+        {1, 2min, happens("revoke-rights", these("primary")), has_standby_of<Store::mysql, false>},
+        {2, 2min, happens("change-password", these("primary"))},
+        {1, 2min, happens("limit-connections", these("primary"))},
+        {1, 2min, happens("stop-listener", these("primary"))},
+        {2, 2min, happens("lose-database", one_of("masters"))},
+        {0, 5min, happens("lose-database", these("m2")), has_both_roles},
+        {2, 2min, happens("stall-disk", member), allows_mntr},
+        {1, 2min, happens("slow-disk", these("members")), allows_mntr},
+        {1, 1min, happens("stop-requests", these("members")), allows_mntr},
+        {1, 2min, happens("lose-znodes", these("zk1")), allows_mntr},
+        {1, 2min, happens("stop-listener", member), watches_three_members},
+        {0, 6min, happens("hide-endpoint"), has_one_agent},
     };
     return kinds;
 }
@@ -525,7 +540,7 @@ class Planner {
             {"primary", "databases"},         {"standby", "databases"},
             {"leaders", "masters"},           {"cut-replication", "databases"},
             {"misdirect-druid", "databases"}, {"lose-patroni-store", "databases"},
-            {"lose-name-server", "all"}};
+            {"hide-endpoint", "databases"},   {"lose-name-server", "all"}};
         const auto& first = step.words.empty() ? step.verb : step.words.front();
         if (groups.contains(first)) return names_of(servers_named({groups.at(first)}, world_));
         return step.words.empty() ? Words{step.verb} : names_of(servers_named(step.words, world_));

@@ -51,7 +51,10 @@ class SimulatedSession {
   private:
     Task<Result<void>> wait(const char* attempted, Monotonic deadline) {
         const auto has_ended = [&] {
-            return network_.is_served(connection_) || network_.is_closed(connection_);
+            const bool is_ignored =
+                state == State::awaits_login && server().has(simulation::Defect::stuck_listener);
+            return (network_.is_served(connection_) && !is_ignored) ||
+                   network_.is_closed(connection_);
         };
         if (!co_await network_.wait(loop_, deadline, has_ended))
             co_return simulation::failure(Reason::timed_out, attempted, target_);
@@ -85,13 +88,14 @@ Task<Result<void>> PostgresConnection::connect(PostgresTarget target, Monotonic 
     return impl_->connect(std::move(target), deadline);
 }
 
-Task<Result<Rows>> PostgresConnection::query(const std::string&, std::vector<std::string>,
+Task<Result<Rows>> PostgresConnection::query(const std::string& sql, std::vector<std::string>,
                                              Monotonic deadline) {
     const auto answered = co_await impl_->query(deadline, Impl::State::awaits_answer);
     if (!answered) co_return std::unexpected(answered.error());
-    co_return answer_of_postgresql(impl_->world(), impl_->server());
+    co_return answer_of_postgresql(impl_->world(), impl_->server(), sql);
 }
 
+void PostgresConnection::note_server_process(int) {}
 bool PostgresConnection::awaits_login() const { return impl_->state == Impl::State::awaits_login; }
 bool PostgresConnection::awaits_answer() const {
     return impl_->state == Impl::State::awaits_answer;

@@ -77,6 +77,10 @@ const Server* Network::server_at(const net::Addresses& addresses, std::uint16_t 
 net::Task<Result<Network::Connection>> Network::connect(net::Loop& loop, Endpoint endpoint,
                                                         Monotonic deadline) {
     const auto addresses = co_await loop.resolver().resolve(endpoint.host, deadline);
+    if (has_faults_ && world.agent.has_no_route_to_endpoint && endpoint.host == "db") {
+        co_await wait(loop, deadline, [] { return false; });
+        co_return failure(Reason::timed_out);
+    }
     const auto* server = addresses ? server_at(*addresses, endpoint.port) : nullptr;
     const auto is_answered = [&] { return !server || reaches(*server); };
     const auto accepts = [&] { return server && reaches(*server) && !is_refused_by(*server); };

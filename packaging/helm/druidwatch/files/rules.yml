@@ -515,6 +515,105 @@ groups:
           summary: 'A ZooKeeper member rejects new sessions.'
           description: '{{ $labels.druid_cluster }} has a ZooKeeper member that rejects sessions: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/SessionUnusable{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNewConnectionsFail
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="zookeeper"}
+              or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="zookeeper"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NewConnectionsFail",tier="zookeeper"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="zookeeper"}
+                or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="zookeeper"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNewConnectionsFail",alertstate="firing",tier="zookeeper"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="zookeeper"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="zookeeper"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: warning
+          tier: zookeeper
+        annotations:
+          summary: 'A ZooKeeper member accepts no new connection.'
+          description: '{{ $labels.druid_cluster }} has a ZooKeeper member that accepts no new connection: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaLogStalled
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="LogStalled",state="violated",tier="zookeeper"}
+              or last_over_time(druid_ha_invariant{invariant="LogStalled",state="violated",tier="zookeeper"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="LogStalled",tier="zookeeper"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="LogStalled",state="unknown",tier="zookeeper"}
+                or last_over_time(druid_ha_invariant{invariant="LogStalled",state="unknown",tier="zookeeper"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaLogStalled",alertstate="firing",tier="zookeeper"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="LogStalled",tier="zookeeper"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="LogStalled",tier="zookeeper"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 15s
+        labels:
+          severity: warning
+          tier: zookeeper
+        annotations:
+          summary: 'A ZooKeeper member serves, but does not write its log.'
+          description: '{{ $labels.druid_cluster }} has a ZooKeeper member that does not write its log: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/LogStalled{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataDiffers
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="DataDiffers",state="violated",tier="zookeeper"}
+              or last_over_time(druid_ha_invariant{invariant="DataDiffers",state="violated",tier="zookeeper"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataDiffers",tier="zookeeper"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="DataDiffers",state="unknown",tier="zookeeper"}
+                or last_over_time(druid_ha_invariant{invariant="DataDiffers",state="unknown",tier="zookeeper"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaDataDiffers",alertstate="firing",tier="zookeeper"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="DataDiffers",tier="zookeeper"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataDiffers",tier="zookeeper"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: warning
+          tier: zookeeper
+        annotations:
+          summary: 'A ZooKeeper member has other data than its leader.'
+          description: '{{ $labels.druid_cluster }} has a ZooKeeper member with other data than its leader: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/zookeeper/DataDiffers{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-metadata
     rules:
       - alert: DruidHaManagerStoreLost
@@ -1012,6 +1111,171 @@ groups:
           summary: 'Commits in the metadata store wait.'
           description: '{{ $labels.druid_cluster }} has commits that wait in the metadata store.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/CommitsStalled{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaWritesBlocked
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="WritesBlocked",state="violated",tier="metadata"}
+              or last_over_time(druid_ha_invariant{invariant="WritesBlocked",state="violated",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="WritesBlocked",tier="metadata"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="WritesBlocked",state="unknown",tier="metadata"}
+                or last_over_time(druid_ha_invariant{invariant="WritesBlocked",state="unknown",tier="metadata"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaWritesBlocked",alertstate="firing",tier="metadata"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="WritesBlocked",tier="metadata"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="WritesBlocked",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 20s
+        labels:
+          severity: critical
+          tier: metadata
+        annotations:
+          summary: 'Druid''s writes to the metadata store wait.'
+          description: '{{ $labels.druid_cluster }} has writes that wait in the metadata store.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/WritesBlocked{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaRightsMissing
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="RightsMissing",state="violated",tier="metadata"}
+              or last_over_time(druid_ha_invariant{invariant="RightsMissing",state="violated",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="RightsMissing",tier="metadata"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="RightsMissing",state="unknown",tier="metadata"}
+                or last_over_time(druid_ha_invariant{invariant="RightsMissing",state="unknown",tier="metadata"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaRightsMissing",alertstate="firing",tier="metadata"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="RightsMissing",tier="metadata"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="RightsMissing",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 15s
+        labels:
+          severity: critical
+          tier: metadata
+        annotations:
+          summary: 'Druid''s database user may not write to Druid''s tables.'
+          description: '{{ $labels.druid_cluster }} has a database user that may not write to Druid''s tables.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/RightsMissing{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaLeaderWithoutDatabase
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="LeaderWithoutDatabase",state="violated",tier="metadata"}
+              or last_over_time(druid_ha_invariant{invariant="LeaderWithoutDatabase",state="violated",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="LeaderWithoutDatabase",tier="metadata"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="LeaderWithoutDatabase",state="unknown",tier="metadata"}
+                or last_over_time(druid_ha_invariant{invariant="LeaderWithoutDatabase",state="unknown",tier="metadata"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaLeaderWithoutDatabase",alertstate="firing",tier="metadata"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="LeaderWithoutDatabase",tier="metadata"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="LeaderWithoutDatabase",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: critical
+          tier: metadata
+        annotations:
+          summary: 'A leader of Druid can''t use the metadata store.'
+          description: '{{ $labels.druid_cluster }} has a leader that can''t use the metadata store.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/LeaderWithoutDatabase{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaConnectionLimitReached
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="ConnectionLimitReached",state="violated",tier="metadata"}
+              or last_over_time(druid_ha_invariant{invariant="ConnectionLimitReached",state="violated",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="ConnectionLimitReached",tier="metadata"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="ConnectionLimitReached",state="unknown",tier="metadata"}
+                or last_over_time(druid_ha_invariant{invariant="ConnectionLimitReached",state="unknown",tier="metadata"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaConnectionLimitReached",alertstate="firing",tier="metadata"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="ConnectionLimitReached",tier="metadata"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="ConnectionLimitReached",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 45s
+        labels:
+          severity: warning
+          tier: metadata
+        annotations:
+          summary: 'Druid''s database user has reached its connection limit.'
+          description: '{{ $labels.druid_cluster }} has a database user at its connection limit.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ConnectionLimitReached{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNewConnectionsFail
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="metadata"}
+              or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NewConnectionsFail",tier="metadata"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="metadata"}
+                or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="metadata"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNewConnectionsFail",alertstate="firing",tier="metadata"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="metadata"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="metadata"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 20s
+        labels:
+          severity: warning
+          tier: metadata
+        annotations:
+          summary: 'A metadata store node accepts no new connection.'
+          description: '{{ $labels.druid_cluster }} has a metadata store node that accepts no new connection: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRetainedWalGrowing
         expr: |-
           (
@@ -1211,6 +1475,39 @@ groups:
           summary: 'A master is down.'
           description: '{{ $labels.druid_cluster }} has a master down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/NodeDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaStandbyWithoutDatabase
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="StandbyWithoutDatabase",state="violated",tier="master"}
+              or last_over_time(druid_ha_invariant{invariant="StandbyWithoutDatabase",state="violated",tier="master"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="StandbyWithoutDatabase",tier="master"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="StandbyWithoutDatabase",state="unknown",tier="master"}
+                or last_over_time(druid_ha_invariant{invariant="StandbyWithoutDatabase",state="unknown",tier="master"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaStandbyWithoutDatabase",alertstate="firing",tier="master"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="StandbyWithoutDatabase",tier="master"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="StandbyWithoutDatabase",tier="master"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: warning
+          tier: master
+        annotations:
+          summary: 'A standby master does not reach the metadata store.'
+          description: '{{ $labels.druid_cluster }} has a standby master that does not reach the metadata store: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/StandbyWithoutDatabase{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaConfigurationDiverges
         expr: |-
           (
@@ -3564,6 +3861,38 @@ groups:
           summary: 'Some checks of a node can''t run.'
           description: '{{ $labels.druid_cluster }} has a node on which some checks can''t run: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/TargetUnknown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaVerdictUnknown
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="VerdictUnknown",state="violated",tier="agent"}
+              or last_over_time(druid_ha_invariant{invariant="VerdictUnknown",state="violated",tier="agent"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="VerdictUnknown",tier="agent"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="VerdictUnknown",state="unknown",tier="agent"}
+                or last_over_time(druid_ha_invariant{invariant="VerdictUnknown",state="unknown",tier="agent"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaVerdictUnknown",alertstate="firing",tier="agent"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="VerdictUnknown",tier="agent"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="VerdictUnknown",tier="agent"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        labels:
+          severity: warning
+          tier: agent
+        annotations:
+          summary: 'A check has had no result for minutes, so a fault may be hidden.'
+          description: '{{ $labels.druid_cluster }} has a check without a result.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/VerdictUnknown{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaAddressOfOthers
         expr: |-
           (

@@ -67,6 +67,19 @@ TEST_CASE("a request that waits for the metadata store stops only its own kind o
     CHECK(!node.allows(poll));
 }
 
+TEST_CASE("a read of the store that hangs is soon followed by one test of the store") {
+    Node node;
+    node.send(poll, "first")->cost = GENERATE(Cost::reads_store, Cost::tests_store);
+    node.now += 19s;
+    CHECK(node.allows(poll));
+    CHECK(!node.allows(poll, Cost::tests_store));
+    node.now += 1s;
+    CHECK(node.allows(poll, Cost::tests_store));
+    node.send(poll, "second")->cost = Cost::tests_store;
+    node.now += 10min;
+    CHECK(!node.allows(poll, Cost::tests_store));
+}
+
 TEST_CASE("a node that never answers gets two requests, and then ever fewer") {
     Node node;
     std::vector<long> minutes;

@@ -77,7 +77,7 @@ net::Task<void> refuse_a_function(net::ScriptedServer::Socket& socket, int) {
     if (!co_await net::hear(socket, std::string(2, '\0'))) co_return;
     co_await net::say(socket, message('R', std::string(4, '\0')) + message('Z', "I"));
     for (int hour = 0; hour < 2; ++hour) {
-        if (!co_await net::hear(socket, "pg_stat_replication")) co_return;
+        if (!co_await net::hear(socket, "pg_stat_get_wal_senders")) co_return;
         if (!co_await net::hear(socket, end_of_statement)) co_return;
         co_await net::say(
             socket, failed("ERROR", "42501", "permission denied for function") + message('Z', "I"));

@@ -1,0 +1,38 @@
+#pragma once
+
+#include "cluster/cluster_view.hpp"
+
+// Whether the masters reach the metadata store. A leader shows that itself, by `StoreRead`. A
+// standby redirects that request, so only its sessions at the primary show it.
+namespace druidwatch::analysis {
+
+enum class DatabaseAccess {
+    not_checked,  ///< nothing can show it in this cluster
+    works,
+    in_doubt,
+    fails,
+};
+
+struct AccessOfMaster {
+    DatabaseAccess access = DatabaseAccess::not_checked;
+    cluster::Evidence evidence{};  ///< unless it works or is not checked
+};
+
+/// The masters that lead in any role.
+std::vector<const cluster::Master*> leading_masters(const cluster::ClusterView& view,
+                                                    Monotonic now);
+
+AccessOfMaster access_of_leader(const cluster::ClusterView& view, const cluster::Master& leader,
+                                Monotonic now);
+
+/// Each master reads its configuration from the store once a minute (ConfigManager.java). The
+/// access fails if the master's host has left out two of these reads, while other hosts used the
+/// store.
+AccessOfMaster access_of_standby(const cluster::ClusterView& view, const cluster::Master& standby,
+                                 Monotonic now);
+
+/// For each master of the role that runs and is known to lack its access, a sentence after a space.
+std::string masters_without_database(const cluster::ClusterView& view, cluster::Role role,
+                                     Monotonic now);
+
+}  // namespace druidwatch::analysis

@@ -1,0 +1,117 @@
+#include "invariants/unknown_verdicts.hpp"
+
+#include <set>
+
+#include <fmt/format.h>
+
+#include "analysis/reported_processes.hpp"
+#include "cluster/all_checks.hpp"
+
+namespace druidwatch::invariants {
+
+namespace {
+
+/// Whether the rules of `tier` read the answers of the nodes of `source`.
+bool reads_answers_of(Tier tier, Tier source) {
+    if (cluster::tier_of_process(tier) == source) return true;
+    if (source == Tier::broker) return tier == Tier::balancer || tier == Tier::router;
+    if (source == Tier::historical) return tier == Tier::broker || tier == Tier::coordinator;
+    if (source == Tier::router || source == Tier::balancer) return tier == Tier::broker;
+    return source == Tier::master && tier != Tier::zookeeper && tier != Tier::metadata;
+}
+
+/// The faults that a person hears of, and that keep the agent from checking something.
+class ReportedFaults {
+  public:
+    ReportedFaults(const Evaluation& evaluation, const cluster::ClusterView& view) {
+        std::set<std::string_view> nodes;
+        for (const auto& [row, verdicts] : evaluation) {
+            for (const auto& verdict : verdicts) {
+                if (verdict.state != State::violated) continue;
+                if (row->severity == Severity::critical) is_outage_ = true;
+                if (row->of_a_node && row->severity == Severity::warning)
+                    nodes.insert(verdict.node);
+            }
+        }
+        // These stand for the lists from which the agent learns of Druid's processes.
+        for (const auto& list :
+             {cluster::whole_ensemble, cluster::KubernetesView::node, std::string("cluster")}) {
+            if (nodes.contains(list)) tiers_.insert(Tier::master);
+        }
+        if (nodes.empty()) return;
+        for_each_history(view, [&](const cluster::CheckId& asked, const auto&) {
+            if (nodes.contains(asked.node))
+                tiers_.insert(cluster::tier_of_process(asked.check.tier));
+        });
+        if (!view.druid) return;
+        for (const auto& name : view.druid->unresolved) {
+            if (nodes.contains(name.node)) tiers_.insert(name.tier);
+        }
+    }
+
+    bool explain(const Invariant& row) const {
+        return is_outage_ || std::ranges::any_of(tiers_, [&](Tier source) {
+                   return reads_answers_of(row.id.tier, source);
+               });
+    }
+
+  private:
+    bool is_outage_ = false;
+    std::set<Tier> tiers_;  ///< that have a node with a warning
+};
+
+/// Kubernetes has its own limits for a rolling update.
+bool waits_for_pod(const Invariant& row, const cluster::ClusterView& view) {
+    return view.kubernetes && std::ranges::any_of(view.kubernetes->pods, [&](const auto& pod) {
+               return pod.starts_or_ends() && reads_answers_of(row.id.tier, pod.tier);
+           });
+}
+
+}  // namespace
+
+std::vector<cluster::UnknownVerdict> follow_unknown_verdicts(const Evaluation& evaluation,
+                                                             const Facts& facts,
+                                                             const IsTurnedOff& is_turned_off) {
+    // One alert tells of all, and a cluster may have thousands of nodes.
+    constexpr int most_of_one_row = 5;
+    const auto& before = facts.view.unknown_verdicts;
+    std::vector<cluster::UnknownVerdict> all;
+    std::optional<ReportedFaults> faults;
+    for (const auto& [row, verdicts] : evaluation) {
+        int count = 0;
+        for (const auto& verdict : verdicts) {
+            if (verdict.state != State::unknown || verdict.explained_by) continue;
+            if (!faults) faults.emplace(evaluation, facts.view);
+            if (count == most_of_one_row || faults->explain(*row) ||
+                waits_for_pod(*row, facts.view))
+                break;
+            if (is_turned_off(row->id, verdict.node)) continue;
+            ++count;
+            auto name = to_string(row->id);
+            const auto known = std::ranges::find_if(before, [&](const auto& one) {
+                return one.row == name && one.node == verdict.node;
+            });
+            all.push_back(
+                {std::move(name), verdict.node, verdict.text,
+                 known == before.end() ? facts.now + row->may_be_unknown_for : known->due});
+        }
+    }
+    return all;
+}
+
+Verdicts verdict_unknown(const Facts& facts) {
+    cluster::EvidenceList evidence;
+    std::string text;
+    for (const auto& [row, node, why, due] : facts.view.unknown_verdicts) {
+        if (facts.now < due) continue;
+        if (text.empty())
+            text = fmt::format("For minutes, the agent could not decide whether to raise `{}`. {}",
+                               row, why);
+        evidence.push_back({node.empty() ? "cluster" : node, fmt::format("{}: {}", row, why),
+                            wall_time(facts.view, facts.now)});
+    }
+    if (evidence.empty()) return {};
+    return {violated(std::move(text), std::move(evidence))};
+}
+
+}  // namespace druidwatch::invariants

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <functional>
+
+#include "invariants/evaluation.hpp"
+
+// An unknown verdict raises no alert. So that no fault stays hidden for ever, the row
+// VerdictUnknown tells of each verdict that stays unknown while no other alert says why.
+namespace druidwatch::invariants {
+
+/// Whether the operator has turned off the alert of this row for this node.
+using IsTurnedOff = std::function<bool(InvariantId, const std::string& node)>;
+
+/// The next value of `ClusterView::unknown_verdicts`.
+std::vector<cluster::UnknownVerdict> follow_unknown_verdicts(const Evaluation& evaluation,
+                                                             const Facts& facts,
+                                                             const IsTurnedOff& is_turned_off);
+
+Verdicts verdict_unknown(const Facts& facts);
+
+}  // namespace druidwatch::invariants

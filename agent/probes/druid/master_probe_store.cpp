@@ -1,0 +1,53 @@
+// The question of `MasterProbe` whether a leader reaches the metadata store.
+
+#include "probes/druid/master_probe.hpp"
+
+namespace druidwatch::probes::druid {
+
+namespace {
+
+/// After a change of the result, the leader is asked more often. That shows whether the fault
+/// lasts, or comes and goes.
+constexpr milliseconds store_is_suspect_for = 1min;
+constexpr milliseconds pause_while_store_is_suspect = 3s;
+
+}  // namespace
+
+net::Task<void> MasterProbe::ask_store(Round& round) {
+    const auto led = std::ranges::find(roles_, std::optional(true), &RoleState::is_leader);
+    if (led == roles_.end()) co_return;
+    auto what = checks::store_read.request;
+    what.path = cluster::store_read_path(led->role);
+    // If the reason is known, a second read would only hang, too, and take the gate's last place.
+    if (does_store_fail_ && (!led->answers_work || dependencies().has_lost_primary()))
+        what.cost = cluster::Cost::reads_store;
+    SendOptions options{.timeout = timeout(), .interval = interval_of(checks::store_read).interval};
+    auto went = co_await gate().send(dependencies().caller, what, std::move(options));
+    is_store_held_back_ = !went;
+    if (!went && went.error() == Refusal::count_is_open)
+        co_return report_store(gate().as_failure(went.error(), what), round);
+    if (!went) co_return store_->ask_again_within(1s);
+
+    if (!went->response && went->response.error().reason == Reason::timed_out) {
+        if (!does_store_fail_) {
+            report_store(*went, round);
+            blocking_round_->ask_now();  // to see whether only the store hangs
+        }
+        went = co_await gate().wait_longer(*std::move(went), cluster::StoreRead::patience);
+    }
+    const bool has_stopped_leading =
+        went->response && (went->response->status == 307 || went->response->status == 503);
+    if (!has_stopped_leading) report_store(*std::move(went), round);
+}
+
+void MasterProbe::report_store(HttpExchange went, Round& round) {
+    auto seen = observe(std::move(went), checks::store_read.parse);
+    const auto now = loop().now().mono;
+    const bool fails = !seen.answer || seen.answer->status == cluster::StoreRead::Status::failed;
+    if (std::exchange(does_store_fail_, fails) != fails)
+        store_is_suspect_until_ = now + store_is_suspect_for;
+    if (now < store_is_suspect_until_) store_->ask_again_within(pause_while_store_is_suspect);
+    report(checks::store_read, round, std::move(seen));
+}
+
+}  // namespace druidwatch::probes::druid

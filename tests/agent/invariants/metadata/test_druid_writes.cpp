@@ -1,0 +1,72 @@
+#include "analysis/store_access.hpp"
+#include "invariants/metadata/druid_writes.hpp"
+#include "support/catch.hpp"
+#include "support/scene.hpp"
+
+namespace test_druid_writes {
+
+using namespace druidwatch;
+using analysis::DatabaseAccess;
+using invariants::State;
+using test::Scene;
+
+TEST_CASE("the time in which a statement has worked is no wait") {
+    Scene scene;
+    auto state = test::primary_state("pg1", 0x3000000, 1);
+    state.shows_waits = true;
+    const auto verdict_at = [&](seconds time) {
+        for (auto& one : state.waits) one.age = 100 + static_cast<double>(time.count());
+        scene.at(time).says_database("pg1", state);
+        return invariants::metadata::writes_blocked(*scene.view().metadata, scene.now())
+            .at(0)
+            .state;
+    };
+    state.waits = {{.session = 1, .reason = "IO WALWrite", .may_be_working = true}};
+    for (auto time = 0s; time <= 60s; time += 2s) {
+        ++*state.current;
+        REQUIRE(verdict_at(time) == State::holds);
+    }
+    SECTION("then the log stands") {}
+    SECTION("then it needs a lock") { state.waits = {{.session = 1, .reason = "Lock tuple"}}; }
+    CHECK(verdict_at(64s) == State::holds);
+    CHECK(verdict_at(70s) == State::violated);
+}
+
+TEST_CASE("a standby without sessions is cut off only if it can't hide behind another address") {
+    Scene scene;
+    auto state = test::primary_state("pg1", 0x3000000, 1);
+    state.agent_origin = "watch1";
+    state.activity = {{"m1", 1}};
+    auto at_endpoint = state;
+    cluster::DruidProperties properties;
+    auto expected = DatabaseAccess::not_checked;
+    SECTION("each master connects directly") { expected = DatabaseAccess::fails; }
+    SECTION("a proxy runs on the leader's host") { at_endpoint.agent_origin = "m1"; }
+    SECTION("the agent may run beside such a proxy") {
+        at_endpoint.agent_origin = state.agent_origin = "m1";
+    }
+    SECTION("an unknown host has sessions") { state.activity.push_back({"10.9.9.9", 20}); }
+    SECTION("the standby reads rarely") {
+        properties.config_poll = 10min;
+        expected = DatabaseAccess::in_doubt;
+    }
+    auto& endpoint = scene.view().metadata->endpoint.emplace().hosts.emplace_back("vip:5432");
+    endpoint.state.record(scene.answer(at_endpoint));
+    scene.tells("m2", properties);
+    for (auto time = 0s; time <= 3min; time += 20s) scene.at(time).says_database("pg1", state);
+    const auto& standby = *std::next(scene.view().druid->masters.begin());
+    CHECK(analysis::access_of_standby(scene.view(), standby, scene.now()).access == expected);
+}
+
+TEST_CASE("with the audit log in a file, a leader's answer proves nothing") {
+    const bool has_table = GENERATE(true, false);
+    Scene scene;
+    scene.leads_both("m1").tells("m1", {.has_audit_table = has_table});
+    auto& leader = scene.view().druid->masters.front();
+    leader.store_read.record(scene.answer(cluster::StoreRead()));
+    CHECK(analysis::access_of_leader(scene.view(), leader, scene.now()).access ==
+          (has_table ? DatabaseAccess::works : DatabaseAccess::not_checked));
+    CHECK(invariants::metadata::unwatched_access(scene.view(), scene.now()).empty() == has_table);
+}
+
+}  // namespace test_druid_writes
