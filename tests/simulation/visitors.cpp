@@ -157,6 +157,8 @@ void check_hanging_druid(Limits& limits) {
         limits.at_least(what, most, 1);
         limits.at_most(what, most, 2);
     }
+    limits.at_most("failed probes, if reads of the metadata store hang",
+                   play_visit({.hangs = path_has("/history")}).failed_probes, 0);
 }
 
 /// A query counts as open for three minutes, so two more may follow after each such time.

@@ -22,11 +22,16 @@ net::Task<void> OpenRequest::run(std::weak_ptr<OpenRequest> open, net::Loop& loo
     self->exchange_.response = std::move(response);
     self->exchange_.answered = loop.now();
     self->is_over = true;
-    self->answered_.wake();
+    for (const auto& waiter : std::exchange(self->waiters_, {})) {
+        if (const auto answered = waiter.lock()) answered->wake();
+    }
 }
 
 net::Task<bool> OpenRequest::wait_until(Monotonic deadline) {
-    if (!is_over) co_await answered_.wait_until(deadline);
+    if (is_over) co_return true;
+    const auto answered = std::make_shared<net::Wakeup>(loop_.wheel());
+    waiters_.push_back(answered);
+    co_await answered->wait_until(deadline);
     co_return is_over;
 }
 

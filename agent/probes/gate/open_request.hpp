@@ -16,9 +16,9 @@ class OpenRequest : public SentRequest {
     static std::shared_ptr<OpenRequest> send(net::Loop& loop, net::HttpClient& client,
                                              net::HttpRequest request, milliseconds max_wait);
 
-    explicit OpenRequest(net::Loop& loop) : answered_(loop.wheel()) {}
+    explicit OpenRequest(net::Loop& loop) : loop_(loop) {}
 
-    /// Returns whether the request has ended by then. Only one coroutine may wait at a time.
+    /// Returns whether the request has ended by then.
     net::Task<bool> wait_until(Monotonic deadline);
 
     /// The exchange, once `is_over`.
@@ -33,8 +33,9 @@ class OpenRequest : public SentRequest {
     static net::Task<void> run(std::weak_ptr<OpenRequest> open, net::Loop& loop,
                                net::Task<Result<net::HttpResponse>> sending);
 
+    net::Loop& loop_;
     HttpExchange exchange_;
-    net::Wakeup answered_;
+    std::vector<std::weak_ptr<net::Wakeup>> waiters_;
     net::TaskHandle task_;
 };
 
