@@ -52,6 +52,18 @@ bool says_that_it_works(const Ensemble::Member& member, Monotonic now) {
            (state->mode == ServerMode::leader || state->mode == ServerMode::follower);
 }
 
+/// If each fsync takes 1.2 s, two commits may be 2.4 s apart, and the pings show that up to 1 s
+/// later. So an ensemble whose last updates were slow gets more time.
+milliseconds longest_pause_of_writes(const Ensemble& ensemble) {
+    const bool is_slow = std::ranges::any_of(ensemble.members, [](const auto& member) {
+        return member.ours && member.status == Status::answers &&
+               member.asked->trends.slow_intervals > 0;
+    });
+    return std::clamp<milliseconds>(3 * ensemble.view->tick_time() / 2,
+                                    is_slow ? 3 * quorum_lost_hold : quorum_lost_hold,
+                                    cluster::longest_delay_by_server);
+}
+
 /// Names the threads that have stopped, in sentences that each follow a space.
 std::string stalled_threads(const Ensemble& ensemble, Monotonic now) {
     std::string text;
@@ -222,8 +234,7 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
                   "ready yet.";
         text += stalled_threads(ensemble, now);
         return violated(std::move(text), all_sessions(ensemble))
-            .after(std::clamp<milliseconds>(3 * view.tick_time() / 2, quorum_lost_hold,
-                                            cluster::longest_delay_by_server))
+            .after(longest_pause_of_writes(ensemble))
             .from(ensemble.last_sign);
     }
     if (all_sessions(ensemble).empty()) return unknown("No member belongs to the ensemble.");

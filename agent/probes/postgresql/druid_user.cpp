@@ -12,9 +12,10 @@ using cluster::WaitingStatement;
 namespace {
 
 // A statement that reads files, or sleeps on purpose, works. pg_blocking_pids() stops all locking
-// for a moment, so it is called only for the listed statements.
+// for a moment, so it is called only for the listed statements. PostgreSQL 10 has no wait event for
+// the fsync of a commit.
 constexpr std::string_view waiting_statements = R"sql(
-SELECT pid, verb, age, wait_event_type || ' ' || wait_event AS reason,
+SELECT pid, verb, age, coalesce(wait_event_type || ' ' || wait_event, 'IO or CPU') AS reason,
        wait_event_type <> 'Lock' AND query !~* '^\s*(commit|insert.*values)' AS may_be_working,
        CASE WHEN wait_event_type = 'Lock' THEN
          (SELECT format('session %s of the user %s (%s)', pid, pg_get_userbyid(usesysid),
@@ -25,8 +26,9 @@ FROM (SELECT * FROM pg_stat_get_activity(NULL),
                upper(substring(query FROM '^\s*([A-Za-z]+)')) AS verb,
                date_part('epoch', now() - query_start) AS age
        WHERE pg_get_userbyid(usesysid) = $1 AND application_name <> $2 AND state = 'active'
-         AND age >= {} AND wait_event_type NOT IN ('Client', 'Timeout')
-         AND wait_event !~ 'Read|Prefetch|Buf[Ff]ile|Aio'
+         AND age >= {}
+         AND coalesce(wait_event_type NOT IN ('Client', 'Timeout')
+                      AND wait_event !~ 'Read|Prefetch|Buf[Ff]ile|Aio', verb = 'COMMIT')
          AND (verb IN ('INSERT', 'UPDATE', 'DELETE', 'MERGE', 'BEGIN', 'COMMIT')
               OR verb = 'SELECT' AND wait_event_type = 'Lock' AND query ~* '{}')
        ORDER BY age DESC LIMIT {}) AS waiting

@@ -101,7 +101,8 @@ FROM (
     bool_or(is_druid AND upper(left(ltrim(query), 6)) IN ('INSERT', 'UPDATE', 'DELETE'))
       AS has_druid_write,
     extract(epoch FROM now() - min(query_start) FILTER (
-      WHERE is_druid AND state = 'active' AND wait_event_type <> 'Client')) AS oldest_waiting,
+      WHERE is_druid AND state = 'active' AND wait_event_type IS DISTINCT FROM 'Client'))
+      AS oldest_waiting,
     json_build_object(
       'sessions', count(*) FILTER (WHERE wait_event = 'SyncRep'),
       'longest', extract(epoch FROM now() - min(query_start) FILTER (WHERE wait_event = 'SyncRep')))

@@ -98,6 +98,21 @@ TEST_CASE("an ensemble that writes slowly has a quorum as long as its leader's l
     CHECK(stopped.since->mono == slow.now() - 3s);
 }
 
+TEST_CASE("after slow updates, a longer pause between two commits is no lost quorum") {
+    const auto hold_after_update_of = [](double latency) {
+        auto scene = slow_writes([](seconds) { return 0x100000001U; });
+        auto state = leader_state(2);
+        for (const int count : {1, 2}) {
+            state.latency_count = count;
+            state.latency_sum = count * latency;
+            scene.says_state("zk1", state);
+        }
+        return judged(scene, Tier::zookeeper, "QuorumLost").hold;
+    };
+    CHECK(hold_after_update_of(2) == 3s);
+    CHECK(hold_after_update_of(1800) == 9s);
+}
+
 TEST_CASE("what the leader wrote before all sessions failed proves no quorum") {
     auto scene = healthy();
     scene.at(1s).says_zxid("zk1", 0x100000002);
