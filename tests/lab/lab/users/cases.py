@@ -24,7 +24,6 @@ ANY, HURTS, HARMLESS = Expectation(), Expectation(hurts=True), Expectation(is_ha
 NAMED, WARNS = Expectation(hurts=True, page_names_culprit=True), Expectation(warns_within=120)
 PLAIN, STREAM, DISKS = Setup(), Setup(stream=True), Setup(stalling_disks=True)
 
-NO_PROOF_OF_WRITES = "the agent does not check that Druid's writes reach the database and end"
 NO_PROOF_OF_ARRIVAL = "the agent does not follow tasks until their segments are loaded"
 
 
@@ -65,7 +64,7 @@ CONNECTIONS = [
     *connection("worker", "masters", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
     *connection("worker", "kafka", HURTS, setup=STREAM, retries_help=True),
     *connection("masters", "kafka", setup=STREAM),
-    *connection("masters", "endpoint", HURTS, NO_PROOF_OF_WRITES),
+    *connection("masters", "endpoint", HURTS),
     *connection("standby-master", "endpoint"),
     *connection("endpoint", "primary", HURTS),
     *connection("standby", "primary", WARNS),
@@ -84,14 +83,13 @@ RESOURCES = [
     Case("historical-files-unreadable", causes.files_unreadable, ["one-historical"], NAMED),
     Case("brokers-capacity-used-up", causes.capacity_used_up, ["brokers"], HURTS, setup=Setup(query_limit=True)),
     Case("deep-storage-unwritable", causes.deep_storage_unwritable, [], HURTS, NO_PROOF_OF_ARRIVAL),
-    Case("database-password-changed", causes.password_changed, ["primary"], HURTS, NO_PROOF_OF_WRITES),
-    Case("database-connection-limit", causes.connection_limit_reached, ["primary"], HURTS, NO_PROOF_OF_WRITES),
-    Case("database-rights-revoked", causes.rights_revoked, ["primary"], HURTS, NO_PROOF_OF_WRITES),
-    Case("database-tables-locked", causes.tables_locked, ["primary"], HURTS, NO_PROOF_OF_WRITES),
-    Case("database-disk-hangs", causes.disk_hangs, ["primary"], HURTS, NO_PROOF_OF_WRITES, DISKS),
-    Case("database-accepts-nobody", causes.postmaster_frozen, ["primary"], WARNS, "the agent's open connection hides that new ones hang"),
-    Case("zookeeper-leader-disk-hangs", causes.disk_hangs, ["zookeeper-leader"], WARNS,
-         "a member that serves counts as a voter, even if it writes no log", DISKS),
+    Case("database-password-changed", causes.password_changed, ["primary"], HURTS),
+    Case("database-connection-limit", causes.connection_limit_reached, ["primary"], HURTS),
+    Case("database-rights-revoked", causes.rights_revoked, ["primary"], HURTS),
+    Case("database-tables-locked", causes.tables_locked, ["primary"], HURTS),
+    Case("database-disk-hangs", causes.disk_hangs, ["primary"], HURTS, setup=DISKS),
+    Case("database-accepts-nobody", causes.postmaster_frozen, ["primary"], WARNS),
+    Case("zookeeper-leader-disk-hangs", causes.disk_hangs, ["zookeeper-leader"], WARNS, setup=DISKS),
     Case("takeover-without-database", causes.takeover_without_database, ["standby-master", "leader"], HURTS),
 ]
 
