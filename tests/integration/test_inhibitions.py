@@ -65,7 +65,8 @@ class Inhibitions(unittest.TestCase):
                 where = {"druid_cluster": f"nodes-{number}-{cause[1]}"}
                 alerts = [(*cause, {**where, "node": "n1", "severity": "critical"}),
                           (*target, {**where, "node": "n2", "severity": "warning"})]
-                self.assertEqual(self.raise_alerts(alerts), [False, False], (cause, target))
+                of_whole_store = cause == ("metadata", "WritesBlocked")
+                self.assertEqual(self.raise_alerts(alerts), [False, of_whole_store], (cause, target))
 
     def test_a_lost_host_hides_only_its_own_nodes(self):
         for tier, down in (("zookeeper", "MemberDown"), *((tier, "NodeDown") for tier in ("metadata", "master", "broker", "router"))):
