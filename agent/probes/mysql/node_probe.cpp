@@ -151,6 +151,7 @@ net::Task<Result<NodeAnswers>> NodeProbe::read_on_session(Instant& asked, Monoto
     }
     if (!answered) co_return std::unexpected(std::move(answered.error()));
     if (reported.rows.contains(Part::activity)) activity_due_at_ = loop().in(activity_interval);
+    if (reported.rows.contains(Part::blockers)) blockers_backoff_.begin_anew();
     for (auto& [part, why] : usable_.left_out(loop().now().mono)) {
         reported.missing.try_emplace(part, std::move(why));
     }
@@ -161,7 +162,8 @@ std::vector<Part> NodeProbe::open_parts(const NodeAnswers& reported) const {
     const auto now = loop().now().mono;
     auto parts = usable_.wanted(now);
     for (const auto part : parts_about_druid(reported, now >= activity_due_at_)) {
-        if (!usable_.is_left_out(part, now)) parts.push_back(part);
+        const bool is_paused = part == Part::blockers && now < blockers_paused_until_;
+        if (!is_paused && !usable_.is_left_out(part, now)) parts.push_back(part);
     }
     std::erase_if(parts, [&](Part part) {
         return reported.rows.contains(part) || reported.missing.contains(part);
@@ -176,6 +178,8 @@ net::Task<Result<void>> NodeProbe::ask_all(NodeAnswers& reported, Monotonic unti
     for (auto parts = open_parts(reported); !parts.empty(); parts = open_parts(reported)) {
         const auto statements = statements_of(usable_, parts, user);
         auto answers = co_await query(fmt::format("{}", fmt::join(statements, ";")), until);
+        if (gave_up_statement_ && parts.back() == Part::blockers)
+            blockers_paused_until_ = loop().in(blockers_backoff_.next_pause());
         const auto count = std::min(answers.results.size(), parts.size());
         for (std::size_t i = 0; i < count; ++i) {
             if (parts[i] == Part::settings) usable_.learn(Figures(answers.results[i]));

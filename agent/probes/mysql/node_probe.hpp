@@ -1,5 +1,6 @@
 #pragma once
 
+#include "net/backoff.hpp"
 #include "net/mariadb/mariadb.hpp"
 #include "probes/database_probe.hpp"
 #include "probes/mysql/node_state.hpp"
@@ -40,6 +41,11 @@ class NodeProbe final : public DatabaseProbe {
     UsableStatements usable_{Dialect{}};
     Monotonic logged_in_at_{};
     Monotonic activity_due_at_{};
+    /// While the disk hangs, MySQL may not be able to open its tables of locks, and no time limit
+    /// ends that statement (seen with 8.4). Each try leaves a session behind, so tries must become
+    /// rare.
+    net::Backoff blockers_backoff_{2min, 1h};
+    Monotonic blockers_paused_until_{};
     bool gave_up_statement_ = false;  ///< the server let us in, and then did not answer in time
 };
 
