@@ -26,6 +26,7 @@ from lab.usage import cpu_seconds
 
 READER_PASSWORD = "reads-for-a-comparison"
 LIMIT_MS = 0.25  # milliseconds of CPU time that one poll of a PostgreSQL node may cost druidwatch
+ACCOUNT_SECONDS = 20  # between two statements about Druid's user, at the primary
 PGBENCH_MS = 0.15  # the same for pgbench, on the machine of LIMIT_MS; a slower machine is allowed more
 
 
@@ -49,7 +50,8 @@ class PostgreSQLSide:
 
     def yardsticks(self, sessions, interval):
         """Clients that send each node exactly the statement of druidwatch."""
-        statement = self.store.first.query("SELECT query FROM pg_stat_activity WHERE usename = 'druidwatch' LIMIT 1")
+        statement = wait.for_server(lambda: self.store.standbys[0].query(
+            "SELECT query FROM pg_stat_activity WHERE usename = 'druidwatch' AND query LIKE '%wal_receiver%' LIMIT 1"), "druidwatch asks")
         return {"pgbench": [Pgbench(self.lab, node, statement, sessions, interval).start().await_ready() for node in self.store.nodes]}
 
     def statements(self):
@@ -118,7 +120,7 @@ class Pgbench(Server):
         (self.folder / "statement.sql").write_text(self.statement.replace("$1", "'druid'").replace("$2", "'druidwatch'") + ";\n")
 
     def command(self):
-        return [binaries() / "pgbench", "--no-vacuum", "--protocol=extended", f"--client={self.sessions}",
+        return [binaries() / "pgbench", "--no-vacuum", "--protocol=prepared", f"--client={self.sessions}",
                 f"--rate={self.sessions / self.interval}", "--time=86400", "--file=statement.sql",
                 f"host=127.0.0.1 port={self.node.port} dbname=druid user=pgbench"]
 
@@ -147,7 +149,7 @@ def agent(side, clusters, interval):
     section = {"kind": store.kind, "password_file": str(password), "druid_user": "druid",
                "nodes": [f"host=127.0.0.1 port={node.port} {store.words}" for node in store.nodes]}
     return Agent(side.lab, yaml.dump({
-        "global": {"poll": {"database": f"{interval}s"}},
+        "global": {"poll": {"database": f"{interval}s", "database_endpoint": "1m"}},  # no new login meanwhile; logins.py measures those
         "clusters": [{"name": f"cluster-{number}", "metadata_store": section} for number in range(clusters)]}))
 
 
@@ -240,7 +242,8 @@ def main():
     ours, plain = (kept["PostgreSQL"]["watchers"][name] for name in ("druidwatch", "pgbench"))
     limit = LIMIT_MS * max(1, plain["cpu_ms_per_poll"] / PGBENCH_MS)
     assert ours["cpu_ms_per_poll"] <= limit, f"a poll of PostgreSQL costs {ours['cpu_ms_per_poll']:.3f} ms, allowed are {limit:.3f}"
-    assert round(ours["statements_per_poll"], 1) == 1, f"a poll is {ours['statements_per_poll']:.2f} statements"
+    expected = 1 + arguments.interval / ACCOUNT_SECONDS / 2  # one of the two nodes is the primary
+    assert abs(ours["statements_per_poll"] - expected) < 0.05, f"a poll is {ours['statements_per_poll']:.2f} statements"
 
 
 if __name__ == "__main__":

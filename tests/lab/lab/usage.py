@@ -1,8 +1,11 @@
 """Reads what the kernel has counted for a server's process: its CPU time and its memory."""
+import contextlib
 import os
 import re
 import time
 from pathlib import Path
+
+from .server import Server
 
 
 def _threads(server):
@@ -41,6 +44,20 @@ def cpu_seconds(server, but_for=()):
     """The CPU seconds of all threads, also of those that have ended. Leaves out running threads whose names begin with `but_for`."""
     clock = ~server.process.pid << 3 | 2  # the result of clock_getcpuclockid(3) on Linux; Python lacks that function
     return time.clock_gettime(clock) - (cpu_seconds_of_threads(server, but_for) if but_for else 0)
+
+
+def cpu_seconds_with_children(server: Server) -> float:
+    """The CPU seconds of a server that forks processes with one thread each, also of the children that have ended."""
+    def of_ended() -> float:
+        fields = Path(f"/proc/{server.process.pid}/stat").read_text().rpartition(")")[2].split()
+        return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")  # cutime and cstime
+
+    while True:  # a child that ends meanwhile would count twice, or not at all
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            ended = of_ended()
+            running = sum(_seconds(Path(f"/proc/{process.pid}")) for process in server.process.family())
+            if of_ended() == ended:
+                return ended + running
 
 
 def _status(server, field):
