@@ -1,6 +1,6 @@
 """Runs a whole Druid cluster as in production: a ZooKeeper ensemble, a replicated metadata store behind one address, masters that can
 take over from each other, Brokers behind a balancer, and a Router."""
-from . import segment_files, wait, yaml, znodes
+from . import segment_files, table_locks, wait, yaml, znodes
 from .agent import Agent, password_file
 from .artifacts import druid_classpath
 from .data import FAST_COORDINATOR, Data, Indexer
@@ -202,6 +202,7 @@ class DruidCluster:
             self.viewpoint.await_ready().heal()
         self.ensemble.await_ready()
         self.replication.repair()
+        table_locks.unlock(self.replication.first)
         self.endpoint.await_ready().point_at(self.replication.first)
         if self.data:
             self.data.restore_deep_storage()

@@ -1,8 +1,9 @@
 """The faults of a cluster, by name. All of them happen to real servers. `DruidCluster.repair` undoes them."""
+import contextlib
 import signal
 
 from . import master_faults  # noqa: F401 adds its faults to FAULTS
-from . import segment_files
+from . import ask, segment_files, table_locks
 from .fault import FAULTS, Fault, NotPossible, fault, freeze, kill
 
 __all__ = ["FAULTS", "Fault", "NotPossible"]
@@ -68,6 +69,16 @@ def endpoint(cluster):
     standby = _standby(cluster)
     cluster.endpoint.point_at(standby)
     return [cluster.endpoint.name]
+
+
+@fault("tables-locked", "A session locks Druid's tables, as CREATE INDEX does: the database is writable, and each write of Druid hangs.",
+       "WritesBlocked", "metadata")
+def tables_locked(cluster):
+    table_locks.lock(cluster.replication.first)
+    with contextlib.suppress(TimeoutError):  # an idle Druid writes nothing by itself; this write goes on waiting without its client
+        ask.post(cluster.leader().url + "/druid/coordinator/v1/rules/written", [{"type": "loadForever"}], timeout=1,
+                 context=cluster.leader().context)
+    return [cluster.replication.first.name]
 
 
 def _standby(cluster):
