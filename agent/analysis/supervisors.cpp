@@ -6,6 +6,7 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/reported_processes.hpp"
+#include "analysis/store_access.hpp"
 
 namespace druidwatch::analysis {
 namespace {
@@ -84,6 +85,8 @@ std::optional<cluster::Evidence> unreported_supervisors(const cluster::ClusterVi
     const auto& leader = *view.druid->sole_leader(Role::overlord, now);
     const auto* work = leader.role(Role::overlord)->request.current(now);
     if (!work || work->fate != cluster::LeaderRequest::Status::answered) return {};
+    // A status needs the metadata store, and the alert about the store tells that cause.
+    if (access_of_leader(view, leader, now).access == DatabaseAccess::fails) return {};
     return cluster::Evidence{leader.node,
                              fmt::format("it does not report the status of the supervisor{} {}",
                                          ids.size() > 1 ? "s" : "", enumerate_some(ids)),

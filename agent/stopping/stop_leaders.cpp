@@ -81,10 +81,11 @@ std::vector<std::string> require_database_of_standbys(Stop& stop, Role role) {
     for (const auto& master : stop.after.druid().masters) {
         const auto* leads =
             master.role(role) ? master.role(role)->leads.current(stop.now) : nullptr;
+        if (!leads || *leads) continue;
         // It may lead in the other role.
-        if (!leads || *leads || analysis::access_of_leader(view, master, stop.now).access == works)
-            continue;
-        const auto access = analysis::access_of_standby(view, master, stop.now).access;
+        auto access = analysis::access_of_leader(view, master, stop.now).access;
+        if (access != works && access != fails)
+            access = analysis::access_of_standby(view, master, stop.now).access;
         if (access == not_checked) unchecked.push_back(master.node);
         if (access < in_doubt) continue;
         stop.object(

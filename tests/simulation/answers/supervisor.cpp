@@ -27,7 +27,8 @@ HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
     const bool runs = world.setup.has_supervisor && supervisor.runs_on(overlord);
     if (path == "supervisor") return http(200, runs ? R"(["events"])" : "[]");
     if (path.ends_with("/status") && !runs) return http(404);
-    if (!world.databases.take_writes() || overlord.has(Defect::failing_supervisor_status))
+    if (!world.databases.take_writes() || !world.databases.admit(overlord) ||
+        overlord.has(Defect::failing_supervisor_status))
         return http(500);
     if (path.ends_with("/status")) return http(200, status_of(supervisor, world.now));
     return http(200,
