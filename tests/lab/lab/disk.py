@@ -1,7 +1,10 @@
 """Disks with faults, each for one server: a small one that a test can fill up, and one that can stall."""
 import errno
 import os
+import shutil
 import subprocess
+import tempfile
+import weakref
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -53,12 +56,15 @@ class SmallDisk:
 
 
 class StallingDisk:
-    """While it stalls, the server waits for each fsync. `folder` gets a library that is loaded into the server."""
+    """While it stalls, the server waits for each fsync. A library that is loaded into the server looks for a file in `folder`."""
 
     SOURCE = Path(__file__).with_name("stalling_disk.c")
 
     def __init__(self, folder: Path) -> None:
-        self.library, self.stalled = folder / "stalling_disk.so", folder / "stalled"
+        own = Path(tempfile.mkdtemp(prefix="druidwatch-disk-"))  # `folder` may be in /dev/shm, which containers mount with noexec
+        own.chmod(0o755)
+        weakref.finalize(self, shutil.rmtree, own, ignore_errors=True)
+        self.library, self.stalled = own / "stalling_disk.so", folder / "stalled"
 
     def inside(self, command: Iterable[object]) -> list[str]:
         """Returns `command`, changed so that it runs with this disk."""
