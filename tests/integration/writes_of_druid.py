@@ -14,7 +14,7 @@ from lab.replication import Replication
 from lab.users.requests import Failover, write_rule
 from lab.writer import mysql_session, writing
 from lab.zookeeper import Ensemble
-from stage import Lab, wait
+from stage import Lab, ask, wait
 from writes_stage import WRITES_BLOCKED, WritesStage, store_section
 
 WITH_MYSQL = 25  # mirrors of Maven may lack the extension of newer releases
@@ -47,6 +47,8 @@ class RealDruid(WritesStage):
         self.leader.start().await_ready()
         wait.for_server(lambda: self.leader.leads() and self.leader.leads("overlord"), "the first master leads in both roles")
         in_parallel([druid.start().await_ready for druid in self.druids])
+        # Before Druid 32, only this shows a command that the duties have run (docs/safety.md).
+        wait.for_server(lambda: ask.get(self.leader.url + "/druid/coordinator/v1/loadqueue?simple").json, "the Historical has a queue")
         self.watch_druid()
 
     def watch_druid(self):
