@@ -171,14 +171,27 @@ AccessOfMaster access_of_standby(const ClusterView& view, const Master& standby,
          activity.listed_at->wall}};
 }
 
+std::string failed_read_of(const Master& master, Monotonic now) {
+    const auto* seen = master.store_read.newest();
+    if (!seen || !seen->answer || seen->answer->status != StoreRead::Status::failed) return {};
+    if (master.store_read.current(now))
+        return fmt::format(" {} can't use the metadata store: {}.", master.node,
+                           seen->answer->error);
+    // A Coordinator that was elected without its database lets the count of segments hang. Then
+    // the gate allows no newer read.
+    if (!master.claims(cluster::Role::coordinator, now) || !runs_since(master, seen->asked.mono))
+        return {};
+    return fmt::format(" The last read of {} from the metadata store failed: {}.", master.node,
+                       seen->answer->error);
+}
+
 std::string masters_without_database(const cluster::ClusterView& view, cluster::Role role,
                                      Monotonic now) {
     std::string text;
     for (const auto& master : view.druid->masters) {
         if (!master.role(role) || !master.role(role)->leads.current(now)) continue;
-        const auto* read = master.store_read.current(now);
-        if (read && read->status == StoreRead::Status::failed) {
-            text += fmt::format(" {} can't use the metadata store: {}.", master.node, read->error);
+        if (const auto read = failed_read_of(master, now); !read.empty()) {
+            text += read;
         } else if (access_of_standby(view, master, now).access == DatabaseAccess::fails) {
             text += fmt::format(" {} does not reach the metadata store.", master.node);
         }

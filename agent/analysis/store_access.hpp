@@ -31,6 +31,9 @@ AccessOfMaster access_of_leader(const cluster::ClusterView& view, const cluster:
 AccessOfMaster access_of_standby(const cluster::ClusterView& view, const cluster::Master& standby,
                                  Monotonic now);
 
+/// The error of the master's last read, as a sentence after a space; else empty.
+std::string failed_read_of(const cluster::Master& master, Monotonic now);
+
 /// For each master of the role that runs and is known to lack its access, a sentence after a space.
 std::string masters_without_database(const cluster::ClusterView& view, cluster::Role role,
                                      Monotonic now);

@@ -45,7 +45,7 @@ class Files(unittest.TestCase):
 
     def test_a_wrong_scenario_is_refused_with_the_cause(self):
         for text, cause in {"at 20s kil m1": "`kil` is unknown", "at 20s kill m7": "has no `m7`", "at 20 kill m1": "not a duration",
-                            "at 20s stall-disk m1": "takes members", "cluster brokers=9": "must be one of",
+                            "at 20s slow-disk m1": "takes members", "cluster brokers=9": "must be one of",
                             "play until=1m\nat 2m status": "after `until`", "file discovery=router routers=no": "refuses its file",
                             "cluster coordinators=1\nplay capture=f-pg-down.v33": "two masters"}.items():
             status, printed = self.play(text)

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "analysis/store_access.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
@@ -125,9 +126,10 @@ Verdict work_of_leader(const ClusterView& view, Role role, const Master& master,
     }
     EvidenceList evidence{said(master.node, *seen, *lack)};
     for (auto& line : evidence_of_all(view, role)) evidence.push_back(std::move(line));
-    return violated(fmt::format("{} {} says that it leads, but does not do its work: {}.",
-                                display_name(role), master.node, *lack),
-                    std::move(evidence))
+    return violated(
+               fmt::format("{} {} says that it leads, but does not do its work: {}.{}",
+                           display_name(role), master.node, *lack, failed_read_of(master, now)),
+               std::move(evidence))
         .after(failover_budget(view))
         .proved_at(hangs_at.value_or(seen->answered.mono));
 }

@@ -69,4 +69,16 @@ TEST_CASE("with the audit log in a file, a leader's answer proves nothing") {
     CHECK(invariants::metadata::unwatched_access(scene.view(), scene.now()).empty() == has_table);
 }
 
+TEST_CASE("the last read of a leader stays its cause while no newer read can be sent") {
+    Scene scene;
+    scene.at(1s).all_is_well();
+    auto& leader = scene.view().druid->masters.front();
+    leader.store_read.record(scene.at(2s).again().answer(
+        cluster::StoreRead{cluster::StoreRead::Status::failed, "Connection refused"}));
+    for (auto when = 3s; when < 90s; ++when) scene.at(when).again();
+    CHECK(analysis::failed_read_of(leader, scene.now()) ==
+          " The last read of m1:8081 from the metadata store failed: Connection refused.");
+    CHECK(analysis::failed_read_of(leader, scene.at(1h).now()).empty());
+}
+
 }  // namespace test_druid_writes
