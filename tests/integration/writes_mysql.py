@@ -61,10 +61,7 @@ class MariaDB(WritesStage):
     @extended
     def test_a_hanging_disk_pages(self):
         self.start()
-        self.primary.site.stall()
-        self.expect_page(WRITES_BLOCKED, "disk")
-        self.primary.site.recover()
-        self.expect_recovery()
+        self.expect_page_for_hanging_disk(self.primary.site)
 
     @extended
     def test_a_full_disk_of_the_binlog_pages(self):

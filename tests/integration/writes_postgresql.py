@@ -75,10 +75,7 @@ class PostgreSQL(WritesStage):
 
     def test_a_hanging_disk_pages(self):
         self.start()
-        self.primary.site.stall()
-        self.expect_page(WRITES_BLOCKED, "disk")
-        self.primary.site.recover()
-        self.expect_recovery()
+        self.expect_page_for_hanging_disk(self.primary.site)
 
     def test_revoked_rights_page(self):
         self.start()

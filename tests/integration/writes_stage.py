@@ -70,6 +70,12 @@ class WritesStage(unittest.TestCase):
         self.assertLess(self.writer.written_at, fired_at, "the fault has not stopped the writes")
         return alert
 
+    def expect_page_for_hanging_disk(self, disk):
+        disk.stall()
+        self.expect_page(WRITES_BLOCKED, "disk")
+        disk.recover()
+        self.expect_recovery()
+
     def expect_warning(self, name, *patterns, also=(), within=WARNS_WITHIN):
         """Writes go on, and this warning fires without a gap. Only the alerts in `also` may fire beside it."""
         self.await_alert(name, "warning", within, patterns)

@@ -33,7 +33,7 @@ struct HostActivity {
     std::map<std::string, Monotonic> last_use{};  ///< by origin
     std::optional<Instant> listed_at{};           ///< when the primary last listed its sessions
     Monotonic first_listed_at{};
-    /// The end of the last time in which the agent saw no host use the primary. Until then, the
+    /// The end of the last time in which the primary failed, or no host used it. Until then, the
     /// silence of one host says nothing about that host.
     Monotonic resumed_at = Monotonic::min();
 
