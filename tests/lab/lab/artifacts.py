@@ -6,18 +6,19 @@ import hashlib
 import shutil
 import sys
 import zipfile
+from collections.abc import Iterable
 from pathlib import Path
 
 from . import download, maven
 from .download import Unavailable  # noqa: F401
-from .druid_releases import DEFAULT, MODULE, OWN_MODULES, RELEASES
+from .druid_releases import DEFAULT, EXTENSION, MODULE, OWN_MODULES, RELEASES
 
 
 def cache(release: int = DEFAULT) -> Path:
     return download.cache(f"druid-{RELEASES[release].version}")
 
 
-def _build_extension(folder: Path, sources: dict[str, str]) -> Path:
+def _build_extension(folder: Path, sources: dict[str, str], modules: Iterable[str] = OWN_MODULES) -> Path:
     """Returns the jar. Its name depends on the text of its sources, not on their time: otherwise each new clone would build it again,
     and with it all archives of classes."""
     digest = hashlib.sha256("".join(sources.values()).encode()).hexdigest()
@@ -34,7 +35,7 @@ def _build_extension(folder: Path, sources: dict[str, str]) -> Path:
     with zipfile.ZipFile(folder / "extension.jar.partial", "w") as jar:
         for path in sorted(classes.rglob("*.class")):
             jar.write(path, path.relative_to(classes))
-        jar.writestr(f"META-INF/services/{MODULE}", "".join(f"druidwatch.lab.{module}\n" for module in OWN_MODULES))
+        jar.writestr(f"META-INF/services/{MODULE}", "".join(f"druidwatch.lab.{module}\n" for module in modules))
     (folder / "extension.jar.partial").rename(built)
     shutil.rmtree(classes)
     return built
@@ -56,6 +57,17 @@ def mysql_extension(release: int) -> Path:
     folder = download.cache(f"druid-mysql-{version}")
     with download.locked(folder):
         return maven.fetch(folder, f"the MySQL extension of Druid {version}", "druid/mysql-extension.xml", druid_version=version)[0].parent
+
+
+def security_jars() -> list[Path]:
+    """What the default release needs for logins. Its own druid-basic-security is not in every mirror, so this is that of Druid 37."""
+    version, module = RELEASES[37].version, "CoordinatorClientModule"
+    folder = download.cache(f"druid-security-{version}")
+    with download.locked(folder):
+        jars = maven.fetch(folder, f"the security extension of Druid {version}", "druid/security-extension.xml", druid_version=version)
+    druid_classpath()  # the compiler needs these jars
+    with download.locked(cache()):
+        return [*jars, _build_extension(cache(), {module: (EXTENSION / "logins" / f"{module}.java").read_text()}, [module])]
 
 
 if __name__ == "__main__":

@@ -5,6 +5,8 @@ import json
 import socket
 from urllib.parse import urlsplit
 
+default_headers: dict[str, dict[str, str]] = {}  # by host:port; for servers that demand a login
+
 
 class Answer:
     def __init__(self, status, headers, body):
@@ -34,7 +36,7 @@ def _request(method, url, body, headers, timeout, context):
     connection = _connection(url, timeout, context)
     try:
         target = (parts.path or "/") + ("?" + parts.query if parts.query else "")
-        connection.request(method, target, body, headers)
+        connection.request(method, target, body, default_headers.get(parts.netloc, {}) | headers)
         answer = connection.getresponse()
         return Answer(answer.status, dict(answer.getheaders()), answer.read())
     except http.client.HTTPException as error:

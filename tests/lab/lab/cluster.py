@@ -8,6 +8,7 @@ from .druid import SESSION_TIMEOUT_MS, Broker, Historical, Master, Router, share
 from .druid_releases import DEFAULT
 from .haproxy import Balancer, Endpoint
 from .ingestion import Ingestion
+from .logins import Logins
 from .path import Path
 from .place import Lab, in_parallel
 from .replication import Replication
@@ -25,17 +26,18 @@ class DruidCluster:
     Without `root`, the cluster is in a temporary folder. If it is `lasting`, another process can open it again with the same `root`;
     the other arguments are then read from the folder. With `tls`, Druid's processes use mutual TLS. Only the masters then have a port
     without TLS, too. With `data`, it has three Historicals and an Indexer; `data.load()` ingests segments. With `data` and
-    `topics`, it also has Kafka, and `ingestion.read()` starts a supervisor. `release` is the major version of Druid.
+    `topics`, it also has Kafka, and `ingestion.read()` starts a supervisor. `release` is the major version of Druid. With `logins`,
+    Druid demands a login, and `logins.allow()` makes the agent's user.
     """
 
     def __init__(self, root=None, *, zookeepers=3, masters=2, brokers=2, router=True, historical=False, standbys=1,
                  session_timeout_ms=SESSION_TIMEOUT_MS, watched_through_paths=False, tls=False, agent_port=None, lasting=False,
-                 name="lab", data=False, topics=(), release=DEFAULT):
+                 name="lab", data=False, topics=(), release=DEFAULT, logins=False):
         self.lab = lab = Lab(root, lasting=lasting)
         self.root = lab.root
         shape = dict(zookeepers=zookeepers, masters=masters, brokers=brokers, router=router, historical=historical,
                      standbys=standbys, session_timeout_ms=session_timeout_ms, watched_through_paths=watched_through_paths,
-                     tls=tls, agent_port=agent_port, name=name, data=data, topics=list(topics), release=release)
+                     tls=tls, agent_port=agent_port, name=name, data=data, topics=list(topics), release=release, logins=logins)
         shape = lab.remembered().get("shape", shape)
         self.name, self.session_timeout = shape["name"], shape["session_timeout_ms"] / 1000
         self.release = shape.get("release", DEFAULT)
@@ -70,6 +72,7 @@ class DruidCluster:
             self.historicals = [Historical(lab, f"historical{number}", shared, **others) for number in (1, 2, 3)]
         self.ingestion = Ingestion(self, shape["topics"]) if shape.get("topics") else None
         self.balancer = Balancer(lab, self.brokers, tls=tls)
+        self.logins = Logins(self) if shape.get("logins") else None
         self.stalls = Stalls(lab)
         self.viewpoint = None
         self.agent_ports = {"druidwatch": shape["agent_port"] or lab.port("druidwatch"), "druidwatch2": lab.port("druidwatch2")}
@@ -118,6 +121,8 @@ class DruidCluster:
                          *(path.start for path in self.zookeeper_paths.values()),
                          *(viewpoint.start for viewpoint in self._viewpoints)])
             in_parallel([self.replication.first.await_ready, self.endpoint.await_ready])
+            if self.logins:  # if two masters make the first users at the same time, one of them fails
+                self.masters[0].start().await_ready()
             for druid in self.druids:
                 druid.start()
             if self.ingestion:
@@ -145,6 +150,8 @@ class DruidCluster:
     def down(self):
         """Ends all servers. Removes the folder if it is a temporary one."""
         self.lab.__exit__()
+        if self.logins:
+            self.logins.forget()
 
     # who leads
 
@@ -262,6 +269,7 @@ class DruidCluster:
                 **({"routers": [router.url for router in self.routers]} if self.routers else {}),
                 "load_balancers": [self.balancer.url],
                 **({"tls": self.tls.section()} if self.tls else {}),
+                **({"basic_auth": self.logins.section()} if self.logins else {}),
             },
         }
         document = {"clusters": [merged(section, cluster or {})]}

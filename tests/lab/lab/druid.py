@@ -51,6 +51,7 @@ class Druid(Server):
         super().__init__(lab, name)
         self.release = release
         self.options = []  # options of the JVM
+        self.more_jars = []  # they come after Druid's own jars, so that the archives of classes still fit
         self.host_options = hosts.as_seen_on(name) if hosts else as_seen_on_loopback(self.folder)
         self.variables = {}  # environment variables
         plain = lab.port(name)
@@ -101,7 +102,7 @@ class Druid(Server):
                 "-XX:MaxDirectMemorySize=200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", *JAVA_DOORS,
                 "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8", f"-Djava.io.tmpdir={self.folder}/tmp",
                 "-Djava.util.logging.manager=org.apache.logging.log4j.jul.LogManager",
-                "-cp", f"{jars}:{self.folder}", "org.apache.druid.cli.Main", "server", self.role]
+                "-cp", ":".join(map(str, [jars, *self.more_jars, self.folder])), "org.apache.druid.cli.Main", "server", self.role]
 
     def await_ready(self):
         """Waits until the process is ready, and restarts it if it ends, as a service manager does. If anything fails during its start,
