@@ -12,12 +12,16 @@ from .standin_timeline import QUERY, SOURCES, timeline_of
 
 CAPTURES = Path(__file__).resolve().parents[2] / "fixtures" / "druid"
 API = {"coordinator": "/druid/coordinator/v1", "overlord": "/druid/indexer/v1"}
+TASK_RUNNER = "/druid-internal/v1/httpRemoteTaskRunner"
 SQL = "/druid/v2/sql"
+
+OF_TASK_RUNNER = {"pendingTasksQueue": "[]", "workerSyncerDebugInfo": "{}"}
+WITHOUT_TASKS = {"tasks": "[]", "runningTasks": "[]", **OF_TASK_RUNNER}
 
 # The requests that only the leader answers. A standby redirects them. The audit history gets 404, unless a test sets an answer:
 # a 200 would prove to the agent that the database works, and a stand-in has no database.
-LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules"),
-               "overlord": ("workers", "supervisor")}
+LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules", *OF_TASK_RUNNER),
+               "overlord": ("workers", "supervisor", "tasks", "runningTasks")}
 UNSECURED = ("/isLeader", "/status/health", "/readiness")
 NOT_FOUND = b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"
 
@@ -114,7 +118,7 @@ class Process:
 
     def _role_of(self, path):
         """The role that the path belongs to, and the rest of the path."""
-        for role, api in API.items():
+        for role, api in (*API.items(), ("coordinator", TASK_RUNNER)):  # Druid redirects all other paths to the Coordinator
             if path.startswith(api + "/"):
                 return role, path.removeprefix(api + "/")
         return None, None
@@ -138,7 +142,9 @@ class Process:
             return plain(503)
         if leader != self.url:
             return captured("healthy33.standby.coordinator-loadstatus").answer(Location=leader + path)
-        return getattr(self, f"_{question}")()
+        if question in OF_TASK_RUNNER and self.facts["leader"]["overlord"] != self.url:
+            return plain(403, "HttpRemoteTaskRunner is NULL.")
+        return plain(200, WITHOUT_TASKS[question]) if question in WITHOUT_TASKS else getattr(self, f"_{question}")()
 
     def _loadstatus(self):
         return captured("healthy33.leader.coordinator-loadstatus").answer()
