@@ -56,10 +56,15 @@ class Data:
     def ingest(self, name: str, day: int = 1) -> None:
         """Starts a task that writes, or replaces, the rows of one day."""
         rows = "\n".join(f"2024-01-{day:02}T{row % SEGMENTS:02}:00:00Z,{row}" for row in range(ROWS))
-        self._start_task(name, {"inputSource": {"type": "inline", "data": rows}})
+        self.start_task(name, {"inputSource": {"type": "inline", "data": rows}})
 
-    def _start_task(self, name: str, io_config: dict[str, Any], **granularity: object) -> None:
+    def start_task(self, name: str, io_config: dict[str, Any], **granularity: object) -> None:
         self.post("/druid/indexer/v1/task", index_task(name, io_config, **granularity), "overlord")
+
+    def ended_tasks(self, name: str, status: str) -> list[Any]:
+        """The tasks of a data source that have ended with SUCCESS, or with FAILED."""
+        tasks = ask.get(f"{self.cluster.leader('overlord').url}/druid/indexer/v1/tasks?state=complete&datasource={name}", timeout=30).json
+        return [task for task in tasks if task["statusCode"] == status]
 
     @contextmanager
     def ingesting_slowly(self, name: str) -> Iterator[None]:
@@ -68,7 +73,7 @@ class Data:
             server.settimeout(wait.SERVER_SECONDS)
             source = {"type": "http", "uris": [f"http://127.0.0.1:{server.getsockname()[1]}/rows.csv"]}
             # Without intervals, the task would read all its input before it asks for a segment.
-            self._start_task(name, {"inputSource": source, "appendToExisting": True}, intervals=["2024-01-01/P1D"])
+            self.start_task(name, {"inputSource": source, "appendToExisting": True}, intervals=["2024-01-01/P1D"])
             with server.accept()[0] as connection:
                 connection.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n" + b"2024-01-01T00:00:00Z,1\n" * 1000)
                 yield

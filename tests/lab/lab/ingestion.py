@@ -23,12 +23,13 @@ class Ingestion:
         self.kafka.thaw().start().await_ready()
         self.producer.start().await_ready()
 
-    def read(self, topic: str, consumer: dict[str, Any] | None = None, **io_config: object) -> None:
+    def read(self, topic: str, consumer: dict[str, Any] | None = None, tuning: dict[str, Any] | None = None, **io_config: object) -> None:
         """Starts a supervisor. Its name and its data source are the name of the topic."""
         self.cluster.data.post(API, {"type": "kafka", "spec": {
             "dataSchema": {"dataSource": topic, "timestampSpec": {"column": "time", "format": "millis"},
                            "dimensionsSpec": {"dimensions": ["id"]},
                            "granularitySpec": {"segmentGranularity": "five_minute", "rollup": False}},
+            "tuningConfig": {"type": "kafka", **(tuning or {})},
             "ioConfig": {"topic": topic, "consumerProperties": {"bootstrap.servers": self.kafka.address, **(consumer or {})},
                          "inputFormat": {"type": "csv", "columns": ["time", "id"]}, "useEarliestOffset": True, **io_config}}}, "overlord")
 
