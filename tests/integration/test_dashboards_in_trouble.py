@@ -107,6 +107,11 @@ class InTrouble(unittest.TestCase):
         question = substituted(panel["targets"][0]["expr"], job=NOBODY, druid_cluster=CLUSTER)
         self.assertEqual(self.prometheus.query(question), [({"tier": "agent", "invariant": "ClusterUnwatched", "runbook": "agent"}, 2)])
 
+    def test_the_table_of_what_is_wrong_has_a_row_if_all_invariants_hold(self):
+        (panel,) = [panel for panel in panels(self.documents["overview"]) if panel["title"] == "What is violated or unknown"]
+        question = substituted(panel["targets"][0]["expr"], job="healthy", druid_cluster=CLUSTER)
+        self.assertEqual(self.prometheus.query(question), [({}, 0)])
+
     def test_the_agents_are_those_that_are_there_and_those_that_are_gone_and_nobody_else(self):
         up = self.tiles("agent", "Answers scrapes", ".+")
         address = {job: page.url.removeprefix("http://").rstrip("/") for job, page in self.pages.items()}
