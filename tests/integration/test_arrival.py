@@ -66,16 +66,17 @@ class Arrival(WithLogins):
 
     def test_bad_batch_tasks_of_a_user_raise_nothing(self) -> None:
         """They are for the data source of the stream, so they are in the same list as the stream's tasks."""
-        tasks = 8
+        tasks, file = 8, self.cluster.root / "rows.csv.gz"
+        file.write_text("not compressed")
         for _ in range(tasks):
-            self.data.start_task(STREAM, {"inputSource": {"type": "local", "files": [str(self.cluster.root / "missing.csv")]},
-                                            "appendToExisting": True}, intervals=["2024-01-01/P1D"])
+            self.data.start_task(STREAM, {"inputSource": {"type": "local", "files": [str(file)]}, "appendToExisting": True},
+                                 intervals=["2024-01-01/P1D"])
             self.journal.watch(STOP_TOLD_SECONDS / tasks)
         self.assertEqual([task["type"] for task in self.failed_tasks(STREAM)], ["index"] * tasks)
         self.assertEqual(self.fired(), set())
 
     def test_segments_that_never_load(self) -> None:
-        source, identity = "lost", "historical SegmentsUnavailable"
+        source, identity = "lost", "coordinator SegmentsUnavailable"
         self.data.set_copies(source, 0)
         self.data.ingest(source)
         wait.for_server(lambda: self.data.ended_tasks(source, "SUCCESS"), "the segments are published", poll=1)
