@@ -16,12 +16,12 @@ TASK_RUNNER = "/druid-internal/v1/httpRemoteTaskRunner"
 SQL = "/druid/v2/sql"
 
 OF_TASK_RUNNER = {"pendingTasksQueue": "[]", "workerSyncerDebugInfo": "{}"}
-WITHOUT_TASKS = {"tasks": "[]", "runningTasks": "[]", **OF_TASK_RUNNER}
+WITHOUT_TASKS = {"tasks": "[]", "runningTasks": "[]", "pendingTasks": "[]", **OF_TASK_RUNNER}
 
 # The requests that only the leader answers. A standby redirects them. The audit history gets 404, unless a test sets an answer:
 # a 200 would prove to the agent that the database works, and a stand-in has no database.
 LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules", *OF_TASK_RUNNER),
-               "overlord": ("workers", "supervisor", "tasks", "runningTasks")}
+               "overlord": ("workers", "supervisor", "tasks", "runningTasks", "pendingTasks")}
 UNSECURED = ("/isLeader", "/status/health", "/readiness")
 NOT_FOUND = b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"
 
