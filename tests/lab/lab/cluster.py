@@ -197,10 +197,11 @@ class DruidCluster:
 
     # back to normal
 
-    def repair(self):
-        """Undoes every fault of faults.py. The order matters, because servers need others when they start."""
+    def repair(self, lost_zookeeper=False):
+        """Undoes every fault of faults.py. The order matters, because servers need others when they start. `lost_zookeeper` says
+        that ZooKeeper had an outage although its members ran."""
         self.stalls.terminate()
-        lost_zookeeper = sum(member.running and not member.frozen for member in self.zookeepers) <= len(self.zookeepers) // 2
+        lost_zookeeper |= sum(member.running and not member.frozen for member in self.zookeepers) <= len(self.zookeepers) // 2
         for server in [*self.zookeepers, self.endpoint, self.balancer, *self.paths, *self._viewpoints]:
             server.thaw().start()
         for path in self.paths:

@@ -60,6 +60,8 @@ def stalls(site: Site, *groups: Servers, seconds: float = 12, period: float = 15
 
 
 def crashes(_: Site, servers: Servers) -> AbstractContextManager[None]:
+    servers[0].nice_until_ready = servers[0].nice_when_ready  # on a busy machine, a slow start would turn a crash into an outage
+
     @contextmanager
     def dead() -> Iterator[None]:
         servers[0].kill()

@@ -19,6 +19,7 @@ from .user import User
 CALM_SECONDS = 30  # before the fault, so that the agent knows the healthy cluster
 AFTER_PAGE_SECONDS = 15  # a resolved page must stay away for so long
 LONGEST_HOLD_SECONDS = 900
+RECOVERY_SECONDS = 600  # if a task has not reached its worker, the Overlord starts no other task for five minutes
 
 
 def play(site: Site, case: Case, folder: Path, longest_hold: float = LONGEST_HOLD_SECONDS) -> Observation:
@@ -39,7 +40,7 @@ def play(site: Site, case: Case, folder: Path, longest_hold: float = LONGEST_HOL
         with in_background(partial(_listen, agent, began, seen.samples)):
             with case.cause(site, *victims):
                 wait.perhaps(is_clear, longest_hold, poll=2)
-            seen.repaired = _repair(site, user) - began
+            seen.repaired = _repair(site, case, user) - began
             _await_end_of_pages(seen.samples, began + seen.repaired)
     return seen
 
@@ -80,7 +81,7 @@ def _listen(agent: Any, began: float, samples: list[Sample], ended: Event) -> No
 
 
 def _await_user(user: User, since: float) -> None:
-    if not wait.perhaps(lambda: not user.complaints(since), wait.SERVER_SECONDS, poll=1):
+    if not wait.perhaps(lambda: not user.complaints(since), RECOVERY_SECONDS, poll=1):
         raise wait.NotInTime(f"these fail without a fault: {', '.join(user.complaints(since))}")
 
 
@@ -90,10 +91,10 @@ def _await_calm(user: User, agent: Any) -> None:
     wait.for_server(lambda: _sample(agent, 0) == Sample(0, True, []), "the agent says healthy and has no alert before the fault", poll=1)
 
 
-def _repair(site: Site, user: User) -> float:
+def _repair(site: Site, case: Case, user: User) -> float:
     """Returns the time since which the user's requests work again. Druid may need minutes for that."""
     ended = time.monotonic()
-    site.cluster.repair()
+    site.cluster.repair(lost_zookeeper=case.groups[:1] == ["zookeeper"])
     _await_user(user, since=ended)
     return ended + max((request.at for service in user.results(ended) for request in service.requests if request.error), default=0)
 
