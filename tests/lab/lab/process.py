@@ -148,6 +148,13 @@ def set_session_nice(pid, nice):
         group.write(str(nice if os.getuid() == 0 else max(nice, 0)))  # only root may go below 0
 
 
+def end_with(parent: int) -> None:
+    """Makes the kernel kill this process when its parent ends."""
+    _libc.prctl(_PR_SET_PDEATHSIG, int(signal.SIGKILL))
+    if os.getppid() != parent:  # the parent ended before prctl was called
+        os._exit(1)
+
+
 def spawn(command, *, folder, log, environment=None, user=None, gid=None, lasting=False, keep_open=(), nice=0, session_nice=0):
     """Starts `command` in its own session. Unless it is `lasting`, the kernel kills it when this process ends."""
     parent = os.getpid()
@@ -158,11 +165,8 @@ def spawn(command, *, folder, log, environment=None, user=None, gid=None, lastin
                 os.nice(nice)
         if nice or session_nice:
             set_session_nice("self", nice or session_nice)
-        if lasting:
-            return
-        _libc.prctl(_PR_SET_PDEATHSIG, int(signal.SIGKILL))
-        if os.getppid() != parent:  # the parent ended before prctl was called
-            os._exit(1)
+        if not lasting:
+            end_with(parent)
 
     def start():
         with open(log, "ab") as output:

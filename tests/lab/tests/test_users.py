@@ -8,6 +8,7 @@ from threading import Event
 
 from lab import wait
 from lab.turns import in_background
+from lab.users import manual
 from lab.users.__main__ import open_cases, store
 from lab.users.cases import ANY, CASES, HARMLESS, HURTS, NAMED, WARNS
 from lab.users.judge import Expectation, judge
@@ -116,6 +117,14 @@ class Results(unittest.TestCase):
             (results / name).mkdir()
             store(observation, results / name)
         self.assertEqual(set(CASES) - {case.name for case in open_cases(results)}, {"brokers-stall"})
+
+    def test_the_manual_joins_equal_rows_and_shows_each_mistake(self):
+        results = {"router-to-brokers-refused": seen(90, (PAGE, 9, END)), "router-to-brokers-dropped": seen(90, (PAGE, 20, END)),
+                   "router-to-brokers-intermittent": seen(30), "harmless-errors": seen(1, (WARNING, 5, END))}
+        self.assertEqual(manual.table((CASES[name], one) for name, one in results.items()).splitlines()[2:], [
+            "| Router → Brokers (refused, dropped) | queries | critical P | 9–20 s |",
+            "| Router → Brokers (intermittent) | some queries | **missed**: no alert |  |",
+            "| harmless: errors | nothing | **wrong**: warning W | 5 s |"])
 
     def test_each_fault_names_known_groups(self):
         self.assertLessEqual({group for case in CASES.values() for group in case.groups}, set(GROUPS))

@@ -1,6 +1,7 @@
 """Causes faults in a real Druid cluster while a user works with it, and judges what druidwatch says. It needs root."""
 import argparse
 import json
+import multiprocessing
 import os
 import shutil
 import sys
@@ -8,25 +9,31 @@ import traceback
 from dataclasses import asdict
 from pathlib import Path
 
-from .. import kafka, network
+from .. import kafka, network, wait
 from ..agent import REPOSITORY, default_binary
 from ..artifacts import druid_classpath
 from ..druid_releases import DEFAULT
+from ..process import end_with
 from ..server import Ended
-from ..wait import NotInTime
-from . import observation, trial
+from . import manual, observation, trial
 from .cases import CASES, Case
 from .causes import NoEffect
 from .site import Site
 from .table import HEAD, Row, row_of
 
 OBSERVATION, TROUBLE = "observation.json", "trouble.txt"
+START_SECONDS = 75  # between the starts of two jobs, because a cluster that starts takes all the CPU time that it can get
+
+
+def stored(case: Case, results: Path) -> observation.Observation | None:
+    file = results / case.name / OBSERVATION
+    return observation.parse(json.loads(file.read_text())) if file.exists() else None
 
 
 def stored_row(case: Case, results: Path) -> Row:
     folder = results / case.name
-    if (folder / OBSERVATION).exists():
-        return row_of(case, observation.parse(json.loads((folder / OBSERVATION).read_text())))
+    if seen := stored(case, results):
+        return row_of(case, seen)
     if (folder / TROUBLE).exists():
         return Row(case.name, False, "FAILED in the lab: " + (folder / TROUBLE).read_text().splitlines()[0])
     return Row(case.name, False, "OPEN: not run")
@@ -50,13 +57,14 @@ def play_one(site: Site, case: Case, results: Path, hold: float) -> bool:
     folder.mkdir(parents=True)
     try:
         store(trial.play(site, case, folder, hold), folder)
-    except (NotInTime, NoEffect, Ended, OSError) as trouble:
+    except (wait.NotInTime, NoEffect, Ended, OSError) as trouble:
         (folder / TROUBLE).write_text(f"{trouble}\n{traceback.format_exc()}")
     print(stored_row(case, results), flush=True)
     return (folder / OBSERVATION).exists()
 
 
 def play_all(cases: list[Case], results: Path, hold: float) -> None:
+    network.leave_the_machine()
     waiting = sorted(cases, key=lambda case: case.setup)
     while waiting:
         print(f"starting a cluster; faults to go: {len(waiting)}", flush=True)
@@ -64,6 +72,26 @@ def play_all(cases: list[Case], results: Path, hold: float) -> None:
             works = True
             while works and waiting and waiting[0].setup == site.setup:
                 works = play_one(site, waiting.pop(0), results, hold)
+
+
+def play_side_by_side(cases: list[Case], results: Path, hold: float, jobs: int) -> bool:
+    """Each job is a process with its own network and cluster. Returns whether all of them have reached their end."""
+    new_process = multiprocessing.get_context("fork").Process
+    first, *others = (cases[job::jobs] for job in range(min(jobs, len(cases))))
+
+    def play_later(share: list[Case], seconds: float, parent: int) -> None:
+        end_with(parent)
+        wait.let_pass(seconds)
+        play_all(share, results, hold)
+
+    processes = [new_process(target=play_later, args=(share, job * START_SECONDS, os.getpid()), daemon=True)
+                 for job, share in enumerate(others, 1)]
+    for process in processes:
+        process.start()
+    play_all(first, results, hold)
+    for process in processes:
+        process.join()
+    return all(process.exitcode == 0 for process in processes)
 
 
 def prepare(cases: list[Case]) -> None:
@@ -76,7 +104,14 @@ def prepare(cases: list[Case]) -> None:
     if any(case.setup.stream for case in cases):
         kafka.classpath()
         kafka.druid_extension(DEFAULT)
-    network.leave_the_machine()
+
+
+def print_for_manual(cases: list[Case], results: Path) -> int:
+    played = {case.name: (case, seen) for case in cases if (seen := stored(case, results))}
+    print(manual.table(played.values()))
+    if missing := [case.name for case in cases if case.name not in played]:
+        print(f"\nWithout a result: {', '.join(missing)}.")
+    return 1 if missing else 0
 
 
 def main() -> int:
@@ -85,13 +120,20 @@ def main() -> int:
     parser.add_argument("--results", type=Path, default=REPOSITORY / "build/users/by-hand", metavar="FOLDER")
     parser.add_argument("--hold", type=float, default=trial.LONGEST_HOLD_SECONDS, metavar="SECONDS", help="end each fault by then")
     parser.add_argument("--table", action="store_true", help="cause no fault; list the faults, and judge their stored results again")
+    parser.add_argument("--manual", action="store_true", help="cause no fault; print the stored results as docs/health.md has them")
+    parser.add_argument("--jobs", type=int, default=1, metavar="N", help="run so many clusters side by side; each needs 2.5 GB")
     options = parser.parse_args()
+    if options.jobs < 1:
+        parser.error("--jobs must be at least 1")
     if unknown := [name for name in options.faults if name not in CASES]:
         parser.error(f"there is no fault {unknown[0]}; choose from: {', '.join(CASES)}")
     named = [CASES[name] for name in options.faults]
+    if options.manual:
+        return print_for_manual(named or list(CASES.values()), options.results)
     if not options.table and (cases := named or open_cases(options.results)):
         prepare(cases)
-        play_all(cases, options.results, options.hold)
+        if not play_side_by_side(cases, options.results, options.hold, options.jobs):
+            sys.exit("users: a job has ended early; its error is above")
     rows = [stored_row(case, options.results) for case in named or CASES.values()]
     print("", HEAD, *rows, sep="\n")
     print(f"\n{sum(row.has_passed for row in rows)} of {len(rows)} passed. To see why: druidwatch replay {options.results}/FAULT/recording")

@@ -24,16 +24,23 @@ ANY, HURTS, HARMLESS = Expectation(), Expectation(hurts=True), Expectation(is_ha
 NAMED, WARNS = Expectation(hurts=True, page_names_culprit=True), Expectation(warns_within=120)
 PLAIN, STREAM, DISKS = Setup(), Setup(stream=True), Setup(stalling_disks=True)
 
-NO_PROOF_OF_ARRIVAL = "the agent does not follow tasks until their segments are loaded"
+# The faults that the agent is known to miss, with the reasons.
+MISSED = {
+    **dict.fromkeys(("deep-storage-unwritable", "worker-to-masters-refused", "worker-to-masters-dropped", "worker-to-masters-intermittent"),
+                    "batch tasks that start and then fail or hang look like a user's bad tasks"),
+    **dict.fromkeys(("endpoint-to-primary-dropped", "endpoint-to-primary-intermittent"),
+                    "no alert comes within two minutes if the endpoint accepts connections, but they hang or fail in turns"),
+    "brokers-to-worker-intermittent": "the sample queries do not show within two minutes that most Brokers fail",
+}
 
 
-def connection(client: str, target: str, expected: Expectation = ANY, missed_because: str = "", *, setup: Setup = PLAIN,
+def connection(client: str, target: str, expected: Expectation = ANY, *, setup: Setup = PLAIN,
                has_balancer: bool = True, retries_help: bool = False) -> list[Case]:
     """With `retries_help`, Druid may get its work done between the turns of the intermittent fault."""
     refused, dropped, intermittent = (
-        Case(f"{client}-to-{target}-{cause.__name__}", cause, [client, target], expected, missed_because, setup, has_balancer)
+        Case(f"{client}-to-{target}-{cause.__name__}", cause, [client, target], expected, setup=setup, has_balancer=has_balancer)
         for cause in (causes.refused, causes.dropped, causes.intermittent))
-    return [refused, dropped, replace(intermittent, expected=ANY, missed_because="") if retries_help else intermittent]
+    return [refused, dropped, replace(intermittent, expected=ANY) if retries_help else intermittent]
 
 
 IN_TURNS = [
@@ -59,9 +66,9 @@ CONNECTIONS = [
     *connection("brokers", "one-historical", NAMED),
     *connection("one-broker", "historicals", NAMED),
     *connection("brokers", "worker", NAMED, setup=STREAM),
-    *connection("masters", "historicals", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
-    *connection("masters", "worker", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
-    *connection("worker", "masters", HURTS, NO_PROOF_OF_ARRIVAL, retries_help=True),
+    *connection("masters", "historicals", HURTS, retries_help=True),
+    *connection("masters", "worker", HURTS, retries_help=True),
+    *connection("worker", "masters", HURTS),
     *connection("worker", "kafka", HURTS, setup=STREAM, retries_help=True),
     *connection("masters", "kafka", setup=STREAM),
     *connection("masters", "endpoint", HURTS),
@@ -82,7 +89,7 @@ RESOURCES = [
     Case("historical-threads-used-up", causes.threads_used_up, ["one-historical"], replace(HURTS, is_overload=True)),
     Case("historical-files-unreadable", causes.files_unreadable, ["one-historical"], NAMED),
     Case("brokers-capacity-used-up", causes.capacity_used_up, ["brokers"], HURTS, setup=Setup(query_limit=True)),
-    Case("deep-storage-unwritable", causes.deep_storage_unwritable, [], HURTS, NO_PROOF_OF_ARRIVAL),
+    Case("deep-storage-unwritable", causes.deep_storage_unwritable, [], HURTS),
     Case("database-password-changed", causes.password_changed, ["primary"], HURTS),
     Case("database-connection-limit", causes.connection_limit_reached, ["primary"], HURTS),
     Case("database-rights-revoked", causes.rights_revoked, ["primary"], HURTS),
@@ -93,4 +100,4 @@ RESOURCES = [
     Case("takeover-without-database", causes.takeover_without_database, ["standby-master", "leader"], HURTS),
 ]
 
-CASES = {case.name: case for case in IN_TURNS + CONNECTIONS + RESOURCES}
+CASES = {case.name: replace(case, missed_because=MISSED.get(case.name, "")) for case in IN_TURNS + CONNECTIONS + RESOURCES}

@@ -3,7 +3,7 @@ from dataclasses import dataclass
 
 from .cases import Case
 from .judge import firings, judge
-from .observation import Observation
+from .observation import Alert, Observation
 
 HEAD = "| fault | the user's failures | druidwatch said | after | verdict |\n| --- | --- | --- | --- | --- |"
 
@@ -43,12 +43,18 @@ def _user_saw(seen: Observation) -> str:
     return f"{', '.join(shares) or 'none'} in {seen.held:.0f} s"
 
 
-def _agent_said(seen: Observation) -> tuple[str, str]:
+def first_alert(seen: Observation) -> tuple[float, Alert] | None:
     """The first page, or else the first warning, and its time."""
+    fired = firings(seen.during)
+    return min(fired, key=lambda firing: not firing[1].is_page) if fired else None
+
+
+def _agent_said(seen: Observation) -> tuple[str, str]:
     healthy = f"healthy {100 * sum(sample.is_healthy for sample in seen.during) / max(1, len(seen.during)):.0f} % of the time"
-    if not (fired := firings(seen.during)):
+    if not (first := first_alert(seen)):
         return f"no alert; {healthy}", ""
-    at, alert = min(fired, key=lambda firing: not firing[1].is_page)
+    at, alert = first
+    fired = firings(seen.during)
     more = f", and {len(fired) - 1} more" if len(fired) > 1 else ""
     after = f"{at:.0f} s"
     if alert.is_page and seen.repaired is not None and not seen.samples[-1].pages:
