@@ -4,7 +4,8 @@ from .promql import coded, of_cluster, over
 from .shared import trend
 
 STATES = (State(1, "reading", Color.GREEN), State(2, "suspended", Color.BLUE), State(3, "not_watched", Color.GREY),
-          State(4, "unknown", Color.PURPLE), State(5, "stopped", Color.RED), State(6, "lost", Color.RED))
+          State(4, "unknown", Color.PURPLE), State(5, "stopped", Color.RED), State(6, "lost", Color.RED),
+          State(7, "not_publishing", Color.RED), State(8, "completed", Color.BLUE))
 
 
 def ingestion() -> Section:

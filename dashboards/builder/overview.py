@@ -99,9 +99,9 @@ def now() -> Section:
         Table(title="What is violated or unknown",
               description="Invariants that are violated, also before their alert fires, and "
                           "invariants that could not be checked. Each row leads to its runbook.",
-              queries=(Query(runbooks),), unit=Unit.NUMBER,
-              silent="everything was checked, and nothing is violated",
-              columns=(Column("Value #A", "State", states=TROUBLES, width=90),
+              # A table also has no data while Prometheus is down. So the query itself says that all invariants hold.
+              queries=(Query(f"{runbooks} or on () vector(0)"),), unit=Unit.NUMBER,
+              columns=(Column("Value #A", "State", states=(State(0, "all hold", Color.GREEN), *TROUBLES), width=90),
                        Column("tier", "Tier", width=110),
                        Column("invariant", "Invariant", link=page), Column("node", "Node", silent="–"),
                        Column("runbook", "Runbook", hidden=True)),
