@@ -156,7 +156,7 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|LeadersDisagree|LatchMismatch|RedirectBroken|StandbyNotCandidate|LeaderFlapping|FailoverSlow|NoWorkers|NoWorkersEnabled|IngestionStopped)"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|LeadersDisagree|LatchMismatch|RedirectBroken|StandbyNotCandidate|LeaderFlapping|FailoverSlow|NoWorkers|NoWorkersEnabled|WorkerUnreachable|TasksNotStarted|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -172,7 +172,7 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaNotAnnounced"
+      - alertname =~ "DruidHa(LoadQueueStuck|NotAnnounced)"
       - tier = "historical"
     equal: [druid_cluster]
   - source_matchers:
@@ -247,7 +247,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|IngestionStopped)"
+      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|TasksNotStarted|RowsNotPublished|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -348,7 +348,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(TasksNotStarted|RowsNotPublished|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -372,7 +372,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(RowsNotPublished|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -412,7 +412,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(LeaderNotInitialized|IngestionStopped)"
+      - alertname =~ "DruidHa(LeaderNotInitialized|TasksNotStarted|RowsNotPublished|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -656,7 +656,7 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(WorkerUnreachable|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -666,6 +666,15 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaWorkerUnreachable"
+      - tier = "overlord"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaTasksNotStarted"
+      - tier = "overlord"
+      - severity != "critical"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaIngestionStopped"
@@ -688,7 +697,7 @@ inhibit_rules:
       - tier = "historical"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(SegmentsUnderReplicated|NodeDown|NotAnnounced)"
+      - alertname =~ "DruidHa(SegmentsUnderReplicated|LoadQueueStuck|NodeDown|NotAnnounced)"
       - tier = "historical"
     equal: [druid_cluster]
   - source_matchers:
@@ -698,6 +707,24 @@ inhibit_rules:
     target_matchers:
       - alertname =~ "DruidHa(DataQueriesFail|DataSourceDown)"
       - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaLoadQueueStuck"
+      - tier = "historical"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaSegmentsUnavailable"
+      - tier = "coordinator"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaLoadQueueStuck"
+      - tier = "historical"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaSegmentsUnderReplicated"
+      - tier = "historical"
+      - severity != "critical"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaTierFull"
@@ -722,7 +749,7 @@ inhibit_rules:
       - tier = "historical"
       - severity !~ "info|none"
     target_matchers:
-      - alertname =~ "DruidHa(SegmentsUnderReplicated|NoRoomToHeal)"
+      - alertname =~ "DruidHa(SegmentsUnderReplicated|LoadQueueStuck|NoRoomToHeal)"
       - tier = "historical"
       - severity != "critical"
     equal: [druid_cluster]

@@ -7,6 +7,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/store_access.hpp"
+#include "analysis/workers.hpp"
 
 namespace druidwatch::analysis {
 namespace {
@@ -15,10 +16,24 @@ using cluster::Role;
 using Cause = cluster::Stream::Cause;
 using Kind = cluster::SupervisorReport::Kind;
 
-std::string_view describe(Cause cause, const cluster::LeaderRequest* workers) {
-    const bool lacks_workers = workers && workers->usable_workers == 0U;
+/// Druid's status shows neither a task that has failed at once, nor why a task waits.
+std::string why_no_task_runs(const std::string& id, const cluster::Master& leader, Monotonic now) {
+    if (const auto why = why_workers_take_no_task(leader, now); !why.empty())
+        return "no worker takes the task, because " + why;
+    const auto* pending = leader.pending_tasks.current(now);
+    const bool waits =
+        pending && std::ranges::any_of(pending->oldest, [&](const std::string& task) {
+            return cluster::supervisor_of_group(cluster::group_of_task(task)) == id;
+        });
+    return waits ? "the task waits in the Overlord's queue"
+                 : "no task runs, so the tasks fail or don't start";
+}
+
+std::string describe(Cause cause, const std::string& id, const cluster::Master& leader,
+                     Monotonic now) {
+    const auto* workers = leader.role(Role::overlord)->request.current(now);
     // A supervisor also reports an error if the task on a lost worker does not answer.
-    if (lacks_workers && workers->workers == 0U && cause >= Cause::error)
+    if (workers && workers->workers == 0U && cause >= Cause::error)
         return "the Overlord has no worker";
     switch (cause) {
         case Cause::no_offsets:
@@ -28,8 +43,9 @@ std::string_view describe(Cause cause, const cluster::LeaderRequest* workers) {
         case Cause::error:
             return "the supervisor fails";
         case Cause::no_task:
-            return lacks_workers ? "no worker takes the task, because none is enabled"
-                                 : "no worker takes the task";
+            return why_no_task_runs(id, leader, now);
+        case Cause::tasks_fail:
+            return "the tasks fail, and get no records";
         case Cause::task_stands:
             return "the task does not read, and may be paused or frozen";
     }
@@ -47,14 +63,14 @@ std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Mono
     if (!view.druid || view.druid->ingestion->supervisors.empty()) return {};
     const auto& ingestion = *view.druid->ingestion;
     const auto* leader = view.druid->sole_leader(Role::overlord, now);
-    const auto* workers = leader ? leader->role(Role::overlord)->request.current(now) : nullptr;
     const bool does_status_fail = leader && leader->supervisor_status.failing_since();
     const auto status_of = [&](const std::string& id, const cluster::Supervisor& one) {
-        const auto is = [&](SupervisorState state, std::string_view why = {}) {
-            return SupervisorStatus{id, one, state, why};
+        const auto is = [&](SupervisorState state, std::string why = {}) {
+            return SupervisorStatus{id, one, state, std::move(why)};
         };
         if (one.kind == Kind::hidden) return is(not_watched, "no READ on the data source");
         if (one.kind == Kind::other) return is(not_watched, "unknown kind of supervisor");
+        if (one.kind == Kind::completed) return is(completed);
         if (one.is_suspended) return is(suspended);
         if (!leader) return is(unknown, "no Overlord leads");
         if (one.loss) return is(lost);
@@ -66,7 +82,9 @@ std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Mono
         }
         if (!one.answered_at) return is(not_watched, "no answer yet");
         if (const auto& stop = one.stream->stop())
-            return is(stopped, describe(stop->cause, workers));
+            return is(stopped, describe(stop->cause, id, *leader, now));
+        if (one.publishing->fails())
+            return is(not_publishing, "the tasks read the same rows again and again");
         return one.stream->was_proved() ? is(reading) : is(not_watched, "needs a later answer");
     };
     std::vector<SupervisorStatus> all;
@@ -106,7 +124,7 @@ std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, M
         if (ingestion.may_be_filtered) return {"ingestion (the agent's user sees no supervisor)"};
         return {};
     }
-    std::map<std::string_view, std::vector<std::string>> by_reason;
+    std::map<std::string, std::vector<std::string>> by_reason;
     for (const auto& one : supervisors(view, now)) {
         if (one.state == SupervisorState::not_watched) by_reason[one.why].push_back(one.id);
         if (one.state == SupervisorState::suspended) by_reason["suspended"].push_back(one.id);
@@ -115,6 +133,8 @@ std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, M
     titles.reserve(by_reason.size());
     for (const auto& [why, ids] : by_reason)
         titles.push_back(fmt::format("ingestion of {} ({})", enumerate_some(ids), why));
+    if (ingestion.may_be_filtered)
+        titles.emplace_back("supervisors that Druid hides from the agent's user");
     return titles;
 }
 

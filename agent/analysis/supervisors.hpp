@@ -8,7 +8,8 @@
 namespace druidwatch::analysis {
 
 /// The names are public: the API and the metrics have them.
-BOOST_DEFINE_ENUM_CLASS(SupervisorState, reading, stopped, lost, suspended, unknown, not_watched)
+BOOST_DEFINE_ENUM_CLASS(SupervisorState, reading, stopped, lost, suspended, unknown, not_watched,
+                        not_publishing, completed)
 
 std::string_view name_of(SupervisorState state);
 
@@ -17,7 +18,7 @@ struct SupervisorStatus {
     const std::string& id;
     const cluster::Supervisor& known;
     SupervisorState state;
-    std::string_view why{};  ///< it has stopped, is unknown or is not watched
+    std::string why{};  ///< it has stopped, is unknown or is not watched
     /// It is unknown, although an Overlord leads and no fault of the metadata store is known.
     bool lacks_report = false;
 };

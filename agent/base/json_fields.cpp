@@ -15,6 +15,26 @@ boost::json::value parse_json(std::string_view text, boost::json::storage_ptr me
     return boost::json::parse(text, ignored, std::move(memory));
 }
 
+const boost::json::object* object_at(const boost::json::value& value, std::string_view key) {
+    const auto* field = value.is_object() ? value.get_object().if_contains(key) : nullptr;
+    return field ? field->if_object() : nullptr;
+}
+
+const boost::json::array* array_at(const boost::json::value& value, std::string_view key) {
+    const auto* field = value.is_object() ? value.get_object().if_contains(key) : nullptr;
+    return field ? field->if_array() : nullptr;
+}
+
+const std::int64_t* number_at(const boost::json::object& object, std::string_view key) {
+    const auto* field = object.if_contains(key);
+    return field ? field->if_int64() : nullptr;
+}
+
+std::string_view string_at(const boost::json::value& value, std::string_view key) {
+    const auto* field = value.is_object() ? value.get_object().if_contains(key) : nullptr;
+    return field && field->is_string() ? std::string_view(field->get_string()) : "";
+}
+
 std::string text_of(const boost::json::object& object, std::string_view key) {
     const auto* value = object.if_contains(key);
     return value && value->is_string() ? excerpt(value->get_string()) : std::string{};

@@ -16,6 +16,12 @@ bool has_too_many_values(std::string_view json, std::size_t limit = max_json_val
 /// Returns null if the text is not JSON, or has too many values.
 boost::json::value parse_json(std::string_view text, boost::json::storage_ptr memory = {});
 
+/// These return nullptr, or an empty text, if the field is missing or has another type.
+const boost::json::object* object_at(const boost::json::value& value, std::string_view key);
+const boost::json::array* array_at(const boost::json::value& value, std::string_view key);
+const std::int64_t* number_at(const boost::json::object& object, std::string_view key);
+std::string_view string_at(const boost::json::value& value, std::string_view key);
+
 /// Returns a text field for people to read, changed by `excerpt`: at most 120 bytes of printable
 /// ASCII. Empty if the field is missing or is not a text.
 std::string text_of(const boost::json::object& object, std::string_view key);

@@ -88,7 +88,8 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
     const bool keeps_discovered = was && was->discovery == druid.discovery;
     view.looks_for_masters = druid.finds_all_kinds() || !druid.coordinators.empty();
     view.looks_for_brokers = druid.finds_all_kinds() || !druid.brokers.empty();
-    view.data_sources = druid.data_sources;
+    view.names_in_file = druid.data_sources;
+    view.resolve_names();
     view.has_sample_queries = druid.sample_queries;
     auto list = configured_nodes(druid);
     auto before = node_list(view);

@@ -14,6 +14,7 @@ namespace {
 struct AnswerRecorder {
     ClusterView& view;
     Effects& effects;
+    Tier tier;  ///< of the check
 
     template <class Node, class T>
     bool record(Node& node, const Check<Node, T>& check, const Observation<T>& seen) const {
@@ -178,8 +179,28 @@ struct AnswerRecorder {
         if (!std::same_as<T, Duties>) effects.suspect.reset();  // the master itself is well
     }
 
-    void conclude(const Master&, const Observation<LeaderRequest>& seen) const {
-        if (seen.answer && seen.answer->workers > 0U) view.druid->had_workers = true;
+    void conclude(const Master& master, const Observation<LeaderRequest>& seen) const {
+        auto& druid = *view.druid;
+        if (!seen.answer || seen.answer->fate != LeaderRequest::Status::answered) return;
+        if (seen.answer->workers > 0U) druid.had_workers = true;
+        if (tier != Tier::coordinator || master.node != druid.data->leader) return;
+        const bool had_queues = std::ranges::any_of(druid.data->servers, [](const auto& server) {
+            return server.second.queued_since.has_value();
+        });
+        if (had_queues || !seen.answer->loading.empty())
+            druid.data.edit().follow_queues(seen.answer->loading, seen.asked.mono);
+    }
+
+    void conclude(const Master&, const Observation<FailedWorkers>&) const {
+        effects.suspect.reset();  // the master itself is well
+    }
+
+    void conclude(const Master& master, const Observation<PendingTasks>& seen) const {
+        effects.suspect.reset();
+        const auto* role = master.role(Role::overlord);
+        const auto* workers = role ? role->request.current(seen.answered.mono) : nullptr;
+        if (seen.answer && workers)
+            view.druid->ingestion.edit().take(*seen.answer, workers->is_room_free(), seen.asked);
     }
 
     /// Passes the answers of the leading Overlord about supervisors on to `IngestionState`.
@@ -191,14 +212,14 @@ struct AnswerRecorder {
         const auto now = seen.answered.mono;
         if (!seen.answer || druid.sole_leader(Role::overlord, now) != &master) return;
         const auto& role = *master.role(Role::overlord);
-        const auto* properties = master.properties.last_answer();
         const IngestionState::Leader leader{master.node,
                                             role.term() & role.leads.timeline().since_restart(),
-                                            !properties || properties->answer->has_authorizer};
+                                            master.may_have_authorizer()};
         if constexpr (std::same_as<T, SupervisorList>) {
             druid.ingestion.edit().take(*seen.answer, leader, seen.asked);
         } else if (!view.has_lost_primary(now)) {
             druid.ingestion.edit().take(*seen.answer, leader, druid.data_sources, seen.answered);
+            druid.resolve_names();
         }
         effects.changed = effects.changed || !druid.ingestion->supervisors.empty();
     }
@@ -218,7 +239,7 @@ Effects record_answer(ClusterView& view, const Answer& answer, const config::Glo
     visit_answer(view, answer, [&](auto& node, const auto& check, const auto& seen) {
         const bool is_first = !check.of(node)->newest();
         effects.suspect = check.tier;
-        const AnswerRecorder recorder{view, effects};
+        const AnswerRecorder recorder{view, effects, check.tier};
         effects.changed = recorder.record(node, check, seen);
         recorder.conclude(node, seen);
         if (check.signal != Signal::none) record_outcome(view, node, check, seen);

@@ -7,11 +7,13 @@
 
 #include <fmt/format.h>
 
+#include "analysis/workers.hpp"
 #include "invariants/addresses.hpp"
 #include "invariants/certificates.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
 #include "invariants/ingestion/ingestion.hpp"
+#include "invariants/ingestion/workers.hpp"
 #include "invariants/intermittent/faults.hpp"
 #include "invariants/masters/master.hpp"
 #include "invariants/masters/role.hpp"
@@ -63,6 +65,7 @@ constexpr InvariantId host_of_router{Tier::router, "HostDown"};
 constexpr InvariantId host_of_historical{Tier::historical, "HostDown"};
 constexpr InvariantId segments_lost{Tier::historical, "SegmentsUnavailable"};
 constexpr InvariantId not_loaded{Tier::coordinator, "SegmentsUnavailable"};
+constexpr InvariantId stuck_queue{Tier::historical, "LoadQueueStuck"};
 constexpr InvariantId under_replicated{Tier::historical, "SegmentsUnderReplicated"};
 
 /// A new Coordinator counts its segments only after druid.coordinator.startDelay, 5 min by default.
@@ -752,10 +755,10 @@ std::vector<Invariant> of_coordinator() {
                     .rule = rule<role::duties_stale, Role::coordinator>});
     rows.push_back({.id = not_loaded,
                     .severity = warning,
-                    .hold = 15min,
+                    .hold = 12min,
                     .shortest_hold = data::full_tier_hold,
                     .may_be_unknown_for = first_count_within,
-                    .because_of = {segments_lost, {Tier::coordinator, "DutiesStale"}},
+                    .because_of = {segments_lost, {Tier::coordinator, "DutiesStale"}, stuck_queue},
                     .summary = "Segments are not loaded, so queries return less data.",
                     .phrase = "has segments that are not loaded",
                     .applies_to = has_role<Role::coordinator>,
@@ -788,6 +791,33 @@ std::vector<Invariant> of_overlord() {
                     .summary = "No worker of the Overlord takes new tasks.",
                     .phrase = "has no enabled worker",
                     .rule = rule<ingestion::no_workers_enabled>});
+    rows.push_back({.id = lost_worker,
+                    .severity = warning,
+                    .hold = 20s,
+                    .found_after = worker_silent_after,
+                    .because_of = {quorum_lost, no_workers},
+                    .summary = "The Overlord can't reach a worker.",
+                    .phrase = "has a worker that the Overlord can't reach",
+                    .rule = rule<ingestion::worker_unreachable>});
+    rows.push_back({.id = tasks_wait,
+                    .severity = warning,
+                    .hold = 20s,
+                    .found_after = ingestion::task_starts_within,
+                    .looks_back = ingestion::task_starts_within + 30s,
+                    .because_of = {quorum_lost, no_primary, leader_without_database, writes_blocked,
+                                   lost_worker},
+                    .summary = "Tasks wait although the workers have free slots.",
+                    .phrase = "has tasks that do not start",
+                    .rule = rule<ingestion::tasks_not_started>});
+    rows.push_back(
+        {.id = not_published,
+         .severity = warning,
+         .hold = 5s,
+         .of_a_node = true,
+         .because_of = {no_primary, leader_without_database, writes_blocked, rights_missing},
+         .summary = "The tasks of a stream read rows, but do not publish them.",
+         .phrase = "has a stream whose rows are not published",
+         .rule = rule<ingestion::rows_not_published>});
     rows.push_back(
         {.id = other_stream_stopped,
          .severity = warning,
@@ -840,12 +870,24 @@ std::vector<Invariant> of_historical() {
         {.id = under_replicated,
          .severity = warning,
          .hold = 15min,
+         .shortest_hold = data::unloaded_copies_hold,
          .may_be_unknown_for = first_count_within,
-         .because_of = {segments_lost, {Tier::historical, "NodeDown"}},
+         .because_of = {segments_lost, {Tier::historical, "NodeDown"}, stuck_queue},
          .summary = "Segments have fewer replicas than the load rules demand.",
          .phrase = "has segments with too few replicas",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::under_replicated>},
+        {.id = stuck_queue,
+         .severity = warning,
+         .hold = 20s,
+         .found_after = cluster::queue_stuck_after,
+         .looks_back = cluster::queue_stuck_after + 1min,
+         .ends_proof_of = Tier::historical,
+         .because_of = {quorum_lost, segments_lost, {Tier::historical, "NodeDown"}},
+         .summary = "A Historical loads none of the segments that wait for it.",
+         .phrase = "has a Historical that loads no segments",
+         .applies_to = has_role<Role::coordinator>,
+         .rule = rule<data::load_queue_stuck>},
         {.id = {Tier::historical, "TierFull"},
          .severity = warning,
          .hold = 15min,

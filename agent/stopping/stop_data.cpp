@@ -354,7 +354,8 @@ void judge_tasks(Stop& stop) {
         {Outcome::not_now,
          fmt::format("These tasks have no replica on another worker: {}.", enumerate_some(lost)),
          "The tasks would fail, and queries would lack their newest rows.",
-         fmt::format("Disable the worker ({}), and wait until its tasks have ended.",
+         fmt::format("Disable the worker ({}), and wait until its tasks have ended. Enable it "
+                     "again after the restart.",
                      has_kind(stop.nodes, Kind::worker) ? "POST /druid/worker/v1/disable"
                                                         : "kubectl cordon"),
          Risk::tasks});

@@ -125,6 +125,9 @@ void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered
             one.alert.state == alerting::AlertState::firing && view_.druid)
             view_.druid->ingestion.edit().remember_loss(
                 key.node, now + (one.alert.violated_since - now.wall));
+        if (row->id == invariants::rows::not_published &&
+            one.alert.state == alerting::AlertState::firing && view_.druid)
+            view_.druid->ingestion.edit().remember_failed_publishing(key.node, now.mono);
         // Only a node with a window gets the verdict that can end this alert.
         if (row->reports_failure_rate && one.alert.state == alerting::AlertState::firing) {
             const Failure unknown{.reason = Reason::unavailable,

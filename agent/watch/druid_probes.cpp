@@ -83,7 +83,11 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
             is_probe ? nullptr : std::function([known, &loop](const std::string& last_asked) {
                 if (known->view().has_lost_primary(loop.now().mono))
                     return std::vector<cluster::IngestionState::Question>();
-                return known->view().druid->ingestion->next_round(last_asked);
+                const auto& druid = *known->view().druid;
+                const auto sources = druid.data->sources | std::views::keys;
+                return druid.ingestion->next_round(last_asked, druid.names_in_file,
+                                                   {sources.begin(), sources.end()},
+                                                   loop.now().mono);
             }),
         // ZooKeeper has the same list.
         .lists_processes = !cluster.zookeeper || by_router ||

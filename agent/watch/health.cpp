@@ -221,15 +221,22 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
     return is_proved ? PartState::proved : PartState::unknown;
 }
 
-/// Ingestion has no proof for the cluster as a whole: it has the state of its worst supervisor.
+/// Ingestion has no proof for the cluster as a whole: while tasks get their workers, it has the
+/// state of its worst supervisor.
 PartState state_of_ingestion(const HealthInput& input) {
     using enum analysis::SupervisorState;
     const auto all = analysis::supervisors(input.view, input.now.mono);
     const auto has = [&](auto state) {
         return std::ranges::count(all, state, &analysis::SupervisorStatus::state) > 0;
     };
-    if (has(stopped) || has(lost)) return PartState::broken;
-    if (has(unknown)) return PartState::unknown;
+    const auto is_violated = [&](invariants::InvariantId id) {
+        const auto* verdict = input.verdict_of(id);
+        return verdict && verdict->state == State::violated;
+    };
+    if (has(stopped) || has(lost) || has(not_publishing) ||
+        is_violated(invariants::rows::tasks_wait))
+        return PartState::broken;
+    if (has(unknown) || is_violated(invariants::rows::lost_worker)) return PartState::unknown;
     const auto& druid = input.view.druid;
     constexpr auto overlord = cluster::Role::overlord;
     if (all.empty() && watches_role<overlord>(input.view) &&
@@ -238,17 +245,22 @@ PartState state_of_ingestion(const HealthInput& input) {
     const bool has_no_streams = all.empty() && druid && druid->ingestion->list &&
                                 !druid->ingestion->list->is_refused &&
                                 !druid->ingestion->may_be_filtered;
-    return has(reading) || has_no_streams ? PartState::proved : PartState::not_watched;
+    return has(reading) || has(completed) || has_no_streams ? PartState::proved
+                                                            : PartState::not_watched;
 }
 
-/// The first verdict about supervisors that does not hold, as a sentence after a space.
+/// The first verdict about ingestion that does not hold, as a sentence after a space.
 std::string why_ingestion_is_not_proved(const HealthInput& input) {
+    using namespace invariants::rows;
     for (const auto& [invariant, verdicts] : input.evaluated) {
-        if (invariant->id.tier != Tier::ingestion &&
-            invariant->id != invariants::rows::other_stream_stopped)
-            continue;
+        const auto id = invariant->id;
+        const bool is_of_streams =
+            id.tier == Tier::ingestion || id == other_stream_stopped || id == not_published;
+        if (!is_of_streams && id != tasks_wait && id != lost_worker) continue;
         for (const auto& verdict : verdicts) {
-            if (verdict.state != State::holds) return " " + verdict.text;
+            if (verdict.state == State::violated ||
+                (is_of_streams && verdict.state == State::unknown))
+                return " " + verdict.text;
         }
     }
     return " The agent could not check ingestion.";

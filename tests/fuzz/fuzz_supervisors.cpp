@@ -1,10 +1,20 @@
+#include "cluster/ingestion/publishing.hpp"
 #include "cluster/ingestion/stream.hpp"
+#include "cluster/ingestion/task_answers.hpp"
 #include "fuzz/target.hpp"
 
 namespace druidwatch::fuzz {
 
 void examine(std::string_view bytes) {
-    for (const auto& id : cluster::supervisors_of_tasks(bytes)) require_one_line(id);
+    for (const auto& id : cluster::running_groups(bytes)) require_one_line(id);
+    require_one_line(cluster::error_of_task(bytes, "clicks"));
+    if (const auto tasks =
+            parsed([&] { return cluster::parse_pending_tasks(200, bytes); }, http_failures))
+        require_one_line(describe(*tasks));
+    if (const auto failed =
+            parsed([&] { return cluster::parse_failed_workers(200, bytes); }, http_failures)) {
+        for (const auto& worker : failed->workers) require_one_line(worker.name);
+    }
     require(!cluster::was_terminated(404, bytes));
     const auto report =
         parsed([&] { return cluster::parse_supervisor_report(200, bytes); }, http_failures);
@@ -13,6 +23,9 @@ void examine(std::string_view bytes) {
     require(report->offsets_age.value_or(0ms) >= 0ms);
     for (const auto& partition : report->partitions) require_one_line(partition.name);
     cluster::Stream().take(*report, Instant{} + 24h);
+    cluster::Publishing publishing;
+    publishing.take(*report);
+    require(!publishing.fails());
 }
 
 }  // namespace druidwatch::fuzz

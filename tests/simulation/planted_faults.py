@@ -44,6 +44,9 @@ FAULTS = {
     "a dead Router pages nobody": Fault(
         "agent/invariants/queries/router.cpp",
         "do_brokers_serve != true && broker::explains_entry_point(facts, service.best_status())", "true"),
+    "a new segment that loads counts as progress of older ones": Fault(
+        "agent/cluster/data/backlog.cpp", "waiting < oldest_work_", "waiting < lowest(now - 1s, now - 1s)"),
+    "tasks on full workers count as stuck": Fault("agent/cluster/record_answer.cpp", "workers->is_room_free()", "true"),
     "two leaders are never proved": Fault("agent/invariants/masters/leaders.cpp", "claims_still(overlap->other)", "false"),
     "a member whose disk hangs is a voter": Fault("agent/analysis/zookeeper/ensemble.cpp", "member.trends.log.is_stalled()", "false"),
     "ok-to-stop trusts a standby without the database": Fault("agent/stopping/stop_leaders.cpp", "access < in_doubt", "true"),

@@ -33,7 +33,8 @@ constexpr std::array shapes{
     Shape{"rejected", "◐", Colour::yellow},    Shape{"silent", "?", Colour::yellow},
     Shape{"not_allowed", "?", Colour::yellow}, Shape{"reading", "●", Colour::green},
     Shape{"stopped", "○", Colour::red},        Shape{"lost", "○", Colour::red},
-    Shape{"suspended", "⏸", Colour::none}};
+    Shape{"suspended", "⏸", Colour::none},     Shape{"not_publishing", "○", Colour::red},
+    Shape{"completed", "●", Colour::none}};
 
 Shape shape_of(std::string_view state) {
     const auto* found = std::ranges::find(shapes, state, &Shape::state);

@@ -83,12 +83,12 @@ Duration count_interval(const DataState& data, const Master& leader) {
     const auto sources = data.sources | std::views::values;
     const bool has_fault = std::ranges::any_of(sources, [](const DataSource& source) {
         return source.loss.has_cause() || source.is_share_outdated ||
-               source.unloaded_segments.suspect_since || source.unloaded_copies.is_stalled ||
-               (source.unloaded_share.suspect_since && !source.may_have_cold_segments());
+               source.unloaded_segments.is_suspect() || source.unloaded_copies.is_stalled() ||
+               (source.unloaded_share.is_suspect() && !source.may_have_cold_segments());
     });
     // Only the next runs tell a hand-off from copies that stay missing.
     const bool are_copies_in_doubt = std::ranges::any_of(sources, [](const DataSource& source) {
-        return source.unloaded_copies.suspect_since ||
+        return source.unloaded_copies.is_suspect() ||
                (source.missing_copies > 0 && !source.replicated_at);
     });
     // The first count is slow, because the JVM has not compiled its code yet.

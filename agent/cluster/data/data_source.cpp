@@ -1,7 +1,6 @@
 #include "cluster/data/data_source.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace druidwatch::cluster {
 
@@ -12,16 +11,6 @@ bool keeps_no_copy(const Rule& rule) {
 }
 
 }  // namespace
-
-void Backlog::update(double missing, Monotonic now, milliseconds patience) {
-    const auto before = std::exchange(amount, missing);
-    if (missing == 0 || missing < before || (before == 0 && patience > 0s)) {
-        *this = {.amount = missing};
-        return;
-    }
-    suspect_since = suspect_since.value_or(now);
-    is_stalled = is_stalled || now - *suspect_since >= patience;
-}
 
 bool DataSource::may_have_cold_segments() const {
     return rules.empty() || std::ranges::any_of(rules, keeps_no_copy);
@@ -36,8 +25,8 @@ bool DataSource::has_only_cold_segments() const {
 bool DataSource::is_stalled() const {
     if (percent == 100 || has_only_cold_segments()) return false;
     // The number is better than the share, which also rises when new segments are loaded.
-    if (unloaded_segments.amount > 0) return unloaded_segments.is_stalled;
-    return !may_have_cold_segments() && unloaded_share.is_stalled;
+    if (!unloaded_segments.is_empty()) return unloaded_segments.is_stalled();
+    return !may_have_cold_segments() && unloaded_share.is_stalled();
 }
 
 std::optional<std::int64_t> DataSource::all_missing_copies() const {

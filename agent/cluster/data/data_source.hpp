@@ -1,22 +1,10 @@
 #pragma once
 
-#include "base/time.hpp"
+#include "cluster/data/backlog.hpp"
 #include "cluster/data/data_answers.hpp"
 #include "cluster/data/loss.hpp"
 
 namespace druidwatch::cluster {
-
-/// Follows an amount of work that the Coordinator should bring down to zero. New segments are
-/// always missing for a while, so only an amount that does not fall is a fault.
-struct Backlog {
-    double amount = 0;
-    std::optional<Monotonic> suspect_since{};  ///< the first count in a row that showed no fall;
-                                               ///< the agent then counts more often
-    bool is_stalled = false;                   ///< no fall for the whole patience
-
-    /// A patience of 0 means that the amount is known to be no new work.
-    void update(double missing, Monotonic now, milliseconds patience);
-};
 
 /// What the Coordinator has counted of one data source, and what the agent concludes from that.
 struct DataSource {
@@ -39,6 +27,7 @@ struct DataSource {
     /// When its available segments last had all copies; nullopt if copies have stayed missing since
     /// then although no server was absent.
     std::optional<Monotonic> replicated_at;
+    std::int64_t reported_copies = 0;  ///< missing ones, with those of unavailable segments
 
     Loss loss;
     Backlog unloaded_share;
@@ -49,7 +38,7 @@ struct DataSource {
     /// purpose.
     bool may_have_cold_segments() const;
     bool has_only_cold_segments() const;
-    /// Whether segments are missing and their number does not fall.
+    /// Whether the oldest missing segments are not loaded.
     bool is_stalled() const;
     /// The sum of `missing_by_tier`.
     std::optional<std::int64_t> all_missing_copies() const;

@@ -7,10 +7,6 @@ using State = Loss::State;
 
 namespace {
 
-/// A stream may hand segments over in each run, so that the same number of copies is missing in
-/// each count.
-constexpr milliseconds patience_with_hand_offs = 1h;
-
 bool has_rule_without_copy(const DataSource& source, const ByDruidTier<TierSize>& tiers) {
     return std::ranges::any_of(source.rules,
                                [&](const Rule& rule) { return has_no_copy_left(rule, tiers); });
@@ -145,7 +141,6 @@ void DataState::take(const ServersSeen& list, Instant asked) {
         if (bytes == 0 && server.bytes != 0 &&
             std::ranges::count(config.decommissioning, name) == 0)
             note_departure(name, server, now);
-        if (listed_at && bytes > server.bytes) grown_at_ = now;
         if (std::exchange(server.bytes, bytes) != bytes) server.resized_at = now;
         if (i < list.tiers.size()) server.tier = list.tiers[i];
         if (i < list.priorities.size()) server.priority = list.priorities[i];
@@ -167,7 +162,7 @@ void DataState::take(const ServersSeen& list, Instant asked) {
         if (server.priority && (server.is_listed || server.absence))
             priorities[server.tier].insert(*server.priority);
     }
-    has_tasks_ = !list.others.empty();
+    tasks_ = std::ssize(list.others);
     listed_at = now;
     // A count may show a loss before a list shows the departure. So only now is it a baseline.
     if (!uncounted.empty()) return;
@@ -215,24 +210,22 @@ void DataState::follow_share(DataSource& source, double percent, Monotonic asked
     source.is_share_outdated = false;
     if (percent != before) source.unavailable.reset();
     if (percent == 100 || percent > before) source.loss.take(Event::share_rose);
-    // The number changes only with each run, so it may miss that segments are being loaded.
-    if (percent > before && !source.unloaded_segments.is_stalled)
-        source.unloaded_segments.suspect_since.reset();
-    source.unloaded_share.update(100 - percent, asked, counted_at ? patience() : 0s);
+    source.unloaded_share.update(100 - percent, asked, counted_at ? patience() : 0s,
+                                 {pace_of_segments(source, asked)});
     if (percent == 100 || !has_run_since_change()) source.unloaded_segments = {};
 }
 
 void DataState::blame_departures(DataSource& source) const {
     if (source.loss.is(State::lost) || source.percent < source.baseline) {
         // The baseline may be low because new segments wait. Their loading must not end the loss.
-        const auto whole = source.unloaded_share.is_stalled
+        const auto whole = source.unloaded_share.is_stalled()
                                ? source.baseline
                                : std::max(source.baseline, source.enough);
         // New segments lower the share, too. So the servers must have been able to cause it.
         source.loss.take(is_exposed(source) ? Event::last_copies_left : Event::copies_left,
                          {uncounted, whole});
     } else if (source.baseline > 0 && source.percent < source.enough &&
-               !source.unloaded_share.is_stalled && is_exposed(source)) {
+               !source.unloaded_share.is_stalled() && is_exposed(source)) {
         // Segments that were loaded since the last count may hide the fall.
         source.loss.take(Event::copies_left, {uncounted, source.enough});
     }
@@ -270,17 +263,18 @@ void DataState::follow_unavailable(DataSource& source, std::int64_t count, Monot
     auto& loss = source.loss;
     const bool is_no_new_work =
         loss.is(State::short_since_start) ||
-        (source.unloaded_share.is_stalled && !source.may_have_cold_segments());
+        (source.unloaded_share.is_stalled() && !source.may_have_cold_segments());
     source.unavailable = count;
-    source.unloaded_segments.update(static_cast<double>(count), asked,
-                                    is_no_new_work ? 0s : patience());
+    source.unloaded_segments.update(
+        static_cast<double>(count), asked, is_no_new_work ? 0s : patience(),
+        {pace_of_segments(source, asked), new_segments_per_run(source, asked)});
     if (count == 0) {
         end_loss_by_run(source);
         if (source.may_have_cold_segments())
             source.enough = source.is_share_outdated ? source.baseline : source.percent;
         return;
     }
-    if (source.unloaded_segments.is_stalled) loss.take(Event::loading_stalled);
+    if (source.unloaded_segments.is_stalled()) loss.take(Event::loading_stalled);
     // The share counts the copies on clones, and this answer does not.
     if (!config.clones.empty() && source.percent >= source.enough && is_exposed(source)) {
         const auto absent = absent_since(source.replicated_at.value_or(Monotonic{}));
@@ -318,12 +312,6 @@ bool DataState::can_hold_all_copies(const std::string& tier, const DataSource& s
     return wanted > 0 && (!most_servers.contains(tier) || most_servers.at(tier) >= wanted);
 }
 
-/// In a hand-off, only a task has the segment. Druid then reports the segment as available, and
-/// its other copies as missing (SegmentReplicaCountMap.java).
-bool DataState::may_hand_over(Monotonic now) const {
-    return has_tasks_ && grown_at_ && now - *grown_at_ < patience();
-}
-
 /// For `check`, which has no past. A segment that is newer than the last run counts in `?simple`,
 /// but not in `?full` (DruidCoordinator.java). A lost segment lacks all its copies there.
 bool DataState::lacks_only_new_segments(const DataSource& source) const {
@@ -333,12 +321,13 @@ bool DataState::lacks_only_new_segments(const DataSource& source) const {
     // The missing copies may be those of hand-offs. If Historicals took several copies of some
     // segments, they also took single copies of others. Then more would be missing.
     const bool may_be_hand_offs =
-        has_tasks_ && wanted > 1 && missing <= wanted * *source.unavailable;
+        wanted > 1 &&
+        missing <= wanted * std::min(*source.unavailable, Backlog::runs_to_load * tasks_);
     return missing < wanted || may_be_hand_offs;
 }
 
 void DataState::follow_copies(DataSource& source, Monotonic asked) const {
-    source.missing_copies.reset();
+    const auto before = std::exchange(source.missing_copies, std::nullopt);
     if (!source.unavailable || !source.missing_by_tier || source.rules.empty()) return;
     std::int64_t reported = 0;
     std::int64_t missing = 0;
@@ -348,16 +337,19 @@ void DataState::follow_copies(DataSource& source, Monotonic asked) const {
         missing +=
             std::max<std::int64_t>(0, count - *source.unavailable * source.most_copies_in(tier));
     }
+    // A segment that is newer than the run is unavailable, but has no part in `reported`.
+    if (std::exchange(source.reported_copies, reported) == reported && !source.is_stalled())
+        missing = std::max(missing, before.value_or(0));
     source.missing_copies = missing;
     const bool is_server_absent = !absent_since(source.replicated_at.value_or(Monotonic{})).empty();
-    const auto usual = may_hand_over(asked) ? patience_with_hand_offs : patience();
     source.unloaded_copies.update(static_cast<double>(missing), asked,
-                                  is_server_absent ? 0s : usual);
+                                  is_server_absent ? 0s : patience(),
+                                  loading_of_copies(source, asked));
     // A new segment is reported as unavailable before a run counts its copies. So the difference
     // may hide the copies that went with a server.
     if (missing == 0 && !(is_server_absent && reported > 0)) {
         source.replicated_at = asked;
-    } else if (source.unloaded_copies.is_stalled && !is_server_absent) {
+    } else if (source.unloaded_copies.is_stalled() && !is_server_absent) {
         source.replicated_at.reset();
     }
 }

@@ -9,6 +9,11 @@
 
 namespace druidwatch::cluster {
 
+/// No server gets quite full, because a segment must fit as a whole.
+inline constexpr double too_full_to_load = 0.95;
+/// A Historical loads a large segment in much less time.
+inline constexpr milliseconds queue_stuck_after = 3min;
+
 /// A Historical that the Coordinator lists, or has listed.
 struct DataServer {
     std::string tier;
@@ -19,6 +24,7 @@ struct DataServer {
     Monotonic listing_changed_at{};  ///< when it came or left; the beginning of time if it was in
                                      ///< the first list
     Monotonic resized_at{};
+    std::optional<Monotonic> queued_since{};  ///< its load queue has not been empty since then
 
     /// It has left with segments, or has lost them all. This ends when it has as many bytes again,
     /// or when other servers have all copies.
@@ -28,6 +34,11 @@ struct DataServer {
         std::int64_t bytes;
     };
     std::optional<Absence> absence{};
+
+    bool is_queue_stuck(Monotonic now) const {
+        return is_listed && queued_since &&
+               now - std::max(*queued_since, resized_at) >= queue_stuck_after;
+    }
 };
 
 /// The Historicals of one of Druid's tiers, without clones.
@@ -70,6 +81,8 @@ struct DataState {
 
     void follow_leader(const std::string& node, Monotonic now);
     void follow_default_rule(const std::string& name);
+    /// `loading`: the Historicals with segments in their load queues.
+    void follow_queues(const SharedList<std::string>& loading, Monotonic asked);
     void take(const ServersSeen& list, Instant asked);
     void take(const LoadedShares& shares, Instant asked);
     void take(const UnavailableSegments& unavailable, Instant asked);
@@ -84,6 +97,8 @@ struct DataState {
     bool is_clone(const std::string& server) const {
         return std::ranges::count(config.clones, server) > 0;
     }
+    /// Whether the Coordinator may assign new segments to this known server.
+    bool takes_segments(const std::string& name) const;
     bool has_loss() const;
     std::set<std::string> absent_since(Monotonic since) const;
     /// Servers that left before `since` do not count. Those in `failing` count as absent although
@@ -113,13 +128,17 @@ struct DataState {
     /// How long an amount of new work may stay the same.
     milliseconds patience() const { return std::max<milliseconds>(3min, 3 * period_); }
     bool lacks_only_new_segments(const DataSource& source) const;
-    bool may_hand_over(Monotonic now) const;
+
+    /// `needed`: how many Historicals must load to end the work for one segment.
+    Loading::Pace pace_in(const std::string& tier, int needed, Monotonic now) const;
+    Loading::Pace pace_of_segments(const DataSource& source, Monotonic now) const;
+    double new_segments_per_run(const DataSource& source, Monotonic now) const;
+    Loading loading_of_copies(const DataSource& source, Monotonic now) const;
 
     Release release_ = since_32;
     milliseconds period_ = 1min;                ///< of the duties
     UnavailableSegments reported_unavailable_;  ///< by an old release, until the copies are counted
-    bool has_tasks_ = false;                    ///< that serve segments
-    std::optional<Monotonic> grown_at_;         ///< when a Historical last got more bytes
+    std::int64_t tasks_ = 0;                    ///< that serve segments
     std::optional<std::string> last_run_end_;
     int runs_ended_ = 0;  ///< since the last change; the first may have begun before it
 };

@@ -142,6 +142,18 @@ bool DruidView::record_tables(Broker& broker, Observation<Tables> observation) {
     return true;
 }
 
+void DruidView::resolve_names() {
+    data_sources.clear();
+    for (const auto& name : names_in_file) {
+        const auto supervisor = ingestion->supervisors.find(name);
+        const bool is_supervisor = supervisor != ingestion->supervisors.end() &&
+                                   !supervisor->second.data_source.empty() &&
+                                   !data->sources.contains(name);
+        const auto& source = is_supervisor ? supervisor->second.data_source : name;
+        if (std::ranges::count(data_sources, source) == 0) data_sources.push_back(source);
+    }
+}
+
 bool DruidView::has(Role role) const {
     return std::ranges::any_of(masters, [&](const Master& m) { return m.role(role) != nullptr; });
 }

@@ -105,7 +105,9 @@ struct DruidView : DiscoveryState {
     std::list<Historical> historicals;
     CopyOnWrite<DataState> data{DataState()};
     CopyOnWrite<IngestionState> ingestion{IngestionState()};
-    std::vector<std::string> data_sources;  ///< those that the file names
+    std::vector<std::string>
+        names_in_file;  ///< of data sources or supervisors: `druid.data_sources`
+    std::vector<std::string> data_sources;  ///< for which these names stand
     bool has_sample_queries = true;         ///< by the file
     /// The tables that any Broker has had, of the data sources that still have segments.
     CopyOnWrite<std::set<std::string>> seen_tables{std::set<std::string>()};
@@ -128,6 +130,9 @@ struct DruidView : DiscoveryState {
 
     /// Does the same for a Broker's tables, and updates `seen_tables`.
     bool record_tables(Broker& broker, Observation<Tables> observation);
+
+    /// Updates `data_sources`. The id of a supervisor may differ from the name of its data source.
+    void resolve_names();
 
     /// Whether any master has the role.
     bool has(Role role) const;

@@ -6,6 +6,7 @@
 #include "cluster/druid/properties.hpp"
 #include "cluster/druid/store_read.hpp"
 #include "cluster/ingestion/supervisor_answers.hpp"
+#include "cluster/ingestion/task_answers.hpp"
 
 namespace druidwatch::cluster {
 
@@ -70,6 +71,8 @@ struct Master : Process {
     // Of the leading Overlord. `IngestionState` has what follows from them.
     ObservationHistory<SupervisorList> supervisors{};
     ObservationHistory<SupervisorReport> supervisor_status{};
+    ObservationHistory<PendingTasks> pending_tasks{};
+    ObservationHistory<FailedWorkers> failed_workers{};
     std::vector<DutyProgress> duty_progress{};
     ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
     std::vector<QueueMismatch> queue_mismatches{};
@@ -103,6 +106,10 @@ struct Master : Process {
     Epoch coordinator_term() const;
     /// Whether no run of the duties has begun in this term. Commands send no count until then.
     bool waits_for_first_run(Monotonic now) const;
+    /// Whether the rights of the agent's user may decide what this master lists.
+    bool may_have_authorizer() const {
+        return !properties.last_answer() || properties.last_answer()->answer->has_authorizer;
+    }
 };
 
 /// For `Check::history`: the answers are in this member of the master's role.
@@ -268,26 +275,36 @@ inline constexpr Check<Master, bool> autoscaling{
     stored_in<&Master::autoscales>,
     parse_autoscaling};
 
-/// The list comes from memory. But it is of no use while a status hangs, so it waits with that.
-constexpr CheckInfo about_supervisors(std::string_view id, std::string_view title) {
+/// Only a status reads the metadata store. The other answers come from memory, but are asked in the
+/// same round, so they wait while a status hangs.
+constexpr CheckInfo about_ingestion(std::string_view id, std::string_view title,
+                                    std::string_view path = supervisors_path) {
     return {.tier = Tier::overlord,
             .id = id,
             .title = title,
             .interval = &config::Poll::supervisors,
-            .request = {.path = supervisors_path,
-                        .max_body = leader_request_limit,
-                        .cost = Cost::reads_store},
+            .request = {.path = path, .max_body = leader_request_limit, .cost = Cost::reads_store},
             .schedule = Schedule::by_probe};
 }
 
 inline constexpr Check<Master, SupervisorList> supervisor_list{
-    about_supervisors("supervisors", "supervisors"), stored_in<&Master::supervisors>,
+    about_ingestion("supervisors", "supervisors"), stored_in<&Master::supervisors>,
     parse_supervisor_list};
 
 /// The probe adds the id of one supervisor to the path.
 inline constexpr Check<Master, SupervisorReport> supervisor_status{
-    about_supervisors("supervisor_status", "status of a supervisor"),
+    about_ingestion("supervisor_status", "status of a supervisor"),
     stored_in<&Master::supervisor_status>, parse_supervisor_report};
+
+inline constexpr Check<Master, PendingTasks> pending_tasks{
+    about_ingestion("pending_tasks", "pending tasks",
+                    "/druid-internal/v1/httpRemoteTaskRunner/pendingTasksQueue"),
+    stored_in<&Master::pending_tasks>, parse_pending_tasks};
+
+inline constexpr Check<Master, FailedWorkers> failed_workers{
+    about_ingestion("worker_sync", "contact with workers",
+                    "/druid-internal/v1/httpRemoteTaskRunner/workerSyncerDebugInfo"),
+    stored_in<&Master::failed_workers>, parse_failed_workers};
 
 }  // namespace checks
 
@@ -299,6 +316,7 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::master_properties, checks::duties, checks::coordinator_servers,
     checks::coordinator_processes, checks::dynamic_config, checks::rules, checks::loaded_shares,
     checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues,
-    checks::supervisor_list, checks::supervisor_status, checks::store_read);
+    checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
+    checks::failed_workers);
 
 }  // namespace druidwatch::cluster

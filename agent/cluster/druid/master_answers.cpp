@@ -32,6 +32,11 @@ std::string describe(const LeaderRequest& request) {
     std::unreachable();
 }
 
+bool same_meaning(const LeaderRequest& a, const LeaderRequest& b) {
+    return a.fate == b.fate && a.location == b.location && a.workers == b.workers &&
+           a.usable_workers == b.usable_workers;
+}
+
 std::string describe(const Duties& duties) {
     if (!duties.are_listed) return "this version of Druid does not list its duties";
     return fmt::format("groups of duties: {}", duties.groups.size());
@@ -102,8 +107,7 @@ using Status = LeaderRequest::Status;
 
 constexpr std::size_t longest_location = 512;
 
-// The body may have megabytes, and its content does not matter here. It must only not be a page of
-// another program.
+// The body must not be a page of another program.
 bool is_json(std::string_view body) {
     const auto text = trimmed(body);
     return text.starts_with('{') || text.starts_with('[');
@@ -119,15 +123,41 @@ bool has_no_workers_to_list(int status, std::string_view body) {
     return status == 500 && body.contains("does not support worker listing");
 }
 
-/// The Overlord answers with a list, the Coordinator with an object.
-LeaderRequest with_workers(std::string_view body) {
-    LeaderRequest request;
-    const auto list = trimmed(body).starts_with('[') ? parse_json(body) : nullptr;
-    if (const auto* workers = list.if_array()) {
-        request.workers = workers->size();
-        request.usable_workers = std::ranges::count_if(*workers, takes_tasks);
+/// 0 if the number is missing.
+std::int64_t count_at(const json::value& value, std::string_view pointer) {
+    boost::system::error_code missing;
+    const auto* count = value.find_pointer(pointer, missing);
+    return count && count->is_int64() ? count->get_int64() : 0;
+}
+
+/// [{"worker":{"capacity":16,"version":"0"},"currCapacityUsed":7,"currParallelIndexCapacityUsed":0}]
+LeaderRequest with_workers(const json::array& workers) {
+    LeaderRequest request{.workers = workers.size(), .usable_workers = 0};
+    for (const auto& worker : workers) {
+        if (!takes_tasks(worker)) continue;
+        ++*request.usable_workers;
+        if (count_at(worker, "/currCapacityUsed") >= count_at(worker, "/worker/capacity"))
+            ++request.full_workers;
+        if (count_at(worker, "/currParallelIndexCapacityUsed") > 0) request.may_limit_slots = true;
     }
     return request;
+}
+
+/// {"h1:8083":{"segmentsToLoad":8,"segmentsToDrop":0}}
+LeaderRequest with_queues(const json::object& queues) {
+    std::vector<std::string> loading;
+    for (const auto& [server, queue] : queues) {
+        if (count_at(queue, "/segmentsToLoad") > 0) loading.push_back(excerpt(server));
+    }
+    std::ranges::sort(loading);
+    return {.loading = std::move(loading)};
+}
+
+/// The Overlord answers with a list, the Coordinator with an object.
+LeaderRequest with_work(std::string_view body) {
+    const auto document = parse_json(body);
+    if (document.is_array()) return with_workers(document.get_array());
+    return document.is_object() ? with_queues(document.get_object()) : LeaderRequest();
 }
 
 bool is_location(std::string_view text) {
@@ -143,7 +173,7 @@ Result<LeaderRequest> parse_leader_request(int status, std::string_view body,
     switch (status) {
         case 200:
             if (!is_json(body)) return std::unexpected(unreadable(body));
-            return with_workers(body);
+            return with_work(body);
         case 307:
             if (!is_location(location)) {
                 return std::unexpected(unreadable("a redirect without a location"));

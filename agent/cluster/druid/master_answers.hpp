@@ -33,11 +33,27 @@ struct LeaderRequest {
     /// none.
     std::optional<std::size_t> workers{};
     std::optional<std::size_t> usable_workers{};  ///< of these; older recordings lack it
+    std::uint32_t full_workers = 0;               ///< of the usable ones
+    /// A worker runs a parallel task. `parallelIndexTaskSlotRatio` may then let other such tasks
+    /// wait.
+    bool may_limit_slots = false;
+    /// The Historicals with segments in their load queues at a leading Coordinator; sorted.
+    SharedList<std::string> loading{};
+
+    /// Whether the workers have room for any task. A category or an affinity may bind a task to one
+    /// worker, so each worker must have room.
+    bool is_room_free() const {
+        return usable_workers > 0U && full_workers == 0 && !may_limit_slots;
+    }
 
     bool operator==(const LeaderRequest&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(LeaderRequest, (), (fate, location, workers, usable_workers))
+BOOST_DESCRIBE_STRUCT(LeaderRequest, (),
+                      (fate, location, workers, usable_workers, full_workers, may_limit_slots,
+                       loading))
 std::string describe(const LeaderRequest& request);
+/// Leaves out the slots and the queues, because they change all the time.
+bool same_meaning(const LeaderRequest& a, const LeaderRequest& b);
 BOOST_DESCRIBE_ENUM(LeaderRequest::Status, answered, redirected, nowhere)
 
 /// A group of the Coordinator's duties. Druid lists them since version 32.

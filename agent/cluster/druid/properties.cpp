@@ -129,6 +129,17 @@ std::string host_of(std::string_view text) {
     return host;
 }
 
+/// Druid leaves out each property that has one of these words in its name (StatusResource.java):
+///
+///     "druid.server.hiddenProperties":"[\"password\",\"auth\"]"
+bool is_hidden(const json::object& properties, std::string_view key) {
+    const auto words = parse_json(value_of(properties, "druid.server.hiddenProperties", "[]"));
+    return !properties.contains(key) && words.is_array() &&
+           std::ranges::any_of(words.get_array(), [&](const json::value& word) {
+               return word.is_string() && key.contains(lower_case(word.get_string()));
+           });
+}
+
 }  // namespace
 
 std::string without_credentials(std::string_view uri) {
@@ -201,7 +212,8 @@ DruidProperties properties_of(const json::object& properties) {
         .host = host_of(value("druid.host", "")),
         .database_user = excerpt(value("druid.metadata.storage.connector.user", "")),
         .default_rule = excerpt(value("druid.manager.rules.defaultRule", usual_default_rule)),
-        .has_authorizer = authorizers != "[]" && authorizers != R"(["allowAll"])",
+        .has_authorizer = is_hidden(properties, "druid.auth.authorizers") ||
+                          (authorizers != "[]" && authorizers != R"(["allowAll"])"),
         .runs_tasks_without_workers =
             runner == "k8sAndWorker" || value("druid.indexer.autoscale.doAutoscale", "") == "true",
         .has_audit_table = value_if_reported("druid.audit.manager.type", "sql") == "sql",

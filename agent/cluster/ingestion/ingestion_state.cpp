@@ -1,6 +1,7 @@
 #include "cluster/ingestion/ingestion_state.hpp"
 
-#include "base/text.hpp"
+#include <ranges>
+#include <set>
 
 namespace druidwatch::cluster {
 
@@ -10,6 +11,33 @@ namespace {
 
 /// Longer than one pass over 500 supervisors.
 constexpr milliseconds together_within = 5min;
+
+/// A wrong guess does not read the metadata store. So even a full round has time for some guesses.
+constexpr std::size_t fewest_guesses = 5;
+
+/// The error should be known before the alert fires.
+bool may_stop_soon(const Supervisor& supervisor, Monotonic now) {
+    return supervisor.stream && supervisor.stream->stalled_at() &&
+           now - supervisor.stream->unproved_since().mono >= stopped_after - 1min;
+}
+
+void follow_tasks(Supervisor& supervisor, const SupervisorReport& report, Instant answered) {
+    auto& publishing = supervisor.publishing.edit();
+    if (report.task_error)
+        supervisor.task_error = {publishing.failed_task(), *report.task_error, answered.mono};
+    publishing.take(report);
+    supervisor.stream.edit().take(report, answered);
+    if (publishing.failed_task().empty() && !may_stop_soon(supervisor, answered.mono))
+        supervisor.task_error.reset();
+}
+
+bool is_error_due(const Supervisor& supervisor, Monotonic now) {
+    if (!supervisor.stream) return false;
+    const auto& known = supervisor.task_error;
+    if (const auto task = supervisor.publishing->failed_task(); !task.empty())
+        return !known || known->task != task;
+    return may_stop_soon(supervisor, now) && (!known || now - known->asked >= 5min);
+}
 
 void note_presence(Supervisor& supervisor, const std::string& leader, Monotonic now) {
     supervisor.seen_at = leader;
@@ -26,16 +54,18 @@ bool have_same_cause(const Stream::Stop& a, const Stream::Stop& b) {
 bool IngestionState::note_absence(Supervisor& supervisor, const Leader& leader, Instant now) {
     supervisor.is_listed = false;
     if (supervisor.loss) return now.mono - supervisor.loss->since.mono >= loss_is_kept;
+    if (supervisor.seen_at.empty()) return true;  // only an old alert has named it
     const bool has_leader_stayed =
         supervisor.seen_at == leader.node && leader.term.contains(supervisor.seen);
-    if (has_leader_stayed || supervisor.is_suspended) return true;
+    if (has_leader_stayed || supervisor.is_suspended || supervisor.kind == Kind::completed)
+        return true;
     supervisor = {.data_source = supervisor.data_source, .loss = {{.since = now}}};
     return false;
 }
 
 void IngestionState::take(const SupervisorList& next, const Leader& leader, Instant asked) {
     list = next;
-    may_be_filtered = leader.has_authorizer;
+    std::erase_if(refuted_at_, [&](const auto& guess) { return asked.mono - guess.second > 1h; });
     for (const auto& id : next.ids) {
         auto& supervisor = supervisors[id];
         note_presence(supervisor, leader.node, asked.mono);
@@ -47,13 +77,17 @@ void IngestionState::take(const SupervisorList& next, const Leader& leader, Inst
         const bool has_left = supervisor.is_listed && !std::ranges::binary_search(next.ids, id);
         at = has_left && note_absence(supervisor, leader, asked) ? supervisors.erase(at) : ++at;
     }
+    may_be_filtered =
+        leader.has_authorizer || std::ranges::any_of(supervisors, [](const auto& one) {
+            return one.second.answered_at && !one.second.is_listed;
+        });
 }
 
 void IngestionState::take(const SupervisorReport& report, const Leader& leader,
                           const std::vector<std::string>& named, Instant answered) {
     ++reports_;
-    leave_out_silence(answered.mono);
     if (report.kind == Kind::absent || report.kind == Kind::terminated) {
+        refuted_at_[report.id] = answered.mono;
         const auto known = supervisors.find(report.id);
         if (known == supervisors.end()) return;
         auto& supervisor = known->second;
@@ -63,6 +97,7 @@ void IngestionState::take(const SupervisorReport& report, const Leader& leader,
         return;
     }
 
+    leave_out_silence(answered.mono);
     auto& supervisor = supervisors[report.id];
     note_presence(supervisor, leader.node, answered.mono);
     supervisor.answered_at = answered;
@@ -70,16 +105,31 @@ void IngestionState::take(const SupervisorReport& report, const Leader& leader,
     supervisor.data_source = report.data_source;
     supervisor.state = report.state;
     supervisor.is_suspended = report.is_suspended;
+    supervisor.is_state_unknown = report.is_state_unknown;
     if (report.kind == Kind::stream && !report.is_suspended) {
-        supervisor.stream.edit().take(report, answered);
+        follow_tasks(supervisor, report, answered);
     } else {
         supervisor.stream = {};
+        supervisor.publishing = {};
     }
     if (!supervisor.stream || !supervisor.stream->stop()) {
         supervisor.incident.reset();
     } else if (!supervisor.incident) {
         join_incident(report.id, named, answered.mono);
     }
+}
+
+void IngestionState::take(const PendingTasks& tasks, bool is_room_free, Instant asked) {
+    const auto before = std::exchange(waiting_tasks, {});
+    if (!is_room_free) return;
+    for (const auto& id : tasks.oldest)
+        waiting_tasks[id] = before.contains(id) ? before.at(id) : asked;
+}
+
+void IngestionState::remember_failed_publishing(const std::string& id, Monotonic now) {
+    supervisors.try_emplace(id, Supervisor{.first_listed = now})
+        .first->second.publishing.edit()
+        .assume_failure();
 }
 
 void IngestionState::remember_loss(const std::string& id, Instant since) {
@@ -99,45 +149,80 @@ void IngestionState::leave_out_silence(Monotonic now) {
 void IngestionState::join_incident(const std::string& id, const std::vector<std::string>& named,
                                    Monotonic now) {
     auto& stopped = supervisors.at(id);
-    const auto is_named = [&](const Supervisor& one) {
-        return std::ranges::count(named, one.data_source) > 0;
-    };
     const auto same = std::ranges::find_if(supervisors, [&](const auto& entry) {
         const auto& other = entry.second;
         return other.incident && now - other.incident->began < together_within &&
-               is_named(other) == is_named(stopped) &&
+               other.may_page(named) == stopped.may_page(named) &&
                have_same_cause(*other.stream->stop(), *stopped.stream->stop());
     });
     stopped.incident =
         same == supervisors.end() ? Supervisor::Incident{id, now} : same->second.incident;
 }
 
-std::vector<std::string> IngestionState::ids_to_ask() const {
-    auto ids = list && may_be_filtered ? list->guesses.items() : std::vector<std::string>();
-    for (const auto& [id, supervisor] : supervisors) ids.push_back(id);
-    sort_without_doubles(ids);
-    return ids;
+/// The guess that has waited longest comes first.
+std::vector<std::string> IngestionState::due_guesses(const std::vector<std::string>& data_sources,
+                                                     Monotonic now) const {
+    if (!list) return {};
+    std::set<std::pair<Monotonic, std::string>> due;
+    const auto add = [&](const std::string& id, milliseconds pause) {
+        const auto at = (refuted_at_.contains(id) ? refuted_at_.at(id) : Monotonic::min()) + pause;
+        if (at <= now && !supervisors.contains(id)) due.emplace(at, id);
+    };
+    for (const auto& id : list->guesses) add(id, 1min);
+    for (const auto& id : data_sources) {
+        if (may_be_filtered && !std::ranges::binary_search(list->guesses, id)) add(id, 5min);
+    }
+    const auto ids = due | std::views::values;
+    return {ids.begin(), ids.end()};
+}
+
+/// The table of tasks may be large, so a round reads it only once.
+void IngestionState::ask_for_one_error(std::vector<Question>& round, Monotonic now) const {
+    const auto due_since = [&](const Question& question) {
+        const auto& one = supervisors.at(question.id);
+        if (!is_error_due(one, now)) return Monotonic::max();
+        return one.task_error ? one.task_error->asked : Monotonic::min();
+    };
+    const auto first = std::ranges::min_element(round, {}, due_since);
+    if (first != round.end() && due_since(*first) != Monotonic::max())
+        first->failed_task = supervisors.at(first->id).publishing->failed_task();
 }
 
 std::vector<IngestionState::Question> IngestionState::next_round(
-    const std::string& last_asked) const {
-    auto ids = ids_to_ask();
-    std::ranges::rotate(ids, std::ranges::upper_bound(ids, last_asked));
+    const std::string& last_asked, const std::vector<std::string>& named,
+    const std::vector<std::string>& data_sources, Monotonic now) const {
     std::vector<Question> round;
-    for (const bool of_newly_lost : {true, false}) {
-        for (const auto& id : ids) {
-            const auto known = supervisors.find(id);
-            const bool is_newly_lost = known != supervisors.end() && known->second.loss &&
-                                       !known->second.loss->was_history_asked;
-            if (is_newly_lost == of_newly_lost) round.push_back({id, is_newly_lost});
+    std::vector<Question> in_turn;
+    for (const auto& [id, one] : supervisors) {
+        const bool is_newly_lost = one.loss && !one.loss->was_history_asked;
+        // The queries of a named supervisor need the name of its data source.
+        const bool is_new_and_named = one.first_listed + interval > now && !one.answered_at &&
+                                      std::ranges::count(named, id) > 0;
+        if (is_newly_lost || is_new_and_named) {
+            round.push_back({.id = id, .wants_history = is_newly_lost});
+        } else {
+            in_turn.push_back({.id = id, .is_in_turn = true});
         }
     }
+    std::ranges::rotate_copy(in_turn,
+                             std::ranges::upper_bound(in_turn, last_asked, {}, &Question::id),
+                             std::back_inserter(round));
     round.resize(std::min(round.size(), most_in_a_round));
+    ask_for_one_error(round, now);
+    const auto most = std::max(most_in_a_round, round.size() + fewest_guesses);
+    for (auto& id : due_guesses(data_sources, now)) {
+        if (round.size() < most) round.push_back({std::move(id)});
+    }
     return round;
 }
 
 bool IngestionState::is_first_round_over() const {
-    return list && reports_ >= std::min(ids_to_ask().size(), most_in_a_round);
+    const auto was_asked = [&](const std::string& id) {
+        return refuted_at_.contains(id) ||
+               (supervisors.contains(id) && supervisors.at(id).answered_at);
+    };
+    return list && (reports_ >= most_in_a_round || (std::ranges::all_of(list->ids, was_asked) &&
+                                                    std::ranges::all_of(list->guesses, was_asked)));
 }
 
 bool IngestionState::are_reports_current(Monotonic now) const {

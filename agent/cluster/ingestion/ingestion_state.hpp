@@ -4,7 +4,9 @@
 
 #include "base/copy_on_write.hpp"
 #include "cluster/epoch.hpp"
+#include "cluster/ingestion/publishing.hpp"
 #include "cluster/ingestion/stream.hpp"
+#include "cluster/ingestion/task_answers.hpp"
 
 namespace druidwatch::cluster {
 
@@ -22,19 +24,34 @@ struct Supervisor {
         bool was_history_asked = false;
     };
 
+    /// Why a task has failed. The agent asks only while rows wait.
+    struct TaskError {
+        std::string task;  ///< empty: the newest one that has ended
+        std::string text;
+        Monotonic asked;
+    };
+
     Monotonic first_listed{};
-    std::optional<Instant> answered_at{};  ///< of its last report; the next five come from that
+    std::optional<Instant> answered_at{};  ///< of its last report; the next fields come from that
     SupervisorReport::Kind kind = SupervisorReport::Kind::stream;
     std::string data_source{};
     std::string state{};
     bool is_suspended = false;
-    CopyOnWrite<Stream> stream{};  ///< empty unless it is a stream, and is not suspended
+    bool is_state_unknown = false;
+    CopyOnWrite<Stream> stream{};          ///< empty unless it is a stream, and is not suspended
+    CopyOnWrite<Publishing> publishing{};  ///< the same
+    std::optional<TaskError> task_error{};
 
     std::string seen_at{};  ///< the Overlord that last had it
     Monotonic seen{};
     bool is_listed = false;  ///< else the agent has guessed its name
     std::optional<Incident> incident{};
     std::optional<Loss> loss{};
+
+    /// Whether a stop is critical. `named`: the data sources of the file.
+    bool may_page(const std::vector<std::string>& named) const {
+        return !is_state_unknown && std::ranges::count(named, data_source) > 0;
+    }
 };
 
 /// Concludes from the answers of the leading Overlords which supervisors there are, and how each
@@ -52,6 +69,9 @@ class IngestionState {
     struct Question {
         std::string id;
         bool wants_history = false;  ///< if the supervisor is absent
+        bool is_in_turn = false;     ///< the next round goes on after the last such question
+        /// The task whose error is wanted; an empty text for the newest one that has ended.
+        std::optional<std::string> failed_task{};
     };
 
     /// Each `status` reads the metadata store. So a round asks only so many.
@@ -63,11 +83,18 @@ class IngestionState {
     /// `named`: the data sources of the file. Their stops are not mixed with others.
     void take(const SupervisorReport& report, const Leader& leader,
               const std::vector<std::string>& named, Instant answered);
-    /// For an alert from before the agent's start.
+    /// `is_room_free`: the workers could take any task now.
+    void take(const PendingTasks& tasks, bool is_room_free, Instant asked);
+    /// For alerts from before the agent's start.
     void remember_loss(const std::string& id, Instant since);
+    void remember_failed_publishing(const std::string& id, Monotonic now);
 
-    /// Whom to ask in the next round. It goes on after `last_asked`.
-    std::vector<Question> next_round(const std::string& last_asked) const;
+    /// Whom to ask in the next round. It goes on after `last_asked`. `named`: the names in the
+    /// file. `data_sources`: all of the cluster, because most supervisors have such a name.
+    std::vector<Question> next_round(const std::string& last_asked,
+                                     const std::vector<std::string>& named,
+                                     const std::vector<std::string>& data_sources,
+                                     Monotonic now) const;
     bool is_first_round_over() const;
     /// Whether the next report of the supervisor should have come long ago.
     bool is_overdue(const Supervisor& supervisor, Monotonic now) const;
@@ -76,6 +103,8 @@ class IngestionState {
     std::map<std::string, Supervisor> supervisors;
     std::optional<SupervisorList> list;  ///< the last one
     bool may_be_filtered = false;        ///< by the rights of the agent's user
+    /// Since when each pending task has waited although the workers had room.
+    std::map<std::string, Instant> waiting_tasks;
 
   private:
     /// Returns whether to forget the supervisor.
@@ -84,10 +113,13 @@ class IngestionState {
     bool are_reports_current(Monotonic now) const;
     void leave_out_silence(Monotonic now);
     void join_incident(const std::string& id, const std::vector<std::string>& named, Monotonic now);
-    std::vector<std::string> ids_to_ask() const;
+    std::vector<std::string> due_guesses(const std::vector<std::string>& data_sources,
+                                         Monotonic now) const;
+    void ask_for_one_error(std::vector<Question>& round, Monotonic now) const;
 
     std::optional<Monotonic> reported_at_;
     std::size_t reports_ = 0;
+    std::map<std::string, Monotonic> refuted_at_;  ///< guesses that were no supervisor
 };
 
 }  // namespace druidwatch::cluster

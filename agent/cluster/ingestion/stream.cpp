@@ -13,18 +13,64 @@ constexpr std::int64_t most_markers = 100;
 /// Two reports with the same offsets give times that differ by the delay of the network.
 constexpr milliseconds same_offsets_within = 3s;
 
+/// Druid lets the old tasks run for two minutes (`repartitionTransitionDuration`), and only its
+/// next run starts tasks that read a new partition.
+constexpr milliseconds new_partition_waits = 3min;
+
+/// `resetToLatestAndBackfill` of Druid 38 gives such names. The status does not show the bounds, at
+/// which one partition after the other stands still.
+bool is_backfill(const SupervisorReport& report) {
+    return report.id != report.data_source && report.id.contains("_backfill");
+}
+
 }  // namespace
 
+bool Stream::Partition::has_moved_in(const PartitionReport& report) const {
+    return !last.position.empty() && is_before(last.position, report.position);
+}
+
 bool Stream::Partition::take(const PartitionReport& report) {
-    const bool has_moved = !last.position.empty() && is_before(last.position, report.position);
+    const bool has_moved = has_moved_in(report);
     if (has_moved) lag_after_move = report.lag;
-    const bool are_markers = report.has_task && report.lag > 0 &&
-                             report.lag <= std::clamp(lag_after_move, {1}, most_markers);
     auto position = report.position.empty() ? last.position : report.position;
     last = report;
     last.position = std::move(position);
-    // A task that has read past Druid's last look at the stream has a negative lag, and has moved.
-    return report.lag == 0 || has_moved || are_markers;
+    return has_moved;
+}
+
+bool Stream::Partition::has_only_markers() const {
+    return last.has_task && last.lag > 0 &&
+           last.lag <= std::clamp(lag_after_move, {1}, most_markers);
+}
+
+/// In Kafka, a negative lag lasts only if the position is after the end of the stream. RabbitMQ
+/// gives the beginning of its last chunk as the end (RabbitStreamRecordSupplier.java).
+bool Stream::is_all_read(const Partition& partition) const {
+    const auto lag = partition.last.lag;
+    return is_lag_current_ &&
+           (lag == 0 || (lag < 0 && is_rabbit_mq_) || partition.has_only_markers());
+}
+
+const Stream::Partition* Stream::find(const std::string& name) const {
+    const auto name_of = [](const Partition& one) -> std::string_view { return one.last.name; };
+    const auto found = std::ranges::lower_bound(partitions_, name, is_before, name_of);
+    return found != partitions_.end() && found->last.name == name ? &*found : nullptr;
+}
+
+/// While tasks fail, only a task that has got records shows that Kinesis tells the lag.
+void Stream::follow_source(const SupervisorReport& report) {
+    if (!report.groups.empty() && !report.groups.front().tasks.empty())
+        is_rabbit_mq_ = report.groups.front().tasks.front().starts_with("index_rabbit_");
+    is_lag_current_ = !report.may_lag_be_old || !report.do_tasks_fail;
+    if (is_lag_current_) return readers_.clear();
+    const bool has_any_moved =
+        std::ranges::any_of(report.partitions, [&](const PartitionReport& one) {
+            const auto* known = find(one.name);
+            return known && known->has_moved_in(one);
+        });
+    if (has_any_moved) readers_ = report.groups;
+    is_lag_current_ = std::ranges::find_first_of(readers_, report.groups, {}, &TaskGroup::tasks,
+                                                 &TaskGroup::tasks) != readers_.end();
 }
 
 void Stream::take(const SupervisorReport& report, Instant answered) {
@@ -34,6 +80,7 @@ void Stream::take(const SupervisorReport& report, Instant answered) {
         waits_for_offsets_since_ = read_at.mono;
     }
     shorten_unseen_wait(answered.mono);
+    follow_source(report);
     if (report.offsets_age &&
         (!offsets_read_at_ || read_at.mono > *offsets_read_at_ + same_offsets_within))
         take_offsets(report.partitions, read_at);
@@ -53,19 +100,19 @@ void Stream::shorten_unseen_wait(Monotonic now) {
 void Stream::take_offsets(const std::vector<PartitionReport>& reports, Instant read_at) {
     // The wait for the first offsets counts, too. But a second report must be able to prove a move.
     const auto new_ones_wait_since =
-        std::max(waits_for_offsets_since_, read_at.mono - stopped_after / 2);
+        partitions_.empty() ? std::max(waits_for_offsets_since_, read_at.mono - stopped_after / 2)
+                            : read_at.mono + new_partition_waits;
     offsets_read_at_ = read_at.mono;
     waits_for_offsets_since_ = std::max(waits_for_offsets_since_, read_at.mono);
     std::vector<Partition> partitions;
     partitions.reserve(reports.size());
     bool are_all_proved = true;
-    const auto name_of = [](const Partition& one) -> std::string_view { return one.last.name; };
     for (const auto& report : reports) {
-        const auto old = std::ranges::lower_bound(partitions_, report.name, is_before, name_of);
-        const bool is_new = old == partitions_.end() || old->last.name != report.name;
+        const auto* old = find(report.name);
+        const bool is_new = !old;
         auto& partition =
             partitions.emplace_back(is_new ? Partition{.waits_since = new_ones_wait_since} : *old);
-        partition.has_stalled = !partition.take(report);
+        partition.has_stalled = !partition.take(report) && !is_all_read(partition);
         if (!partition.has_stalled) {
             partition.waits_since = std::max(partition.waits_since, read_at.mono);
             partition.was_proved = true;
@@ -98,12 +145,15 @@ std::optional<Stream::Stop> Stream::find_stop(const SupervisorReport& report, In
         stop.cause = report.offsets_age || stop.error.empty() ? Cause::no_offsets : Cause::error;
         return stop;
     }
-    if (first->last.lag < 0) {
+    if (!is_lag_current_) {
+        stop.cause = Cause::tasks_fail;
+    } else if (first->last.lag < 0) {
         stop.cause = Cause::beyond_end;
     } else if (!first->last.has_task) {
         stop.cause = stop.error.empty() ? Cause::no_task : Cause::error;
     }
     if (std::ranges::all_of(partitions_, waits)) return stop;
+    if (is_backfill(report)) return {};
     for (const auto& one : partitions_) {
         if (waits(one)) stop.partitions.push_back(one.last.name);
     }

@@ -20,6 +20,7 @@ class Stream {
         error,
         no_task,
         task_stands,
+        tasks_fail,
     };
 
     struct Stop {
@@ -51,11 +52,16 @@ class Stream {
         bool was_proved = false;
         bool has_stalled = false;  ///< the last offsets were no proof
 
-        /// Returns whether the report is a proof.
+        bool has_moved_in(const PartitionReport& report) const;
+        /// Returns whether the position has moved.
         bool take(const PartitionReport& report);
+        bool has_only_markers() const;
     };
 
     void shorten_unseen_wait(Monotonic now);
+    void follow_source(const SupervisorReport& report);
+    const Partition* find(const std::string& name) const;
+    bool is_all_read(const Partition& partition) const;
     void take_offsets(const std::vector<PartitionReport>& reports, Instant read_at);
     std::optional<Stop> find_stop(const SupervisorReport& report, Instant now) const;
 
@@ -67,6 +73,9 @@ class Stream {
     std::optional<Instant> proved_at_;
     std::optional<Instant> stalled_at_;
     bool was_proved_ = false;
+    bool is_rabbit_mq_ = false;
+    bool is_lag_current_ = true;
+    std::vector<TaskGroup> readers_;  ///< of Kinesis: the tasks that have last got records
     std::optional<Stop> stop_;
 };
 

@@ -1,6 +1,7 @@
 #include "cluster/ingestion/supervisor_answers.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include <boost/json.hpp>
@@ -19,22 +20,6 @@ namespace json = boost::json;
 using Kind = SupervisorReport::Kind;
 
 namespace {
-
-/// nullptr if the field is missing, or has another type. So do the next two.
-const json::object* object_at(const json::value& value, std::string_view key) {
-    const auto* field = value.is_object() ? value.get_object().if_contains(key) : nullptr;
-    return field ? field->if_object() : nullptr;
-}
-
-const json::array* array_at(const json::value& value, std::string_view key) {
-    const auto* field = value.is_object() ? value.get_object().if_contains(key) : nullptr;
-    return field ? field->if_array() : nullptr;
-}
-
-const std::int64_t* number_at(const json::object& object, std::string_view key) {
-    const auto* field = object.if_contains(key);
-    return field ? field->if_int64() : nullptr;
-}
 
 std::optional<milliseconds> age_of(const json::object& object, std::string_view key, WallTime now) {
     const auto time = config::parse_wall_time(text_of(object, key));
@@ -74,8 +59,8 @@ void read_offsets(const json::object& ends, const json::object& lags, const json
     }
 }
 
-/// Druid does not tell when it has asked Kinesis. But a supervisor that gets no answer from Kinesis
-/// does not stay in a running state (SeekableStreamSupervisorStateManager.java).
+/// Druid does not tell when it has asked Kinesis. A supervisor that can't list the shards leaves
+/// its running state. If it only gets no records, it keeps the old lag (KinesisSupervisor.java).
 void read_shards(const json::object& lags, const json::array& tasks, SupervisorReport& report) {
     const auto read = positions_of(tasks);
     for (const auto& [shard, lag] : lags) {
@@ -86,7 +71,57 @@ void read_shards(const json::object& lags, const json::array& tasks, SupervisorR
                                      lag.get_int64(), has_task});
     }
     if (report.is_running) report.offsets_age = 0ms;
+    report.may_lag_be_old = true;
 }
+
+/// Kafka's offsets are numbers, and those of Kinesis are texts.
+std::string digits_of(const json::value& offset) {
+    return offset.is_string() ? std::string(offset.get_string()) : json::serialize(offset);
+}
+
+TaskGroup read_task(const json::value& task, const json::object& start) {
+    const auto* remaining = number_at(task.get_object(), "remainingSeconds");
+    TaskGroup group{
+        .tasks = {excerpt(string_at(task, "id"), 300)},
+        .is_at_end = string_at(task, "type") == "PUBLISHING" || (remaining && *remaining <= 30)};
+    const auto* current = object_at(task, "currentOffsets");
+    for (const auto& [partition, offset] : start) {
+        if (group.partition.empty() || is_before(partition, group.partition))
+            group.partition = excerpt(partition, 300);
+        const auto digits = digits_of(offset);
+        group.start += static_cast<std::uint32_t>(std::hash<std::string>()(digits));
+        const auto* position = current ? current->if_contains(partition) : nullptr;
+        group.has_read = group.has_read || (position && is_before(digits, digits_of(*position)));
+    }
+    return group;
+}
+
+/// Druid lists the publishing tasks of the same partitions from old to new.
+std::vector<TaskGroup> read_oldest_groups(const json::value& payload) {
+    std::vector<TaskGroup> groups;
+    for (const auto* tasks :
+         {array_at(payload, "publishingTasks"), array_at(payload, "activeTasks")}) {
+        if (!tasks) continue;
+        for (const auto& task : *tasks) {
+            const auto* start = object_at(task, "startingOffsets");
+            if (!start || start->empty()) continue;
+            auto read = read_task(task, *start);
+            const auto older = std::ranges::find(groups, read.partition, &TaskGroup::partition);
+            if (older == groups.end()) {
+                groups.push_back(std::move(read));
+            } else if (older->start == read.start) {
+                older->tasks.push_back(read.tasks.front());
+                older->has_read = older->has_read || read.has_read;
+            }
+        }
+    }
+    return groups;
+}
+
+/// Those of Druid 37 (SupervisorStateManager.java).
+constexpr auto known_states =
+    std::to_array<std::string_view>({"PENDING", "RUNNING", "IDLE", "SUSPENDED", "STOPPING",
+                                     "UNHEALTHY_SUPERVISOR", "UNHEALTHY_TASKS"});
 
 void read_newest_error(const json::array& errors, WallTime now, SupervisorReport& report) {
     if (errors.empty() || !errors.back().is_object()) return;
@@ -111,27 +146,6 @@ std::string describe(const SupervisorList& list) {
     return list.is_refused ? "refused" : fmt::format("supervisors: {}", list.ids.size());
 }
 
-std::vector<std::string> supervisors_of_tasks(std::string_view workers) {
-    std::vector<std::string> ids;
-    const auto document = parse_json(workers);
-    if (!document.is_array()) return ids;
-    for (const auto& worker : document.get_array()) {
-        const auto* groups = array_at(worker, "availabilityGroups");
-        if (!groups) continue;
-        for (const auto& group : *groups) {
-            const auto name = group.is_string() ? std::string_view(group.get_string()) : "";
-            for (const std::string_view type :
-                 {"index_kafka_", "index_kinesis_", "index_rabbit_"}) {
-                if (!name.starts_with(type)) continue;
-                const auto rest = name.substr(type.size());
-                ids.push_back(excerpt(rest.substr(0, rest.rfind('_')), 300));
-            }
-        }
-    }
-    sort_without_doubles(ids);
-    return ids;
-}
-
 bool is_before(std::string_view number, std::string_view other) {
     return std::pair(number.size(), number) < std::pair(other.size(), other);
 }
@@ -154,7 +168,14 @@ Result<SupervisorReport> parse_supervisor_report(int status, std::string_view bo
         .data_source = text_of(fields, "dataSource"),
         .state = text_of(fields, "detailedState"),
         .is_suspended = suspended && *suspended == true,
-        .is_running = state == "RUNNING" || state == "IDLE" || state == "UNHEALTHY_TASKS"};
+        .is_running = state == "RUNNING" || state == "IDLE" || state == "UNHEALTHY_TASKS",
+        .do_tasks_fail = state == "UNHEALTHY_TASKS",
+        .is_state_unknown = std::ranges::count(known_states, state) == 0,
+        .groups = read_oldest_groups(*payload)};
+    if (state == "COMPLETED") {
+        report.kind = Kind::completed;
+        return report;
+    }
     if (const auto* lags = object_at(*payload, "minimumLag")) {
         if (const auto* ends = object_at(*payload, "latestOffsets"))
             read_offsets(*ends, *lags, *tasks, report);

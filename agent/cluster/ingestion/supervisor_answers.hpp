@@ -34,11 +34,6 @@ std::string describe(const SupervisorList& list);
 ///     ["clicks","views"]
 Result<SupervisorList> parse_supervisor_list(int status, std::string_view body);
 
-/// Reads from the Overlord's `workers` which supervisors have started the running tasks:
-///
-///     [{"availabilityGroups":["index_kafka_clicks_349d07cf2de2945"]}]
-std::vector<std::string> supervisors_of_tasks(std::string_view workers);
-
 /// How far the tasks have read one partition of Kafka, or one shard of Kinesis.
 struct PartitionReport {
     std::string name;
@@ -49,6 +44,18 @@ struct PartitionReport {
     bool operator==(const PartitionReport&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PartitionReport, (), (name, position, lag, has_task))
+
+/// The replicas of the oldest task that reads or publishes some partitions.
+struct TaskGroup {
+    std::string partition{};  ///< the first one
+    std::int64_t start = 0;   ///< a checksum of the offsets at which the tasks have started
+    std::vector<std::string> tasks{};
+    bool has_read = false;
+    bool is_at_end = false;  ///< it publishes, or will do so in seconds
+
+    bool operator==(const TaskGroup&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(TaskGroup, (), (partition, start, tasks, has_read, is_at_end))
 
 /// Orders numbers of any length: "9" is before "10".
 bool is_before(std::string_view number, std::string_view other);
@@ -62,6 +69,7 @@ struct SupervisorReport {
         hidden,      ///< the agent's user has no READ on its data source
         absent,      ///< the Overlord does not have it
         terminated,  ///< the same, and its history shows that somebody wanted that
+        completed,   ///< it has read its bounded range, as a backfill does since Druid 38
     };
 
     std::string id;
@@ -74,13 +82,19 @@ struct SupervisorReport {
     std::vector<PartitionReport> partitions{};  ///< ordered by `is_before`
     std::string error{};                        ///< the newest one, which may be days old
     milliseconds error_age{};
+    bool may_lag_be_old = false;    ///< although `offsets_age` is 0
+    bool do_tasks_fail = false;     ///< Druid says so from three failures until three successes
+    bool is_state_unknown = false;  ///< to the agent
+    std::vector<TaskGroup> groups{};
+    std::optional<std::string> task_error{};  ///< see `error_of_task`; nullopt if it was not asked
 
     bool operator==(const SupervisorReport&) const = default;
 };
-BOOST_DESCRIBE_ENUM(SupervisorReport::Kind, stream, other, hidden, absent, terminated)
+BOOST_DESCRIBE_ENUM(SupervisorReport::Kind, stream, other, hidden, absent, terminated, completed)
 BOOST_DESCRIBE_STRUCT(SupervisorReport, (),
                       (id, kind, data_source, state, is_suspended, is_running, offsets_age,
-                       partitions, error, error_age))
+                       partitions, error, error_age, may_lag_be_old, do_tasks_fail,
+                       is_state_unknown, groups, task_error))
 std::string describe(const SupervisorReport& report);
 
 /// Each answer is about another supervisor. `IngestionState` finds out what is new.
@@ -89,7 +103,8 @@ inline bool same_meaning(const SupervisorReport&, const SupervisorReport&) { ret
 /// Reads `supervisor/ID/status`. The caller sets `id`. Of Kafka:
 ///
 ///     {"generationTime":"2026-12-30T15:08:41.934Z","payload":{"dataSource":"clicks",
-///      "activeTasks":[{"currentOffsets":{"0":78}}],"latestOffsets":{"0":80},"minimumLag":{"0":2},
+///      "activeTasks":[{"id":"...","startingOffsets":{"0":66},"currentOffsets":{"0":78}}],
+///      "publishingTasks":[],"latestOffsets":{"0":80},"minimumLag":{"0":2},
 ///      "offsetsLastUpdated":"2026-12-30T15:08:37.958Z","suspended":false,"state":"RUNNING",
 ///      "detailedState":"RUNNING","recentErrors":[{"timestamp":"...","message":"..."}]}}
 ///

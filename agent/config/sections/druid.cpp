@@ -68,7 +68,8 @@ Codec<Druid> druid_section() {
              "The addresses in front of the Brokers."),
          key("data_sources", &Druid::data_sources, list_of(one_line(), std::identity()),
              "The data sources that matter. The agent sends a cheap query of each one, and pages "
-             "if it fails everywhere. Its user needs READ on them."),
+             "if it fails everywhere. Its user needs READ on them. The id of a supervisor stands "
+             "for its data source."),
          key("sample_queries", &Druid::sample_queries, boolean(),
              "Whether the agent proves with small queries that the Brokers get rows from each "
              "Historical and streaming task. Its user needs READ on data sources.")},

@@ -69,9 +69,9 @@ Codec<Poll> poll_section() {
                       "and load balancer."),
          interval_key("sample_queries", &Poll::sample_queries,
                       "The sample queries through the Brokers, and at each Historical."),
-         interval_key(
-             "supervisors", &Poll::supervisors,
-             "The leading Overlord's list of supervisors, and the status of up to 30 of them."),
+         interval_key("supervisors", &Poll::supervisors,
+                      "The leading Overlord's pending tasks, its contact with the workers, its "
+                      "list of supervisors, and the status of up to 30 of them."),
          interval_key("historical", &Poll::historical, "Whether each Historical is ready."),
          interval_key("balancer", &Poll::balancer,
                       "Whether a Broker answers through the load balancer that it is ready."),

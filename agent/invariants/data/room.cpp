@@ -9,8 +9,6 @@ namespace druidwatch::invariants::data {
 namespace {
 
 constexpr double nearly_full = 0.90;
-/// No server gets quite full, because a segment must fit as a whole.
-constexpr double too_full_to_load = 0.95;
 
 /// With powers of 1000, as in Druid's console.
 std::string describe_bytes(double bytes) {
@@ -96,7 +94,8 @@ std::string full_tiers_of(const cluster::DataState& data,
         const auto needs_it = [&](const auto& source) {
             return is_concerned(source.second) && source.second.most_copies_in(tier.first) > 0;
         };
-        if (tier.second.share() >= too_full_to_load && std::ranges::any_of(data.sources, needs_it))
+        if (tier.second.share() >= cluster::too_full_to_load &&
+            std::ranges::any_of(data.sources, needs_it))
             text += how_full(tier.first, tier.second);
     }
     return text;

@@ -49,6 +49,28 @@ std::string name_servers(const ClusterView& view, std::set<std::string> servers)
                        enumerate_some({servers.begin(), servers.end()}));
 }
 
+/// Names the Historicals that could load the missing segments or replicas of these data sources,
+/// and load nothing. A sentence after a space, or an empty text.
+std::string idle_servers(const ClusterView& view, Monotonic now, auto is_concerned) {
+    const auto& data = *view.druid->data;
+    std::set<std::string> tiers;
+    for (const auto& [name, source] : data.sources) {
+        if (!is_concerned(source) || !source.missing_by_tier) continue;
+        for (const auto& [tier, count] : *source.missing_by_tier) {
+            if (count > 0) tiers.insert(tier);
+        }
+    }
+    std::set<std::string> idle;
+    for (const auto& [name, server] : data.servers) {
+        if (tiers.contains(server.tier) && data.takes_segments(name) &&
+            now - server.resized_at >= unloaded_copies_hold)
+            idle.insert(name);
+    }
+    if (idle.empty()) return {};
+    return fmt::format(" Nothing new arrives on {}, although the Coordinator sees room there.",
+                       name_servers(view, idle));
+}
+
 std::string age_of_count(std::optional<Instant> count, Monotonic now) {
     return count ? fmt::format("The last count is {} old.",
                                human(std::chrono::ceil<seconds>(now - count->mono)))
@@ -173,7 +195,7 @@ std::optional<int> headroom_of_rule(const cluster::Rule& rule, const DataSource&
     if (left <= 1) return 0;
     if (source.replicated_at || rule.action == cluster::Rule::Action::broadcast) return left - 1;
     // Druid sums the missing copies. Of three wanted ones, the worst segment may have one or two.
-    return source.unloaded_copies.is_stalled && left == 2 ? std::optional(0) : std::nullopt;
+    return source.unloaded_copies.is_stalled() && left == 2 ? std::optional(0) : std::nullopt;
 }
 
 /// A headroom of 0 or less is the lowest, also if others are unknown.
@@ -295,14 +317,14 @@ Verdict segments_not_loaded(const ClusterView& view, Monotonic now) {
     // Overshadowed segments count until the Coordinator marks them as unused. A new leader waits 15
     // minutes with that, after its start delay. The hold covers the rest.
     const auto& failovers = view.druid->history_of(Role::coordinator).failovers;
-    if (!failovers.empty() && now - failovers.front().began.mono < 10min)
+    if (!failovers.empty() && now - failovers.front().began.mono < 13min)
         return unknown(
             fmt::format("Segments of {} are not loaded. The Coordinator is new, so they may only "
                         "be overshadowed.",
                         stalled));
     return violated(
-        fmt::format("Segments of {} are unavailable, and their number does not fall. {}", stalled,
-                    short_results),
+        fmt::format("Segments of {} are unavailable, and their number does not fall.{} {}", stalled,
+                    idle_servers(view, now, std::mem_fn(&DataSource::is_stalled)), short_results),
         evidence_of_counts(view, now));
 }
 
@@ -318,22 +340,48 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
         // from before the agent's start must go on.
         const bool was_never_whole = source.missing_copies > 0 && !source.replicated_at;
         is_known = is_known && source.missing_copies &&
-                   !(was_never_whole && source.unloaded_copies.suspect_since);
-        if ((source.missing_copies && source.unloaded_copies.is_stalled) ||
+                   !(was_never_whole && source.unloaded_copies.is_suspect());
+        if ((source.missing_copies && source.unloaded_copies.is_stalled()) ||
             (was_never_whole && !absent.empty()))
             stalled.push_back(fmt::format("{} ({} missing)", name, *source.missing_copies));
     }
     if (stalled.empty())
         return is_known ? holds() : waits_for_run("all segments have their copies", view, now);
     absent.merge(data.absent_since({}));
-    return violated(
-        fmt::format(
-            "Segments of {} have fewer copies than the rules want, and the Coordinator "
-            "does not load them.{}{}",
-            enumerate_some(stalled),
-            full_tiers_of(data, [](const DataSource& one) { return one.missing_copies > 0; }),
-            absent.empty() ? "" : fmt::format(" Copies were on {}.", name_servers(view, absent))),
-        evidence_of_counts(view, now));
+    const auto lacks_copies = [](const DataSource& one) { return one.missing_copies > 0; };
+    auto verdict = violated(fmt::format("Segments of {} have fewer copies than the rules want, and "
+                                        "these copies are not loaded.{}{}",
+                                        enumerate_some(stalled), full_tiers_of(data, lacks_copies),
+                                        absent.empty() ? idle_servers(view, now, lacks_copies)
+                                                       : fmt::format(" Copies were on {}.",
+                                                                     name_servers(view, absent))),
+                            evidence_of_counts(view, now));
+    if (absent.empty()) verdict.hold = unloaded_copies_hold;
+    return verdict;
+}
+
+Verdicts load_queue_stuck(const ClusterView& view, Monotonic now) {
+    const auto& data = *view.druid->data;
+    if (data.servers.empty()) return {};
+    const auto* leader = view.druid->sole_leader(Role::coordinator, now);
+    if (!leader || !leader->servers.current(now))
+        return {unknown("No leading Coordinator reports the sizes of the Historicals.")};
+    std::set<std::string> stuck;
+    for (const auto& [name, server] : data.servers) {
+        if (server.is_queue_stuck(*data.listed_at)) stuck.insert(name);
+    }
+    if (stuck.empty()) return {holds()};
+    const auto& role = *leader->role(Role::coordinator);
+    if (!role.request.current(now, role.term()))
+        return {unknown("The leading Coordinator does not report its load queues.")};
+    const auto names = name_servers(view, stuck);
+    return {violated(fmt::format("Segments wait for {}, and none is loaded there. The Coordinator "
+                                 "{} can't reach {}, or the download from deep storage hangs.",
+                                 names, leader->node,
+                                 stuck.size() == 1 ? "that Historical" : "these Historicals"),
+                     {said(leader->node, *role.request.newest(),
+                           "has segments in the load queue of " + names)})
+                .proved_by(role.request)};
 }
 
 std::vector<DataTier> data_tiers(const Facts& facts) {

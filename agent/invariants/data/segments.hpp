@@ -4,11 +4,16 @@
 
 namespace druidwatch::invariants::data {
 
+/// The hold of missing replicas if no Historical is absent. An absent one gets time to restart.
+inline constexpr milliseconds unloaded_copies_hold = 10min;
+
 /// SegmentsUnavailable of the Historicals: segments went with one of them, or none is left.
 Verdict segments_lost(const Facts& facts);
 /// SegmentsUnavailable of the Coordinator: segments are missing for another reason.
 Verdict segments_not_loaded(const cluster::ClusterView& view, Monotonic now);
 Verdict under_replicated(const cluster::ClusterView& view, Monotonic now);
+/// No verdict until the Coordinator has listed Historicals.
+Verdicts load_queue_stuck(const cluster::ClusterView& view, Monotonic now);
 
 /// Why the last count of segments proves nothing now, with its age; nullopt if it is valid.
 std::optional<std::string> why_count_is_stale(const cluster::DruidView& druid, Monotonic now);

@@ -12,7 +12,6 @@ namespace druidwatch::invariants::ingestion {
 namespace {
 
 using cluster::ClusterView;
-using cluster::LeaderRequest;
 using cluster::Role;
 
 constexpr std::size_t most_witnesses = 5;
@@ -25,6 +24,14 @@ std::string partitions_of(const cluster::Stream::Stop& stop) {
     if (stop.partitions.empty()) return "all partitions";
     return fmt::format("partition{} {}", stop.partitions.size() > 1 ? "s" : "",
                        enumerate_some(stop.partitions));
+}
+
+/// A sentence after a space, or an empty text.
+std::string error_of_tasks(const cluster::Supervisor& supervisor) {
+    const auto& error = supervisor.task_error;
+    return error && !error->text.empty()
+               ? fmt::format(R"( The last failed task says "{}".)", error->text)
+               : "";
 }
 
 Verdict stopped_together(const std::vector<const SupervisorStatus*>& members) {
@@ -48,7 +55,7 @@ Verdict stopped_together(const std::vector<const SupervisorStatus*>& members) {
         enumerate_some(std::move(sources)),
         members.size() == 1 ? fmt::format(" ({})", partitions_of(stop)) : "", first.why,
         fmt::gmtime(WallTime::clock::to_time_t(since.wall)));
-    if (!stop.error.empty()) text += " The last error is: " + stop.error;
+    text += stop.error.empty() ? error_of_tasks(first.known) : " The last error is: " + stop.error;
     // The rows may have come until Druid next read the offsets.
     return violated(std::move(text), std::move(evidence)).from(since + 30s);
 }
@@ -58,8 +65,7 @@ Verdicts stopped(const ClusterView& view, Monotonic now, bool of_named) {
     std::map<std::string_view, Verdict> by_node;
     std::map<std::string_view, std::vector<const SupervisorStatus*>> incidents;
     for (const auto& one : all) {
-        const bool is_named =
-            std::ranges::count(view.druid->data_sources, one.known.data_source) > 0;
+        const bool is_named = one.known.may_page(view.druid->data_sources);
         if (is_named != of_named || one.known.loss || one.state == SupervisorState::not_watched)
             continue;
         const std::string_view node = one.known.incident ? one.known.incident->name : one.id;
@@ -77,33 +83,6 @@ Verdicts stopped(const ClusterView& view, Monotonic now, bool of_named) {
     for (auto& [node, verdict] : by_node)
         verdicts.push_back(std::move(verdict).of(std::string(node)));
     return verdicts;
-}
-
-/// Whether tasks can run without the listed workers: as pods, or on workers that Druid starts.
-/// nullopt if that is not known yet.
-std::optional<bool> has_other_capacity(const cluster::Master& leader, Monotonic now) {
-    const auto* properties = leader.properties.last_answer();
-    if (properties && properties->answer->runs_tasks_without_workers) return true;
-    const auto* autoscales = leader.autoscales.evidence(now);
-    return autoscales ? std::optional(autoscales->answer == true) : std::nullopt;
-}
-
-Verdicts lacks_workers(const ClusterView& view, Monotonic now, bool (*is_so)(const LeaderRequest&),
-                       std::string_view problem, std::string_view answer) {
-    if (!view.druid || !view.druid->had_workers) return {};
-    const auto* leader = view.druid->sole_leader(Role::overlord, now);
-    const auto* role = leader ? leader->role(Role::overlord) : nullptr;
-    const auto* list = role ? role->request.current(now, role->term()) : nullptr;
-    if (!list || list->fate != LeaderRequest::Status::answered)
-        return {unknown("No leading Overlord has listed its workers.")};
-    if (!is_so(*list)) return {holds()};
-    const auto has_others = has_other_capacity(*leader, now);
-    if (!has_others)
-        return {unknown("It is not known yet whether an autoscaler has stopped the workers.")};
-    if (*has_others) return {holds()};
-    return {violated(fmt::format("The Overlord {} {}", leader->node, problem),
-                     {said(leader->node, *role->request.newest(), std::string(answer))})
-                .proved_by(role->request)};
 }
 
 }  // namespace
@@ -134,20 +113,31 @@ Verdicts supervisor_lost(const ClusterView& view, Monotonic now) {
     return verdicts;
 }
 
-Verdicts no_workers(const ClusterView& view, Monotonic now) {
-    return lacks_workers(
-        view, now, [](const LeaderRequest& list) { return list.workers == 0U; },
-        "had MiddleManagers or Indexers, and has none now. Tasks wait, and no data is ingested.",
-        "lists no workers");
-}
-
-Verdicts no_workers_enabled(const ClusterView& view, Monotonic now) {
-    return lacks_workers(
-        view, now,
-        [](const LeaderRequest& list) { return list.workers > 0U && list.usable_workers == 0U; },
-        "has only workers that are disabled or blacklisted. Running tasks go on, but no new task "
-        "starts.",
-        "lists no enabled worker");
+Verdicts rows_not_published(const ClusterView& view, Monotonic now) {
+    Verdicts verdicts;
+    for (const auto& one : supervisors(view, now)) {
+        const auto& known = one.known;
+        const bool is_watched = one.state != SupervisorState::not_watched;
+        const bool fails = known.publishing && known.publishing->fails();
+        if (known.loss || (!is_watched && !fails)) continue;
+        if (one.state == SupervisorState::unknown || !is_watched) {
+            verdicts.push_back(not_known(one).of(one.id));
+        } else if (!fails) {
+            verdicts.push_back(holds().of(one.id));
+        } else {
+            const auto task = known.publishing->failed_task();
+            verdicts.push_back(
+                violated(fmt::format("Rows of {} are read, but not published. One task after the "
+                                     "other fails, and the next task reads the same rows again.{}",
+                                     known.data_source, error_of_tasks(known)),
+                         {{known.seen_at,
+                           fmt::format("supervisor {}: {}{}", one.id, known.state,
+                                       task.empty() ? "" : "; failed task: " + task),
+                           known.answered_at->wall}})
+                    .of(one.id));
+        }
+    }
+    return verdicts;
 }
 
 }  // namespace druidwatch::invariants::ingestion

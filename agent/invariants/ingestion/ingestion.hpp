@@ -2,7 +2,7 @@
 
 #include "invariants/verdict.hpp"
 
-/// The rules about supervisors and workers. A verdict's node is the id of a supervisor.
+/// The rules about supervisors. A verdict's node is the id of a supervisor.
 namespace druidwatch::invariants::ingestion {
 
 /// For the data sources that the file names, and for the others. Supervisors that have stopped
@@ -11,10 +11,6 @@ Verdicts named_stopped(const cluster::ClusterView& view, Monotonic now);
 Verdicts others_stopped(const cluster::ClusterView& view, Monotonic now);
 
 Verdicts supervisor_lost(const cluster::ClusterView& view, Monotonic now);
-
-/// The Overlord has had workers, and lists none now.
-Verdicts no_workers(const cluster::ClusterView& view, Monotonic now);
-/// It lists only workers that take no task.
-Verdicts no_workers_enabled(const cluster::ClusterView& view, Monotonic now);
+Verdicts rows_not_published(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::ingestion

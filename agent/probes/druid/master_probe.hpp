@@ -29,7 +29,7 @@ class EarlyRepeat {
 };
 
 /// Asks one master about each role that it has. Also asks the leading Coordinator about the
-/// cluster, and the leading Overlord about its supervisors.
+/// cluster, and the leading Overlord about ingestion.
 class MasterProbe final : public HttpProbe {
   public:
     MasterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
@@ -99,6 +99,12 @@ class MasterProbe final : public HttpProbe {
     void follow_workers(std::string_view workers, bool is_first_of_term);
     /// nullopt if the request was not sent, or if the master does not lead any more.
     net::Task<std::optional<HttpExchange>> ask_leading_overlord(cluster::CheckRequest what);
+    net::Task<void> ask_about_ingestion(Round& round);
+    net::Task<void> ask_task_runner(Round& round);
+    /// Reads the table of tasks. Returns the body; empty if the request has failed.
+    net::Task<std::string> read_tasks(std::string path);
+    /// Names that may be supervisors which the Overlord does not list.
+    net::Task<std::vector<std::string>> guess_supervisors();
     net::Task<void> ask_supervisors(Round& round);
     /// Returns false if the round must end, because the Overlord has not answered.
     net::Task<bool> ask_supervisor(const cluster::IngestionState::Question& question, Round& round);
@@ -118,8 +124,10 @@ class MasterProbe final : public HttpProbe {
     std::size_t blocking_rounds_ = 0;  ///< how many have begun
     Poller* supervisors_ = nullptr;    ///< once it has led as Overlord
     std::string last_supervisor_;
-    std::vector<std::string> guesses_;  ///< see `supervisors_of_tasks`
-    bool wants_guesses_ = true;         ///< once in each round, because the list may have megabytes
+    std::vector<std::string> groups_on_workers_;  ///< see `running_groups`
+    std::vector<std::string> groups_in_pods_;
+    Monotonic next_look_at_pods_{};
+    bool wants_guesses_ = true;  ///< once in each round, because the list may have megabytes
 };
 
 }  // namespace druidwatch::probes::druid

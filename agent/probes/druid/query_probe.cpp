@@ -36,7 +36,8 @@ net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe:
     cluster::CheckRequest what) {
     cluster::Observation<cluster::DataQueries> seen{.asked = loop().now(),
                                                     .answer = cluster::DataQueries()};
-    for (const auto& name : dependencies().data_sources) {
+    // A copy, because the view may change during a request.
+    for (const auto& name : std::vector(dependencies().view().data_sources)) {
         auto went = co_await query_data_source(what, name);
         if (!went) co_return std::nullopt;
         seen.answered = went->answered;

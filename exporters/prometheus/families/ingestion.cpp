@@ -40,8 +40,8 @@ Subject ingestion_metrics() {
                 {.name = "druid_ha_supervisor_state",
                  .unit = "state",
                  .labels = {"datasource", "druid_cluster", "state", "supervisor"},
-                 .help = "1, with the state of a supervisor: reading, stopped, lost, suspended, "
-                         "unknown or not_watched.",
+                 .help = "1, with the state of a supervisor: reading, stopped, not_publishing, "
+                         "lost, suspended, completed, unknown or not_watched.",
                  .absent = "for its other states",
                  .sample = each_cluster(supervisor_states)},
                 {.name = "druid_ha_ingestion_proved_timestamp_seconds",

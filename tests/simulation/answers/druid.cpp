@@ -89,6 +89,16 @@ std::string servers_of_coordinator(const World& world, Indexes listed) {
     return json_list(rows);
 }
 
+std::string load_queues(const World& world, Indexes historicals) {
+    std::vector<std::string> queues;
+    for (const auto* server : world.all(Kind::historical)) {
+        if (historicals[server->index])
+            queues.push_back(fmt::format(R"("{}":{{"segmentsToLoad":{:d}}})", server->own_name(),
+                                         world.druid.segments.queued().test(server->index)));
+    }
+    return fmt::format("{{{}}}", fmt::join(queues, ","));
+}
+
 /// The share of loaded segments is of this moment. The numbers are those of the last run.
 std::string work_of_coordinator(const World& world, const Master& master, std::string_view path) {
     const auto& druid = world.druid;
@@ -97,10 +107,7 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
     const auto listed = master.process.historicals;
     const auto with_cold = [&](std::string text) { return world.setup.has_cold_tier ? text : ""; };
     if (path == "servers?simple") return servers_of_coordinator(world, listed);
-    if (path == "loadqueue?simple" && has_run)
-        return fmt::format(
-            "{{{}}}",
-            fmt::join(each_of(world, Kind::historical, run.historicals, R"("{}":{{}})"), ","));
+    if (path == "loadqueue?simple" && has_run) return load_queues(world, run.historicals);
     if (path == "config" && druid.is_paused) return R"({"pauseCoordination":true})";
     if (path == "duties")
         return fmt::format(
@@ -125,15 +132,28 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
 
 std::string work_of_overlord(const World& world, std::string_view path) {
     if (path == "totalWorkerCapacity") return R"({"maximumCapacityWithAutoScale":-1})";
-    if (!world.druid.has_workers) return "[]";
+    const auto& worker = world.druid.worker;
+    if (path.ends_with("/pendingTasksQueue"))
+        return worker.takes_tasks() ? "[]" : R"(["index_events_1"])";
+    if (path == "pendingTasks") return worker.takes_tasks() ? "[]" : R"([{"id":"index_events_1"}])";
+    if (path.ends_with("/workerSyncerDebugInfo")) {
+        if (!worker.is_listed) return "{}";
+        return fmt::format(
+            R"({{"w1:8091":{{"millisSinceLastRequest":1,"millisSinceLastSuccess":{},)"
+            R"("consecutiveFailedAttemptCount":{}}}}})",
+            worker.cut_for().count() + 1, worker.cut_for() / 30s);
+    }
+    if (!worker.is_listed) return "[]";
     return fmt::format(
-        R"([{{"worker":{{"scheme":"http","host":"w1:8091","version":"{}"}},"availabilityGroups":[]}}])",
-        world.druid.supervisor.are_workers_disabled ? "" : "0");
+        R"([{{"worker":{{"scheme":"http","host":"w1:8091","version":"{}","capacity":2}},)"
+        R"("currCapacityUsed":{},"availabilityGroups":[]}}])",
+        worker.is_disabled ? "" : "0", worker.is_full ? 2 : 0);
 }
 
 const Election& election_for(const World& world, std::string_view path) {
-    return world.druid.election(path.starts_with("/druid/indexer/") ? Role::overlord
-                                                                    : Role::coordinator);
+    return world.druid.election(path.starts_with("/druid/indexer/") || path.contains("TaskRunner/")
+                                    ? Role::overlord
+                                    : Role::coordinator);
 }
 
 /// A master reads the leader's name in ZooKeeper for each request, and waits while it can't.
@@ -170,13 +190,18 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     if (what == "isLeader")
         return master->claims ? http(200, R"({"leader":true})") : http(404, R"({"leader":false})");
     if (what == "leader" || !master->claims) return redirect(election, *master, path);
+    const auto& coordinators = world.druid.election(Role::coordinator);
+    if (const auto* same = coordinators.find(server);
+        same && !same->claims && path.contains("TaskRunner/"))
+        return redirect(coordinators, *same, path);
     // This needs only the announcements, and no database (ClusterResource.java).
     if (what == "cluster") return http(200, list_of_processes(world));
     if (server.has(Defect::hanging_work)) return {};
     if (world.hits(server, Defect::failing_work)) return http(500);
     if (what.contains("/history?interval=")) return read_of_database(world, server);
     if (!master->does_its_work()) return http(500);
-    if (what.starts_with("supervisor")) return answer_about_supervisors(world, server, what);
+    if (what.starts_with("supervisor") || what.starts_with("task"))
+        return answer_about_supervisors(world, server, what);
     return http(200, election.role() == Role::overlord ? work_of_overlord(world, what)
                                                        : work_of_coordinator(world, *master, what));
 }

@@ -5,6 +5,21 @@
 namespace druidwatch::simulation {
 namespace {
 
+std::string active_task(const Supervisor& supervisor, Time now) {
+    if (!supervisor.has_task()) return {};
+    return fmt::format(R"({{"id":"index_kafka_events_0_{}","startingOffsets":{{"0":{}}},)"
+                       R"("currentOffsets":{{"0":{}}},"remainingSeconds":{}}})",
+                       supervisor.task_number(), supervisor.published(), supervisor.position(),
+                       supervisor.time_left(now).count());
+}
+
+std::string ended_task(const Supervisor& supervisor) {
+    return fmt::format(
+        R"({{"id":"index_kafka_events_0_0","statusCode":"{}","errorMsg":"{}"}})",
+        supervisor.do_tasks_crash || supervisor.does_publishing_fail ? "FAILED" : "SUCCESS",
+        supervisor.do_tasks_crash ? "Max parse exceptions[0] exceeded" : "Cannot create directory");
+}
+
 std::string status_of(const Supervisor& supervisor, Time now) {
     std::string offsets = R"("minimumLag":{})";
     if (const auto& last = supervisor.offsets()) {
@@ -15,8 +30,8 @@ std::string status_of(const Supervisor& supervisor, Time now) {
     return fmt::format(
         R"({{"generationTime":"{0}","payload":{{"dataSource":"events","activeTasks":[{1}],{2},)"
         R"("suspended":{3},"state":"{4}","detailedState":"{4}","recentErrors":[]}}}})",
-        rfc3339(story_begins + now), supervisor.has_task() ? R"({"currentOffsets":{"0":0}})" : "",
-        offsets, supervisor.is_suspended, supervisor.is_suspended ? "SUSPENDED" : "RUNNING");
+        rfc3339(story_begins + now), active_task(supervisor, now), offsets, supervisor.is_suspended,
+        supervisor.is_suspended ? "SUSPENDED" : "RUNNING");
 }
 
 }  // namespace
@@ -30,6 +45,8 @@ HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
     if (!world.databases.take_writes() || !world.databases.admit(overlord) ||
         overlord.has(Defect::failing_supervisor_status))
         return http(500);
+    if (path.starts_with("tasks?")) return http(200, "[" + ended_task(supervisor) + "]");
+    if (path.starts_with("task/")) return http(200, R"({"status":)" + ended_task(supervisor) + "}");
     if (path.ends_with("/status")) return http(200, status_of(supervisor, world.now));
     return http(200,
                 supervisor.is_terminated ? R"([{"spec":{"type":"noop"}}])" : R"([{"spec":null}])");

@@ -5,6 +5,7 @@ namespace druidwatch::simulation {
 void expect_of_ingestion(Expectations& alerts) {
     const auto& world = alerts.world;
     const auto& supervisor = world.druid.supervisor;
+    const auto& worker = world.druid.worker;
     const auto& overlords = world.druid.election(Role::overlord);
     const auto masters = world.watched(Kind::master) + world.watched(Kind::overlord);
     if (masters.empty()) return;
@@ -14,12 +15,21 @@ void expect_of_ingestion(Expectations& alerts) {
                             .needs_blocking_request = true};
 
     alerts.must("overlord NoWorkers", 150s, by_overlord,
-                [&] { return !world.druid.has_workers && overlords.leader(); });
-    alerts.may("overlord NoWorkers", [&] { return !world.druid.has_workers; });
-    alerts.must("overlord NoWorkersEnabled", 150s, by_overlord, [&] {
-        return supervisor.are_workers_disabled && world.druid.has_workers && overlords.leader();
+                [&] { return !worker.is_listed && overlords.leader(); });
+    alerts.may("overlord NoWorkers", [&] { return !worker.is_listed; });
+    alerts.must("overlord NoWorkersEnabled", 150s, by_overlord,
+                [&] { return worker.is_disabled && worker.is_listed && overlords.leader(); });
+    alerts.may("overlord NoWorkersEnabled", [&] { return worker.is_disabled; });
+    const auto must_tell = [&](const std::string& alert, milliseconds within, auto is_wrong) {
+        alerts.must(alert, within, by_overlord,
+                    [&, is_wrong] { return is_wrong() && overlords.leader(); });
+        alerts.may(alert, is_wrong);
+    };
+    must_tell("overlord WorkerUnreachable", 6min,
+              [&] { return worker.is_listed && worker.is_cut; });
+    must_tell("overlord TasksNotStarted", 6min, [&] {
+        return !worker.takes_tasks() && worker.is_listed && !worker.is_disabled && !worker.is_full;
     });
-    alerts.may("overlord NoWorkersEnabled", [&] { return supervisor.are_workers_disabled; });
     if (!world.setup.has_supervisor) return;
 
     const auto runs = [&] {
@@ -31,6 +41,11 @@ void expect_of_ingestion(Expectations& alerts) {
         return supervisor.has_fault() && runs() && world.databases.take_writes();
     });
     alerts.may(stopped, [&] { return supervisor.has_fault(); });
+
+    alerts.must("overlord RowsNotPublished events", 30s, by_overlord, [&, runs] {
+        return supervisor.failures() >= 3 && supervisor.has_task() && runs();
+    });
+    alerts.may("overlord RowsNotPublished events", [&] { return supervisor.failures() >= 2; }, 30s);
 
     // Without the metadata store, the Overlord reports no status.
     for (const auto* its : masters)

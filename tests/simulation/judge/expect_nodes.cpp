@@ -85,8 +85,13 @@ void expect_of_data(Expectations& alerts) {
     alerts.may("historical SegmentsUnavailable", [&] { return !is_data_whole(world); });
     alerts.must("historical SegmentsUnderReplicated", 18min, by_count,
                 [&, listed] { return druid.segments.lack_copies(listed()); });
-    alerts.must("coordinator SegmentsUnavailable", 21min, by_count,
+    alerts.must("coordinator SegmentsUnavailable", 20min, by_count,
                 [&] { return druid.segments.is_any_corrupt(); });
+    alerts.must("historical LoadQueueStuck", 4min, by_count, [&] {
+        return (druid.segments.queued() & druid.historicals_with(Defect::hanging_loads)).any();
+    });
+    alerts.may("historical LoadQueueStuck",
+               [&] { return druid.segments.queued().any() && !druid.segments.has_backfill; });
     const auto with_room = [&] {
         return count_if(world.all(Kind::historical),
                         [](const Server* its) { return its->defect != Defect::full_cache; });

@@ -24,7 +24,8 @@ void Druid::step(Time now) {
     for (auto& process : processes_ | std::views::join) step(process, now);
     for (auto& one : elections_) one.step(now);
     const auto* overlord = election(Role::overlord).leader();
-    supervisor.step(now, overlord && overlord->does_its_work() ? overlord : nullptr, has_workers,
+    worker.step(now);
+    supervisor.step(now, overlord && overlord->does_its_work() ? overlord : nullptr, worker,
                     databases_.take_writes() && !databases_.block_writes() &&
                         (!overlord || databases_.admit(overlord->server())));
     for (const auto& master : election(Role::coordinator).masters()) {
@@ -32,8 +33,10 @@ void Druid::step(Time now) {
         if (master.does_its_work() && !master.server().has(Defect::hanging_duties) &&
             now >= std::max(run.at, master.leads_since) + period) {
             const auto listed = master.process.historicals;
+            const auto working = those_that(Kind::historical, &Process::is_ready) &
+                                 ~historicals_with(Defect::failing_loads);
             run = {now, listed,
-                   segments.run_duties(listed, those_that(Kind::historical, &Process::is_ready))};
+                   segments.run_duties(listed, working, historicals_with(Defect::hanging_loads))};
         }
     }
 }

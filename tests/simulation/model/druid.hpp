@@ -37,6 +37,11 @@ class Druid {
         return found;
     }
 
+    Indexes historicals_with(Defect defect) const {
+        return those_that(Kind::historical,
+                          [&](const Process& one) { return one.server.defect == defect; });
+    }
+
     /// The Brokers to which this Router or load balancer passes requests.
     Indexes brokers_behind(const Server& proxy) const;
 
@@ -44,7 +49,7 @@ class Druid {
     /// How often a latch, a lock or an announcement has changed.
     std::uint64_t changes() const;
 
-    bool has_workers = true;
+    Worker worker;
     bool is_paused = false;  ///< what the dynamic configuration says
     Segments segments;
     Supervisor supervisor;

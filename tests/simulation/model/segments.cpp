@@ -16,8 +16,10 @@ std::size_t Segments::balance(Segment& segment, Indexes listed, Indexes working,
     const auto has = (segment.holders & listed).count();
     const bool has_room =
         !segment.is_corrupt && (segment.is_published_later || setup_.has_free_disks);
+    const auto first =
+        segment.is_large ? static_cast<std::size_t>(&segment - all_.data()) : all_.size();
     for (std::size_t turn = 0; turn < listed.size() && has_room; ++turn) {
-        const auto server = (all_.size() + turn) % listed.size();
+        const auto server = (first + turn) % listed.size();
         const auto now = (segment.holders & listed).count();
         if (listed[server] && working[server] && now != wanted)
             segment.holders[server] = now < wanted;
@@ -25,15 +27,26 @@ std::size_t Segments::balance(Segment& segment, Indexes listed, Indexes working,
     return wanted - std::min(has, wanted);
 }
 
-Segments::Counts Segments::run_duties(Indexes listed, Indexes working) {
+Segments::Counts Segments::run_duties(Indexes listed, Indexes working, Indexes hanging) {
     if (is_streaming) publish(true);
+    queued_ &= hanging;
+    if (newer_than_run() > 0) queued_ |= listed & hanging;
+    int large_ones = 0;
     Counts counts;
     for (auto& segment : all_) {
+        const bool waits = segment.is_large && segment.is_new && ++large_ones > 1;
+        if (waits) queued_ |= listed;
+        const auto loading = waits ? Indexes() : working & ~hanging;
         segment.is_counted = true;
         if ((segment.holders & listed).none() && !segment.is_on_task) ++counts.unavailable;
-        counts.missing_hot += balance(segment, listed & hot_, working, setup_.copies);
-        counts.missing_cold += balance(segment, listed & cold_, working, cold_.count());
+        counts.missing_hot += balance(segment, listed & hot_, loading, setup_.copies);
+        counts.missing_cold += balance(segment, listed & cold_, loading, cold_.count());
         if ((segment.holders & hot_).any()) segment.is_new = segment.is_on_task = false;
+    }
+    for (int job = 0; has_batch_jobs && job < 3; ++job) publish(false);
+    for (int job = 0; has_backfill && job < 2; ++job) {
+        publish(false);
+        all_.back().is_large = true;
     }
     return counts;
 }
@@ -57,10 +70,10 @@ std::size_t Segments::newer_than_run() const {
     return static_cast<std::size_t>(std::ranges::count(all_, false, &Segment::is_counted));
 }
 
-std::size_t Segments::loaded_share(Indexes listed) const {
+double Segments::loaded_share(Indexes listed) const {
     const auto loaded = count_if(
         all_, [&](const Segment& one) { return one.is_on_task || (one.holders & listed).any(); });
-    return 100 * static_cast<std::size_t>(loaded) / all_.size();
+    return 100 * static_cast<double>(loaded) / static_cast<double>(all_.size());
 }
 
 bool Segments::is_any_lost(Indexes historicals) const {

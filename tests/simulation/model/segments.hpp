@@ -18,6 +18,7 @@ class Segments {
         bool is_published_later = false;  ///< it is small, so it also fits on full disks
         bool is_counted = true;           ///< by a run of the duties
         bool is_corrupt = false;          ///< in deep storage
+        bool is_large = false;            ///< only one such segment is loaded in each run
     };
 
     /// What a run of the duties counts, before it has anything loaded.
@@ -30,7 +31,8 @@ class Segments {
     explicit Segments(const Setup& setup);
 
     /// A run of the duties. The Coordinator lists `listed`, and `working` load what it assigns.
-    Counts run_duties(Indexes listed, Indexes working);
+    /// `hanging` keep it in their queues.
+    Counts run_duties(Indexes listed, Indexes working, Indexes hanging);
 
     /// Adds a segment of a stream, or of a batch job.
     void publish(bool by_stream);
@@ -39,11 +41,13 @@ class Segments {
 
     const std::vector<Segment>& all() const { return all_; }
     Indexes hot() const { return hot_; }
+    /// The Historicals with segments in their load queues.
+    Indexes queued() const { return queued_; }
     std::size_t count_on(std::size_t historical) const;
     /// `loadstatus?simple` adds these to the unavailable ones of the last run.
     std::size_t newer_than_run() const;
     /// The share that `loadstatus` reports, in percent.
-    std::size_t loaded_share(Indexes listed) const;
+    double loaded_share(Indexes listed) const;
 
     /// Whether a segment that users could query has no copy on those of these Historicals that the
     /// Brokers use.
@@ -52,7 +56,9 @@ class Segments {
     bool lack_copies(Indexes historicals) const;
     bool is_any_corrupt() const { return any_of(all_, &Segment::is_corrupt); }
 
-    bool is_streaming = false;  ///< then each run meets a hand-off
+    bool is_streaming = false;    ///< then each run meets a hand-off
+    bool has_batch_jobs = false;  ///< then three new segments wait at any time
+    bool has_backfill = false;    ///< then segments come twice as fast as Historicals load them
 
   private:
     /// Loads missing copies in one tier, and drops a surplus one. Returns how many were missing.
@@ -62,6 +68,7 @@ class Segments {
     const Setup& setup_;
     Indexes hot_;
     Indexes cold_;
+    Indexes queued_;
     std::vector<Segment> all_;
 };
 

@@ -117,6 +117,8 @@ enum class Defect {
     full_cache,
     old_certificate,
     // Of a Historical.
+    failing_loads,
+    hanging_loads,
     unreadable_files,
     busy_threads,
 };

@@ -15,15 +15,15 @@ constexpr std::int64_t markers = 3;
 
 }  // namespace
 
-void Supervisor::step(Time now, const Election::Master* leader, bool has_workers,
+void Supervisor::step(Time now, const Election::Master* leader, const Worker& worker,
                       bool has_database) {
     if (leader && std::exchange(leader_, leader) != leader) {
         offsets_.reset();
         next_reading_ = now + first_offsets_after;
     }
     const bool runs = leader && runs_on(leader->server());
-    if (is_suspended || (leader && !runs)) task_began_.reset();
-    step_task(now, runs && has_database && !is_suspended, has_workers);
+    if (is_suspended || (leader && !runs)) end_task(true);
+    step_task(now, runs && has_database && !is_suspended, worker);
 
     const bool can_store = without_database_.of(!has_database, now) < reads_without_database;
     if (is_kafka_frozen) return;
@@ -34,12 +34,26 @@ void Supervisor::step(Time now, const Election::Master* leader, bool has_workers
     next_reading_ = now + offsets_every;
 }
 
-void Supervisor::step_task(Time now, bool can_start, bool has_workers) {
+seconds Supervisor::time_left(Time now) const {
+    return std::max(0s, std::chrono::floor<seconds>(task_duration - (now - *task_began_)));
+}
+
+void Supervisor::end_task(bool publishes) {
+    if (!std::exchange(task_began_, std::nullopt) || position_ == published_) return;
+    failures_ = publishes ? 0 : failures_ + 1;
+    if (publishes) published_ = position_;
+    position_ = published_;
+}
+
+void Supervisor::step_task(Time now, bool can_start, const Worker& worker) {
     const bool is_due = has_task() && now - *task_began_ >= task_duration && !is_task_paused;
-    if (!has_workers || (is_due && can_start)) task_began_.reset();
-    const bool has_slot = has_workers && !are_workers_disabled;
-    if (without_task_.of(!has_task() && can_start && has_slot, now) >= task_starts_within)
+    if (!worker.is_listed || do_tasks_crash) end_task(false);
+    if (is_due && can_start) end_task(!does_publishing_fail);
+    const bool has_slot = worker.takes_tasks() && !do_tasks_crash;
+    if (without_task_.of(!has_task() && can_start && has_slot, now) >= task_starts_within) {
         task_began_ = now;
+        ++task_number_;
+    }
     is_task_held_ = has_task() ? is_task_paused : !has_slot || is_task_held_;
 }
 

@@ -4,6 +4,26 @@
 
 namespace druidwatch::simulation {
 
+/// The only worker, and a user's task that waits while this worker takes none.
+class Worker {
+  public:
+    void step(Time now) { cut_for_ = cut_.of(is_cut, now); }
+    bool takes_tasks() const {
+        return is_listed && !is_disabled && !is_full && !is_cut && !ignores_tasks;
+    }
+    milliseconds cut_for() const { return cut_for_; }
+
+    bool is_listed = true;
+    bool is_disabled = false;
+    bool is_full = false;
+    bool is_cut = false;  ///< from the Overlords
+    bool ignores_tasks = false;
+
+  private:
+    Duration cut_;
+    milliseconds cut_for_{};
+};
+
 /// A topic with one partition, its supervisor, and the task that reads it.
 class Supervisor {
   public:
@@ -15,7 +35,7 @@ class Supervisor {
     };
 
     /// `leader`: the Overlord that does its work; else nullptr.
-    void step(Time now, const Election::Master* leader, bool has_workers, bool has_database);
+    void step(Time now, const Election::Master* leader, const Worker& worker, bool has_database);
 
     /// Whether this Overlord has started the supervisor.
     bool runs_on(const Server& overlord) const {
@@ -27,6 +47,12 @@ class Supervisor {
                (is_kafka_frozen || (has_waiting_rows() && is_task_held_));
     }
     bool has_task() const { return task_began_.has_value(); }
+    int task_number() const { return task_number_; }
+    seconds time_left(Time now) const;
+    std::int64_t published() const { return published_; }
+    std::int64_t position() const { return position_; }
+    /// How many tasks have ended with unpublished rows since rows were last published.
+    int failures() const { return failures_; }
     const std::optional<Offsets>& offsets() const { return offsets_; }
 
     bool is_kafka_frozen = false;
@@ -34,14 +60,19 @@ class Supervisor {
     bool is_producer_idle = false;
     bool is_suspended = false;
     bool is_terminated = false;
-    bool are_workers_disabled = false;
+    bool does_publishing_fail = false;
+    bool do_tasks_crash = false;  ///< before the supervisor lists them
 
   private:
     bool has_waiting_rows() const { return position_ < rows_; }
-    void step_task(Time now, bool can_start, bool has_workers);
+    void end_task(bool publishes);
+    void step_task(Time now, bool can_start, const Worker& worker);
 
     std::int64_t rows_ = 0;  ///< one for each step of the world
     std::int64_t position_ = 0;
+    std::int64_t published_ = 0;
+    int task_number_ = 0;
+    int failures_ = 0;
     std::optional<Time> task_began_ = Time{0};
     Duration without_task_;
     Duration without_database_;

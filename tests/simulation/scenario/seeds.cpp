@@ -421,6 +421,13 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {1, 2min, happens("lose-znodes", these("zk1")), allows_mntr},
         {1, 2min, happens("stop-listener", member), watches_three_members},
         {0, 6min, happens("hide-endpoint"), has_one_agent},
+        // New data does not arrive.
+        {0, 7min, happens("cut-worker")},
+        {0, 7min, happens("ignore-tasks")},
+        {0, 7min, happens("fill-workers")},
+        {0, 7min, happens("fail-publishing"), has_supervisor},
+        {0, 5min, happens("crash-tasks"), has_supervisor},
+        {0, 6min, followed_by(happens("hang-loads", these("h1")), {{0s}, "publish-batch"})},
     };
     return kinds;
 }

@@ -19,6 +19,8 @@ const STATES = {
   reading: ["serving", "serving", "reading"],
   stopped: ["down", "down", "stopped"],
   lost: ["down", "down", "lost"],
+  not_publishing: ["down", "down", "not publishing"],
+  completed: ["suspended", "paused", "completed"],
   suspended: ["suspended", "paused", "suspended"],
   not_watched: ["unknown", "unknown", "not watched"],
   expiring: ["degraded", "degraded", "ends soon"],

@@ -2060,7 +2060,7 @@ groups:
               or last_over_time(druid_ha_alert_in_maintenance{invariant="SegmentsUnavailable",tier="coordinator"}[3m])
                 unless on (job, instance, druid_cluster) druid_ha_watch_complete
             ) == 1
-        for: 15m
+        for: 12m
         labels:
           severity: warning
           tier: coordinator
@@ -2562,6 +2562,105 @@ groups:
           summary: 'No worker of the Overlord takes new tasks.'
           description: '{{ $labels.druid_cluster }} has no enabled worker.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/NoWorkersEnabled{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaWorkerUnreachable
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="WorkerUnreachable",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="WorkerUnreachable",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="WorkerUnreachable",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="WorkerUnreachable",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="WorkerUnreachable",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaWorkerUnreachable",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="WorkerUnreachable",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="WorkerUnreachable",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 20s
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'The Overlord can''t reach a worker.'
+          description: '{{ $labels.druid_cluster }} has a worker that the Overlord can''t reach.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/WorkerUnreachable{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaTasksNotStarted
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="TasksNotStarted",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="TasksNotStarted",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="TasksNotStarted",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="TasksNotStarted",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="TasksNotStarted",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaTasksNotStarted",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="TasksNotStarted",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="TasksNotStarted",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 20s
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'Tasks wait although the workers have free slots.'
+          description: '{{ $labels.druid_cluster }} has tasks that do not start.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/TasksNotStarted{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaRowsNotPublished
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="RowsNotPublished",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="RowsNotPublished",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="RowsNotPublished",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="RowsNotPublished",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="RowsNotPublished",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaRowsNotPublished",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="RowsNotPublished",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="RowsNotPublished",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5s
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'The tasks of a stream read rows, but do not publish them.'
+          description: '{{ $labels.druid_cluster }} has a stream whose rows are not published: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/RowsNotPublished{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaIngestionStopped
         expr: |-
           (
@@ -2731,6 +2830,39 @@ groups:
           summary: 'Segments have fewer replicas than the load rules demand.'
           description: '{{ $labels.druid_cluster }} has segments with too few replicas.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnderReplicated{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaLoadQueueStuck
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="LoadQueueStuck",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="LoadQueueStuck",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="LoadQueueStuck",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="LoadQueueStuck",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="LoadQueueStuck",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaLoadQueueStuck",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="LoadQueueStuck",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="LoadQueueStuck",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 20s
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A Historical loads none of the segments that wait for it.'
+          description: '{{ $labels.druid_cluster }} has a Historical that loads no segments.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/LoadQueueStuck{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaTierFull
         expr: |-
           (

@@ -1,5 +1,6 @@
 #include <set>
 
+#include "cluster/druid/druid_view.hpp"
 #include "cluster/ingestion/ingestion_state.hpp"
 #include "support/catch.hpp"
 
@@ -24,6 +25,9 @@ struct Stage {
                     .partitions = {{"0", "1"}}},
                    leader(), {"named"}, now);
     }
+    std::vector<IngestionState::Question> round(const std::string& last = "") const {
+        return state.next_round(last, {"named"}, data_sources, now.mono);
+    }
     void restart_leader() {
         now = now + 20s;
         term = Epoch(now.mono);
@@ -35,6 +39,7 @@ struct Stage {
     Instant now = Instant{} + 24h;
     std::string node = "m1";
     Epoch term;
+    std::vector<std::string> data_sources;
     bool has_authorizer = false;
     IngestionState state;
 };
@@ -65,30 +70,57 @@ TEST_CASE("the history of a lost supervisor is asked first, and once") {
     stage.lists({"a", "y", "z"});
     stage.restart_leader();
     stage.lists({"a"});
-    CHECK(stage.state.next_round("").front().id == "y");
+    CHECK(stage.round().front().id == "y");
     stage.tells("y", Kind::absent);
     stage.tells("z", Kind::terminated);
     CHECK(stage.is_lost("y"));
     CHECK_FALSE(stage.is_lost("z"));
-    CHECK(
-        std::ranges::none_of(stage.state.next_round(""), &IngestionState::Question::wants_history));
+    CHECK(std::ranges::none_of(stage.round(), &IngestionState::Question::wants_history));
 }
 
-TEST_CASE("names are guessed only if Druid may hide supervisors") {
+TEST_CASE("data sources are tried only if Druid may hide supervisors") {
     Stage stage;
-    stage.lists({}, {"a", "batch"});
-    CHECK(stage.state.next_round("").empty());
+    stage.data_sources = {"a", "batch"};
+    stage.lists({});
+    CHECK(stage.round().empty());
     stage.has_authorizer = true;
-    stage.lists({}, {"a", "batch"});
-    CHECK(stage.state.next_round("").size() == 2);
+    stage.lists({});
+    CHECK(stage.round().size() == 2);
     stage.tells("a");
     stage.tells("batch", Kind::absent);
+    CHECK(stage.round().size() == 1);
+    stage.now = stage.now + 5min;
+    CHECK(stage.round().size() == 2);
     stage.restart_leader();
     stage.lists({});
     CHECK(stage.state.supervisors.size() == 1);
     CHECK_FALSE(stage.is_lost("a"));
     stage.tells("a", Kind::absent);
     CHECK(stage.is_lost("a"));
+}
+
+TEST_CASE("a supervisor that only its task names shows that the list is filtered") {
+    Stage stage;
+    stage.lists({}, {"a"});
+    CHECK_FALSE(stage.state.is_first_round_over());
+    stage.tells(stage.round().at(0).id);
+    CHECK(stage.state.is_first_round_over());
+    stage.lists({}, {"a"});
+    CHECK(stage.state.may_be_filtered);
+    stage.lists({"a"});
+    CHECK_FALSE(stage.state.may_be_filtered);
+}
+
+TEST_CASE("the id of a supervisor stands for its data source, and an unknown state never pages") {
+    DruidView druid;
+    druid.names_in_file = {"clicks-eu", "billing"};
+    auto& supervisor = druid.ingestion.edit().supervisors["clicks-eu"];
+    supervisor.data_source = "clicks";
+    druid.resolve_names();
+    CHECK(druid.data_sources == std::vector<std::string>{"clicks", "billing"});
+    CHECK(supervisor.may_page(druid.data_sources));
+    supervisor.is_state_unknown = true;
+    CHECK_FALSE(supervisor.may_page(druid.data_sources));
 }
 
 TEST_CASE("500 supervisors are asked in turn, 30 in each round") {
@@ -99,7 +131,7 @@ TEST_CASE("500 supervisors are asked in turn, 30 in each round") {
     std::set<std::string> asked;
     std::string last;
     for (int round = 0; round < 17; ++round) {
-        const auto questions = stage.state.next_round(last);
+        const auto questions = stage.round(last);
         CHECK(questions.size() == 30);
         for (const auto& one : questions) asked.insert(last = one.id);
     }

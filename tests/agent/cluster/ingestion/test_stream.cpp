@@ -1,3 +1,4 @@
+#include "cluster/ingestion/publishing.hpp"
 #include "cluster/ingestion/stream.hpp"
 #include "support/catch.hpp"
 
@@ -19,6 +20,7 @@ struct Stage {
             position += read;
             report.partitions = {{"0", "7", 0, true},
                                  {"1", std::to_string(position), end - position, has_task}};
+            if (new_partition) report.partitions.push_back(*new_partition);
             stream.take(report, now);
         }
     }
@@ -27,6 +29,7 @@ struct Stage {
     std::int64_t end = 990;
     std::int64_t position = 990;
     bool has_task = true;
+    std::optional<PartitionReport> new_partition;
     SupervisorReport report{.is_running = true, .offsets_age = 0ms};
     Stream stream;
 };
@@ -107,6 +110,64 @@ TEST_CASE("a negative lag is no proof") {
     stage.pass(30s, 0, 1'000'000);
     stage.pass(3min, 30, 0);
     CHECK(stage.stream.stop().value().cause == Cause::beyond_end);
+}
+
+TEST_CASE("an idle stream of RabbitMQ keeps a negative lag, also without a task") {
+    Stage stage;
+    stage.report.groups = {{.tasks = {"index_rabbit_a_1_b"}}};
+    stage.pass(30s, 1, 20);
+    stage.report.groups.clear();
+    stage.pass(10min, 0, 0);
+    CHECK_FALSE(stage.stream.stop());
+}
+
+TEST_CASE("a new partition gets six minutes") {
+    Stage stage;
+    stage.pass(60s, 30, 30);
+    stage.new_partition = {"2", "0", 500, false};
+    stage.pass(6min, 30, 30);
+    CHECK_FALSE(stage.stream.stop());
+    stage.pass(30s, 30, 30);
+    CHECK(stage.stream.stop().value().partitions == std::vector<std::string>{"2"});
+}
+
+TEST_CASE("a partition of a backfill may stand at its bound") {
+    Stage stage;
+    stage.report.id = "clicks_backfill_abcdefgh";
+    stage.pass(10min, 500, 0);
+    CHECK_FALSE(stage.stream.stop());
+}
+
+TEST_CASE("while tasks fail, the lag of Kinesis counts only if the task has got records") {
+    Stage stage;
+    stage.report.may_lag_be_old = stage.report.do_tasks_fail = true;
+    stage.report.groups = {{.tasks = {"first"}}};
+    stage.pass(60s, 30, 30);
+    stage.pass(10min, 0, 0);
+    CHECK_FALSE(stage.stream.stop());
+    stage.report.groups = {{.tasks = {"second"}}};
+    stage.pass(3min, 0, 0);
+    CHECK(stage.stream.stop().value().cause == Cause::tasks_fail);
+}
+
+TEST_CASE("publishing fails only if all replicas of a task end with rows that they have read") {
+    const auto fails_after = [](const std::vector<TaskGroup>& groups, bool do_tasks_fail = false) {
+        Publishing publishing;
+        for (const auto& group : groups)
+            publishing.take({.do_tasks_fail = do_tasks_fail, .groups = {group}});
+        return publishing.fails();
+    };
+    const auto read = [](std::vector<std::string> tasks, int start = 100) {
+        return TaskGroup{"0", start, std::move(tasks), true};
+    };
+    const auto idle = [](const std::string& task) { return TaskGroup{"0", 100, {task}}; };
+    CHECK_FALSE(fails_after({read({"a"}), read({"b"}), read({"c"})}));
+    CHECK(fails_after({read({"a"}), read({"b"}), read({"c"})}, true));
+    CHECK(fails_after({read({"a"}), read({"b"}), read({"c"}), idle("d")}));
+    CHECK(fails_after({read({"a"}), read({"b"}), read({"successor"}, 200), read({"c"})}, true));
+    CHECK_FALSE(fails_after({read({"a"}), read({"b"}), read({"c"}), read({"d"}, 200)}, true));
+    CHECK_FALSE(fails_after({read({"a", "b"}), read({"b", "c"}), read({"c", "d"})}, true));
+    CHECK_FALSE(fails_after({idle("a"), idle("b"), idle("c")}, true));
 }
 
 TEST_CASE("a position that falls back has not moved") {

@@ -1,7 +1,11 @@
+#include <sstream>
+
 #include "agent/probes/captures.hpp"
 #include "cluster/druid/master_answers.hpp"
 #include "cluster/druid/properties.hpp"
+#include "cluster/ingestion/publishing.hpp"
 #include "cluster/ingestion/supervisor_answers.hpp"
+#include "cluster/ingestion/task_answers.hpp"
 #include "support/catch.hpp"
 
 namespace test_supervisor_answers {
@@ -24,7 +28,10 @@ SupervisorReport report_of(const std::string& situation) {
 }  // namespace
 
 TEST_CASE("the status of a supervisor gives positions, and the age of its offsets") {
-    CHECK(report_of("healthy") ==
+    auto healthy = report_of("healthy");
+    CHECK(std::exchange(healthy.groups, {}).at(0).tasks ==
+          std::vector<std::string>{"index_kafka_clicks_349d07cf2de2945_kppecaio"});
+    CHECK(healthy ==
           SupervisorReport{.data_source = "clicks",
                            .state = "RUNNING",
                            .is_running = true,
@@ -59,6 +66,9 @@ TEST_CASE("Kinesis has no time of its offsets, so they count while the superviso
               {"shard-2", "", 0, false}});
     CHECK(status("RUNNING").offsets_age == 0ms);
     CHECK_FALSE(status("UNHEALTHY_SUPERVISOR").offsets_age);
+    CHECK(status("UNHEALTHY_TASKS").do_tasks_fail);
+    CHECK(status("COMPLETED").kind == Kind::completed);
+    CHECK(status("DRAINING").is_state_unknown);
 }
 
 TEST_CASE("a missing right, a missing supervisor and another kind are no failures") {
@@ -77,6 +87,8 @@ TEST_CASE("a missing right, a missing supervisor and another kind are no failure
 TEST_CASE("the Overlord's properties tell whether it may hide supervisors, and needs workers") {
     const auto of = [](std::string_view body) { return parse_properties(200, body).value(); };
     CHECK_FALSE(of("{}").has_authorizer);
+    CHECK(of(R"({"druid.server.hiddenProperties":"[\"key\",\"Auth\"]"})").has_authorizer);
+    CHECK_FALSE(of(R"({"druid.server.hiddenProperties":"[\"key\"]"})").has_authorizer);
     CHECK(of(R"({"druid.auth.authorizers":"[\"basic\"]"})").has_authorizer);
     CHECK_FALSE(of(R"({"druid.indexer.runner.type":"httpRemote"})").runs_tasks_without_workers);
     CHECK(of(R"({"druid.indexer.runner.type":"k8sAndWorker"})").runs_tasks_without_workers);
@@ -99,9 +111,64 @@ TEST_CASE("the list of workers tells which take tasks, and names supervisors") {
     CHECK(usable(R"([{"worker":{"version":"0"},"blacklistedUntil":"2026-12-30T15:41:00.000Z"},)"
                  R"({"worker":{"version":"0"},"blacklistedUntil":null}])") == 1);
     CHECK(
-        supervisors_of_tasks(
+        running_groups(
             R"([{"availabilityGroups":["index_kafka_a_b_349d","compact_a_1","index_kinesis_c_77"]}])") ==
-        std::vector<std::string>{"a_b", "c"});
+        std::vector<std::string>{"index_kafka_a_b_349d", "index_kinesis_c_77"});
+    CHECK(supervisor_of_group(running_groups(R"([{"id":"index_kafka_a_b_349d_kppe"}])").at(0)) ==
+          "a_b");
+}
+
+TEST_CASE("tasks may wait while any worker is full, or runs a parallel task") {
+    const auto is_room_free = [](const std::string& second) {
+        return parse_leader_request(
+                   200, R"([{"worker":{"capacity":2}},{"worker":{"capacity":2},)" + second + "}]",
+                   "")
+            ->is_room_free();
+    };
+    CHECK(is_room_free(R"("currCapacityUsed":1)"));
+    CHECK_FALSE(is_room_free(R"("currCapacityUsed":2)"));
+    CHECK_FALSE(is_room_free(R"("currParallelIndexCapacityUsed":1)"));
+}
+
+TEST_CASE(
+    "real tasks that can't publish are found when the third starts, and their error is known") {
+    std::istringstream statuses(probes::capture("supervisors/publishing-fails.statuses.jsonl"));
+    Publishing publishing;
+    std::string course;
+    for (std::string line; std::getline(statuses, line);) {
+        publishing.take(parse_supervisor_report(200, line).value());
+        course += publishing.fails() ? 'F' : '.';
+    }
+    CHECK(course == "........FF.");
+    const auto error = error_of_task(real("publishing-fails.tasks"), "clicks");
+    CHECK(error.contains("Cannot create directory"));
+    CHECK_FALSE(error.contains(".java"));
+    CHECK(error_of_task(real("publishing-fails.tasks"), "views").empty());
+}
+
+TEST_CASE("a worker has failed if a request began long after its last answer") {
+    const auto failed = [](const std::string& times) {
+        return parse_failed_workers(200,
+                                    R"({"w":{"consecutiveFailedAttemptCount":7,)" + times + "}}")
+            .value()
+            .workers;
+    };
+    const std::vector<FailedWorker> cut{{"w", 236s, 209s}};
+    CHECK(failed(R"("millisSinceLastRequest":27000,"millisSinceLastSuccess":236000)") == cut);
+    CHECK(failed(R"("notSyncedForSecs":27,"notSuccessfullySyncedFor":236)") == cut);
+    CHECK(failed(R"("millisSinceLastRequest":178000,"millisSinceLastSuccess":238000)").empty());
+    CHECK(failed(R"("notSuccessfullySyncedFor":"Never Successfully Synced")").at(0).failed_for >
+          1h);
+    CHECK_FALSE(parse_failed_workers(403, "HttpRemoteTaskRunner is NULL.")->is_known);
+}
+
+TEST_CASE("both lists of pending tasks give the oldest task first") {
+    const std::vector<std::string> oldest{"b", "a"};
+    CHECK(parse_pending_tasks(200, R"(["b","a"])")->oldest == oldest);
+    CHECK(parse_pending_tasks(
+              200, R"([{"id":"a","createdTime":"2027"},{"id":"b","createdTime":"2026"}])")
+              ->oldest == oldest);
+    CHECK_FALSE(parse_pending_tasks(307, "")->is_known);
 }
 
 }  // namespace test_supervisor_answers

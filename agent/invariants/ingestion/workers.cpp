@@ -1,0 +1,112 @@
+#include "invariants/ingestion/workers.hpp"
+
+#include <fmt/format.h>
+
+#include "analysis/evidence_lines.hpp"
+#include "analysis/workers.hpp"
+
+namespace druidwatch::invariants::ingestion {
+namespace {
+
+using cluster::ClusterView;
+using cluster::LeaderRequest;
+using cluster::Master;
+using cluster::Role;
+
+/// Whether tasks can run without the listed workers: as pods, or on workers that Druid starts.
+/// nullopt if that is not known yet.
+std::optional<bool> has_other_capacity(const Master& leader, Monotonic now) {
+    const auto* properties = leader.properties.last_answer();
+    if (properties && properties->answer->runs_tasks_without_workers) return true;
+    const auto* autoscales = leader.autoscales.evidence(now);
+    return autoscales ? std::optional(autoscales->answer == true) : std::nullopt;
+}
+
+Verdicts lacks_workers(const ClusterView& view, Monotonic now, bool (*is_so)(const LeaderRequest&),
+                       std::string_view problem, std::string_view answer) {
+    if (!view.druid || !view.druid->had_workers) return {};
+    const auto* leader = view.druid->sole_leader(Role::overlord, now);
+    const auto* role = leader ? leader->role(Role::overlord) : nullptr;
+    const auto* list = role ? role->request.current(now, role->term()) : nullptr;
+    if (!list || list->fate != LeaderRequest::Status::answered)
+        return {unknown("No leading Overlord has listed its workers.")};
+    if (!is_so(*list)) return {holds()};
+    const auto has_others = has_other_capacity(*leader, now);
+    if (!has_others)
+        return {unknown("It is not known yet whether an autoscaler has stopped the workers.")};
+    if (*has_others) return {holds()};
+    return {violated(fmt::format("The Overlord {} {}", leader->node, problem),
+                     {said(leader->node, *role->request.newest(), std::string(answer))})
+                .proved_by(role->request)};
+}
+
+/// Calls `judge(leader)` if the leading Overlord has answered this check about its task runner.
+/// `judge` returns the text of the violation, or an empty text.
+template <class T>
+Verdicts by_task_runner(const ClusterView& view, Monotonic now,
+                        cluster::ObservationHistory<T> Master::* check, auto judge) {
+    const auto may_tell = [&](const Master& master) {
+        const auto* last = (master.*check).last_answer();
+        return last ? last->answer->is_known : (master.*check).newest() != nullptr;
+    };
+    if (!view.druid || std::ranges::none_of(view.druid->masters, may_tell)) return {};
+    const auto* leader = view.druid->sole_leader(Role::overlord, now);
+    const auto* list = leader ? leader->role(Role::overlord)->request.current(now) : nullptr;
+    if (list && list->fate == LeaderRequest::Status::answered && !list->workers)
+        return {};  // its tasks run as pods now
+    if (!leader || !(leader->*check).current(now, leader->role(Role::overlord)->term()))
+        return {unknown("No leading Overlord tells whether its workers get their tasks." +
+                        (leader ? last_error(leader->node, leader->*check, now) : ""))};
+    if (!may_tell(*leader)) return {};
+    auto text = judge(*leader);
+    if (text.empty()) return {holds()};
+    const auto& seen = *(leader->*check).newest();
+    return {violated(std::move(text), {said(leader->node, seen, describe(*seen.answer))})
+                .proved_by(leader->*check)};
+}
+
+}  // namespace
+
+Verdicts no_workers(const ClusterView& view, Monotonic now) {
+    return lacks_workers(
+        view, now, [](const LeaderRequest& list) { return list.workers == 0U; },
+        "had MiddleManagers or Indexers, and has none now. Tasks wait, and no data is ingested.",
+        "lists no workers");
+}
+
+Verdicts no_workers_enabled(const ClusterView& view, Monotonic now) {
+    return lacks_workers(
+        view, now,
+        [](const LeaderRequest& list) { return list.workers > 0U && list.usable_workers == 0U; },
+        "has only workers that are disabled or blacklisted. Running tasks go on, but no new task "
+        "starts.",
+        "lists no enabled worker");
+}
+
+Verdicts worker_unreachable(const ClusterView& view, Monotonic now) {
+    return by_task_runner(view, now, &Master::failed_workers, [&](const Master& leader) {
+        const auto workers = unreachable_workers(leader, now);
+        if (workers.empty()) return std::string();
+        return fmt::format(
+            "The Overlord {} can't reach the worker{} {}. No task starts there, and the Overlord "
+            "does not learn when a task ends.",
+            leader.node, workers.size() > 1 ? "s" : "", enumerate_some(workers));
+    });
+}
+
+Verdicts tasks_not_started(const ClusterView& view, Monotonic now) {
+    return by_task_runner(view, now, &Master::pending_tasks, [&](const Master& leader) {
+        const auto& tasks = view.druid->ingestion->waiting_tasks;
+        const auto oldest =
+            std::ranges::min_element(tasks, {}, [](const auto& task) { return task.second.mono; });
+        if (oldest == tasks.end() ||
+            leader.pending_tasks.newest()->asked.mono - oldest->second.mono < task_starts_within)
+            return std::string();
+        const auto why = why_workers_take_no_task(leader, now);
+        return fmt::format(
+            "The task {} waits at the Overlord {}, although each enabled worker has a free slot{}.",
+            oldest->first, leader.node, why.empty() ? "" : ": " + why);
+    });
+}
+
+}  // namespace druidwatch::invariants::ingestion
