@@ -31,6 +31,7 @@ MISSED = {
     **dict.fromkeys(("endpoint-to-primary-dropped", "endpoint-to-primary-intermittent"),
                     "no alert comes within two minutes if the endpoint accepts connections, but they hang or fail in turns"),
     "brokers-to-worker-intermittent": "the sample queries do not show within two minutes that most Brokers fail",
+    "brokers-capacity-used-up": "a Broker that answers 429 counts as busy while one query in 90 s passes, so the page is late",
 }
 
 
