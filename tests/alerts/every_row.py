@@ -61,11 +61,15 @@ coordinator  SegmentsUnavailable      warning
 coordinator  CoordinationPaused       warning
 overlord     NoWorkers                critical
 overlord     NoWorkersEnabled         warning
+overlord     WorkerUnreachable        warning
+overlord     TasksNotStarted          warning
+overlord     RowsNotPublished †       warning
 overlord     IngestionStopped †       warning
 ingestion    IngestionStopped †       critical
 ingestion    SupervisorLost †         critical
 historical   SegmentsUnavailable      critical
 historical   SegmentsUnderReplicated  warning
+historical   LoadQueueStuck           warning
 historical   HostDown †               warning
 historical   NodeDown †               warning
 historical   TierFull                 warning

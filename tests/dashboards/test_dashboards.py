@@ -37,7 +37,7 @@ NOT_SHOWN = {
 STRING = re.compile(r'"[^"]*"')
 SELECTOR = re.compile(r"([a-z_][a-z0-9_]*)\{([^}]*)\}")
 MATCHER = re.compile(r'(\w+)\s*(?:=~|!~|!=|=)\s*"')
-GROUPING = re.compile(r"\b(?:by|on) \(([^)]*)\)")
+GROUPING = re.compile(r"\b(?:by|on) \(([^)]+)\)")
 FUNCTION = re.compile(r"\b[a-z_]+\s*\(")
 KEYWORDS = {"and", "or", "unless", "bool", "by", "on"}
 

@@ -334,13 +334,16 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
     std::vector<std::string> stalled;
     bool is_known = true;
     auto absent = never_listed(view, now);
+    // After this time, a stall would be known. A stream may hand a segment off in each count.
+    const bool is_watch_new =
+        !view.druid->sole_leader(Role::coordinator, now)->coordinator_term().contains(now - 10min);
     for (const auto& [name, source] : data.sources) {
         if (!wants_several_copies(source)) continue;
         // One count may show a hand-off. If a second one has no fewer copies missing, an alert
         // from before the agent's start must go on.
         const bool was_never_whole = source.missing_copies > 0 && !source.replicated_at;
         is_known = is_known && source.missing_copies &&
-                   !(was_never_whole && source.unloaded_copies.is_suspect());
+                   !(is_watch_new && was_never_whole && source.unloaded_copies.is_suspect());
         if ((source.missing_copies && source.unloaded_copies.is_stalled()) ||
             (was_never_whole && !absent.empty()))
             stalled.push_back(fmt::format("{} ({} missing)", name, *source.missing_copies));

@@ -42,7 +42,7 @@ struct TwoClusters {
         master.answer("/druid/coordinator/v1/loadstatus", 200, R"({"events":100})");
         master.answer("/druid/coordinator/v1/loadqueue?simple", 200, "{}");
         master.answer("/druid/coordinator/v1/duties", 404, "");
-        master.answer("/druid/indexer/v1/workers", 200, "[]");
+        master.answer("/druid/indexer/v1/workers", 200, R"([{"worker":{"capacity":2}}])");
         master.answer("/druid/indexer/v1/supervisor", 200, R"(["events"])");
         master.answer("/druid/indexer/v1/supervisor/events/status", 200, "{}");
         broker.answer("/druid/broker/v1/readiness", 200, "");

@@ -67,9 +67,10 @@ TEST_CASE("ingestion that the agent can't see is not watched, and the cluster st
     ingestion.take({}, leader, scene.instant());
     check("ingestion (the agent's user sees no supervisor)");
     ingestion.take({.id = "a", .kind = Kind::hidden}, leader, {}, scene.instant());
-    check("ingestion of a (no READ on the data source)");
+    const std::string others = " and supervisors that Druid hides from the agent's user";
+    check("ingestion of a (no READ on the data source)" + others);
     ingestion.take({.id = "a", .kind = Kind::other}, leader, {}, scene.instant());
-    check("ingestion of a (unknown kind of supervisor)");
+    check("ingestion of a (unknown kind of supervisor)" + others);
 }
 
 TEST_CASE("a stopped stream that only warns is no outage, and not healthy") {

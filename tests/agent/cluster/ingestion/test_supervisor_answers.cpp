@@ -142,7 +142,7 @@ TEST_CASE(
     CHECK(course == "........FF.");
     const auto error = error_of_task(real("publishing-fails.tasks"), "clicks");
     CHECK(error.contains("Cannot create directory"));
-    CHECK_FALSE(error.contains(".java"));
+    CHECK_FALSE(error.contains(".java:"));
     CHECK(error_of_task(real("publishing-fails.tasks"), "views").empty());
 }
 

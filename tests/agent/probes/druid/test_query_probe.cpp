@@ -22,9 +22,11 @@ struct Stage {
         net::run(loop, [&]() -> net::Task<void> {
             const auto probe = make_probe<Probe>(
                 heard_by({.loop = loop, .first_rounds_within = 0s}, {heard.sink(check)}),
-                std::make_shared<Dependencies>(Dependencies{.gates = gates,
-                                                            .caller = {.sender = Sender::poll},
-                                                            .data_sources = data_sources}),
+                std::make_shared<Dependencies>(
+                    Dependencies{.gates = gates,
+                                 .caller = {.sender = Sender::poll},
+                                 .data_sources = view.data_sources,
+                                 .view = [this]() -> const cluster::DruidView& { return view; }}),
                 Node{{.node = broker.node(), .url = broker.url()}});
             probe->start();
             const Observation<T> seen = co_await heard.next();
@@ -37,7 +39,7 @@ struct Stage {
                                      [&](const auto& request) { return request.contains(text); });
     }
 
-    std::vector<std::string> data_sources;
+    cluster::DruidView view;
     net::Loop loop;
     Gates gates{loop};
     HttpStandIn broker{loop};
@@ -62,7 +64,7 @@ TEST_CASE("without the right to read a data source, no table is missing and none
 
 TEST_CASE("the query of a data source has a timeout and a low priority, and uses no cache") {
     Stage stage;
-    stage.data_sources = {"events", R"(a "b")"};
+    stage.view.data_sources = {"events", R"(a "b")"};
     stage.broker.answer("/druid/v2", 200, R"([{"result":{}}])");
     CHECK(describe(stage.first_answer_to(checks::broker_data_sources).value()) ==
           "answered: 2 of 2");
@@ -75,7 +77,7 @@ TEST_CASE("the query of a data source has a timeout and a low priority, and uses
 TEST_CASE(
     "a failed query of a data source is repeated once through a Router, and not at a Broker") {
     Stage stage;
-    stage.data_sources = {"events"};
+    stage.view.data_sources = {"events"};
     stage.broker.answer("/druid/v2", 500, "{}");
     const bool is_router = GENERATE(true, false);
     const auto seen = is_router ? stage.first_answer_to<RouterProbe>(checks::router_data_sources)
