@@ -16,6 +16,10 @@ using cluster::StoreRead;
 /// way to it is at fault, and not the store.
 bool does_only_store_fail(const ClusterView& view, const Master& leader, Monotonic now) {
     const auto& read = leader.store_read;
+    // Two reads that hang fill the gate, so no newer request shows the leader's work. That proof
+    // is not needed if the leader has named the database in the error before them.
+    const bool has_named_store =
+        read.last_answer() && read.last_answer()->answer->status == StoreRead::Status::failed;
     return std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
         if (!leader.claims(role, now)) return false;
         const auto& answers = *leader.role(role);
@@ -24,7 +28,7 @@ bool does_only_store_fail(const ClusterView& view, const Master& leader, Monoton
             const auto* window = view.recent_failures.window(tier_of(role), leader.node, signal);
             return window && now - window->last_failed_at().mono < 30s;
         };
-        return work && work->answer && read.since_failing().contains(*work) &&
+        return work && work->answer && (has_named_store || read.since_failing().contains(*work)) &&
                answers.leads.timeline().since_silence().contains(*read.newest()) &&
                !has_failed(cluster::Signal::liveness) && !has_failed(cluster::Signal::work);
     });

@@ -54,13 +54,15 @@ void OutcomeWindow::extend_failure() {
     append(last_failed_at_.mono, last_failed_at_.mono - periods_.back().end, true);
 }
 
-void OutcomeWindow::add_state(Instant now, const Failure* failure) {
-    if (!periods_.empty())
-        append(now.mono,
-               std::min<Monotonic::duration>(now.mono - periods_.back().end, state_known_for),
-               periods_.back().failed);
+void OutcomeWindow::add_state(Instant now, const Failure* failure, std::optional<Instant> since) {
+    auto began = now.mono;
+    if (!periods_.empty()) {
+        const auto known_until = std::max(periods_.back().end, now.mono - state_known_for);
+        if (since) began = std::min(std::max(since->mono, known_until), now.mono);
+        append(began, began - known_until, periods_.back().failed);
+    }
     note_result(now, failure);
-    append(now.mono, {}, failure != nullptr);
+    append(now.mono, now.mono - began, failure != nullptr);
 }
 
 void OutcomeWindow::note_result(Instant at, const Failure* failure) {

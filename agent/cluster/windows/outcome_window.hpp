@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "base/result.hpp"
@@ -40,7 +41,8 @@ class OutcomeWindow {
     void extend_failure();
 
     /// For a state whose changes are seen at once. The state lasts until the next call.
-    void add_state(Instant now, const Failure* failure);
+    /// `since`: when the state began, if its proof took some time.
+    void add_state(Instant now, const Failure* failure, std::optional<Instant> since = {});
 
     /// Time without a result counts as time without a failure.
     FailureRate rate(Monotonic now, Monotonic::duration span) const;

@@ -77,7 +77,7 @@ void add_outage(RecentFailures& recent, InvariantId id, const Verdict& verdict,
     if (verdict.state == State::unknown) return;
     const Failure failure{.reason = Reason::unavailable, .answer = verdict.text};
     recent.services[key].outages.edit().add_state({facts.now, wall_time(facts.view, facts.now)},
-                                                  is_violated ? &failure : nullptr);
+                                                  is_violated ? &failure : nullptr, verdict.since);
 }
 
 /// Takes the services of a cluster one after the other, and then its nodes.

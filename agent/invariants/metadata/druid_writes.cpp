@@ -57,6 +57,7 @@ Verdict cut_off_leader(const cluster::Master& leader, cluster::Evidence evidence
                fmt::format("The leader {} can't use the metadata store: {}. So its writes fail.",
                            leader.node, cause),
                {std::move(evidence)})
+        .from(leader.store_read.newest()->asked)
         .proved_by(leader.store_read);
 }
 
