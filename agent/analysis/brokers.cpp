@@ -31,12 +31,12 @@ std::optional<bool> serves(const Facts& facts, const Broker& broker) {
     const auto status = facts.status_of(broker).status;
     if (is_unclear(status)) return {};
     if (status == Status::down || !*broker.ready.current(facts.now)) return false;
+    if (refuses_most_queries(broker.query, now)) return false;
     if (broker.query.current(now)) return true;
     // A Broker that runs as many queries as it may (druid.query.scheduler.numThreads) denies
-    // further ones with 429. So it answers queries, unless none has passed for a long time.
+    // further ones with 429. So it answers queries.
     const auto* failure = broker.query.failure(now);
-    if (failure && failure->reason == Reason::exhausted)
-        return !refuses_all_queries(broker.query, now);
+    if (failure && failure->reason == Reason::exhausted) return true;
     // If the last query could not connect (`ProbeStatus::down`), it was sent before the Broker came
     // back. So it does not tell whether queries work now.
     if (!fails_query(broker, now)) return {};

@@ -14,13 +14,12 @@ using Outcome = EntryPoint::Outcome;
 Outcome outcome_of_query(const ObservationHistory<QueryResult>& query,
                          const ObservationHistory<bool>& liveness, Monotonic now) {
     const auto* seen = query.evidence(now);
-    if (!seen) return Outcome::untested;
+    if (!seen || refuses_most_queries(query, now)) return Outcome::untested;
     if (seen->answer)
         return *seen->answer == QueryResult::not_found ? Outcome::untested : Outcome::answers;
     const auto& failure = seen->answer.error();
     // A busy Broker answers 429. So does a proxy that limits only the agent.
-    if (failure.reason == Reason::exhausted)
-        return refuses_all_queries(query, now) ? Outcome::untested : Outcome::answers;
+    if (failure.reason == Reason::exhausted) return Outcome::answers;
     const bool hangs = failure.reason == Reason::timed_out && liveness.was_in_sight_during(*seen);
     return hangs || is_server_error(failure) ? Outcome::fails : Outcome::untested;
 }

@@ -38,11 +38,12 @@ std::vector<EntryPoint> entry_points(const Facts& facts);
 /// The first one that has answered a query of this epoch.
 std::optional<EntryPoint> answering_entry_point(const Facts& facts, cluster::Epoch epoch);
 
-/// For a node that answers 429: whether no query has passed there for longer than a peak of load.
-inline bool refuses_all_queries(const cluster::ObservationHistory<cluster::QueryResult>& query,
-                                Monotonic now) {
+/// Whether the node has answered 429 for longer than a peak of load. A single answer does not end
+/// that, because a full Broker takes a query whenever another query ends.
+inline bool refuses_most_queries(const cluster::ObservationHistory<cluster::QueryResult>& query,
+                                 Monotonic now) {
     constexpr milliseconds longest_peak = 90s;
-    return now - query.failing_since().value_or(now) >= longest_peak;
+    return query.evidence(now) && query.timeline().busy_for(now) >= longest_peak;
 }
 
 /// Adds the newest answer to SELECT 1 as evidence.

@@ -20,6 +20,12 @@ std::vector<std::string> unreachable_workers(const cluster::Master& leader, Mono
     return workers;
 }
 
+bool is_contact_with_workers_hidden(const cluster::DruidView& druid, Monotonic now) {
+    const auto* leader = druid.sole_leader(cluster::Role::overlord, now);
+    const auto* failed = leader ? leader->failed_workers.current(now) : nullptr;
+    return failed && !failed->is_known;
+}
+
 std::string why_workers_take_no_task(const cluster::Master& leader, Monotonic now) {
     if (const auto lost = unreachable_workers(leader, now); !lost.empty())
         return "the Overlord can't reach " + enumerate_some(lost);

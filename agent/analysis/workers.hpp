@@ -11,6 +11,9 @@ inline constexpr milliseconds worker_silent_after = 4min;
 /// The workers that this leading Overlord lists, but gets no answer from.
 std::vector<std::string> unreachable_workers(const cluster::Master& leader, Monotonic now);
 
+/// Whether the leading Overlord has workers, and does not tell whether it reaches them.
+bool is_contact_with_workers_hidden(const cluster::DruidView& druid, Monotonic now);
+
 /// Why the workers can take no task, as a clause: "all workers are full". Empty if they can.
 std::string why_workers_take_no_task(const cluster::Master& leader, Monotonic now);
 

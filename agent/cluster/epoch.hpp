@@ -47,8 +47,8 @@ class Timeline {
 
     /// `failure` is nullptr for an answer.
     void add(const Failure* failure, Instant asked, Instant ended);
-    /// Whether the last observation was a failure or a late answer.
-    bool is_interrupted() const { return failing_since_ || is_late_; }
+    /// Whether `add` needs the next answer, even if that answer comes in time.
+    bool is_interrupted() const { return failing_since_ || is_late_ || busy_weight_ > 0; }
 
     /// Since the host last refused a connection. What answers now is another process.
     Epoch since_restart() const { return restart_; }
@@ -62,6 +62,10 @@ class Timeline {
 
     /// While the check fails: when the first of the failures in a row was asked.
     std::optional<Monotonic> failing_since() const { return failing_since_; }
+    /// For how long the node has refused more than two of three requests because it is busy.
+    Monotonic::duration busy_for(Monotonic now) const {
+        return busy_weight_ > 0 ? now - busy_since_ : 0s;
+    }
     /// Whether the host has accepted a new connection since the node fell silent. One is enough:
     /// the host stops accepting when the backlog of a process that hangs is full.
     bool was_accepted_while_silent() const { return was_accepted_; }
@@ -73,6 +77,8 @@ class Timeline {
     Epoch silence_;
     Epoch freeze_;
     std::optional<Monotonic> failing_since_;
+    Monotonic busy_since_{};
+    int busy_weight_ = 0;  ///< a refusal adds one, and each other result takes two away
     bool is_late_ = false;
     bool was_accepted_ = false;
     FailureLog failures_;

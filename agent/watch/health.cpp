@@ -9,6 +9,7 @@
 #include "analysis/failover_manager.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/supervisors.hpp"
+#include "analysis/workers.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/druid_writes.hpp"
@@ -371,6 +372,8 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
             titles.push_back(std::move(title));
         std::ranges::move(analysis::unwatched_ingestion(view, input.now.mono),
                           std::back_inserter(titles));
+        if (analysis::is_contact_with_workers_hidden(*view.druid, input.now.mono))
+            titles.emplace_back("the Overlord's contact with its workers");
         if (auto title = invariants::metadata::unwatched_access(view, input.now.mono);
             !title.empty())
             titles.push_back(std::move(title));

@@ -26,9 +26,8 @@ std::string_view without_last_word(std::string_view name) {
     return name.substr(0, name.rfind('_'));
 }
 
-/// Other task runners answer 403 (HttpRemoteTaskRunnerResource.java). A master with both roles
-/// answers 307 if it leads only as Overlord.
-bool is_not_offered(int status) { return status == 307 || status == 403 || status == 404; }
+/// Other task runners answer 403 (HttpRemoteTaskRunnerResource.java).
+bool is_not_offered(int status) { return status == 403 || status == 404; }
 
 /// 0 if it has never happened.
 milliseconds time_since(const json::object& worker, std::string_view in_milliseconds,
@@ -124,7 +123,6 @@ Result<PendingTasks> parse_pending_tasks(int status, std::string_view body) {
         return std::unexpected(failure_of_answer(status, body, Permission::state_read));
     const auto document = parse_json(body);
     if (!document.is_array()) return std::unexpected(unreadable(body));
-    // `pendingTasks` has [{"id":"...","createdTime":"2026-12-30T15:08:41.934Z"}], newest first.
     std::multimap<std::string_view, std::string_view> by_time;
     for (const auto& task : document.get_array())
         by_time.emplace(string_at(task, "createdTime"), task.is_string()

@@ -64,16 +64,18 @@ struct PendingTasks {
     static constexpr std::size_t most_kept = 20;
 
     std::vector<std::string> oldest{};
-    bool is_known = true;  ///< as above
+    bool is_known = true;  ///< false if the Overlord offers no such list
 
     bool operator==(const PendingTasks&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PendingTasks, (), (oldest, is_known))
 std::string describe(const PendingTasks& tasks);
 
-/// Reads `pendingTasksQueue`, which begins with the oldest task:
+/// Reads `pendingTasksQueue`, which begins with the oldest task. If the Overlord does not offer
+/// that path, the answer is of `pendingTasks`, which begins with the newest task.
 ///
 ///     ["index_parallel_events_pknbmhdi_2026-12-30T15:08:41.934Z"]
+///     [{"id":"index_parallel_events_pknb","createdTime":"2026-12-30T15:08:41.934Z"}]
 Result<PendingTasks> parse_pending_tasks(int status, std::string_view body);
 
 }  // namespace druidwatch::cluster

@@ -55,10 +55,7 @@ net::Task<std::optional<HttpExchange>> MasterProbe::ask_leading_overlord(
         went = co_await gate().send(dependencies().caller, what, options);
     if (!went || term != overlord.own_term()) co_return std::nullopt;
     const auto status = went->response ? went->response->status : 0;
-    // A master with both roles redirects all other paths unless it leads as Coordinator
-    // (CoordinatorOverlordRedirectInfo.java).
-    const bool has_stopped_leading =
-        (status == 307 && what.path.starts_with("/druid/indexer/")) || status == 503;
+    const bool has_stopped_leading = status == 307 || status == 503;
     co_return has_stopped_leading ? std::nullopt : std::optional(*std::move(went));
 }
 

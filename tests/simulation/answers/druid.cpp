@@ -190,10 +190,7 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     if (what == "isLeader")
         return master->claims ? http(200, R"({"leader":true})") : http(404, R"({"leader":false})");
     if (what == "leader" || !master->claims) return redirect(election, *master, path);
-    const auto& coordinators = world.druid.election(Role::coordinator);
-    if (const auto* same = coordinators.find(server);
-        same && !same->claims && path.contains("TaskRunner/"))
-        return redirect(coordinators, *same, path);
+    if (path.contains("TaskRunner/") && world.druid.worker.uses_zookeeper) return http(403);
     // This needs only the announcements, and no database (ClusterResource.java).
     if (what == "cluster") return http(200, list_of_processes(world));
     if (server.has(Defect::hanging_work)) return {};
@@ -254,7 +251,7 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& 
     if (request.path.starts_with("/druid/v2/datasources/"))
         return answer_about_segments(world, broker, request.path);
     if (broker.server.has(Defect::hanging_queries)) return {};
-    if (broker.server.has(Defect::no_capacity)) return http(429);
+    if (world.hits(broker.server, Defect::no_capacity)) return http(429);
     if (!broker.serves() || world.hits(broker.server, Defect::failing_queries)) return http(500);
     if (may_read && query.contains("timeseries"))
         return answer_to_sample_query(world, broker, request);

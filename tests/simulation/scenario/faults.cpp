@@ -208,6 +208,7 @@ const std::vector<Fault>& faults() {
         {"disable-workers", "", "no worker takes a new task", turned_by([](World& world) { world.druid.worker.is_disabled ^= true; })},
         {"fill-workers", "", "no fault: tasks wait, because all slots are used", turned_by([](World& world) { world.druid.worker.is_full ^= true; })},
         {"cut-worker", "", "the Overlord can't reach the worker", turned_by([](World& world) { world.druid.worker.is_cut ^= true; })},
+        {"use-remote-runner", "", "no fault: the Overlord has the task runner `remote`", turned_by([](World& world) { world.druid.worker.uses_zookeeper ^= true; })},
         {"ignore-tasks", "", "the worker has room, and starts no task", turned_by([](World& world) { world.druid.worker.ignores_tasks ^= true; })},
         {"fail-publishing", "", "each task of the stream fails at its end", turned_by([](World& world) { world.druid.supervisor.does_publishing_fail ^= true; })},
         {"crash-tasks", "", "each task of the stream fails at once", turned_by([](World& world) { world.druid.supervisor.do_tasks_crash ^= true; })},
@@ -253,7 +254,8 @@ const Fault& fault_of(const Step& step, const World& world) {
         throw std::runtime_error(
             fmt::format("`{}` takes {}", step.verb, fault->of.empty() ? "no server" : "servers"));
     constexpr std::string_view of_single_requests[] = {
-        "fail-requests", "fail-queries", "fail-work", "slow", "ignore-agent", "truncate-files"};
+        "fail-requests", "fail-queries",   "fail-work",      "slow",
+        "ignore-agent",  "truncate-files", "use-up-capacity"};
     if (step.percent < 100 && std::ranges::count(of_single_requests, step.verb) == 0)
         throw std::runtime_error(fmt::format("`{}` takes no share of the requests", step.verb));
     for (const auto* server : servers_named(step.words, world)) {

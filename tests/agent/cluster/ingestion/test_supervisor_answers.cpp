@@ -168,7 +168,7 @@ TEST_CASE("both lists of pending tasks give the oldest task first") {
     CHECK(parse_pending_tasks(
               200, R"([{"id":"a","createdTime":"2027"},{"id":"b","createdTime":"2026"}])")
               ->oldest == oldest);
-    CHECK_FALSE(parse_pending_tasks(307, "")->is_known);
+    CHECK_FALSE(parse_pending_tasks(403, "HttpRemoteTaskRunner is NULL.")->is_known);
 }
 
 }  // namespace test_supervisor_answers
