@@ -25,7 +25,7 @@ def seen(percent, *alerts, held=END, failing=range(END), healthy=(), is_ingestio
     """`percent` of the requests fail in the seconds `failing`. Each alert comes with its first and its last second."""
     requests = [Request(at, "error" if at in failing and at * percent % 100 < percent else "") for at in range(held)]
     services = [Service("good", [Request(at) for at in range(held)]), Service("queries", requests, is_ingestion)]
-    samples = [Sample(at, at in healthy, [alert for alert, first, last in alerts if first <= at <= last]) for at in range(held + 200)]
+    samples = [Sample(at, at in healthy, [alert for alert, first, last in alerts if first <= at <= last]) for at in range(held + 400)]
     return Observation(["b:80"], services, samples, held, repaired=held)
 
 
@@ -50,6 +50,11 @@ class Judge(unittest.TestCase):
     def test_a_page_resolves_within_three_minutes(self):
         self.check(seen(90, (PAGE, 10, END + 179)))
         self.check(seen(90, (PAGE, 10, END + 181)), "a page still fires 180 s after the repair")
+
+    def test_the_page_about_two_leaders_is_kept_for_five_minutes(self):
+        page = Alert("DruidHaMultipleLeaders", True)
+        self.check(seen(90, (page, 10, END + 329)))
+        self.check(seen(90, (page, 10, END + 331)), "a page still fires 330 s after the repair")
 
     def test_some_failures_warn_about_the_right_node(self):
         missing = "no alert that names the node within 360 s"

@@ -28,10 +28,7 @@ PLAIN, STREAM, DISKS = Setup(), Setup(stream=True), Setup(stalling_disks=True)
 MISSED = {
     **dict.fromkeys(("deep-storage-unwritable", "worker-to-masters-refused", "worker-to-masters-dropped", "worker-to-masters-intermittent"),
                     "batch tasks that start and then fail or hang look like a user's bad tasks"),
-    **dict.fromkeys(("endpoint-to-primary-dropped", "endpoint-to-primary-intermittent"),
-                    "no alert comes within two minutes if the endpoint accepts connections, but they hang or fail in turns"),
     "brokers-to-worker-intermittent": "the sample queries do not show within two minutes that most Brokers fail",
-    "brokers-capacity-used-up": "a Broker that answers 429 counts as busy while one query in 90 s passes, so the page is late",
 }
 
 
@@ -69,6 +66,7 @@ CONNECTIONS = [
     *connection("brokers", "worker", NAMED, setup=STREAM),
     *connection("masters", "historicals", HURTS, retries_help=True),
     *connection("masters", "worker", HURTS, retries_help=True),
+    Case("split-leaders-to-worker-refused", causes.refused, ["masters", "worker"], HURTS, setup=Setup(split_leaders=True)),
     *connection("worker", "masters", HURTS),
     *connection("worker", "kafka", HURTS, setup=STREAM, retries_help=True),
     *connection("masters", "kafka", setup=STREAM),

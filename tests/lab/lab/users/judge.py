@@ -12,6 +12,7 @@ MUST_PAGE, MAY_PAGE = 0.6, 0.4
 MUST_WARN, MAY_WARN = 0.15, 0.05
 
 PAGE_SECONDS, WARNING_SECONDS, RESOLVE_SECONDS = 120, 360, 180
+TWO_LEADERS_RESOLVE_SECONDS = 330  # Druid 33 may get a false leader when ZooKeeper returns, and the agent keeps that alert for 5 min
 OUTAGE_SECONDS = 30  # an outage of this length may page, even if Druid then recovers by itself
 STEADY_SECONDS = 90  # how long an alert is watched for gaps
 UNNOTICED_SECONDS = 180  # how long a fault is watched that the user does not notice
@@ -154,5 +155,11 @@ def _surplus_warnings(seen: Observation) -> Iterator[str]:
 
 
 def _late_end(seen: Observation) -> Iterator[str]:
-    if seen.repaired is not None and any(sample.pages for sample in seen.samples if sample.at > seen.repaired + RESOLVE_SECONDS):
-        yield f"a page still fires {RESOLVE_SECONDS} s after the repair"
+    if seen.repaired is None:
+        return
+    for sample in seen.samples:
+        for page in sample.pages:
+            limit = TWO_LEADERS_RESOLVE_SECONDS if page.name == "DruidHaMultipleLeaders" else RESOLVE_SECONDS
+            if sample.at > seen.repaired + limit:
+                yield f"a page still fires {limit} s after the repair"
+                return

@@ -1,9 +1,11 @@
 """The cluster that the user works with: real Druid with its default timeouts, behind the lab's firewall."""
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Self
 
-from ..cluster import DruidCluster
+from .. import wait, znodes
+from ..cluster import ROLES, DruidCluster
 from ..disk import StallingDisk
 from ..firewall import Firewall
 from ..harm import SOURCE
@@ -20,6 +22,7 @@ class Setup:
     stream: bool = False
     stalling_disks: bool = False
     query_limit: bool = False
+    split_leaders: bool = False
 
 
 def _fullest_historical(cluster: Any) -> list[Any]:
@@ -93,8 +96,28 @@ class Site:
                 for server in servers if server in self.cluster.zookeepers for kind in ("quorum", "election")]
         return own + [port for path in self.cluster.paths for port, target in zip(path.ports, path.targets, strict=True) if target in own]
 
-    def unite_leaders(self) -> None:
-        """Lets one master lead in both roles, so that a fault of the leader or the standby is the same in each run."""
-        if (overlord := self.cluster.leader("overlord")) is not self.cluster.leader():
+    def arrange_leaders(self) -> None:
+        """Decides whether one master leads in both roles, so that a fault of the leader or the standby is the same in each run."""
+        overlord = self.cluster.leader("overlord")
+        is_split = overlord is not self.cluster.leader()
+        if is_split and not self.setup.split_leaders:
             overlord.restart().await_ready()
-            self.cluster.await_settled()
+        elif self.setup.split_leaders and not is_split:
+            self._restart_as_overlord(overlord)
+        self.cluster.await_settled()
+
+    def _restart_as_overlord(self, leader: Any) -> None:
+        """A foreign entry holds the Overlords' latch during the restart. So the standby takes over only as Coordinator."""
+        latch = ROLES["overlord"]
+        holder = f"{latch}/lab-latch-0"  # Curator compares the numbers as texts, so this entry is the first
+        port = self.cluster.ensemble.await_leader().port
+        with znodes.Session(port) as session:
+            session.create(holder, leader.url.encode())
+            old_entries = {f"{latch}/{name}" for name in session.children(latch)} - {holder}
+        leader.restart().await_ready()
+        wait.for_server(lambda: self.cluster.candidates("overlord")[-1] == leader.url, "the master is in the latch again")
+        with znodes.Session(port) as session:
+            for entry in [*old_entries, holder]:
+                with suppress(znodes.NoNode):
+                    session.delete(entry)
+        wait.for_server(lambda: leader.leads("overlord") and not leader.leads("coordinator"), "the master leads only as Overlord")

@@ -11,7 +11,7 @@ from typing import Any
 from .. import wait
 from ..turns import in_background, ticks
 from .cases import Case
-from .judge import RESOLVE_SECONDS, judge
+from .judge import TWO_LEADERS_RESOLVE_SECONDS, judge
 from .observation import Alert, Observation, Sample
 from .site import Site
 from .user import User
@@ -24,7 +24,7 @@ RECOVERY_SECONDS = 600  # if a task has not reached its worker, the Overlord sta
 
 def play(site: Site, case: Case, folder: Path, longest_hold: float = LONGEST_HOLD_SECONDS) -> Observation:
     """`folder` gets the agent's recording, and what each server has logged meanwhile."""
-    site.unite_leaders()
+    site.arrange_leaders()
     user = User(site.cluster, site.servers("balancer", "router") if case.has_balancer else site.servers("router"))
     with _keeping_logs(site, folder), _agent(site, case, folder) as agent, user.working():
         _await_calm(user, agent)
@@ -101,4 +101,4 @@ def _repair(site: Site, case: Case, user: User) -> float:
 
 def _await_end_of_pages(samples: list[Sample], repaired: float) -> None:
     wait.perhaps(lambda: not any(sample.pages for sample in samples if sample.at >= samples[-1].at - AFTER_PAGE_SECONDS),
-                 repaired + RESOLVE_SECONDS + AFTER_PAGE_SECONDS - time.monotonic(), poll=1)
+                 repaired + TWO_LEADERS_RESOLVE_SECONDS + AFTER_PAGE_SECONDS - time.monotonic(), poll=1)
