@@ -33,6 +33,9 @@ class Backlog {
     void update(double waiting, Monotonic now, milliseconds patience, Loading loading);
 
     bool is_empty() const { return changes_.empty(); }
+    bool was_never_empty_since(Monotonic time) const {
+        return !is_empty() && changes_.front().at <= time;
+    }
     /// The last count was no progress. The agent then counts more often.
     bool is_suspect() const { return suspect_since_.has_value(); }
     /// There was no progress for the whole patience.

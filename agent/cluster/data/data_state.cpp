@@ -342,12 +342,18 @@ void DataState::follow_copies(DataSource& source, Monotonic asked) const {
         missing = std::max(missing, before.value_or(0));
     source.missing_copies = missing;
     const bool is_server_absent = !absent_since(source.replicated_at.value_or(Monotonic{})).empty();
+    const auto loading = loading_of_copies(source, asked);
     source.unloaded_copies.update(static_cast<double>(missing), asked,
-                                  is_server_absent ? 0s : patience(),
-                                  loading_of_copies(source, asked));
+                                  is_server_absent ? 0s : patience(), loading);
+    // With a hand-off in each run, no count is ever 0. The pace of the loading needs half the
+    // patience.
+    const bool lacks_one_hand_off =
+        !is_server_absent && !source.unloaded_copies.is_stalled() &&
+        source.unloaded_copies.was_never_empty_since(asked - patience() / 2) &&
+        static_cast<double>(missing) <= loading.new_per_run;
     // A new segment is reported as unavailable before a run counts its copies. So the difference
     // may hide the copies that went with a server.
-    if (missing == 0 && !(is_server_absent && reported > 0)) {
+    if (lacks_one_hand_off || (missing == 0 && !(is_server_absent && reported > 0))) {
         source.replicated_at = asked;
     } else if (source.unloaded_copies.is_stalled() && !is_server_absent) {
         source.replicated_at.reset();
