@@ -128,8 +128,8 @@ class Ingestion(unittest.TestCase):
         url = self.cluster.indexers[0].url + "/druid/worker/v1/"
         ask.post_nothing(url + "disable")
         self.addCleanup(ask.post_nothing, url + "enable")
-        wait.for_server(lambda: not any(task["startTime"] for task in self.ingestion.status("clicks")["activeTasks"]),
-                        "the task ends", poll=1)
+        # The supervisor shows no start time for a task that the worker has just taken. So only the worker's list counts.
+        wait.for_server(lambda: not any("_clicks_" in task for task in ask.get(url + "tasks").json), "the task ends", poll=1)
         self.await_stop(time.monotonic(), "clicks", "no worker takes the task", "critical")
         self.agent.await_alert("DruidHaNoWorkersEnabled", 1, severity="warning")
         self.assertEqual(self.states()["views"], "reading")

@@ -118,7 +118,8 @@ function dataLines(tier) {
 }
 
 /** The warning about a stream has the tier `overlord`, because only one severity belongs to a tier and a name. */
-const cardOf = (alert) => ({DruidHaIngestionStopped: "ingestion", DruidHaCertificateExpiring: "certificates"})[alert.alert] ?? alert.tier;
+const OTHER_CARD = {DruidHaIngestionStopped: "ingestion", DruidHaRowsNotPublished: "ingestion", DruidHaCertificateExpiring: "certificates"};
+const cardOf = (alert) => OTHER_CARD[alert.alert] ?? alert.tier;
 
 function drawTier(card, cluster, tier, alerts) {
   const worst = alerts.find((each) => cardOf(each) === tier.tier && each.state === "firing" &&
