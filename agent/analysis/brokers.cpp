@@ -34,7 +34,7 @@ std::optional<bool> serves(const Facts& facts, const Broker& broker) {
     if (refuses_most_queries(broker.query, now)) return false;
     if (broker.query.current(now)) return true;
     // A Broker that runs as many queries as it may (druid.query.scheduler.numThreads) denies
-    // further ones with 429. So it answers queries.
+    // further ones with 429. In a short peak of load, such a Broker still serves.
     const auto* failure = broker.query.failure(now);
     if (failure && failure->reason == Reason::exhausted) return true;
     // If the last query could not connect (`ProbeStatus::down`), it was sent before the Broker came

@@ -345,8 +345,8 @@ void DataState::follow_copies(DataSource& source, Monotonic asked) const {
     const auto loading = loading_of_copies(source, asked);
     source.unloaded_copies.update(static_cast<double>(missing), asked,
                                   is_server_absent ? 0s : patience(), loading);
-    // With a hand-off in each run, no count is ever 0. The pace of the loading needs half the
-    // patience.
+    // With a hand-off in each run, no count is ever 0. The first list of Historicals looks like
+    // loading, so this waits until `pace_in` no longer counts that list.
     const bool lacks_one_hand_off =
         !is_server_absent && !source.unloaded_copies.is_stalled() &&
         source.unloaded_copies.was_never_empty_since(asked - patience() / 2) &&
