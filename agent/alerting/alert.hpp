@@ -29,6 +29,15 @@ enum class AlertState { pending, firing, resolved };
 
 std::string_view name_of(AlertState state);
 
+/// The end of a fault whose alert still fires.
+struct FaultEnd {
+    WallTime since;
+    WallTime alert_closes;    ///< unless the fault returns
+    bool may_return = false;  ///< the fault came and went several times: see `Flapping`
+
+    bool operator==(const FaultEnd&) const = default;
+};
+
 struct Alert {
     AlertKey key;
     invariants::Severity severity = invariants::Severity::warning;
@@ -55,6 +64,10 @@ struct Alert {
     std::string description;     ///< what exactly is wrong in this case
     std::string probable_cause;  ///< "zookeeper QuorumLost"; empty if no other alert is the cause
     cluster::EvidenceList evidence;
+    std::vector<std::string> nodes{};  ///< the nodes to repair: see `Verdict::culprits`
+    /// Set if the fault is proved to be over, and the alert is only kept open. Such an alert has no
+    /// evidence and no nodes.
+    std::optional<FaultEnd> over{};
 
     bool operator==(const Alert&) const = default;
 };

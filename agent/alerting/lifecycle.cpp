@@ -161,6 +161,7 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     alert.summary = input.summary;
     alert.description = input.text;
     alert.evidence = input.evidence;
+    alert.nodes = input.nodes;
     update_cause(entry, input);
     alert.happened_at.reset();
     if (input.looks_back > 0ms && input.since) alert.happened_at = input.since->wall;

@@ -38,8 +38,9 @@ struct AlertInput {
     PeerVerdict peers{};                    ///< what other agents prove about it
     bool is_explained = false;              ///< see `Verdict::explained_by`
     invariants::DisputedHold if_disputed{};
-    bool is_outage = false;        ///< of a service
-    bool is_intermittent = false;  ///< see `Verdict::is_intermittent`
+    bool is_outage = false;            ///< of a service
+    bool is_intermittent = false;      ///< see `Verdict::is_intermittent`
+    std::vector<std::string> nodes{};  ///< see `Alert::nodes`
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.

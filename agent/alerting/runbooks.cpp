@@ -17,9 +17,9 @@ const EmbeddedFile* find_runbook(std::string_view name) {
 /// tests/checks/runbooks.py demands this form:
 ///
 ///     1. **Find out which members still serve.**
-std::string_view first_step(const AlertKey& alert) {
+std::string_view first_step(const Alert& alert) {
     constexpr std::string_view mark = "\n1. **";
-    const auto* runbook = find_runbook(invariants::runbook_of({alert.tier, alert.name}));
+    const auto* runbook = find_runbook(invariants::runbook_of({alert.key.tier, alert.key.name}));
     if (!runbook) return {};
     const auto rest = runbook->body.substr(runbook->body.find(mark) + mark.size());
     return rest.substr(0, rest.find("**"));

@@ -11,6 +11,6 @@ const EmbeddedFile* find_runbook(std::string_view name);
 
 /// What to do first, in one sentence; empty if the alert has no runbook. The sentence comes from
 /// the runbook, so a notification and its runbook can't disagree.
-std::string_view first_step(const AlertKey& alert);
+std::string_view first_step(const Alert& alert);
 
 }  // namespace druidwatch::alerting

@@ -96,6 +96,8 @@ struct Invariant {
     std::string_view shared_runbook{};  ///< if several tiers have one: "cluster/HostDown"
     std::string summary;                ///< a sentence, with a full stop
     std::string phrase;  ///< the same after the cluster's name: "has two ZooKeeper leaders"
+    /// What Druid's users lose, as a sentence. Empty: the same as in each outage of its part.
+    std::string_view impact{};
 
     /// Whether the cluster has what the invariant is about. nullptr: `rule` itself knows.
     bool (*applies_to)(const cluster::ClusterView&) = nullptr;

@@ -58,11 +58,18 @@ struct Verdict {
     DisputedHold if_disputed{};
     /// For `unknown`: the row whose violation is the reason; nullptr if there is none.
     const Invariant* explained_by = nullptr;
+    /// For `violated`: the nodes to repair, such as the false leader. Empty if `node` says that, or
+    /// if the evidence does not.
+    std::vector<std::string> culprits{};
 
     bool operator==(const Verdict&) const = default;
 
     Verdict of(std::string which) && {
         node = std::move(which);
+        return std::move(*this);
+    }
+    Verdict blaming(std::vector<std::string> nodes) && {
+        culprits = std::move(nodes);
         return std::move(*this);
     }
     Verdict after(milliseconds another_hold) && {

@@ -55,7 +55,7 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
         {"agent", links.agent}};
     if (!is_watchdog(alert)) {
         annotations.emplace("violated_since", rfc3339(alert.violated_since));
-        annotations.emplace("first_step", first_step(alert.key));
+        annotations.emplace("first_step", first_step(alert));
     }
     if (!links.runbooks.empty()) {
         const auto runbook = invariants::runbook_of({alert.key.tier, alert.key.name});

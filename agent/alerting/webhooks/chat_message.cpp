@@ -52,7 +52,7 @@ void add_lines(const NotifiedAlert& alert, bool is_brief, const AgentLinks& link
         return;
     }
     if (!is_brief) lines.push_back({.quoted = harmless(alert.description)});
-    if (const auto step = first_step(alert.key); !step.empty())
+    if (const auto step = first_step(alert); !step.empty())
         lines.push_back({.plain = fmt::format("First: {}", step),
                          .runbook_url = annotations_of(alert, links)["runbook_url"]});
     lines.push_back({.plain = fmt::format("{}, fault since {}", identity_of(alert),

@@ -33,7 +33,7 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
     object["probable_cause"] = alert.probable_cause;
     object["probable_cause_text"] = invariants::describe_cause(alert.probable_cause);
     object["related"] = invariants::describe_related(alert.key.tier, alert.probable_cause);
-    object["first_step"] = first_step(alert.key);
+    object["first_step"] = first_step(alert);
     object["runbook_url"] = runbook_url(links.runbooks, alert);
     if (!alertmanager.empty()) object["silence_url"] = silence_url(alertmanager, alert);
     object["evidence"] = evidence_json(alert.evidence);

@@ -30,7 +30,7 @@ TEST_CASE("a chat message says what is broken and what to do, and quotes the ser
           "*[FIRING] eu: A Broker is down.* `b1:8082`\n"
           "`' ‹!channel› ＠all [a](b) &amp; c`\n"
           "First: " +
-              std::string(first_step(alert.key)) +
+              std::string(first_step(alert)) +
               " <http://w/broker/NodeDown|Runbook>\n"
               "warning DruidHaNodeDown (broker), fault since 1970-01-01T00:00:00.000Z\n"
               "The same alert for `b2:8082`");
@@ -39,7 +39,7 @@ TEST_CASE("a chat message says what is broken and what to do, and quotes the ser
 
 TEST_CASE("every alert has a first step of one line") {
     for (const auto& row : invariants::catalog()) {
-        const auto step = first_step({"eu", row.id.tier, std::string(row.id.name), ""});
+        const auto step = first_step({.key = {"eu", row.id.tier, std::string(row.id.name), ""}});
         CAPTURE(row.id.name, step);
         CHECK((step.ends_with('.') && !step.contains('\n')));
     }
