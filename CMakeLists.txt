@@ -29,8 +29,9 @@ add_module(net agent/net WITHOUT_MODEL NEEDS config os
 add_module(probes agent/probes NEEDS cluster net LINK Boost::json Boost::url ZLIB::ZLIB)
 add_module(analysis agent/analysis NEEDS cluster)
 add_module(invariants agent/invariants NEEDS analysis)
-add_module(alerting agent/alerting NEEDS invariants net LINK Boost::json)
 add_module(history agent/history WITHOUT_MODEL NEEDS cluster net LINK Boost::json SQLite::SQLite3)
+add_module(incidents agent/incidents NEEDS invariants history LINK Boost::json)
+add_module(alerting agent/alerting NEEDS incidents net LINK Boost::json)
 add_module(watch agent/watch NEEDS probes invariants alerting history)
 add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
 add_module(stopping agent/stopping NEEDS watch LINK Boost::json

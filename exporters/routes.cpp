@@ -11,6 +11,7 @@
 #include "exporters/prometheus/routes.hpp"
 #include "exporters/web/handlers.hpp"
 #include "exporters/web/past_routes.hpp"
+#include "exporters/web/report_routes.hpp"
 #include "exporters/web/stop_adviser.hpp"
 
 namespace druidwatch::exporters {
@@ -48,6 +49,9 @@ constexpr std::array all_routes{
     Route{.path = "/api/v1/alerts", .answer = alerts, .has_past = true},
     Route{"/api/v1/ok-to-stop", ok_to_stop},
     Route{"/api/v1/history", history_of},
+    Route{"/api/v1/availability", availability},
+    Route{"/api/v1/incidents", all_incidents},
+    Route{"/api/v1/incidents/{name}", one_incident},
     Route{"/api/v1/recording", recording},
     Route{"/api/v1/events", events},
     Route{"/api/v1/changes", changes},
@@ -153,6 +157,12 @@ Response error_response(int status, std::string_view what) {
 Response text_response(int status, std::string body) {
     return {.status = status,
             .content_type = "text/plain; charset=utf-8",
+            .body = std::move(body),
+            .headers = {{"Cache-Control", "no-store"}}};
+}
+
+Response json_response(std::string body) {
+    return {.content_type = "application/json",
             .body = std::move(body),
             .headers = {{"Cache-Control", "no-store"}}};
 }

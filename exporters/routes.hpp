@@ -93,6 +93,7 @@ Response finished(Response response, const Request& request);
 Response error_response(int status, std::string_view what);
 
 Response text_response(int status, std::string body);
+Response json_response(std::string body);
 
 /// Makes "/druidwatch" from "druidwatch/", "/druidwatch" and so on; empty for "/" and "".
 std::string normal_prefix(std::string_view prefix);

@@ -127,7 +127,8 @@ endforeach()
 # The files integration/test_NAME.py. CI runs those with real protocols, logins and costs, and one fault of each tier.
 # These play the logic of the rules in real time, as tests/scenarios does in simulated time, or try further versions.
 # Only `ctest -C Extended` runs them, before a release.
-set(only_for_releases arrival calm calm_databases druid druid_data druid_footprint druid_hangs druid_logins druid_setups ingestion
+set(only_for_releases arrival calm calm_databases demo_incidents
+                      druid druid_data druid_footprint druid_hangs druid_logins druid_setups ingestion
                       metadata_store mysql_version notifications one_page_per_cause peers postgresql_versions streams_one_copy
                       streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth zookeeper_partition)
 # These have more tests with DRUIDWATCH_EXTENDED=1, so they also run before a release.

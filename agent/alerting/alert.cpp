@@ -17,12 +17,15 @@ std::string_view name_of(AlertState state) {
     std::unreachable();
 }
 
+bool is_present(const Alert& alert) {
+    return alert.state != AlertState::resolved && !alert.over && !alert.unproved;
+}
+
 bool is_worse(const Alert& one, const Alert& other) {
     const auto rank = [](const Alert& alert) {
-        const int state = alert.state == AlertState::firing    ? 0
-                          : alert.state == AlertState::pending ? 1
-                                                               : 2;
-        return std::tuple(state, alert.severity, alert.violated_since);
+        return std::tuple(alert.state == AlertState::resolved, alert.over.has_value(),
+                          alert.severity != invariants::Severity::critical,
+                          alert.state != AlertState::firing, alert.severity, alert.violated_since);
     };
     return rank(one) < rank(other);
 }

@@ -72,7 +72,11 @@ struct Alert {
     bool operator==(const Alert&) const = default;
 };
 
-/// Compares by state (firing, pending, resolved), then by severity, then by age.
+/// Whether the alert's fault was seen in this run, and is not proved to be over.
+bool is_present(const Alert& alert);
+
+/// Critical faults come first, and alerts whose fault is over come last. Otherwise it compares by
+/// state (firing, pending), then by severity, then by age.
 bool is_worse(const Alert& one, const Alert& other);
 
 /// Whether this is the Watchdog, the agent's sign of life. It always fires. A person must be woken

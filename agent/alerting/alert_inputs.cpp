@@ -76,6 +76,7 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
             input.hold = verdict.hold.value_or(invariant->hold);
             input.keep_firing = invariant->keep_firing;
             input.looks_back = invariant->looks_back;
+            input.is_event = invariant->is_event;
             input.state = alerts && verdict.ends_alert ? State::holds : verdict.state;
             input.is_outage = invariant->providers != nullptr;
             input.is_intermittent = verdict.is_intermittent;

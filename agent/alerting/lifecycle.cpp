@@ -6,6 +6,8 @@
 #include <boost/container_hash/hash.hpp>
 #include <fmt/format.h>
 
+#include "base/human_time.hpp"
+
 namespace druidwatch::alerting {
 
 using invariants::State;
@@ -26,6 +28,16 @@ Monotonic::duration unconfirmed_time(const AlertInput& input, Monotonic now) {
 
 std::size_t hash_of(const AlertKey& key) {
     return boost::hash_value(std::tie(key.cluster, key.tier, key.name, key.node));
+}
+
+/// The old description would invite a second repair of a node that works.
+void blame_nobody(Alert& alert) {
+    alert.description = fmt::format(
+        "The fault is over since {}. The alert closes at {}, unless the fault returns{}.",
+        human(alert.over->since), human(alert.over->alert_closes),
+        alert.over->may_return ? ", as it has done several times" : "");
+    alert.evidence.clear();
+    alert.nodes.clear();
 }
 
 }  // namespace
@@ -77,7 +89,7 @@ bool Lifecycle::apply(const AlertInput& input, Instant now) {
     entry.alert.kept = input.state == State::holds && !entry.alert.unproved && entry.keep_until &&
                        now.mono < *entry.keep_until;
     entry.was_kept = entry.was_kept || entry.alert.kept;
-    const bool proved_elsewhere = input.peers.state == State::violated;
+    const bool proved_elsewhere = input.peers.state == State::violated && !input.peers.is_only_kept;
     entry.still_proved_by = input.state == State::holds && proved_elsewhere ? input.peers.peer : "";
     if (input.state == State::violated) return record_violation(entry, input, now);
     if (entry.alert.kept && !entry.alert.happened_at) {
@@ -87,7 +99,20 @@ bool Lifecycle::apply(const AlertInput& input, Instant now) {
     if (entry.alert.state == AlertState::pending) {
         return input.state == State::holds && resolve_if_due(entry, now);
     }
+    note_end_of_fault(entry, input, now);
     return resolve_if_proved(entry, input, now);
+}
+
+void Lifecycle::note_end_of_fault(Entry& entry, const AlertInput& input, Instant now) const {
+    auto& alert = entry.alert;
+    if (!entry.still_proved_by.empty()) return alert.over.reset();
+    // After a restart, a rule that needs the past holds only because the agent has no past yet.
+    const bool lacks_past =
+        input.looks_back > 0ms || (alert.is_intermittent && now.mono < settled_at_);
+    if (input.state != State::holds || alert.unproved || lacks_past) return;
+    const auto closes = now + (std::max(entry.keep_until.value_or(now.mono), now.mono) - now.mono);
+    if (!alert.over)
+        alert.over = {now.wall, closes.wall, flapping_.calm(alert.key, now.mono) > 0ms};
 }
 
 /// For an alert that fires and is not violated now: checks whether its end is proved, here or by a
@@ -158,6 +183,11 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     auto& alert = entry.alert;
     alert.unproved = false;
     entry.needs_proof = false;
+    const auto over = std::exchange(alert.over, {});
+    const bool is_new_fault =
+        over && !over->may_return && now.mono - entry.proved_at > Flapping::after_outage;
+    if (is_new_fault) alert.violated_since = now.wall;
+    if (input.is_event && input.since) alert.violated_since = input.since->wall;
     alert.summary = input.summary;
     alert.description = input.text;
     alert.evidence = input.evidence;
@@ -234,6 +264,7 @@ std::vector<Alert> Lifecycle::alerts() const {
     for (const auto& [key, entry] : entries_) {
         if (entry.alert.state == AlertState::pending && !entry.is_pending()) continue;
         auto& alert = all.emplace_back(entry.alert);
+        if (alert.state == AlertState::firing && alert.over) blame_nobody(alert);
         if (alert.state == AlertState::firing && !entry.still_proved_by.empty()) {
             alert.description +=
                 fmt::format(" This agent sees that it has ended, but {} still proves it.",

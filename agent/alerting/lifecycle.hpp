@@ -41,6 +41,7 @@ struct AlertInput {
     bool is_outage = false;            ///< of a service
     bool is_intermittent = false;      ///< see `Verdict::is_intermittent`
     std::vector<std::string> nodes{};  ///< see `Alert::nodes`
+    bool is_event = false;             ///< see `Invariant::is_event`
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.
@@ -132,6 +133,7 @@ class Lifecycle {
     bool apply(const AlertInput& input, Instant now);
     Entry begin(const AlertInput& input, Instant now) const;
     bool record_violation(Entry& entry, const AlertInput& input, Instant now);
+    void note_end_of_fault(Entry& entry, const AlertInput& input, Instant now) const;
     void update_cause(Entry& entry, const AlertInput& input) const;
     bool resolve_if_proved(Entry& entry, const AlertInput& input, Instant now);
     bool fires(std::string_view cluster, std::string_view cause) const;
@@ -145,6 +147,7 @@ class Lifecycle {
     /// hold.
     boost::container::flat_map<std::size_t, Monotonic> last_unknown_;
     Flapping flapping_;
+    Monotonic settled_at_{};  ///< `settling` after a restart
 };
 
 }  // namespace druidwatch::alerting

@@ -41,6 +41,7 @@ std::vector<RememberedAlert> Lifecycle::remember(Instant now) const {
 }
 
 void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now) {
+    settled_at_ = now.mono + settling;
     for (const auto& [alert, violated_for, keep_until, fired_at, needs_proof] : remembered) {
         // If the wall clock was wrong before the restart, an alert must not stay for years.
         const auto capped_mono_of = [&](WallTime at) {

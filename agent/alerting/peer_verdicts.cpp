@@ -21,7 +21,12 @@ PeerVerdict PeerVerdicts::of(const AlertKey& key, Monotonic now) const {
     for (const auto& [peer, report] : reports_) {
         const auto found = report.proved.find(key);
         if (now - report.asked > fresh_for || found == report.proved.end()) continue;
-        if (verdict.state != invariants::State::violated) verdict = {found->second, peer};
+        using invariants::State;
+        const auto said = found->second;
+        if (verdict.state != State::violated ||
+            (verdict.is_only_kept && said == PeerState::violated))
+            verdict = {said == PeerState::holds ? State::holds : State::violated, peer,
+                       said == PeerState::kept};
     }
     return verdict;
 }

@@ -8,10 +8,14 @@
 
 namespace druidwatch::alerting {
 
+/// What one peer says of one invariant. `kept`: it holds, but the peer keeps its alert open.
+BOOST_DEFINE_ENUM_CLASS(PeerState, holds, violated, kept)
+
 /// What the other agents prove about one invariant.
 struct PeerVerdict {
     invariants::State state = invariants::State::unknown;
-    std::string peer;  ///< the peer that proves it
+    std::string peer;           ///< the peer that proves it
+    bool is_only_kept = false;  ///< `violated` only says that the alert must not end yet
 };
 
 /// Remembers what the other agents prove about one cluster's invariants. Without it, two agents
@@ -19,8 +23,8 @@ struct PeerVerdict {
 /// that it got last.
 class PeerVerdicts {
   public:
-    /// What one peer proves: `holds` or `violated`. Unknown verdicts are left out.
-    using Proved = std::map<AlertKey, invariants::State>;
+    /// What one peer proves. Unknown verdicts are left out.
+    using Proved = std::map<AlertKey, PeerState>;
 
     /// Replaces what `peer` proved before. `asked`: when the peer was asked. True if something
     /// differs.

@@ -13,7 +13,7 @@ bool same_state(const RememberedAlert& a, const RememberedAlert& b) {
     const auto state = [](const RememberedAlert& one) {
         const auto& alert = one.alert;
         return std::tie(alert.key, alert.severity, alert.state, alert.violated_since,
-                        alert.resolved_at, alert.probable_cause, alert.is_intermittent,
+                        alert.resolved_at, alert.probable_cause, alert.is_intermittent, alert.over,
                         one.fired_at, one.needs_proof);
     };
     const auto apart = [](WallTime at, WallTime other) {

@@ -42,6 +42,11 @@ Alert read_alert(const json::object& object) {
     alert.firing_since = firing_since ? time(*firing_since) : alert.violated_since;
     alert.resolved_at = time(object.at("resolved_at"));
     if (const auto* at = object.if_contains("happened_at")) alert.happened_at = time(*at);
+    if (const auto* over = object.if_contains("over"))
+        alert.over = {time(over->at("since")), time(over->at("alert_closes")),
+                      over->at("may_return").as_bool()};
+    if (const auto* nodes = object.if_contains("nodes"))
+        alert.nodes = json::value_to<std::vector<std::string>>(*nodes);
     alert.violated_now = object.at("violated_now").as_bool();
     alert.is_intermittent = object.contains("is_intermittent");
     alert.summary = text(object.at("summary"));
@@ -74,6 +79,11 @@ std::string to_json(const RememberedAlert& remembered) {
                         {"evidence", evidence_of(alert)},
                         {"violated_for_ms", remembered.violated_for.count()}};
     if (alert.happened_at) object["happened_at"] = to_microseconds(*alert.happened_at);
+    if (const auto& over = alert.over)
+        object["over"] = {{"since", to_microseconds(over->since)},
+                          {"alert_closes", to_microseconds(over->alert_closes)},
+                          {"may_return", over->may_return}};
+    if (!alert.nodes.empty()) object["nodes"] = json::array(alert.nodes.begin(), alert.nodes.end());
     if (remembered.keep_until) object["keep_until"] = to_microseconds(*remembered.keep_until);
     if (alert.is_intermittent) object["is_intermittent"] = true;
     if (remembered.needs_proof) object["needs_proof"] = true;

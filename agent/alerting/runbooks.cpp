@@ -20,7 +20,7 @@ const EmbeddedFile* find_runbook(std::string_view name) {
 std::string_view first_step(const Alert& alert) {
     constexpr std::string_view mark = "\n1. **";
     const auto* runbook = find_runbook(invariants::runbook_of({alert.key.tier, alert.key.name}));
-    if (!runbook) return {};
+    if (!runbook || alert.over) return {};
     const auto rest = runbook->body.substr(runbook->body.find(mark) + mark.size());
     return rest.substr(0, rest.find("**"));
 }

@@ -86,6 +86,8 @@ int main(int argc, char** argv) {
             return discover(options);
         case Command::drill:
             return drill(options);
+        case Command::report:
+            return report(options);
         case Command::replay:
             return replay(options);
         case Command::record:

@@ -39,9 +39,12 @@ std::string reported(const AgentChange& change) {
     return fmt::format("{} {}.", change.agent, change.cut_off ? "ended unexpectedly" : "stopped");
 }
 
+std::string reported(const PartsChange& change) { return change.description; }
+
 }  // namespace
 
 Kind kind_of(const Event& event) {
+    if (std::holds_alternative<PartsChange>(event.what)) return Kind::parts;
     if (std::holds_alternative<LeaderChange>(event.what)) return Kind::leader_change;
     if (std::holds_alternative<Overlap>(event.what)) return Kind::overlap;
     if (const auto* alert = std::get_if<AlertChange>(&event.what)) {
@@ -64,6 +67,8 @@ std::string_view name_of(Kind kind) {
             return "agent_started";
         case Kind::agent_stopped:
             return "agent_stopped";
+        case Kind::parts:
+            return "parts";
     }
     std::unreachable();
 }

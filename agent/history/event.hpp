@@ -1,11 +1,13 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
 
 #include "cluster/evidence.hpp"
+#include "history/parts.hpp"
 
 namespace druidwatch::history {
 
@@ -65,7 +67,7 @@ struct Event {
     WallTime at;  ///< kept to the microsecond
     std::string cluster{};
     std::string tier{};
-    std::variant<LeaderChange, Overlap, AlertChange, AgentChange> what;
+    std::variant<LeaderChange, Overlap, AlertChange, AgentChange, PartsChange> what;
 
     bool operator==(const Event&) const = default;
 };
@@ -77,8 +79,10 @@ enum class Kind {
     alert_resolved,
     agent_started,
     agent_stopped,
+    parts,
 };
 
+/// The kinds that a `Query` finds. Only a `Scan` finds the changes of parts.
 inline constexpr Kind all_kinds[] = {Kind::leader_change, Kind::overlap,
                                      Kind::alert_fired,   Kind::alert_resolved,
                                      Kind::agent_started, Kind::agent_stopped};
@@ -101,5 +105,14 @@ struct Query {
 };
 
 bool matches(const Event& event, const Query& query);
+
+/// Which events a report reads: all that were recorded since the first one at or after `from`.
+struct Scan {
+    WallTime from;
+    std::optional<std::string> cluster{};
+    bool only_parts = false;  ///< and the starts and stops of the agent
+};
+
+using TakeEvent = std::function<void(const Event&)>;
 
 }  // namespace druidwatch::history

@@ -1,5 +1,6 @@
 #include "history/event_json.hpp"
 
+#include <boost/json/monotonic_resource.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value_to.hpp>
@@ -45,6 +46,27 @@ json::object json_of(const AlertChange& alert) {
 
 json::object json_of(const AgentChange& change) {
     return {{"agent", change.agent}, {"version", change.version}, {"cut_off", change.cut_off}};
+}
+
+json::object json_of(const PartsChange& change) {
+    json::object object;
+    auto& states = object["states"].emplace_array();
+    for (const auto state : change.states) states.emplace_back(name_of(state));
+    auto& faults = object["faults"].emplace_array();
+    for (const auto& fault : change.faults)
+        faults.push_back(
+            json::object{{"tier", name_of(fault.tier)},
+                         {"name", fault.name},
+                         {"parts", fault.parts.to_ulong()},
+                         {"critical", fault.is_critical},
+                         {"fires", fault.fires},
+                         {"consequence", fault.is_consequence},
+                         {"intermittent", fault.is_intermittent},
+                         {"nodes", json::array(fault.nodes.begin(), fault.nodes.end())}});
+    object["description"] = change.description;
+    if (change.incident) object["incident"] = to_microseconds(*change.incident);
+    if (change.clock_jump != 0s) object["clock_jump"] = change.clock_jump.count();
+    return object;
 }
 
 std::string text(const json::object& object, std::string_view key) {
@@ -101,6 +123,32 @@ AgentChange agent_change(const json::object& object, bool stopped) {
             .version = text(object, "version")};
 }
 
+///     {"states": ["broken", "proved", ...], "description": "...", "incident": 1798919530000000,
+///      "faults": [{"tier": "zookeeper", "name": "QuorumLost", "parts": 1, "critical": true, ...}]}
+PartsChange parts_change(const json::object& object) {
+    PartsChange change{.description = text(object, "description")};
+    const auto& states = object.at("states").as_array();
+    for (std::size_t i = 0; i < std::min(states.size(), change.states.size()); ++i)
+        boost::describe::enum_from_string(states[i].as_string().c_str(), change.states[i]);
+    for (const auto& value : object.at("faults").as_array()) {
+        const auto& fault = value.as_object();
+        change.faults.push_back(
+            {.tier = parse_tier(text(fault, "tier")).value_or(Tier::cluster),
+             .name = text(fault, "name"),
+             .parts = fault.at("parts").to_number<unsigned>(),
+             .is_critical = fault.at("critical").as_bool(),
+             .fires = fault.at("fires").as_bool(),
+             .is_consequence = fault.at("consequence").as_bool(),
+             .is_intermittent = fault.at("intermittent").as_bool(),
+             .nodes = json::value_to<std::vector<std::string>>(fault.at("nodes"))});
+    }
+    if (object.contains("incident")) change.incident = time(object, "incident");
+    constexpr microseconds longest = std::chrono::years(100);  // a damaged file may have any number
+    change.clock_jump =
+        std::clamp(microseconds(number(object, "clock_jump").value_or(0)), -longest, longest);
+    return change;
+}
+
 }  // namespace
 
 std::string detail_of(const Event& event) {
@@ -114,12 +162,16 @@ std::optional<Event> parse_event(WallTime at, Kind kind, std::string_view cluste
     const json::parse_options as_written{.allow_invalid_utf8 = true};
     // Boost.JSON throws an exception if a value is missing or has another type.
     try {
+        json::monotonic_resource memory(4 * detail.size());
         const auto value =
-            json::parse(json::string_view(detail.data(), detail.size()), {}, as_written);
+            json::parse(json::string_view(detail.data(), detail.size()), &memory, as_written);
         const auto& object = value.as_object();
         switch (kind) {
             case Kind::leader_change:
                 event.what = leader_change(object);
+                break;
+            case Kind::parts:
+                event.what = parts_change(object);
                 break;
             case Kind::overlap:
                 event.what = overlap(object);

@@ -9,20 +9,28 @@ namespace {
 // One statement for each combination of filters, so that each can use its index.
 constexpr auto of_all =
     "SELECT at, kind, cluster, tier, detail FROM events WHERE at BETWEEN ?1 AND ?2 "
-    "ORDER BY at DESC, id DESC LIMIT ?3";
+    "AND kind != 'parts' ORDER BY at DESC, id DESC LIMIT ?3";
 constexpr auto of_kind =
     "SELECT at, kind, cluster, tier, detail FROM events WHERE at BETWEEN ?1 AND ?2 "
     "AND kind = ?4 ORDER BY at DESC, id DESC LIMIT ?3";
 constexpr auto of_cluster =
     "SELECT at, kind, cluster, tier, detail FROM events WHERE at BETWEEN ?1 AND ?2 "
-    "AND cluster IN (?4, '') ORDER BY at DESC, id DESC LIMIT ?3";
+    "AND cluster IN (?4, '') AND kind != 'parts' ORDER BY at DESC, id DESC LIMIT ?3";
 constexpr auto of_both =
     "SELECT at, kind, cluster, tier, detail FROM events WHERE at BETWEEN ?1 AND ?2 "
     "AND cluster IN (?4, '') AND kind = ?5 ORDER BY at DESC, id DESC LIMIT ?3";
 
+// The table is read in the order of its ids, so nothing must be sorted. With min(id), SQLite would
+// search for the first id in the table, and not in the index.
+constexpr auto as_recorded =
+    "SELECT at, kind, cluster, tier, detail FROM events NOT INDEXED "
+    "WHERE id >= (SELECT min(+id) FROM events INDEXED BY events_at WHERE at >= ?1) "
+    "AND (?2 = '' OR cluster IN (?2, '')) AND (?3 = 0 OR kind = 'parts' OR cluster = '') ORDER BY "
+    "id";
+
 /// Returns nothing for a kind that this version does not know.
 std::optional<Event> event_of(const Row& row) {
-    const auto kind = parse_kind(row.text(1));
+    const auto kind = row.text(1) == name_of(Kind::parts) ? Kind::parts : parse_kind(row.text(1));
     if (!kind) return {};
     return parse_event(from_microseconds(row.number(0)), *kind, row.text(2), row.text(3),
                        row.text(4));
@@ -55,6 +63,17 @@ Stored<Found> HistoryTables::find(const Query& query) {
     if (!done) return std::unexpected(database_.trouble());
     found.more = seen > query.limit;
     return found;
+}
+
+Stored<void> HistoryTables::scan(const Scan& wanted, const TakeEvent& take) {
+    const bool done = database_.rows(
+        as_recorded,
+        {to_microseconds(wanted.from), wanted.cluster.value_or(""), wanted.only_parts ? 1 : 0},
+        [&](const Row& row) {
+            if (const auto event = event_of(row)) take(*event);
+        });
+    if (!done) return std::unexpected(database_.trouble());
+    return {};
 }
 
 }  // namespace druidwatch::history

@@ -103,6 +103,12 @@ std::optional<Found> HistoryDatabase::find(const Query& query, WallTime now) {
     return {};
 }
 
+bool HistoryDatabase::scan(const Scan& wanted, const TakeEvent& take, WallTime now) {
+    if (!open(now)) return false;
+    const auto done = store_->scan(wanted, take);
+    return done || fail(done.error(), now);
+}
+
 bool HistoryDatabase::fail(const Error& trouble, WallTime now) {
     damaged_ = trouble.kind == Error::Kind::corrupt;
     // A full disk does not harm the connection. After any other error, a new connection is safer.

@@ -31,6 +31,7 @@ class HistoryDatabase {
     bool tidy(WallTime now);
 
     std::optional<Found> find(const Query& query, WallTime now);
+    bool scan(const Scan& wanted, const TakeEvent& take, WallTime now);
 
     /// Does not count what a backlog has dropped.
     const HistoryStatus& status() const { return status_; }

@@ -48,6 +48,7 @@ class HistoryTables {
 
     Stored<Documents> documents();
     Stored<Found> find(const Query& query);
+    Stored<void> scan(const Scan& wanted, const TakeEvent& take);
 
     /// Returns the run before this one if it did not stop normally.
     Stored<std::optional<Run>> cut_off();

@@ -28,7 +28,7 @@ net::Backoff new_backoff() { return {first_retry, longest_retry}; }
 struct HistoryWriter::State {
     using Answer = std::optional<Found>;
     struct Question {
-        Query query;
+        std::function<Answer(HistoryDatabase&, WallTime now)> read;
         std::promise<Answer> answer;
     };
 
@@ -61,6 +61,8 @@ struct HistoryWriter::State {
     }
 
     void run(std::promise<Documents> recalled);
+    /// Lets the thread read, and waits for its answer.
+    Answer ask(Question question, milliseconds wait);
 
   private:
     /// Runs work that may block. Releases the lock for that time.
@@ -128,8 +130,8 @@ void HistoryWriter::State::write(std::unique_lock<std::mutex>& lock, HistoryData
 void HistoryWriter::State::answer(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper) {
     auto question = std::move(questions.front());
     questions.pop_front();
-    question.answer.set_value(run_without_lock(
-        lock, keeper, [&](WallTime now) { return keeper.find(question.query, now); }));
+    question.answer.set_value(
+        run_without_lock(lock, keeper, [&](WallTime now) { return question.read(keeper, now); }));
 }
 
 void HistoryWriter::State::write_rest(std::unique_lock<std::mutex>& lock, HistoryDatabase& keeper) {
@@ -200,23 +202,36 @@ std::optional<HistoryStatus> HistoryWriter::status() const {
     return status;
 }
 
-Found HistoryWriter::find(const Query& query) const {
-    std::future<State::Answer> answer;
+HistoryWriter::State::Answer HistoryWriter::State::ask(Question question, milliseconds wait) {
+    auto result = question.answer.get_future();
     {
-        const std::lock_guard lock(shared_->mutex);
-        const bool asked = shared_->settings.storage && shared_->status.ok &&
-                           shared_->questions.size() < questions_at_once;
-        if (asked) {
-            auto& question = shared_->questions.emplace_back(query);
-            answer = question.answer.get_future();
-            shared_->work_to_do.notify_all();
-        }
+        const std::lock_guard lock(mutex);
+        if (!settings.storage || !status.ok || questions.size() >= questions_at_once) return {};
+        questions.push_back(std::move(question));
+        work_to_do.notify_all();
     }
-    if (answer.valid() && answer.wait_for(max_wait) == std::future_status::ready) {
-        if (auto found = answer.get()) return *std::move(found);
-    }
+    return result.wait_for(wait) == std::future_status::ready ? result.get() : Answer();
+}
+
+Found HistoryWriter::find(const Query& query) const {
+    const auto read = [query](HistoryDatabase& keeper, WallTime now) {
+        return keeper.find(query, now);
+    };
+    if (auto found = shared_->ask({read, {}}, max_wait)) return *std::move(found);
     const std::lock_guard lock(shared_->mutex);
     return shared_->ring.find(query);
+}
+
+bool HistoryWriter::scan(const Scan& wanted, TakeEvent take) const {
+    const auto read = [wanted, take = std::move(take)](HistoryDatabase& keeper, WallTime now) {
+        return keeper.scan(wanted, take, now) ? Found() : State::Answer();
+    };
+    return shared_->ask({read, {}}, hanging_after).has_value();
+}
+
+std::vector<Event> HistoryWriter::recent_events() const {
+    const std::lock_guard lock(shared_->mutex);
+    return shared_->ring.for_report();
 }
 
 }  // namespace druidwatch::history

@@ -50,6 +50,13 @@ class HistoryWriter {
     /// memory. Do not call it on the loop's thread, or on a thread that serves clients.
     Found find(const Query& query) const;
 
+    /// Calls `take` on the disk's thread, in the order in which the events were recorded. Blocks
+    /// for some seconds at most. False if there is no disk, if it fails, or if it is too slow: then
+    /// `take` may still be called later.
+    bool scan(const Scan& wanted, TakeEvent take) const;
+    /// The events in memory, for a report without the disk.
+    std::vector<Event> recent_events() const;
+
   private:
     struct State;
     std::shared_ptr<State> shared_;

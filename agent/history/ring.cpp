@@ -6,14 +6,36 @@ namespace druidwatch::history {
 
 void Ring::add(std::span<const Event> events, WallTime now) {
     for (const auto& event : events) {
+        const bool is_of_parts = std::holds_alternative<PartsChange>(event.what);
+        if (is_of_parts || std::holds_alternative<AgentChange>(event.what))
+            of_parts_.push_back(event);
+        if (is_of_parts) continue;
         // An event can be reported late, as an overlap is. It still gets the place of its time.
         const auto place = std::ranges::upper_bound(events_, event.at, {}, &Event::at);
         events_.insert(place, event);
     }
-    while (!events_.empty() &&
-           (events_.size() > capacity || now - events_.front().at > Ring::span)) {
-        events_.pop_front();
+    const auto shorten = [now](std::deque<Event>& kept, std::size_t most, std::chrono::hours age) {
+        while (!kept.empty() && (kept.size() > most || now - kept.front().at > age))
+            kept.pop_front();
+    };
+    shorten(events_, capacity, span);
+    shorten(of_parts_, 4 * capacity, span + PartsChange::repeated_after);
+}
+
+std::vector<Event> Ring::for_report() const {
+    std::vector<Event> all;
+    auto other = events_.begin();
+    const auto add_others_until = [&](WallTime at) {
+        for (; other != events_.end() && other->at <= at; ++other) {
+            if (!other->cluster.empty()) all.push_back(*other);
+        }
+    };
+    for (const auto& event : of_parts_) {
+        add_others_until(event.at);
+        all.push_back(event);
     }
+    add_others_until(WallTime::max());
+    return all;
 }
 
 Found Ring::find(const Query& query) const {

@@ -16,9 +16,13 @@ class Ring {
     void add(std::span<const Event> events, WallTime now);
 
     Found find(const Query& query) const;
+    /// All events, with the changes of parts in the order in which they were recorded.
+    std::vector<Event> for_report() const;
 
   private:
     std::deque<Event> events_;  ///< oldest first
+    /// Changes of parts, starts and stops. They are apart, so that they push out no alert.
+    std::deque<Event> of_parts_;
 };
 
 }  // namespace druidwatch::history

@@ -75,6 +75,7 @@ struct Invariant {
     /// How far into the past the invariant looks. After a restart the agent does not know that
     /// past, so an alert from before the restart is kept for this time.
     milliseconds looks_back{0};
+    bool is_event = false;  ///< it tells of something that is over, such as a failover
 
     bool of_a_node = false;      ///< its verdicts and its alert are about single nodes
     bool of_a_host = false;      ///< it is violated if all nodes on a host are down

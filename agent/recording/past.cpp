@@ -13,6 +13,7 @@
 #include "recording/json_codec.hpp"
 #include "recording/microseconds.hpp"
 #include "watch/event_detector.hpp"
+#include "watch/part_recorder.hpp"
 
 namespace druidwatch::recording {
 namespace {
@@ -242,11 +243,15 @@ std::expected<Happened, std::string> what_happened(const Lines& lines, WallTime 
                                                    std::optional<config::Config> other) {
     Happened happened;
     watch::EventDetector detector;
+    watch::PartRecorder parts;
+    incidents::ReportBuilder report({from, to});
     std::shared_ptr<const config::Config> config;
     bool was_before = true;
     Replay replay(
         [&](const watch::Snapshot& snapshot) {
-            std::ranges::move(detector.new_events(snapshot), std::back_inserter(happened.events));
+            for (auto& event : detector.new_events(snapshot))
+                report.take(happened.events.emplace_back(std::move(event)));
+            for (const auto& event : parts.new_events(snapshot)) report.take(event);
             if (std::exchange(was_before, snapshot.taken.wall < from) && !was_before) {
                 happened.firing = firing_before(from, snapshot);
             }
@@ -261,6 +266,7 @@ std::expected<Happened, std::string> what_happened(const Lines& lines, WallTime 
     std::ranges::sort(happened.events, {}, &history::Event::at);
     const auto last = replay.snapshot();
     happened.end = last.taken.wall;
+    happened.report = std::move(report).finish(happened.end);
     std::ranges::copy_if(
         last.alerts(), std::back_inserter(happened.pending),
         [](const alerting::Alert& alert) { return alert.state == alerting::AlertState::pending; });

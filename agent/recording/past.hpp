@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "history/event.hpp"
+#include "incidents/report.hpp"
 #include "recording/coverage.hpp"
 #include "recording/recording_folder.hpp"
 #include "recording/replay.hpp"
@@ -56,6 +57,7 @@ struct Happened {
     std::set<std::string> clusters{};        ///< the names of all that were recorded
     WallTime end{};                          ///< when the replay ended
     Coverage coverage{};                     ///< from `from` to `to`
+    incidents::Report report{};              ///< the same
 };
 
 /// Plays a recording until `to`, or until its end. It is an error if nothing was recorded from

@@ -3,6 +3,7 @@
 #include "alerting/agent_alerts.hpp"
 #include "alerting/maintenance.hpp"
 #include "cluster/peer_reach.hpp"
+#include "watch/stored_report.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -169,7 +170,9 @@ void Agent::publish(bool changed) {
     if (listeners_.alertmanagers) snapshot->alertmanagers = listeners_.alertmanagers->status();
     if (listeners_.webhooks) snapshot->webhooks = listeners_.webhooks->status();
     if (listeners_.archive) {
-        listeners_.archive->record(event_detector_.new_events(*snapshot));
+        auto events = event_detector_.new_events(*snapshot);
+        std::ranges::move(part_recorder_.new_events(*snapshot), std::back_inserter(events));
+        listeners_.archive->record(std::move(events));
         snapshot->history = listeners_.archive->status();
     }
     if (listeners_.is_recording_written) {
@@ -196,8 +199,6 @@ void Agent::distribute_alerts(const ClusterMonitor& cluster) {
 void Agent::distribute_alerts() {
     auto* alertmanagers = listeners_.alertmanagers;
     if (alertmanagers) alertmanagers->update({}, other_alerts(), sent_by_peers_);
-    auto* webhooks = listeners_.webhooks;
-    if (webhooks) webhooks->update({}, other_alerts());
     remember({}, own_alerts_);
     const auto waits = [](const alerting::Alert& alert) {
         return (alert.state == alerting::AlertState::pending || fires_without_proof(alert)) &&
@@ -206,10 +207,18 @@ void Agent::distribute_alerts() {
     bool an_alert_waits = false;
     for (const auto& cluster : clusters_) {
         distribute_alerts(cluster);
-        if (webhooks) webhooks->update(cluster.name(), cluster.snapshot()->alerts);
         an_alert_waits = an_alert_waits || std::ranges::any_of(cluster.snapshot()->alerts, waits);
     }
     peers_.set_hurried(an_alert_waits || (alertmanagers && alertmanagers->waits_for_peers()));
+}
+
+/// Call it after `publish`, so that the incidents are as new as the alerts.
+void Agent::update_webhooks() {
+    if (!listeners_.webhooks) return;
+    listeners_.webhooks->update({}, other_alerts(), nullptr);
+    for (const auto& cluster : clusters_)
+        listeners_.webhooks->update(cluster.name(), cluster.snapshot()->alerts,
+                                    part_recorder_.incident_of(cluster.name()));
 }
 
 /// Takes the report of a peer. All agents may share one configuration file, so an agent may find
@@ -244,6 +253,10 @@ void Agent::restore(std::vector<alerting::RememberedAlert> remembered) {
     std::vector<alerting::Alert> reported;
     for (const auto& one : remembered) reported.push_back(one.alert);
     event_detector_ = EventDetector(reported);
+    // Without remembered alerts, there was no earlier run, or the disk does not answer.
+    if (listeners_.archive && !remembered.empty())
+        part_recorder_.resume(
+            read_report(*listeners_.archive, {now.wall - 1h, WallTime::max()}, now.wall));
     own_alerts_.restore(of({}), now);
     for (auto& cluster : clusters_) {
         cluster.known().restore(of(cluster.name()), now);
@@ -333,6 +346,7 @@ void Agent::work_every_second() {
         note_sent_by_peers();
         distribute_alerts();
         publish(news);
+        update_webhooks();
         if (listeners_.heartbeat && is_working()) listeners_.heartbeat->report_working();
         next_second_.emplace(loop_.wheel(), loop_.in(ClusterMonitor::renewal),
                              [this] { work_every_second(); });

@@ -15,6 +15,7 @@
 #include "probes/probe.hpp"
 #include "watch/cluster_monitor.hpp"
 #include "watch/event_detector.hpp"
+#include "watch/part_recorder.hpp"
 #include "watch/peers/peers.hpp"
 #include "watch/reload/reload_plan.hpp"
 #include "watch/reload/settings.hpp"
@@ -61,7 +62,7 @@ class Agent {
           SnapshotBoard& board, Listeners listeners = {});
     ~Agent();
 
-    /// Takes over the alerts from before a restart. Call it before `start`.
+    /// Takes over the alerts and incidents from before a restart. Call it before `start`.
     void restore(std::vector<alerting::RememberedAlert> remembered);
 
     void start();
@@ -97,6 +98,7 @@ class Agent {
     std::vector<alerting::Alert> other_alerts() const;
     void distribute_alerts(const ClusterMonitor& cluster);
     void distribute_alerts();
+    void update_webhooks();
     void remember(const std::string& cluster, const alerting::Lifecycle& lifecycle);
     void pass_windows_to_clusters();
     std::vector<config::Maintenance> windows() const;
@@ -129,6 +131,7 @@ class Agent {
     std::map<std::string, std::vector<alerting::RememberedAlert>> remembered_;  ///< by cluster
     std::optional<alerting::LocalFailure> local_failure_;
     EventDetector event_detector_;
+    PartRecorder part_recorder_;
     std::optional<Monotonic> last_answer_;
     Monotonic published_at_{};
     std::uint64_t evaluations_published_ = 0;

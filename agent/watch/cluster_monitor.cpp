@@ -8,6 +8,7 @@
 #include "watch/discovery/discovered_processes.hpp"
 #include "watch/discovery/discovered_servers.hpp"
 #include "watch/discovery/same_hosts.hpp"
+#include "watch/part_recorder.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -51,6 +52,8 @@ ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shar
       pauses_noted_until_(before ? before->pauses_noted_until_ : starts.mono) {
     if (before) {
         missed_before_ = before->missed_rounds();  // a counter never goes down
+        snapshot_ = before->snapshot_;
+        renewed_at_ = before->renewed_at_;
         known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
     }
     known_->record_into(shared_.recorded);
@@ -185,7 +188,15 @@ void ClusterMonitor::log_failure(const probes::ProbeReport& report) const {
 }
 
 void ClusterMonitor::renew_snapshot() {
-    auto renewed = known_->snapshot(shared_.loop.now());
+    const auto now = shared_.loop.now();
+    auto renewed = known_->snapshot(now);
+    const auto passed = now.mono - std::exchange(renewed_at_, now.mono);
+    if (snapshot_) {
+        auto& times = renewed.counters.part_times = snapshot_->counters.part_times;
+        const auto states = snapshot_->recorded_states();
+        for (std::size_t i = 0; i < times.size() && passed <= PartRecorder::longest_gap; ++i)
+            times[i][states[i]] += passed;
+    }
     renewed.counters.missed_rounds = missed_rounds();
     snapshot_ = std::make_shared<const ClusterSnapshot>(std::move(renewed));
 }

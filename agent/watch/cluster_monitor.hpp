@@ -109,6 +109,7 @@ class ClusterMonitor {
         certificates_as_of_;        ///< a version; nullopt after a change of nodes
     bool has_new_answers_ = false;  ///< since then, an answer has come that means something new
     std::shared_ptr<const ClusterSnapshot> snapshot_;
+    Monotonic renewed_at_{};
     std::optional<net::Timer> timer_;
     std::uint64_t missed_before_ = 0;  ///< missed rounds of probes that were removed
 };

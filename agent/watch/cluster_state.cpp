@@ -187,13 +187,16 @@ ClusterSnapshot ClusterState::snapshot(Instant now) const {
     for (auto& alert : its_alerts)
         alert.in_maintenance = alerting::in_maintenance(maintenance_, alert, now.wall);
     auto health = health_of(view_, evaluated_.rows(), headroom, its_alerts, now);
+    const auto in_maintenance = parts_in_maintenance(
+        view_.name, health, its_alerts, alerting::open_windows(maintenance_, now.wall));
     return {.view = view_,
             .evaluated = evaluated_,
             .headroom = std::move(headroom),
             .health = std::move(health),
             .complete = complete(),
             .counters = counters_,
-            .alerts = std::move(its_alerts)};
+            .alerts = std::move(its_alerts),
+            .in_maintenance = in_maintenance};
 }
 
 void ClusterState::count_answer(const probes::ProbeReport& report) {

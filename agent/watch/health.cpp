@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "alerting/maintenance.hpp"
 #include "analysis/brokers.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/failover_manager.hpp"
@@ -35,7 +36,7 @@ bool is_open_fault(const Alert& alert) {
 /// A consequence is left out while its cause is an open fault, too. It may outlast the cause.
 bool is_reported_by_its_cause(const Alert& alert, const std::vector<Alert>& alerts) {
     return !alert.probable_cause.empty() && std::ranges::any_of(alerts, [&](const Alert& other) {
-        return is_open_fault(other) &&
+        return is_open_fault(other) && other.severity <= alert.severity &&
                invariants::to_string({other.key.tier, other.key.name}) == alert.probable_cause;
     });
 }
@@ -73,8 +74,13 @@ std::string spare_nodes(const cluster::ClusterView& view, const std::vector<Head
 }
 
 bool is_critical_now(const Alert& alert) {
+    return alert.severity == Severity::critical && !alert.in_maintenance && is_present(alert);
+}
+
+/// Whether a critical alert from before a restart waits for the proof of its fault or of its end.
+bool is_critical_in_doubt(const Alert& alert) {
     return alert.severity == Severity::critical && !alert.in_maintenance &&
-           alert.state != AlertState::resolved;
+           alert.state == AlertState::firing && alert.unproved && !alert.over;
 }
 
 /// How a part is evaluated.
@@ -195,7 +201,9 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
         return is_critical_now(alert) && part.has(alert.key.tier);
     };
     if (std::ranges::any_of(input.alerts, is_its)) return PartState::broken;
-    bool is_proved = true;
+    bool is_proved = std::ranges::none_of(input.alerts, [&](const Alert& alert) {
+        return is_critical_in_doubt(alert) && part.has(alert.key.tier);
+    });
     for (const auto& [tier, nodes] : input.headroom) {
         if (!part.has(tier)) continue;
         if (nodes.value_or(0) < 0) return PartState::broken;
@@ -234,10 +242,19 @@ PartState state_of_ingestion(const HealthInput& input) {
         const auto* verdict = input.verdict_of(id);
         return verdict && verdict->state == State::violated;
     };
-    if (has(stopped) || has(lost) || has(not_publishing) ||
+    // A stream that was stopped stays so until it is proved to be read, also if its Overlord is
+    // gone.
+    const auto has_alert = [&](auto condition) {
+        return std::ranges::any_of(input.alerts, [&](const Alert& alert) {
+            return condition(alert) && alert.key.tier == Tier::ingestion;
+        });
+    };
+    if (has(stopped) || has(lost) || has(not_publishing) || has_alert(is_critical_now) ||
         is_violated(invariants::rows::tasks_wait))
         return PartState::broken;
-    if (has(unknown) || is_violated(invariants::rows::lost_worker)) return PartState::unknown;
+    if (has(unknown) || has_alert(is_critical_in_doubt) ||
+        is_violated(invariants::rows::lost_worker))
+        return PartState::unknown;
     const auto& druid = input.view.druid;
     constexpr auto overlord = cluster::Role::overlord;
     if (all.empty() && watches_role<overlord>(input.view) &&
@@ -315,22 +332,31 @@ std::optional<std::string> what_is_wrong(const HealthInput& input, const std::st
                                          std::string& fault_age) {
     const auto& alerts = input.alerts;
     const auto& name = input.view.name;
-    const auto worst = std::ranges::find_if(alerts, [&](const Alert& alert) {
+    const auto counts = [&](const Alert& alert) {
         return is_open_fault(alert) && !is_reported_by_its_cause(alert, alerts);
+    };
+    auto worst = std::ranges::find_if(alerts, [&](const Alert& alert) {
+        return counts(alert) &&
+               (alert.severity == Severity::critical || parts_broken_by(alert).any());
     });
+    if (worst == alerts.end()) worst = std::ranges::find_if(alerts, counts);
     const bool is_outage_proved = worst != alerts.end() && worst->severity == Severity::critical &&
                                   !lacks_witness(*worst, input);
     if (const auto* silence = is_outage_proved ? nullptr : silent_service(input))
         return fmt::format("{} may have an outage. {}", name, silence->text);
     if (worst != alerts.end()) {
-        fault_age = ", for " + human(input.now.wall - worst->violated_since);
+        const auto* row = invariants::find({worst->key.tier, worst->key.name});
+        if (!row || !row->is_event)
+            fault_age = ", for " + human(input.now.wall - worst->violated_since);
         const auto fault = fmt::format("{} {}{}.", name, phrase_of(*worst), fault_age);
         // A missing proof may hide an outage. That is worse than a gap in what the agent sees.
         if (worst->key.tier == Tier::agent && !doubt.empty())
             return fmt::format("It is not known whether {} is healthy.{} {}", name, doubt, fault);
         return fault + doubt;
     }
-    const auto firing = std::ranges::find_if(alerts, is_critical_now);
+    const auto firing = std::ranges::find_if(alerts, [](const Alert& alert) {
+        return is_critical_now(alert) || is_critical_in_doubt(alert);
+    });
     if (firing == alerts.end()) return {};
     return fmt::format("{} has a critical alert that still fires. It says: {}", input.view.name,
                        firing->summary);
@@ -385,18 +411,46 @@ std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInpu
 
 }  // namespace
 
-std::string_view name_of(PartState state) {
-    switch (state) {
-        case PartState::proved:
-            return "proved";
-        case PartState::broken:
-            return "broken";
-        case PartState::unknown:
-            return "unknown";
-        case PartState::not_watched:
-            return "not_watched";
+history::PartSet parts_broken_by(const Alert& alert) {
+    using namespace invariants::rows;
+    const invariants::InvariantId id{alert.key.tier, alert.key.name};
+    const auto* row = invariants::find(id);
+    // An outage stays an outage if the operator has lowered its severity.
+    const bool is_grave =
+        alert.severity == Severity::critical || (row && row->severity == Severity::critical);
+    history::PartSet parts;
+    for (std::size_t i = 0; i < part_rules.size(); ++i)
+        parts[i] = is_grave && part_rules[i].has(id.tier);
+    parts[part_rules.size()] = id.tier == Tier::ingestion || id == other_stream_stopped ||
+                               id == not_published || id == tasks_wait;
+    return parts;
+}
+
+history::PartSet parts_in_maintenance(const std::string& cluster, const Health& health,
+                                      const std::vector<Alert>& alerts,
+                                      const std::vector<config::Maintenance>& open_windows) {
+    if (open_windows.empty()) return {};
+    history::PartSet covered;
+    history::PartSet uncovered;
+    for (const auto& alert : alerts) {
+        if (is_present(alert))
+            (alert.in_maintenance ? covered : uncovered) |= parts_broken_by(alert);
     }
-    std::unreachable();
+    const auto has_window = [&](Tier tier) {
+        return std::ranges::any_of(open_windows, [&](const auto& window) {
+            return alerting::has_labels(
+                {{"druid_cluster", cluster}, {"tier", std::string(name_of(tier))}}, window.match);
+        });
+    };
+    for (std::size_t i = 0; i < health.parts.size(); ++i) {
+        const auto state = health.parts[i].state;
+        if (state == PartState::not_watched) uncovered.set(i);
+        if (state != PartState::proved &&
+            (i < part_rules.size() ? std::ranges::any_of(part_rules[i].tiers, has_window)
+                                   : has_window(Tier::ingestion)))
+            covered.set(i);
+    }
+    return covered & ~uncovered;
 }
 
 Health health_of(const cluster::ClusterView& view,
@@ -407,7 +461,7 @@ Health health_of(const cluster::ClusterView& view,
     Health health;
     health.parts.reserve(part_rules.size() + 1);
     bool is_broken = std::ranges::any_of(alerts, is_critical_now);
-    bool is_proved = true;
+    bool is_proved = std::ranges::none_of(alerts, is_critical_in_doubt);
     std::string why;
     for (const auto& rule : part_rules) {
         const auto state = state_of(rule, input);

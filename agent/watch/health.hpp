@@ -5,20 +5,14 @@
 #include <vector>
 
 #include "alerting/alert.hpp"
+#include "config/config.hpp"
+#include "history/parts.hpp"
 #include "invariants/evaluation.hpp"
 #include "invariants/headroom.hpp"
 
 namespace druidwatch::watch {
 
-/// What is known of one part of a cluster.
-enum class PartState {
-    proved,       ///< fresh answers show that it works
-    broken,       ///< it has stopped, or it has a critical alert
-    unknown,      ///< the agent has asked in vain
-    not_watched,  ///< the file does not name it
-};
-
-std::string_view name_of(PartState state);
+using history::PartState;
 
 struct Part {
     std::string_view name;  ///< the name of a tier, "queries" or "data"
@@ -45,6 +39,15 @@ Health health_of(const cluster::ClusterView& view,
                  const std::vector<invariants::EvaluatedInvariant>& evaluated,
                  const std::vector<invariants::Headroom>& headroom,
                  const std::vector<alerting::Alert>& alerts, Instant now);
+
+/// The parts that the fault of this alert breaks.
+history::PartSet parts_broken_by(const alerting::Alert& alert);
+
+/// The parts whose time counts as maintenance: they are not proved, and a window covers them. A
+/// fault outside of all windows is never maintenance.
+history::PartSet parts_in_maintenance(const std::string& cluster, const Health& health,
+                                      const std::vector<alerting::Alert>& alerts,
+                                      const std::vector<config::Maintenance>& open_windows);
 
 /// A watched part that is broken or unknown.
 struct UnprovedPart : Part {

@@ -13,6 +13,13 @@ void Histogram::observe(double value) {
     sum += value;
 }
 
+history::ByPart<PartState> ClusterSnapshot::recorded_states() const {
+    history::ByPart<PartState> states{};
+    for (std::size_t i = 0; i < health.parts.size(); ++i)
+        states[i] = in_maintenance[i] ? PartState::maintenance : health.parts[i].state;
+    return states;
+}
+
 std::vector<std::reference_wrapper<const alerting::Alert>> Snapshot::alerts() const {
     std::vector<std::reference_wrapper<const alerting::Alert>> all(other_alerts.begin(),
                                                                    other_alerts.end());

@@ -15,6 +15,7 @@
 
 #include "alerting/delivery/receiver_status.hpp"
 #include "history/status.hpp"
+#include "incidents/state_times.hpp"
 #include "invariants/evaluation.hpp"
 #include "invariants/headroom.hpp"
 #include "watch/health.hpp"
@@ -45,6 +46,7 @@ struct ClusterCounters {
     std::map<Tier, std::uint64_t> leader_changes;
     std::map<Tier, Histogram> failover_duration;
     std::uint64_t missed_rounds = 0;
+    history::ByPart<incidents::StateTimes> part_times{};
 };
 
 /// One cluster as it was known and evaluated at one moment.
@@ -57,6 +59,10 @@ struct ClusterSnapshot {
     bool complete = false;
     ClusterCounters counters{};
     std::vector<alerting::Alert> alerts{};  ///< pending, firing and lately resolved, worst first
+    history::PartSet in_maintenance{};      ///< see `parts_in_maintenance`
+
+    /// The states of the parts for the history and the counters, in which maintenance counts apart.
+    history::ByPart<PartState> recorded_states() const;
 };
 
 /// The clusters of a snapshot. Copies share them, because most clusters do not change between two

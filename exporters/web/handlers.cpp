@@ -17,12 +17,6 @@
 namespace druidwatch::exporters {
 namespace {
 
-Response json_response(std::string body) {
-    return {.content_type = "application/json",
-            .body = std::move(body),
-            .headers = {{"Cache-Control", "no-store"}}};
-}
-
 Response not_yet() { return error_response(503, "nothing has been watched yet"); }
 
 Response response_of(const EmbeddedFile& file, std::string_view content_type) {
@@ -51,11 +45,6 @@ Response event_stream(EventForm form) {
     return {.content_type = "text/event-stream",
             .headers = {{"Cache-Control", "no-store"}, {"X-Accel-Buffering", "no"}},
             .event_stream = form};
-}
-
-boost::asio::awaitable<Response> looked_up(HistoryLookup& lookup, history::Query query) {
-    const auto found = co_await lookup.find(query);
-    co_return json_response(boost::json::serialize(history_json(query, found, lookup.status())));
 }
 
 boost::asio::awaitable<Response> reloaded(const ReloadRequests& requests) {
@@ -168,13 +157,10 @@ Response alerts(const Request&, const Context& context, std::string_view) {
 Response history_of(const Request& request, const Context& context, std::string_view) {
     const auto query = read_history_query(request.query(), context.now.wall);
     if (!query) return error_response(400, query.error());
-    if (!context.history) return error_response(503, "no history is kept here");
-    if (!context.history->has_room()) {
-        return error_response(503, "too many look-ups are running: try again later");
-    }
-    return {.later = [&lookup = *context.history, wanted = *query] {
-        return looked_up(lookup, wanted);
-    }};
+    return from_history(context, [wanted = *query](const history::HistoryWriter& archive) {
+        const auto found = archive.find(wanted);
+        return json_response(boost::json::serialize(history_json(wanted, found, archive.status())));
+    });
 }
 
 Response configuration(const Request&, const Context& context, std::string_view) {

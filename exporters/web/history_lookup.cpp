@@ -9,14 +9,14 @@ namespace druidwatch::exporters {
 
 namespace asio = boost::asio;
 
-asio::awaitable<history::Found> HistoryLookup::find(history::Query query) {
+asio::awaitable<Response> HistoryLookup::ask(Question question) {
     const Counted counted(under_way_);
     if (!thread_) thread_.emplace(1);
-    co_return co_await asio::co_spawn(*thread_, look_up(std::move(query)), asio::use_awaitable);
+    co_return co_await asio::co_spawn(*thread_, look_up(std::move(question)), asio::use_awaitable);
 }
 
-asio::awaitable<history::Found> HistoryLookup::look_up(history::Query query) {
-    auto found = archive_->find(query);
+asio::awaitable<Response> HistoryLookup::look_up(Question question) {
+    auto found = question(*archive_);
     co_return found;
 }
 
@@ -24,6 +24,15 @@ void HistoryLookup::stop() {
     if (!thread_) return;
     thread_->stop();
     thread_.reset();
+}
+
+Response from_history(const Context& context, HistoryLookup::Question question) {
+    if (!context.history) return error_response(503, "no history is kept here");
+    if (!context.history->has_room())
+        return error_response(503, "too many look-ups are running: try again later");
+    return {.later = [&lookup = *context.history, question = std::move(question)] {
+        return lookup.ask(question);
+    }};
 }
 
 }  // namespace druidwatch::exporters

@@ -6,14 +6,17 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "exporters/routes.hpp"
 #include "history/history_writer.hpp"
 
 namespace druidwatch::exporters {
 
-/// Answers questions to the history for /api/v1/history. It has a thread of its own, so that a slow
+/// Answers questions to the history. It has a thread of its own, so that a slow
 /// disk does not delay a scrape.
 class HistoryLookup {
   public:
+    using Question = std::function<Response(const history::HistoryWriter&)>;
+
     static constexpr std::size_t at_once = 16;
 
     explicit HistoryLookup(std::shared_ptr<const history::HistoryWriter> archive)
@@ -26,20 +29,21 @@ class HistoryLookup {
     bool has_room() const { return under_way_ < at_once; }
 
     /// Must be called on the web server's thread, and only if `has_room`.
-    boost::asio::awaitable<history::Found> find(history::Query query);
-
-    std::optional<history::HistoryStatus> status() const { return archive_->status(); }
+    boost::asio::awaitable<Response> ask(Question question);
 
     /// Waits for the question that is being answered. Call it while the server's loop still exists,
     /// because those who wait are destroyed here. Ask nothing after this.
     void stop();
 
   private:
-    boost::asio::awaitable<history::Found> look_up(history::Query query);
+    boost::asio::awaitable<Response> look_up(Question question);
 
     std::shared_ptr<const history::HistoryWriter> archive_;
     std::size_t under_way_ = 0;                       ///< used only on the web server's thread
     std::optional<boost::asio::thread_pool> thread_;  ///< made for the first question
 };
+
+/// Answers later, with what `question` returns on the look-up's thread.
+Response from_history(const Context& context, HistoryLookup::Question question);
 
 }  // namespace druidwatch::exporters

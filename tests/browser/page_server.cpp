@@ -18,6 +18,7 @@
 #include "support/story.hpp"
 #include "support/temporary_folder.hpp"
 #include "watch/event_detector.hpp"
+#include "watch/part_recorder.hpp"
 
 using namespace druidwatch;
 
@@ -66,6 +67,7 @@ int main(int argc, char** argv) {
     if (age > 0s) archive->record(test::reported_day("production", begin.wall - age));
     archive->record(test::reported_day("production", begin.wall));
     watch::EventDetector chronicle;
+    watch::PartRecorder parts;
     watch::SnapshotBoard board;
     exporters::WebServer server(
         {.listen_addresses = {"127.0.0.1:0"},
@@ -83,6 +85,7 @@ int main(int argc, char** argv) {
     do {
         const auto next = std::make_shared<const watch::Snapshot>(story.until(at++).snapshot());
         archive->record(chronicle.new_events(*next));
+        archive->record(parts.new_events(*next));
         board.publish(next);
     } while (poll(&input, 1, second) == 0);
     server.stop();

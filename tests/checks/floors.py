@@ -12,8 +12,9 @@ FLOORS = [
     {"config", "os"},
     {"cluster", "net"},
     {"analysis"},
-    {"probes", "invariants"},
-    {"alerting", "history"},
+    {"probes", "invariants", "history"},
+    {"incidents"},
+    {"alerting"},
     {"watch"},
     {"recording", "stopping"},
     {"exporters"},
@@ -22,7 +23,7 @@ FLOORS = [
 FLOOR_OF = {room: floor for floor, rooms in enumerate(FLOORS) for room in rooms}
 
 # Rooms of values in, values out: what talks to the outside has no business there.
-PURE = {"base", "config", "cluster", "analysis", "invariants"}
+PURE = {"base", "config", "cluster", "analysis", "invariants", "incidents"}
 INPUT_OUTPUT = re.compile(r"boost/(asio|beast)|curl/|libpq-fe|mysql|mariadb|zookeeper/|sqlite3|sys/socket|netinet/")
 
 # Headers that cost seconds in every file that sees them.

@@ -29,13 +29,16 @@ Agent::Agent(World& world, int number, Network::Monitoring monitoring, Memory me
       loop_([this] { return network_.now(); }, {}, std::bind_front(&Network::look_up, &network_)),
       agent_(gates_, http_, read_file(), {.agent = fmt::format("agent{}:19105", number)}, board_,
              {.alertmanagers = &alertmanagers_,
+              .webhooks = &webhooks_,
               .remember = [this](const auto& cluster,
-                                 const auto& alerts) { memory_[cluster] = alerts; },
+                                 const auto& alerts) { memory_.alerts[cluster] = alerts; },
+              .archive = memory_.archive,
               .record = std::move(record)}) {
     std::vector<alerting::RememberedAlert> remembered;
-    for (const auto& [cluster, alerts] : memory_)
+    for (const auto& [cluster, alerts] : memory_.alerts)
         remembered.insert(remembered.end(), alerts.begin(), alerts.end());
     agent_.restore(std::move(remembered));
+    for (const auto& [group, documents] : std::map(memory_.of_chat)) webhooks_.restore(documents);
     agent_.start();
 }
 
@@ -43,6 +46,11 @@ watch::SettingsPtr Agent::read_file() {
     edition_of_file_ = network_.world.edition_of_file;
     auto config = config_of(network_.world);
     alertmanagers_.set_alertmanagers(config.alerting.alertmanagers);
+    if (memory_.archive)
+        webhooks_.set_targets(
+            {{.settings = {.url_file = "chat.url", .format = config::WebhookFormat::slack},
+              .url = "http://chat/"}},
+            config);
     logins_->something_changed();
     return settings_ = std::make_shared<watch::Settings>(
                watch::Settings{.config = std::move(config), .logins = logins_});

@@ -17,7 +17,11 @@ std::expected<config::Config, std::string> read_config(const std::string& file);
 class Agent {
   public:
     /// What it keeps for its next start.
-    using Memory = std::map<std::string, std::vector<alerting::RememberedAlert>>;
+    struct Memory {
+        std::map<std::string, std::vector<alerting::RememberedAlert>> alerts;
+        std::map<std::string, history::Documents> of_chat;
+        history::HistoryWriter* archive;  ///< an agent without one has no chat either
+    };
     using Recorder = std::function<void(watch::SnapshotPtr, watch::InputEvents)>;
 
     /// `number` is 1 or 2.
@@ -55,6 +59,9 @@ class Agent {
     net::HttpClient http_{loop_};
     watch::SnapshotBoard board_;
     alerting::AlertmanagerClient alertmanagers_{loop_, http_, {}};
+    alerting::Webhooks webhooks_{loop_, http_, {}, [this](auto documents, const auto& group) {
+                                     memory_.of_chat[group] = std::move(documents);
+                                 }};
     watch::SettingsPtr settings_;
     watch::Agent agent_;
     stopping::Adviser adviser_{gates_, board_, [this] { return settings_; }};

@@ -3,6 +3,8 @@
 #include <fmt/ranges.h>
 
 #include "exporters/web/api/documents.hpp"
+#include "simulation/judge/chat.hpp"
+#include "simulation/judge/downtime.hpp"
 #include "simulation/judge/judge.hpp"
 #include "simulation/judge/notifications.hpp"
 #include "simulation/judge/recorded.hpp"
@@ -79,6 +81,7 @@ class Story {
             is_over = is_over_now();
         }
         if (explains_) tell_verdicts();
+        if (running_agent()) downtime_.compare_with_health();
         if (recorded_) recorded_->check_replay(world_.now, report_);
         report_.tally.played = world_.now - scenario_begins;
         return std::move(report_);
@@ -88,13 +91,14 @@ class Story {
     void tell(std::string_view text) { report_.tell(world_.now, text); }
 
     void plan(const Step& step) {
-        const bool is_command = Operator::is_command(step);
+        const bool is_command = Operator::is_command(step) || step.verb == "report";
         const auto* fault = is_command ? nullptr : &fault_of(step, world_);
         for (const auto time : step.times) {
             const auto at = scenario_begins + time;
             last_step_at_ = std::max(last_step_at_, at + step.lasts.value_or(0s));
             if (is_command) {
                 events_.emplace(at, [=, this] {
+                    if (step.verb == "report") return print_report();
                     operator_.run(step, running_agent(), [this] { users_.check_was_ok(); });
                 });
             } else {
@@ -102,6 +106,11 @@ class Story {
                 faults_ += step.verb == "reload" || step.verb == "start" ? 0 : 1;
             }
         }
+    }
+
+    void print_report() {
+        report_.outcomes.push_back({"report", downtime_.compare_with_model(), world_.now});
+        report_.outcomes.push_back({"chat", chat_.summary(), world_.now});
     }
 
     void begin(const Fault& fault, const Step& step) {
@@ -170,7 +179,10 @@ class Story {
     }
 
     void start_first() {
-        auto memory = first_ ? first_->memory() : Agent::Memory();
+        auto memory = first_ ? first_->memory() : Agent::Memory{.archive = &archive_};
+        if (first_)
+            archive_.record({{.at = first_->snapshot()->taken.wall,
+                              .what = history::AgentChange{.stopped = true}}});
         operator_.leave_agent();
         first_.reset();
         if (restarts_ > 0) recorded_.reset();
@@ -182,6 +194,10 @@ class Story {
     Result<net::HttpResponse> answer(std::string_view host, const net::HttpRequest& request) {
         if (host == "alertmanager") {
             alertmanager_.take(request.body);
+            return http(200);
+        }
+        if (host == "chat") {
+            chat_.take(request.body, world_.now);
             return http(200);
         }
         const auto& agent = host == "agent1" ? first_ : second_;
@@ -197,6 +213,9 @@ class Story {
     void judge() {
         const auto now = world_.now;
         if (play_.is_judged) judge_.step();
+        const auto* seen = running_agent() ? &first_->snapshot()->clusters.front() : nullptr;
+        downtime_.step(seen);
+        chat_.step(seen, now);
         for (const auto& [name, alert] : alertmanager_.take_changes()) {
             note_change(name, alert);
             if (!alert.fires() || !play_.is_judged) continue;
@@ -286,6 +305,9 @@ class Story {
     Judge judge_{world_, past_, alertmanager_, report_};
     std::optional<Notifications> notifications_;  ///< if the story has only one fault
     std::optional<Recorded> recorded_;
+    history::HistoryWriter archive_{{}, [] { return Instant{{}, story_begins}; }};  ///< in memory
+    Downtime downtime_{world_, archive_, report_};
+    Chat chat_{report_};
     std::multimap<Time, std::function<void()>> events_;
     std::map<std::string, std::size_t> shown_;  ///< the outcome of each alert that fires
     int faults_ = 0;

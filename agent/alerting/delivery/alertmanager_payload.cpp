@@ -5,7 +5,7 @@
 #include <boost/json.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "alerting/runbooks.hpp"
 #include "base/utf8.hpp"
@@ -49,6 +49,7 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
         {"summary", alert.summary},
         {"description", alert.description},
         {"evidence", lines_of(alert.evidence)},
+        {"nodes", fmt::format("{}", fmt::join(alert.nodes, ", "))},
         {"probable_cause", alert.probable_cause},
         {"probable_cause_text", invariants::describe_cause(alert.probable_cause)},
         {"related", invariants::describe_related(alert.key.tier, alert.probable_cause)},
@@ -56,6 +57,11 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
     if (!is_watchdog(alert)) {
         annotations.emplace("violated_since", rfc3339(alert.violated_since));
         annotations.emplace("first_step", first_step(alert));
+    }
+    if (alert.over) {
+        annotations.emplace("over_since", rfc3339(alert.over->since));
+        annotations.emplace("lasted", human(std::max(alert.over->since, alert.violated_since) -
+                                            alert.violated_since));
     }
     if (!links.runbooks.empty()) {
         const auto runbook = invariants::runbook_of({alert.key.tier, alert.key.name});

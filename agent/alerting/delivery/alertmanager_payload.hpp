@@ -29,7 +29,8 @@ std::string link_to_runbook(std::string_view runbooks, std::string_view runbook)
 inline constexpr milliseconds ends_ahead = 4min;
 
 /// summary, description, first_step, runbook_url, evidence, related, probable_cause,
-/// probable_cause_text, violated_since and agent; without those that are empty.
+/// probable_cause_text, nodes, violated_since, over_since, lasted and agent; without those that are
+/// empty.
 std::map<std::string, std::string> annotations_of(const Alert& alert, const AgentLinks& links);
 
 /// The body of POST /api/v2/alerts, for alerts that fire or have resolved. `now` is the time by

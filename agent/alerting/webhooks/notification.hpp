@@ -1,8 +1,29 @@
 #pragma once
 
+#include <set>
+
 #include "alerting/alert.hpp"
+#include "incidents/incident.hpp"
 
 namespace druidwatch::alerting {
+
+/// What a chat must know of an open incident. If the chat lacks some of it, it gets an update.
+struct Topics {
+    std::set<std::string> faults;
+    std::string step;  ///< what to do first; empty if only the proof of the end is missing
+
+    bool covers(const Topics& other) const {
+        return step == other.step && std::ranges::includes(faults, other.faults);
+    }
+};
+
+struct IncidentNews {
+    incidents::Incident incident{};  ///< has no cluster if the history has lost it
+    Topics topics{};
+    std::vector<Alert> faults{};       ///< the one to repair first comes first
+    std::set<std::string> warnings{};  ///< the summaries of those that are held back
+    bool is_update = false;
+};
 
 /// An alert as a webhook gets it.
 struct NotifiedAlert : Alert {
@@ -11,6 +32,7 @@ struct NotifiedAlert : Alert {
     LabelSet labels{};
     /// The alert resolves because the configuration has changed. Its fault may still be there.
     bool is_withdrawn = false;
+    std::optional<IncidentNews> news{};  ///< set if it stands for an incident: see `ChatIncident`
 };
 
 /// One message to a webhook, about one cluster.
@@ -20,7 +42,8 @@ struct Notification {
     std::vector<NotifiedAlert> still_firing{};  ///< those of earlier messages
     std::size_t left_out = 0;                   ///< how many more alerts of the cluster fire
     bool is_brief = false;                      ///< without descriptions and evidence
-    std::string filler{};  ///< a last line for a chat; only `test-alert` has one
+    std::string filler{};             ///< a last line for a chat; only `test-alert` has one
+    bool is_during_incident = false;  ///< then the end of an alert must not look like an all-clear
 };
 
 }  // namespace druidwatch::alerting

@@ -37,6 +37,7 @@ void shorten(std::vector<NotifiedAlert>& list, std::ptrdiff_t least, const auto&
 }  // namespace
 
 void WebhookOutbox::Entry::resolve(WallTime at, bool is_withdrawn) {
+    is_held = false;
     if (alert.state == AlertState::resolved) return;
     alert.state = AlertState::resolved;
     alert.resolved_at = at;
@@ -44,29 +45,56 @@ void WebhookOutbox::Entry::resolve(WallTime at, bool is_withdrawn) {
 }
 
 bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> alerts,
-                           const LabelSet& own_labels, Monotonic now) {
+                           const LabelSet& own_labels, Monotonic now,
+                           const incidents::Incident* incident) {
     auto& state = clusters_[cluster];
-    const auto selected = state.selector.select(alerts, settings_.least, now);
+    auto unsent = state.selector.select(alerts, settings_.least, now);
     std::map<AlertKey, const Alert*> current;
+    for (const auto& alert : alerts) current[alert.key] = &alert;
+    // Neither an inhibition nor a maintenance window resolves an alert that was sent.
+    const auto was_sent = [&](const LabelSet& labels) {
+        return state.entries.contains(labels) && state.entries[labels].may_be_open();
+    };
+    bool has_forgotten = false;
+    if (settings_.tells_incidents) {
+        std::erase_if(unsent, [&](const AlertKey& key) {
+            return was_sent(labels_of(*current[key], own_labels));
+        });
+        state.incident.update(alerts, incident, unsent, now);
+        state.is_broken = incident && !incident->ended && incident->has(history::PartState::broken);
+        has_forgotten = update_incident(state);
+    }
     std::set<LabelSet> firing;
     for (const auto& alert : alerts) {
-        current[alert.key] = &alert;
         if (alert.state != AlertState::firing) continue;
         auto labels = labels_of(alert, own_labels);
-        // Neither an inhibition nor a maintenance window resolves an alert that was sent.
-        const bool was_sent = state.entries.contains(labels) && state.entries[labels].may_be_open();
-        if (!was_sent && !selected.contains(alert.key)) continue;
+        if (!was_sent(labels) && !unsent.contains(alert.key)) continue;
         state.entries[labels].alert = {alert, labels};
         firing.insert(std::move(labels));
     }
     for (auto& [labels, entry] : state.entries) {
-        if (firing.contains(labels)) continue;
+        if (firing.contains(labels) || (entry.alert.news && settings_.tells_incidents)) continue;
         const auto* alert = current[entry.alert.key];
         const bool has_resolved = alert && alert->state == AlertState::resolved;
         const bool has_other_labels = alert && alert->state == AlertState::firing;
         entry.resolve(has_resolved ? alert->resolved_at : ends_when_sent, has_other_labels);
     }
-    return forget_finished(state);
+    return forget_finished(state) || has_forgotten;
+}
+
+/// Returns true if it has forgotten a fault, which is then news again if it returns.
+bool WebhookOutbox::update_incident(Cluster& cluster) {
+    const auto& alert = cluster.incident.alert();
+    if (!alert || (!cluster.incident.is_open() && !cluster.entries.contains(alert->labels)))
+        return false;
+    auto& entry = cluster.entries[alert->labels];
+    entry.alert = *alert;
+    entry.alert.news->is_update = entry.at_receiver == AlertState::firing;
+    // If the chat was down at the end of the incident, the next one may have begun.
+    entry.is_held = cluster.is_broken && !cluster.incident.is_open();
+    return std::erase_if(entry.told.faults, [&](const auto& one) {
+               return !alert->news->topics.faults.contains(one);
+           }) > 0;
 }
 
 void WebhookOutbox::keep_only(const std::set<std::string>& clusters) {
@@ -74,6 +102,7 @@ void WebhookOutbox::keep_only(const std::set<std::string>& clusters) {
         if (clusters.contains(name)) continue;
         for (auto& [labels, entry] : cluster.entries) entry.resolve(ends_when_sent, true);
         cluster.selector = {};
+        cluster.incident = {};
         forget_finished(cluster);
     }
 }
@@ -96,7 +125,7 @@ void WebhookOutbox::forget_failures() {
 std::optional<Monotonic> WebhookOutbox::due_at(const Entry& entry) const {
     // The receiver could process two open requests about one alert in the wrong order.
     if (!entry.differs() || entry.is_being_sent || entry.open_repetitions > 0) return {};
-    if (has_ordinary_request_ && !is_urgent(entry.alert)) return {};
+    if (entry.is_held || (has_ordinary_request_ && !is_urgent(entry.alert))) return {};
     const auto spacing = std::max(settings_.spacing, has_open_requests() ? careful_spacing : 0ms);
     return std::max({entry.attempts.not_before, paused_until_, last_request_ + spacing});
 }
@@ -130,7 +159,7 @@ std::vector<const WebhookOutbox::Entry*> WebhookOutbox::most_urgent(Monotonic no
     std::ranges::sort(due, {}, [](const Entry* entry) {
         const auto& key = entry->alert.key;
         // The catalog begins with the tiers that the others need.
-        return std::tuple(entry->alert.state, entry->alert.severity,
+        return std::tuple(!entry->alert.news, entry->alert.state, entry->alert.severity,
                           invariants::find({key.tier, key.name}), key);
     });
     return due;
@@ -139,6 +168,8 @@ std::vector<const WebhookOutbox::Entry*> WebhookOutbox::most_urgent(Monotonic no
 Notification WebhookOutbox::compose(const std::vector<const Entry*>& entries) const {
     const auto most_alerts = entries.front()->attempts.most_alerts;
     Notification message{.cluster = entries.front()->alert.key.cluster};
+    const auto& cluster = clusters_.at(message.cluster);
+    message.is_during_incident = cluster.is_broken || cluster.incident.is_open();
     const auto fits = [&] { return settings_.fits(message); };
     for (const auto* entry : entries) {
         message.news.push_back(entry->alert);
@@ -149,7 +180,7 @@ Notification WebhookOutbox::compose(const std::vector<const Entry*>& entries) co
 
     std::ptrdiff_t firing = 0;
     const bool may_repeat = settings_.repeats_firing && most_alerts == unlimited;
-    for (const auto& [labels, entry] : clusters_.at(message.cluster).entries) {
+    for (const auto& [labels, entry] : cluster.entries) {
         if (entry.alert.state != AlertState::firing) continue;
         ++firing;
         if (may_repeat && !entry.differs() && !entry.is_being_sent &&
@@ -188,6 +219,7 @@ void WebhookOutbox::report(const Notification& sent, const SendResult& result, M
         entry.is_being_sent = false;
         if (outcome == delivered) {
             entry.at_receiver = alert.state;
+            if (alert.news) entry.told = alert.news->topics;
             attempts = {.most_alerts = attempts.most_alerts};
         } else if (outcome == content_refused && attempts.most_alerts > 0) {
             attempts.most_alerts = sent.news.size() / (sent.still_firing.empty() ? 2 : 1);
@@ -223,8 +255,9 @@ bool WebhookOutbox::has_failed_alerts() const {
 std::vector<WebhookOutbox::OpenAlert> WebhookOutbox::open_alerts(const std::string& cluster) const {
     std::vector<OpenAlert> open;
     for (const auto& [labels, entry] : clusters_.at(cluster).entries) {
-        if (entry.may_be_open())
-            open.push_back({entry.alert, entry.at_receiver.has_value() && !entry.is_being_sent});
+        if (!entry.may_be_open()) continue;
+        open.push_back({entry.alert, entry.at_receiver.has_value() && !entry.is_being_sent});
+        if (entry.alert.news) open.back().alert.news->topics = entry.told;
     }
     return open;
 }
@@ -234,6 +267,9 @@ void WebhookOutbox::restore(const OpenAlert& open) {
     entry.alert = open.alert;
     entry.alert.state = AlertState::firing;  // until `update` or `keep_only` says otherwise
     entry.at_receiver = open.is_confirmed ? std::optional(AlertState::firing) : std::nullopt;
+    if (!open.alert.news) return;
+    entry.told = open.alert.news->topics;
+    clusters_[open.alert.key.cluster].incident.restore(entry.alert);
 }
 
 }  // namespace druidwatch::alerting

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "alerting/webhooks/alert_selector.hpp"
+#include "alerting/webhooks/chat_incident.hpp"
 #include "alerting/webhooks/notification.hpp"
 
 namespace druidwatch::alerting {
@@ -41,6 +42,7 @@ class WebhookOutbox {
         bool repeats_firing = false;  ///< whether messages have `still_firing`
         milliseconds spacing{0};      ///< the service's rate, as the time between two requests
         std::function<bool(const Notification&)> fits;  ///< the service's size limit
+        bool tells_incidents = false;                   ///< instead of their single alerts
     };
 
     /// An alert that may be open at the receiver.
@@ -54,9 +56,10 @@ class WebhookOutbox {
     void forget_failures();
 
     /// Takes the current alerts of one cluster, and the operator's labels for them. Call it every
-    /// second. Returns true if it has forgotten an alert.
+    /// second. Returns true if it has forgotten an alert. `incident` is the open or the last one.
     bool update(const std::string& cluster, std::span<const Alert> alerts,
-                const LabelSet& own_labels, Monotonic now);
+                const LabelSet& own_labels, Monotonic now,
+                const incidents::Incident* incident = nullptr);
     /// Resolves the alerts of all other clusters. At a webhook, an alert never expires.
     void keep_only(const std::set<std::string>& clusters);
 
@@ -93,7 +96,13 @@ class WebhookOutbox {
         bool is_being_sent = false;  ///< as news
         int open_repetitions = 0;    ///< open requests that have the alert in `still_firing`
 
-        bool differs() const { return at_receiver != alert.state; }
+        Topics told{};         ///< of an incident
+        bool is_held = false;  ///< an all-clear, while a part is broken
+
+        bool differs() const {
+            return at_receiver != alert.state || (alert.news && alert.state == AlertState::firing &&
+                                                  !told.covers(alert.news->topics));
+        }
         bool may_be_open() const { return is_being_sent || at_receiver != AlertState::resolved; }
         void resolve(WallTime at, bool is_withdrawn);
     };
@@ -101,8 +110,11 @@ class WebhookOutbox {
     struct Cluster {
         AlertSelector selector;
         std::map<LabelSet, Entry> entries;
+        ChatIncident incident;
+        bool is_broken = false;
     };
 
+    static bool update_incident(Cluster& cluster);
     std::optional<Monotonic> due_at(const Entry& entry) const;
     std::vector<const Entry*> most_urgent(Monotonic now) const;
     Notification compose(const std::vector<const Entry*>& entries) const;

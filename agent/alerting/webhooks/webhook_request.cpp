@@ -124,7 +124,8 @@ WebhookOutbox::Settings outbox_settings(const WebhookTarget& target, const Agent
             .sends_resolved = target.settings.send_resolved,
             .repeats_firing = !is_chat,
             .spacing = spacing_of(format),
-            .fits = fits};
+            .fits = fits,
+            .tells_incidents = is_chat};
 }
 
 net::HttpRequest webhook_request(const WebhookTarget& target, const Notification& message,

@@ -39,9 +39,11 @@ void Webhooks::set_targets(std::vector<WebhookTarget> targets, const config::Con
     }
 }
 
-void Webhooks::update(const std::string& cluster, std::span<const Alert> alerts) {
+void Webhooks::update(const std::string& cluster, std::span<const Alert> alerts,
+                      const incidents::Incident* incident) {
     for (const auto& [file, sender] : senders_) {
-        if (sender->outbox.update(cluster, alerts, links_.labels.of(cluster), loop_.now().mono))
+        if (sender->outbox.update(cluster, alerts, links_.labels.of(cluster), loop_.now().mono,
+                                  incident))
             remember(*sender, cluster);
         sender->wakeup.wake();
     }

@@ -24,7 +24,8 @@ class Webhooks {
     void set_targets(std::vector<WebhookTarget> targets, const config::Config& config);
     /// Call it after the first `set_targets`. Ignores the documents of others.
     void restore(const std::vector<std::string>& documents);
-    void update(const std::string& cluster, std::span<const Alert> alerts);
+    void update(const std::string& cluster, std::span<const Alert> alerts,
+                const incidents::Incident* incident);
     std::vector<ReceiverStatus> status() const;
 
     /// Starts no more requests, and waits for the answers to the open ones. Without an answer, the

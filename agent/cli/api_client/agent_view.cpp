@@ -44,7 +44,8 @@ ApiAlert read_alert(const json::object& object) {
             .cause = text_of(object, "probable_cause"),
             .runbook_url = text_of(object, "runbook_url"),
             .evidence = each_of(object, "evidence", read_witness),
-            .first_step = object.contains("first_step") ? text_of(object, "first_step") : ""};
+            .first_step = object.contains("first_step") ? text_of(object, "first_step") : "",
+            .over_since = maybe_time_of(object, "over_since")};
 }
 
 ApiNode read_node(const json::object& object) {
@@ -158,7 +159,8 @@ std::expected<AgentView, std::string> read_agent_view(std::string_view clusters,
 int exit_status(const AgentView& view) {
     const auto fires = [&](std::string_view severity) {
         return std::ranges::any_of(view.alerts, [&](const ApiAlert& alert) {
-            return alert.is_firing() && !alert.in_maintenance && alert.severity == severity;
+            return alert.is_firing() && !alert.over_since && !alert.in_maintenance &&
+                   alert.severity == severity;
         });
     };
     const bool unhealthy = std::ranges::any_of(

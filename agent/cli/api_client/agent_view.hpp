@@ -36,7 +36,8 @@ struct ApiAlert {
     std::string cause;  ///< empty if no other alert is the cause
     std::string runbook_url;
     std::vector<ApiWitness> evidence;
-    std::string first_step{};  ///< empty from an older agent
+    std::string first_step{};              ///< empty from an older agent
+    std::optional<WallTime> over_since{};  ///< set if the alert is only kept open
 
     /// `cause` in words.
     std::string related() const;

@@ -16,7 +16,7 @@ constexpr std::uint32_t on(Command command, More... more) {
 constexpr auto every = ~0U;
 constexpr auto watching = on(Command::run, Command::check);
 constexpr auto serving = on(Command::run);
-constexpr auto asking = on(Command::status, Command::drill);
+constexpr auto asking = on(Command::status, Command::drill, Command::report);
 constexpr auto advising = on(Command::ok_to_stop);
 constexpr auto searching = watching | on(Command::audit, Command::discover);
 constexpr auto configured = watching | on(Command::audit, Command::rules);
@@ -57,6 +57,11 @@ constexpr std::array commands{
                  "status: 0 everything is healthy again, 1 nothing was detected, 2 something is "
                  "still wrong, 3 the agent does not answer.",
                  3},
+    NamedCommand{"report", Command::report,
+                 "Prints the availability, incidents and failovers of a period.",
+                 "[INCIDENT] [FLAGS]",
+                 "It asks a running agent. With the id of an incident, it prints the timeline of "
+                 "that incident. Exit status: 0, or 1 if the agent gives no report."},
     NamedCommand{
         "replay", Command::replay, "Shows the alerts and events of a past time, from a recording.",
         "SOURCE [FLAGS]",
@@ -134,9 +139,10 @@ constexpr std::array known_flags{
          on(Command::status)},
     Flag{"from", "TIME",
          "The beginning, as for --at of `status`. Default: an hour before the end, or the "
-         "beginning of a saved recording.",
-         on(Command::replay, Command::record)},
-    Flag{"to", "TIME", "The end. Default: now.", on(Command::replay, Command::record)},
+         "beginning of a saved recording. For `report`: 30 days before the end.",
+         on(Command::replay, Command::record, Command::report)},
+    Flag{"to", "TIME", "The end. Default: now.",
+         on(Command::replay, Command::record, Command::report)},
     Flag{"out", "FILE", "The file to write. Default druidwatch.recording.", on(Command::record)},
     Flag{"anonymous", "",
          "Replaces all names and addresses but those of the clusters, each by the same one "
@@ -148,8 +154,8 @@ constexpr std::array known_flags{
          on(Command::drill, Command::check) | advising},
     Flag{"cluster.name", "NAME",
          "The name of the cluster in the configuration. Default druid; for test-alert, the first "
-         "one; for ok-to-stop, all.",
-         searching | on(Command::test_alert) | advising},
+         "one; for ok-to-stop and report, all.",
+         searching | on(Command::test_alert, Command::report) | advising},
     Flag{"host", "HOST", "Every process on this host, or on this Kubernetes node.", advising, true},
     Flag{"zone", "NAME", "Every process in this zone.", advising, true},
     Flag{"remove", "", "The nodes will not come back. The others must have room, and a spare.",
@@ -163,7 +169,7 @@ constexpr std::array known_flags{
     Flag{"plan", "", "Prints a safe order for restarting all nodes.", advising},
     Flag{"severity", "SEVERITY", "critical, warning or info. Default warning.",
          on(Command::test_alert)},
-    Flag{"format", "FORMAT", "text or json. Default text.",
+    Flag{"format", "FORMAT", "text or json; for `report`, also markdown. Default text.",
          asking | on(Command::audit, Command::replay) | advising},
     Flag{"rules.format", "FORMAT",
          "What `rules` prints: prometheus, alertmanager or kubernetes. Default prometheus.",

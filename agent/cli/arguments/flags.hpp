@@ -16,6 +16,7 @@ enum class Command {
     ok_to_stop,
     discover,
     drill,
+    report,
     replay,
     record,
     test_alert,

@@ -15,6 +15,7 @@
 #include "base/url.hpp"
 #include "config/values.hpp"
 #include "config/yaml/nearest.hpp"
+#include "incidents/incident.hpp"
 #include "stopping/request.hpp"
 
 namespace druidwatch::cli {
@@ -334,7 +335,13 @@ std::optional<std::string> read_asking(const po::variables_map& flags, Options& 
     }
     if (!flags.contains("format")) return {};
     const auto format = given(flags, "format");
-    if (format != "text" && format != "json") return "--format: write text or json";
+    if (options.command == Command::report && format == "markdown") {
+        options.format = OutputFormat::markdown;
+        return {};
+    }
+    if (format != "text" && format != "json")
+        return options.command == Command::report ? "--format: write text, markdown or json"
+                                                  : "--format: write text or json";
     options.format = format == "text" ? OutputFormat::text : OutputFormat::json;
     return {};
 }
@@ -432,6 +439,13 @@ std::optional<std::string> read_words(std::span<const std::string> words, Comman
         options.runbook = words.front();
         words = words.subspan(1);
     }
+    if (command == Command::report && !is_empty && !words.front().contains(':')) {
+        if (!incidents::parse_id(words.front()))
+            return "INCIDENT is an id that `druidwatch report` lists, such as "
+                   "production-20270102T195210Z";
+        options.incident = words.front();
+        words = words.subspan(1);
+    }
     if (words.empty()) return {};
     return fmt::format("unexpected word `{}` after the command: {}", words.front(),
                        remedy_for(words.front(), command));
@@ -454,7 +468,7 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
         if (!found) return Usage({unknown_command(words.front()), probable_command(arguments)});
         command = *found;
     }
-    Options options{.warnings = warnings};
+    Options options{.command = command, .warnings = warnings};
     const bool helped = flags["help"].as<bool>();
     if (!helped) {
         const auto behind = std::span(words).subspan(std::min<std::size_t>(words.size(), 1));

@@ -14,7 +14,7 @@
 namespace druidwatch::cli {
 
 enum class RulesFormat { prometheus, alertmanager, kubernetes };
-enum class OutputFormat { text, json };
+enum class OutputFormat { text, json, markdown };
 
 /// The values of the command line. Flags are named as in Prometheus's own tools. No flag takes a
 /// secret.
@@ -49,6 +49,7 @@ struct Options {
     std::optional<WallTime> at{};  ///< for `status`; nullopt: now
     std::optional<WallTime> from{};
     std::optional<WallTime> to{};
+    std::string incident{};  ///< its id, for `report`
     std::string out = "druidwatch.recording";
     bool anonymous = false;
     std::optional<std::string> cluster_name{};

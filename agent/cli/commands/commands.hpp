@@ -31,6 +31,10 @@ int discover(const Options& options);
 /// interrupt. Exit status: `exit_status` of the report; 3 if the agent could not be asked.
 int drill(const Options& options);
 
+/// Prints the availability and the incidents of a period, or one incident. Exit status: 0, or 1
+/// with the reason.
+int report(const Options& options);
+
 /// Evaluates a recording again and prints what happened. With a configuration file, prints what
 /// would have been different with it. Exit status: 0, or 1 if the recording can't be read.
 int replay(const Options& options);

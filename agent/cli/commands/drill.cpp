@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 
 #include "cli/api_client/agent_api.hpp"
+#include "cli/api_client/reading.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/report/report_text.hpp"
 #include "cli/terminal.hpp"
 
 namespace druidwatch::cli {
@@ -14,14 +16,28 @@ namespace {
 
 constexpr milliseconds pause_between_questions{250};
 
-net::Task<void> look_again(AgentApi& agent, Drill& drill, const std::string& history) {
+std::optional<boost::json::array> read_incidents(std::string_view document) {
+    try {
+        auto incidents = parse_answer(document).at("incidents").as_array();
+        incidents_text(incidents);  // throws now, and not at the end of the drill
+        return incidents;
+    } catch (const std::exception&) {
+        return {};
+    }
+}
+
+net::Task<void> look_again(AgentApi& agent, Drill& drill, const std::string& from) {
     const auto view = co_await agent.view();
     if (!view) {
         drill.count_missing_answer();
         co_return;
     }
     drill.take_view(*view);
-    const auto document = co_await agent.get(history);
+    // An agent before 0.4.0 has no incidents.
+    const auto answer = co_await agent.get("/api/v1/incidents?from=" + from);
+    if (auto incidents = answer ? read_incidents(*answer) : std::nullopt)
+        drill.take_incidents(*std::move(incidents));
+    const auto document = co_await agent.get("/api/v1/history?limit=5000&from=" + from);
     if (!document) co_return;
     if (const auto events = read_history(*document)) drill.take_events(*events);
 }
@@ -34,14 +50,13 @@ net::Task<void> run_drill(net::Loop& loop, AgentApi& agent, std::optional<Drill>
         co_return;
     }
     drill.emplace(*first);
-    const auto history =
-        fmt::format("/api/v1/history?from={}&limit=5000", rfc3339(drill->report().began));
+    const auto from = rfc3339(drill->report().began);
     print_message(
         fmt::format("{} watches: break something now, repair it, and wait. Ctrl-C ends the drill.",
                     first->agent));
     while (!drill->over()) {
         co_await loop.wheel().sleep_until(loop.in(pause_between_questions));
-        co_await look_again(agent, *drill, history);
+        co_await look_again(agent, *drill, from);
         for (const auto& line : drill->take_news()) print_message(line);
     }
     loop.stop();

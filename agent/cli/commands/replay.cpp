@@ -8,13 +8,16 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include "cli/api_client/reading.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/config_check/config_check.hpp"
 #include "cli/replay/replay_report.hpp"
+#include "cli/report/report_text.hpp"
 #include "cli/saved_recording.hpp"
 #include "cli/terminal.hpp"
 #include "config/values.hpp"
 #include "exporters/web/api/history_json.hpp"
+#include "incidents/report_json.hpp"
 #include "recording/past.hpp"
 
 namespace druidwatch::cli {
@@ -163,9 +166,14 @@ int replay(const Options& asked) {
     if (!was) return fail_with(options.address, was.error());
     const auto coverage = was->coverage.within(stretch);
     if (!other) {
-        return print_result(options, stretch, coverage,
-                            replay_text(*was, stretch, look_of_output()),
-                            json_of_events(options, stretch, was->events));
+        const auto incidents =
+            parse_answer(incidents_document(was->report)).at("incidents").as_array();
+        auto document = json_of_events(options, stretch, was->events);
+        document["incidents"] = incidents;
+        return print_result(
+            options, stretch, coverage,
+            replay_text(*was, stretch, look_of_output()) + incidents_text(incidents),
+            std::move(document));
     }
     const auto trouble = trouble_with_names(*other, was->clusters);
     if (!trouble.empty()) return fail_with(options.address, trouble);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cli/api_client/reading.hpp"
+
 namespace druidwatch::cli {
 namespace {
 
@@ -16,6 +18,8 @@ bool is_a_fault(const ApiAlert& alert) {
 std::string without_age(const std::string& sentence) {
     return sentence.substr(0, sentence.rfind(", for "));
 }
+
+bool lasts(const ApiAlert& alert) { return alert.is_open() && !alert.over_since; }
 
 bool is_leader_event(const ApiEvent& event) {
     return event.kind == "leader_change" || event.kind == "overlap";
@@ -31,7 +35,7 @@ std::string alert_id(const ApiEvent& event) {
 Drill::Drill(const AgentView& first) : last_change_(first.taken) {
     report_.began = report_.ended = first.taken;
     for (const auto& alert : first.alerts) {
-        if (!alert.is_open() || alert.name == watchdog_alert) continue;
+        if (!lasts(alert) || alert.name == watchdog_alert) continue;
         before_.emplace(alert_id(alert), alert.since);
         if (is_a_fault(alert)) report_.before.push_back(alert_id(alert));
     }
@@ -100,16 +104,17 @@ void Drill::open_or_close(const AgentView& view) {
     for (auto& known : report_.alerts) {
         if (known.over_at) continue;
         const auto found = reported.find(known.id);
-        if (found != reported.end() && found->second->is_open()) continue;
+        if (found != reported.end() && lasts(*found->second)) continue;
         known.over_at = view.taken;
         if (found != reported.end())
-            known.over_at = found->second->resolved_at.value_or(view.taken);
+            known.over_at =
+                found->second->over_since.value_or(found->second->resolved_at.value_or(view.taken));
         last_change_ = view.taken;
         news_.push_back("ends: " + known.id);
     }
     for (const auto& [id, alert] : reported) {
         const auto old = before_.find(id);
-        if (!alert->is_open() || (old != before_.end() && old->second == alert->since)) continue;
+        if (!lasts(*alert) || (old != before_.end() && old->second == alert->since)) continue;
         auto* opening = opening_of(id);
         if (!opening) {
             opening = &report_.alerts.emplace_back(
@@ -179,7 +184,12 @@ bool Drill::is_quiet() const {
 }
 
 bool Drill::over() const {
-    return report_.first_sign && is_quiet() && report_.ended - last_change_ >= calm_for;
+    const bool awaits_all_clear = std::ranges::any_of(report_.incidents, [&](const auto& incident) {
+        return incident.at("ended").is_null() &&
+               time_of(incident.as_object(), "began") >= report_.began;
+    });
+    return report_.first_sign && !awaits_all_clear && is_quiet() &&
+           report_.ended - last_change_ >= calm_for;
 }
 
 DrillReport Drill::report() const {

@@ -20,6 +20,8 @@ class Drill {
     /// several times.
     void take_events(const std::vector<ApiEvent>& events);
 
+    void take_incidents(boost::json::array incidents) { report_.incidents = std::move(incidents); }
+
     /// Counts that the agent was asked and did not answer.
     void count_missing_answer() {
         ++report_.unanswered;

@@ -83,6 +83,7 @@ std::string drill_json(const DrillReport& report) {
                {"verdicts", array_of(report, report.verdicts)},
                {"changes", array_of(report, report.leader_events)},
                {"streams", array_of(report, report.streams)},
+               {"incidents", report.incidents},
                {"outages", std::move(outages)}}) +
            "\n";
 }

@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include <boost/json/array.hpp>
+
 #include "cli/api_client/api_event.hpp"
 
 namespace druidwatch::cli {
@@ -56,9 +58,10 @@ struct DrillReport {
     std::vector<DrillStream> streams{};   ///< those that were read when the drill began
     /// What was already wrong before the drill; it does not count.
     std::vector<std::string> before;
-    bool calm = false;             ///< at the end, only what was wrong before is wrong
-    std::size_t unanswered = 0;    ///< how often the agent did not answer
-    bool agent_is_silent = false;  ///< it did not answer the last question
+    bool calm = false;               ///< at the end, only what was wrong before is wrong
+    std::size_t unanswered = 0;      ///< how often the agent did not answer
+    bool agent_is_silent = false;    ///< it did not answer the last question
+    boost::json::array incidents{};  ///< as in /api/v1/incidents
 };
 
 /// 0 all is well again, 1 nothing was detected, 2 something did not resolve, 3 the agent does not

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "cli/drill/drill_report.hpp"
+#include "cli/report/report_text.hpp"
 #include "cli/terminal.hpp"
 
 namespace druidwatch::cli {
@@ -128,8 +129,10 @@ std::string drill_text(const DrillReport& report) {
     }
     if (!report.first_sign) return clean(text + "Nothing was detected.\n");
     text += fmt::format("First sign: {}\n", rfc3339(*report.first_sign));
+    auto incidents = incidents_text(report.incidents);
+    if (!incidents.empty()) incidents.pop_back();
     return clean(text + detected(report) + verdicts(report) + failovers(report) + streams(report) +
-                 unresolved(report));
+                 incidents + unresolved(report));
 }
 
 }  // namespace druidwatch::cli

@@ -86,15 +86,23 @@ std::vector<ApiRefusal> with_joined_questions(const std::vector<ApiRefusal>& ref
 }  // namespace
 
 std::string alert_list(const AgentView& view, std::string_view cluster, const Look& look) {
-    std::string causes;
-    std::string others;
+    // By urgency. Within a severity, causes come before their consequences.
+    std::map<std::pair<bool, bool>, std::string> faults;
+    std::string over;
     for (const auto& alert : view.alerts) {
         if (alert.cluster != cluster || !alert.is_open() || alert.name == watchdog_alert) continue;
-        (alert.cause.empty() && alert.severity != "info" ? causes : others) +=
-            reported_of(alert, view.taken, look);
+        if (alert.over_since) {
+            over += without_control_characters(fmt::format("· {}", alert_id(alert))) + "\n" +
+                    indented(alert.description, Colour::none, look);
+        } else {
+            faults[{alert.severity != "critical",
+                    !alert.cause.empty() || alert.severity == "info"}] +=
+                reported_of(alert, view.taken, look);
+        }
     }
-    const auto text = causes + others;
-    return text.empty() ? text : painted("What is wrong", Colour::bold, look) + "\n" + text;
+    auto text = faults.empty() ? "" : painted("What is wrong", Colour::bold, look) + "\n";
+    for (const auto& [urgency, lines] : faults) text += lines;
+    return over.empty() ? text : text + painted("What is over", Colour::bold, look) + "\n" + over;
 }
 
 std::string unknown_list(const ApiCluster& cluster, const Look& look) {

@@ -51,11 +51,9 @@ cluster::PeerReach probe_status_of(const json::object& cluster, WallTime taken) 
 }
 
 /// The state that a verdict proves; nullopt for "unknown".
-std::optional<invariants::State> proved_state(std::string_view name) {
-    using invariants::State;
-    for (const auto state : {State::holds, State::violated}) {
-        if (name == invariants::name_of(state)) return state;
-    }
+std::optional<alerting::PeerState> proved_state(std::string_view name) {
+    if (name == name_of(invariants::State::holds)) return alerting::PeerState::holds;
+    if (name == name_of(invariants::State::violated)) return alerting::PeerState::violated;
     return {};
 }
 
@@ -79,7 +77,7 @@ alerting::PeerVerdicts::Proved proved_by(const json::object& cluster) {
         const auto* kept = verdict.if_contains("kept");
         proved.emplace(alerting::AlertKey{text(cluster.at("name")), *tier, text(verdict.at("name")),
                                           text(verdict.at("node"))},
-                       kept && *kept == true ? invariants::State::violated : *state);
+                       kept && *kept == true ? alerting::PeerState::kept : *state);
     }
     return proved;
 }
@@ -99,7 +97,7 @@ std::set<alerting::LabelSet> alerts_of_older_agent(const PeerReport& report) {
     std::set<alerting::LabelSet> alerts;
     for (const auto& [cluster, proved] : report.proved) {
         for (const auto& [key, state] : proved) {
-            if (state != invariants::State::violated) continue;
+            if (state == alerting::PeerState::holds) continue;
             for (const auto severity :
                  {Severity::critical, Severity::warning, Severity::info, Severity::none}) {
                 alerts.insert(alerting::labels_of({.key = key, .severity = severity}));

@@ -36,6 +36,17 @@ void part_states(const ClusterScrape& cluster, Samples& samples) {
     }
 }
 
+void part_times(const ClusterScrape& cluster, Samples& samples) {
+    using enum watch::PartState;
+    const auto& parts = cluster.snapshot.health.parts;
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        if (parts[i].state == not_watched) continue;
+        for (const auto state : {proved, broken, unknown, maintenance})
+            samples.add({cluster.name(), parts[i].name, name_of(state)},
+                        cluster.snapshot.counters.part_times[i].seconds_of(state));
+    }
+}
+
 void headroom(const ClusterScrape& cluster, Samples& samples) {
     for (const auto& [tier, nodes] : cluster.snapshot.headroom) {
         samples.add({cluster.name(), name_of(tier)}, nodes);
@@ -101,6 +112,14 @@ Subject availability_metrics() {
                      "queries, data, ingestion): 1 for its current state (proved, broken, unknown, "
                      "not_watched), 0 for the others.",
                  .sample = each_cluster(part_states)},
+                {.name = "druid_ha_part_seconds_total",
+                 .kind = Kind::counter,
+                 .unit = "seconds",
+                 .labels = {"druid_cluster", "part", "state"},
+                 .help = "How long a part was in each state (proved, broken, unknown, maintenance) "
+                         "since the agent started.",
+                 .absent = "while the part is not watched",
+                 .sample = each_cluster(part_times)},
                 {.name = "druid_ha_invariant",
                  .unit = "0 or 1",
                  .labels = {"druid_cluster", "invariant", "node", "state", "tier"},

@@ -27,6 +27,11 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
     if (alert.state == alerting::AlertState::resolved) {
         object["resolved_at"] = rfc3339(alert.resolved_at);
     }
+    if (alert.over && alert.state == alerting::AlertState::firing) {
+        object["over_since"] = rfc3339(alert.over->since);
+        object["closes_at"] = rfc3339(alert.over->alert_closes);
+    }
+    object["nodes"] = json::array(alert.nodes.begin(), alert.nodes.end());
     object["in_maintenance"] = alert.in_maintenance;
     object["summary"] = alert.summary;
     object["description"] = alert.description;

@@ -41,6 +41,8 @@ void add_fields(const history::AgentChange& change, json::object& object) {
     if (change.stopped) object["cut_off"] = change.cut_off;
 }
 
+void add_fields(const history::PartsChange&, json::object&) {}  // no query finds them
+
 json::object event_json(const history::Event& event) {
     json::object object{{"at", rfc3339(event.at)},
                         {"kind", name_of(kind_of(event))},

@@ -66,4 +66,29 @@ std::expected<history::Query, std::string> read_history_query(std::string_view q
     return wanted;
 }
 
+std::expected<ReportRequest, std::string> read_report_query(std::string_view query, WallTime now) {
+    auto values = query_values(query);
+    if (!values) return std::unexpected("the query can't be read");
+    const auto not_a_time = [](std::string_view key) {
+        return std::unexpected(fmt::format(
+            "`{}` is not a time: write it as 2026-11-24T22:00:00Z, and a plus as %2B", key));
+    };
+    ReportRequest request{{.from = {}, .to = now}};
+    auto& [from, to, content, cluster] = request.query;
+    if (!read_time(*values, "to", to)) return not_a_time("to");
+    to = std::min<WallTime>(to, floor<milliseconds>(now));
+    from = to - 30 * 24h;
+    if (!read_time(*values, "from", from)) return not_a_time("from");
+    if (from > now)
+        return std::unexpected("`from` is in the future: the agent's time is " + rfc3339(now));
+    if (from >= to) return std::unexpected("the period is empty: `from` must be before `to`");
+    if (!read_limit(*values, request.limit))
+        return std::unexpected(
+            fmt::format("limit is not a number from 1 to {}", history_limit_at_most));
+    if (values->contains("cluster")) cluster = values->at("cluster");
+    request.has_details = (*values)["details"] == "true";
+    if (request.has_details && !cluster) return std::unexpected("details=true needs cluster=NAME");
+    return request;
+}
+
 }  // namespace druidwatch::exporters

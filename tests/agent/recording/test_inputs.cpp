@@ -86,7 +86,7 @@ TEST_CASE("in a replay, an alert goes on while a peer proves it") {
     const bool is_proved = GENERATE(false, true);
     if (is_proved)
         live.state.apply(watch::PeerUpdate{.peer = "watch2:19105",
-                                           .proved = {{key, invariants::State::violated}}},
+                                           .proved = {{key, alerting::PeerState::violated}}},
                          live.scene.instant());
     live.state.apply(
         cluster::Answer(checks::broker_readiness, key.node, live.scene.at(41s).answer(true)),

@@ -74,6 +74,7 @@ class World {
         bool has_no_name_server = false;
         bool has_no_route_to_endpoint = false;
         int restarts = 0;
+        milliseconds clock_error{0};  ///< of its wall clock
     } agent;
     /// Is called when a process of Druid gets a request of an agent. If it returns true, the
     /// request keeps a thread of that process for ever.

@@ -153,6 +153,8 @@ const std::vector<Fault>& faults() {
         {"hide-endpoint", "", "the first agent has no route to Druid's address of the database", turned_by([](World& world) { world.agent.has_no_route_to_endpoint ^= true; })},
         {"stop-agent", "", "the first agent does not run", turned_by(turn_agent)},
         {"restart-agent", "", "the first agent restarts", once([](World& world) { ++world.agent.restarts; })},
+        {"clock-forward", "", "the first agent's clock jumps by an hour. Needs judge=no", once([](World& world) { world.agent.clock_error += 1h; })},
+        {"clock-back", "", "the same, into the past", once([](World& world) { world.agent.clock_error -= 1h; })},
         {"reload", "", "the agents reload a file that replaces all probes", once([](World& world) { ++world.edition_of_file; })},
         {"remove-from-file", "druid", "the agents reload a file without the process", to_each(turn_in_file, turn_in_file)},
         {"starve-agent", "", "the first agent gets no CPU time", turned_by([](World& world) { world.agent.is_starved ^= true; })},

@@ -28,7 +28,8 @@ class HttpClient::Impl {
         auto& origin = self->origin_of(request.url);
         const auto asked = self->loop_.now();
         const auto& host = origin.endpoint.host;
-        const bool is_of_cluster = host != "alertmanager" && !host.starts_with("agent");
+        const bool is_of_cluster =
+            host != "alertmanager" && host != "chat" && !host.starts_with("agent");
         auto response =
             co_await (is_of_cluster ? self->ask(origin, request, asked.mono + request.deadline)
                                     : self->ask_monitoring(host, request));

@@ -41,7 +41,10 @@ class Network {
     /// The network of the agent whose code runs now in this thread.
     static inline thread_local Network* current = nullptr;
 
-    Instant now() const { return {booted_ + now_, story_begins + now_}; }
+    Instant now() const {
+        return {booted_ + now_,
+                story_begins + now_ + (has_faults_ ? world.agent.clock_error : 0ms)};
+    }
     /// Moves the clock to the time of the model, lets the agent see what has changed, and runs the
     /// loop until just before the next step.
     void run(net::Loop& loop);

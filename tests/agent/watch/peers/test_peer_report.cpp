@@ -70,13 +70,13 @@ TEST_CASE("a verdict counts if the peer itself has proved it") {
             {"tier":"broker","name":"NodeDown","node":"b1:8082","state":"holds","kept":true},
             {"tier":"zookeeper","name":"QuorumLost","node":"","state":"unknown"}]}]})");
     REQUIRE(report);
-    using invariants::State;
+    using State = alerting::PeerState;
     CHECK(report->proved.at("production") ==
           alerting::PeerVerdicts::Proved{
               {{"production", Tier::master, "NodeDown", "m1:8081"}, State::violated},
               {{"production", Tier::master, "NoneServing", ""}, State::holds},
               // Its alert still fires there, so its end does not count yet.
-              {{"production", Tier::broker, "NodeDown", "b1:8082"}, State::violated}});
+              {{"production", Tier::broker, "NodeDown", "b1:8082"}, State::kept}});
 }
 
 TEST_CASE("a peer tells which alerts it sends") {

@@ -1,0 +1,157 @@
+#include "cli/report/report_text.hpp"
+
+#include <cmath>
+#include <ranges>
+
+#include <boost/json/value_to.hpp>
+#include <fmt/ranges.h>
+
+#include "base/human_time.hpp"
+#include "cli/api_client/reading.hpp"
+#include "cli/report/document.hpp"
+
+namespace druidwatch::cli {
+namespace {
+
+namespace json = boost::json;
+using Rows = std::vector<TextDocument::Row>;
+
+auto objects_in(const json::object& object, std::string_view key) {
+    return object.at(key).as_array() |
+           std::views::transform(
+               [](const json::value& one) -> const json::object& { return one.as_object(); });
+}
+
+std::string time_at(const json::object& object, std::string_view key) {
+    return human(time_of(object, key));
+}
+
+std::string duration_at(const json::object& object, std::string_view key) {
+    const auto length =
+        round<milliseconds>(std::chrono::duration<double>(object.at(key).to_number<double>()));
+    if (length >= 48h) return fmt::format("{} d {} h", length / 24h, length % 24h / 1h);
+    return length > 0ms ? human(length) : "-";
+}
+
+/// Rounded down, so that only a part without any loss has 100 %.
+std::string percent_at(const json::object& object, std::string_view key) {
+    const auto share = maybe_number_of(object, key);
+    return share ? fmt::format("{:.3f} %", std::floor(*share * 100'000 + 1e-7) / 1000) : "-";
+}
+
+std::string cause_in(const json::object& incident, std::string_view key) {
+    const auto* cause = incident.at("probable_cause").if_object();
+    return cause ? text_of(*cause, key) : "";
+}
+
+TextDocument::Row incident_row(const json::object& incident) {
+    std::string parts;
+    for (const auto& impact : objects_in(incident, "impact"))
+        parts += (parts.empty() ? "" : ", ") + text_of(impact, "part");
+    return {text_of(incident, "id"),
+            duration_at(incident, "duration_seconds") +
+                (incident.at("ended").is_null() ? ", open" : ""),
+            text_of(incident, "severity"), parts, cause_in(incident, "summary")};
+}
+
+Rows failover_rows(const json::object& object) {
+    Rows rows{{"failover", "cluster", "tier", "from", "to", "no leader seen for"}};
+    for (const auto& one : objects_in(object, "failovers"))
+        rows.push_back({time_at(one, "at"), text_of(one, "druid_cluster"), text_of(one, "tier"),
+                        text_of(one, "from"), text_of(one, "to"), duration_at(one, "gap_seconds")});
+    return rows;
+}
+
+std::string period_of_incident(const json::object& incident) {
+    const auto began = time_at(incident, "began");
+    const auto duration = duration_at(incident, "duration_seconds");
+    if (incident.at("ended").is_null())
+        return fmt::format("It began at {}, and is still open after {}.", began, duration);
+    return fmt::format("It lasted {}, from {} to {}.{}", duration, began,
+                       time_at(incident, "ended"),
+                       incident.at("is_end_proved").as_bool() ? "" : " Its end was not proved.");
+}
+
+}  // namespace
+
+std::string availability_text(const json::object& availability, OutputFormat format) {
+    TextDocument document(format == OutputFormat::markdown);
+    document.heading(1, fmt::format("Availability from {} to {}", time_at(availability, "from"),
+                                    time_at(availability, "to")));
+    if (text_of(availability, "source") == "memory")
+        document.paragraph(
+            "The agent has no history on disk, so it knows only the last day of this run. Set "
+            "storage.path, or see its log.");
+    for (const auto& cluster : objects_in(availability, "clusters")) {
+        document.heading(2, "Cluster " + text_of(cluster, "name"));
+        Rows rows{{"part", "of recorded", "of period", "broken", "unknown", "unrecorded",
+                   "maintenance", "not watched"}};
+        for (const auto& [name, value] : cluster.at("parts").as_object()) {
+            const auto& part = value.as_object();
+            rows.push_back({name, percent_at(part, "availability_of_recorded"),
+                            percent_at(part, "availability_of_period")});
+            for (const auto* key : {"broken_seconds", "unknown_seconds", "unrecorded_seconds",
+                                    "maintenance_seconds", "not_watched_seconds"})
+                rows.back().push_back(duration_at(part, key));
+        }
+        document.table(std::move(rows));
+    }
+    document.paragraph(
+        "The shares say how long a part was proved to work: of the time that the agent has "
+        "recorded, and of the whole period. Both leave out maintenance, and the time in which the "
+        "part was not watched.");
+    return std::move(document).text();
+}
+
+std::string incident_list_text(const json::object& incidents, OutputFormat format) {
+    TextDocument document(format == OutputFormat::markdown);
+    Rows rows{{"incident", "duration", "severity", "broken", "probable cause"}};
+    for (const auto& one : objects_in(incidents, "incidents")) rows.push_back(incident_row(one));
+    document.heading(2, fmt::format("Incidents: {}", rows.size() - 1));
+    if (rows.size() > 1) {
+        document.table(std::move(rows));
+        if (format == OutputFormat::text)
+            document.paragraph("`druidwatch report INCIDENT` prints the timeline of an incident.");
+    }
+    auto changes = failover_rows(incidents);
+    document.heading(2, fmt::format("Failovers: {}", changes.size() - 1));
+    if (changes.size() > 1) document.table(std::move(changes));
+    return std::move(document).text();
+}
+
+std::string incident_text(const json::object& incident, OutputFormat format) {
+    TextDocument document(format == OutputFormat::markdown);
+    document.heading(
+        1, fmt::format("Incident {} ({})", text_of(incident, "id"), text_of(incident, "severity")));
+    document.paragraph(period_of_incident(incident));
+    if (const auto cause = cause_in(incident, "summary"); !cause.empty())
+        document.paragraph(
+            fmt::format("Probable cause: {} ({})", cause, cause_in(incident, "alert")));
+    if (const auto nodes = json::value_to<std::vector<std::string>>(incident.at("nodes"));
+        !nodes.empty())
+        document.paragraph(fmt::format("Nodes: {}", fmt::join(nodes, ", ")));
+    Rows impacts{{"part", "broken for", "effect on users"}};
+    for (const auto& one : objects_in(incident, "impact"))
+        impacts.push_back(
+            {text_of(one, "part"), duration_at(one, "broken_seconds"), text_of(one, "text")});
+    if (impacts.size() > 1) document.table(std::move(impacts));
+    if (!incident.contains("timeline")) return std::move(document).text();
+
+    if (auto changes = failover_rows(incident); changes.size() > 1)
+        document.table(std::move(changes));
+    document.heading(2, "Timeline");
+    Rows timeline{{"time", "event"}};
+    for (const auto& one : objects_in(incident, "timeline"))
+        timeline.push_back({time_at(one, "at"), text_of(one, "text")});
+    document.table(std::move(timeline));
+    return std::move(document).text();
+}
+
+std::string incidents_text(const json::array& newest_first) {
+    std::string text = newest_first.empty() ? "" : "\n";
+    for (const auto& one : newest_first | std::views::reverse)
+        text += incident_text(one.as_object(), OutputFormat::text);
+    return text;
+}
+
+}  // namespace druidwatch::cli

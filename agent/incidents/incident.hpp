@@ -1,0 +1,94 @@
+#pragma once
+
+#include "history/event.hpp"
+#include "invariants/catalog.hpp"
+
+namespace druidwatch::incidents {
+
+using history::Fault;
+using history::PartState;
+using Duration = WallTime::duration;
+
+/// What users have lost by one part.
+struct Impact {
+    std::size_t part = 0;   ///< its place in `history::part_names`
+    std::string_view text;  ///< "Queries fail."
+    Duration broken_for{};
+    PartState state = PartState::broken;  ///< the last one
+};
+
+/// The time from the break of a part until all broken parts are proved again.
+struct Incident {
+    std::string cluster;
+    WallTime began{};
+    std::optional<WallTime> ended{};
+    bool is_end_proved = false;  ///< false: the agent gave up waiting for the proof
+    Duration duration{};         ///< without jumps of the wall clock
+    /// Of its worst fault that fired. `info` if all ended within their holds, as in a failover.
+    invariants::Severity severity = invariants::Severity::info;
+    std::optional<Fault> cause{};
+    std::string description{};  ///< of the cause
+    std::vector<Impact> impacts{};
+    std::vector<std::string> nodes{};
+    std::vector<const invariants::Invariant*> fired{};  ///< the rows of its faults that fired
+    WallTime critical_until{};  ///< the last moment of a critical fault that fired
+
+    /// "production-20270102T195210Z"
+    std::string id() const;
+    /// Whether a part that broke has this state now.
+    bool has(PartState state) const {
+        return std::ranges::count(impacts, state, &Impact::state) > 0;
+    }
+};
+
+/// The cluster, and the second in which the incident began; nullopt if `id` has another form.
+std::optional<std::pair<std::string, WallTime>> parse_id(std::string_view id);
+
+/// The fault with the lowest rank is the probable cause.
+inline auto rank_as_cause(const Fault& fault) {
+    return std::tuple(!fault.fires, !fault.is_critical, fault.is_consequence);
+}
+
+/// "ZooKeeper can't write."
+std::string summary_of(const Fault& fault);
+
+/// Derives one incident from the changes of the parts. The running agent, the report and the replay
+/// all use this class, so a message and a report can't disagree.
+class IncidentBuilder {
+  public:
+    /// `at` is the time of the first change. It is after `began` if the retention has deleted some.
+    IncidentBuilder(std::string cluster, WallTime began, WallTime at);
+
+    /// Counts the time since the last call for the current states.
+    void advance(WallTime to);
+    void take(WallTime at, const history::PartsChange& change);
+    /// The incident ends at its proof. Without a proof, it ends with its last fault.
+    void close();
+
+    bool has_fault() const { return has_fault_; }
+    bool is_proved() const { return is_proved_; }
+    const Incident& incident() const { return incident_; }
+
+  private:
+    struct Moment {
+        WallTime at;
+        Duration after_beginning;
+    };
+
+    void take_faults(const history::PartsChange& change);
+    void take_states(const history::PartsChange& change);
+
+    Incident incident_;
+    WallTime now_;
+    bool has_fault_ = false;
+    bool is_critical_ = false;
+    bool is_proved_ = false;
+    history::PartSet had_outage_;  ///< then no milder text replaces that of the outage
+    Moment last_fault_;
+    Moment last_doubt_;
+};
+
+/// Whether a part is broken, or the whole cluster is out of reach.
+bool has_fault(const history::PartsChange& change);
+
+}  // namespace druidwatch::incidents

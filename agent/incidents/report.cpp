@@ -1,0 +1,195 @@
+#include "incidents/report.hpp"
+
+#include <fmt/ranges.h>
+
+#include "incidents/tracker.hpp"
+
+namespace druidwatch::incidents {
+namespace {
+
+using history::PartsChange;
+using std::chrono::days;
+using Content = ReportQuery::Content;
+
+void add_to_lane(PartReport& part, PartReport::Span span) {
+    for (auto day = floor<days>(span.from); day < span.to; day += days(1))
+        part.days[day][span.state] +=
+            std::min<WallTime>(span.to, day + days(1)) - std::max<WallTime>(span.from, day);
+    auto& spans = part.spans;
+    if (!spans.empty() && spans.back().state == span.state && spans.back().to == span.from) {
+        spans.back().to = span.to;
+        return;
+    }
+    if (spans.size() == PartReport::most_spans) spans.erase(spans.begin());
+    spans.push_back(span);
+}
+
+/// "Broken: coordinator, overlord. Unknown: data."; empty if no state has changed.
+std::string describe_change(const PartsChange& before, const PartsChange& after) {
+    using enum PartState;
+    if (after.states == before.states) return {};
+    if (after.states == PartsChange().states) return "The agent records nothing from here on.";
+    std::vector<std::string> sentences;
+    if (after.clock_jump != 0s)
+        sentences.push_back(fmt::format("The agent's clock was set {} by {}.",
+                                        after.clock_jump > 0s ? "forward" : "back",
+                                        human(abs(after.clock_jump))));
+    for (const auto& [state, title] : {std::pair(broken, "Broken"),
+                                       {unknown, "Unknown"},
+                                       {maintenance, "In maintenance"},
+                                       {not_watched, "Not watched"},
+                                       {proved, "Proved to work"}}) {
+        std::vector<std::string_view> names;
+        for (std::size_t part = 0; part < after.states.size(); ++part) {
+            if (after.states[part] == state && before.states[part] != state)
+                names.push_back(history::part_names[part]);
+        }
+        if (!names.empty())
+            sentences.push_back(fmt::format("{}: {}.", title, fmt::join(names, ", ")));
+    }
+    return fmt::format("{}", fmt::join(sentences, " "));
+}
+
+std::string describe_event(const history::Event& event) {
+    const auto* alert = std::get_if<history::AlertChange>(&event.what);
+    if (!alert) return fmt::format("{}: {}", event.tier, sentence(event));
+    const auto name = fmt::format("{} ({}{}{})", invariants::alert_name(alert->name), event.tier,
+                                  alert->node.empty() ? "" : " ", alert->node);
+    return alert->resolved
+               ? name + " resolves."
+               : fmt::format("{} fires as {}: {}", name, alert->severity, alert->description);
+}
+
+void count_unrecorded(ClusterReport& cluster, const ReportQuery& query) {
+    for (auto& part : cluster.parts) {
+        part.times.fill_up(query.to - query.from);
+        for (auto& [day, times] : part.days)
+            times.fill_up(std::min<WallTime>(query.to, day + days(1)) -
+                          std::max<WallTime>(query.from, day));
+    }
+}
+
+template <class T>
+void sort_by_time(std::deque<T>& all) {
+    if (!std::ranges::is_sorted(all, {}, &T::at)) std::ranges::sort(all, {}, &T::at);
+}
+
+}  // namespace
+
+void Report::include(const std::string& cluster) { count_unrecorded(clusters[cluster], query); }
+
+/// An answer has an earlier time than the change that it causes. And after a quick failover, the
+/// alert about the old leader fires when the part works again.
+std::pair<WallTime, WallTime> reach_of(const Incident& incident) {
+    if (!incident.ended) return {incident.began - 1s, WallTime::max()};
+    const auto [first, last] = std::minmax(incident.began, *incident.ended);
+    return {first - 1s, last + Tracker::calm - 1s};
+}
+
+void ReportBuilder::take(const history::Event& event) {
+    const auto& query = report_.query;
+    if (const auto* agent = std::get_if<history::AgentChange>(&event.what)) {
+        // If a start follows no stop, nobody knows how long the last states were true.
+        for (auto& [name, cluster] : clusters_)
+            change_parts(name, cluster, agent->stopped ? event.at : cluster.since,
+                         {.incident = cluster.parts.incident});
+        return;
+    }
+    if (event.cluster.empty() || (query.cluster && event.cluster != *query.cluster)) return;
+    auto& cluster = clusters_[event.cluster];
+    if (const auto* parts = std::get_if<PartsChange>(&event.what))
+        return change_parts(event.cluster, cluster, event.at, *parts);
+    if (std::holds_alternative<history::AlertChange>(event.what)) take_alert(cluster, event);
+    if (!is_wanted(cluster, event.at)) return;
+    if (const auto* change = std::get_if<history::LeaderChange>(&event.what))
+        cluster.report.failovers.push_back(
+            {event.at, event.tier, change->from, change->to, change->gap});
+    if (query.content == Content::timeline)
+        cluster.report.timeline.push_back({event.at, describe_event(event)});
+}
+
+/// After the period, only the rest of its last incident is wanted.
+bool ReportBuilder::is_wanted(const Cluster& cluster, WallTime at) const {
+    const auto& query = report_.query;
+    return query.content >= Content::incidents &&
+           (at <= query.to || (cluster.open && cluster.open->incident().began <= query.to));
+}
+
+void ReportBuilder::take_alert(Cluster& cluster, const history::Event& event) const {
+    const auto& alert = std::get<history::AlertChange>(event.what);
+    const auto tier = parse_tier(event.tier);
+    const auto severity = invariants::parse_severity(alert.severity);
+    if (!tier || !severity) return;
+    std::tuple key(*tier, alert.name, alert.node);
+    if (alert.resolved) {
+        if (const auto fired = cluster.firing.extract(key)) fired.mapped()->resolved = event.at;
+    } else if (is_wanted(cluster, event.at)) {
+        cluster.firing[std::move(key)] = &cluster.report.alerts.emplace_back(
+            event.at, std::nullopt, *tier, *severity, alert.name, alert.node);
+    }
+}
+
+void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, WallTime at,
+                                 const PartsChange& parts) {
+    count(cluster, at);
+    auto& open = cluster.open;
+    if (open && parts.incident != open->incident().began) {
+        open->close();
+        keep_incident(cluster);
+    }
+    if (!open && parts.incident && report_.query.content >= Content::incidents)
+        open.emplace(name, *parts.incident, at);
+    if (open) open->take(at, parts);
+    if (report_.query.content == Content::timeline && is_wanted(cluster, at)) {
+        if (auto text = describe_change(cluster.parts, parts); !text.empty())
+            cluster.report.timeline.push_back({at, std::move(text)});
+    }
+    cluster.parts = {.states = parts.states, .incident = parts.incident};
+    cluster.since = at;
+}
+
+void ReportBuilder::count(Cluster& cluster, WallTime until) const {
+    const auto& query = report_.query;
+    if (until > cluster.since + longest_span) {
+        until = cluster.since + longest_span;
+        if (cluster.open) cluster.open->take(until, {});
+    }
+    const auto from = std::max(cluster.since, query.from);
+    const auto to = std::min(until, query.to);
+    for (std::size_t i = 0; from < to && i < history::part_names.size(); ++i) {
+        const auto state = cluster.parts.states[i];
+        if (state == PartState::unrecorded) continue;
+        auto& part = cluster.report.parts[i];
+        part.times[state] += to - from;
+        if (query.content == Content::lanes) add_to_lane(part, {from, to, state});
+    }
+}
+
+void ReportBuilder::keep_incident(Cluster& cluster) const {
+    const auto& incident = cluster.open->incident();
+    const auto ended = incident.ended.value_or(WallTime::max());
+    if (std::min(incident.began, ended) <= report_.query.to &&
+        std::max(incident.began, ended) >= report_.query.from)
+        cluster.report.incidents.push_back(*std::move(cluster.open));
+    cluster.open.reset();
+}
+
+Report ReportBuilder::finish(WallTime now) && {
+    for (auto& [name, cluster] : clusters_) {
+        count(cluster, now);
+        if (cluster.open) {
+            cluster.open->advance(now);
+            if (now > cluster.since + longest_span)
+                cluster.open->close();  // nobody watches it any more
+            keep_incident(cluster);
+        }
+        auto& report = report_.clusters[name] = std::move(cluster.report);
+        count_unrecorded(report, report_.query);
+        sort_by_time(report.alerts);
+        sort_by_time(report.failovers);
+        sort_by_time(report.timeline);
+    }
+    return std::move(report_);
+}
+
+}  // namespace druidwatch::incidents

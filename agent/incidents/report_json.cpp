@@ -1,0 +1,174 @@
+#include "incidents/report_json.hpp"
+
+#include <functional>
+
+#include <boost/json.hpp>
+
+namespace druidwatch::incidents {
+namespace {
+
+namespace json = boost::json;
+
+double in_seconds(Duration duration) {
+    return std::chrono::duration<double>(round<milliseconds>(duration)).count();
+}
+
+json::value time_or_null(const std::optional<WallTime>& at) {
+    return at ? json::value(rfc3339(*at)) : nullptr;
+}
+
+json::object period_json(const Report& report) {
+    return {{"from", rfc3339(report.query.from)},
+            {"to", rfc3339(report.query.to)},
+            {"source", report.from_memory ? "memory" : "disk"}};
+}
+
+json::object times_json(const StateTimes& times) {
+    json::object object;
+    for (const auto state : history::all_part_states)
+        object[fmt::format("{}_seconds", name_of(state))] = times.seconds_of(state);
+    return object;
+}
+
+json::object part_json(const PartReport& part, bool has_lane) {
+    using enum PartState;
+    const auto& times = part.times;
+    auto object = times_json(times);
+    const auto recorded =
+        times.seconds_of(proved) + times.seconds_of(broken) + times.seconds_of(unknown);
+    const auto share_of = [&](double all) {
+        return recorded > 0 ? json::value(times.seconds_of(proved) / all) : nullptr;
+    };
+    object["availability_of_recorded"] = share_of(recorded);
+    object["availability_of_period"] = share_of(recorded + times.seconds_of(unrecorded));
+    if (!has_lane) return object;
+    auto& spans = object["spans"].emplace_array();
+    for (const auto& [from, to, state] : part.spans)
+        spans.push_back(
+            json::object{{"from", rfc3339(from)}, {"to", rfc3339(to)}, {"state", name_of(state)}});
+    auto& all_days = object["days"].emplace_array();
+    for (const auto& [day, its_times] : part.days) {
+        const auto midnight = rfc3339(day);
+        all_days.emplace_back(times_json(its_times)).as_object()["day"] =
+            midnight.substr(0, midnight.find('T'));
+    }
+    return object;
+}
+
+json::object failover_json(const Failover& failover, std::string_view cluster) {
+    return {{"at", rfc3339(failover.at)}, {"druid_cluster", cluster},
+            {"tier", failover.tier},      {"from", failover.from},
+            {"to", failover.to},          {"gap_seconds", in_seconds(failover.gap)}};
+}
+
+json::value cause_json(const Incident& incident) {
+    if (!incident.cause) return nullptr;
+    return json::object{{"alert", invariants::alert_name(incident.cause->name)},
+                        {"tier", name_of(incident.cause->tier)},
+                        {"summary", summary_of(*incident.cause)},
+                        {"description", incident.description}};
+}
+
+json::object json_of(const Incident& incident, const ClusterReport& cluster) {
+    json::array impacts;
+    for (const auto& [part, text, broken_for, state] : incident.impacts)
+        impacts.push_back(
+            json::object{{"part", history::part_names[part]},
+                         {"text", text},
+                         {"broken_seconds", in_seconds(broken_for)},
+                         {"state", name_of(state)},
+                         {"is_broken_now", state == PartState::broken && !incident.ended}});
+    json::array failovers;
+    for (const auto& failover : during(incident, cluster.failovers))
+        failovers.push_back(failover_json(failover, incident.cluster));
+    json::array alerts;
+    for (const auto& alert : during(incident, cluster.alerts))
+        alerts.push_back(json::object{{"alert", invariants::alert_name(alert.name)},
+                                      {"tier", name_of(alert.tier)},
+                                      {"node", alert.node},
+                                      {"severity", name_of(alert.severity)},
+                                      {"fired", rfc3339(alert.at)},
+                                      {"resolved", time_or_null(alert.resolved)}});
+    return {{"id", incident.id()},
+            {"druid_cluster", incident.cluster},
+            {"began", rfc3339(incident.began)},
+            {"ended", time_or_null(incident.ended)},
+            {"is_end_proved", incident.is_end_proved},
+            {"duration_seconds", in_seconds(incident.duration)},
+            {"severity", name_of(incident.severity)},
+            {"probable_cause", cause_json(incident)},
+            {"impact", std::move(impacts)},
+            {"nodes", json::value_from(incident.nodes)},
+            {"failovers", std::move(failovers)},
+            {"alerts", std::move(alerts)}};
+}
+
+/// An element of a list whose JSON is made only when it is written.
+struct Element {
+    WallTime at;
+    std::function<json::object()> make;
+};
+
+void append_newest(std::string& document, std::string_view key, std::vector<Element>& elements,
+                   std::size_t limit) {
+    std::ranges::sort(elements, std::greater(), &Element::at);
+    document += fmt::format(R"(,"{}":[)", key);
+    for (std::size_t i = 0; i < std::min(limit, elements.size()); ++i)
+        document.append(i == 0 ? "" : ",").append(json::serialize(elements[i].make()));
+    document += ']';
+}
+
+}  // namespace
+
+json::object availability_json(const Report& report) {
+    auto document = period_json(report);
+    auto& clusters = document["clusters"].emplace_array();
+    for (const auto& [name, cluster] : report.clusters) {
+        json::object parts;
+        for (std::size_t i = 0; i < cluster.parts.size(); ++i)
+            parts[history::part_names[i]] =
+                part_json(cluster.parts[i], report.query.content == ReportQuery::Content::lanes);
+        clusters.push_back(json::object{{"name", name}, {"parts", std::move(parts)}});
+    }
+    return document;
+}
+
+std::string incidents_document(const Report& report, std::size_t limit) {
+    std::vector<Element> incidents;
+    std::vector<Element> failovers;
+    for (const auto& [name, cluster] : report.clusters) {
+        for (const auto& one : cluster.incidents)
+            incidents.push_back(
+                {one.incident().began, [&] { return json_of(one.incident(), cluster); }});
+        for (const auto& one : cluster.failovers) {
+            if (one.at >= report.query.from && one.at <= report.query.to)
+                failovers.push_back({one.at, [&] { return failover_json(one, name); }});
+        }
+    }
+    auto head = period_json(report);
+    head["more"] = incidents.size() > limit;
+    auto document = json::serialize(head);
+    document.pop_back();
+    constexpr std::size_t usual_bytes = 2000;  // of an incident
+    document.reserve(std::min(incidents.size(), limit) * usual_bytes);
+    append_newest(document, "incidents", incidents, limit);
+    append_newest(document, "failovers", failovers, limit);
+    document += '}';
+    return document;
+}
+
+std::optional<json::object> incident_json(const Report& report, std::string_view id) {
+    for (const auto& [name, cluster] : report.clusters) {
+        for (const auto& one : cluster.incidents) {
+            if (one.incident().id() != id) continue;
+            auto object = json_of(one.incident(), cluster);
+            auto& timeline = object["timeline"].emplace_array();
+            for (const auto& [at, text] : during(one.incident(), cluster.timeline))
+                timeline.push_back(json::object{{"at", rfc3339(at)}, {"text", text}});
+            return object;
+        }
+    }
+    return {};
+}
+
+}  // namespace druidwatch::incidents

@@ -1,0 +1,62 @@
+"""Each fault of the demo is at most one incident, and at most four messages in a chat. DRUIDWATCH_FAULTS selects faults by name."""
+import os
+import time
+import unittest
+
+from lab import ask, viewpoint, wait
+from lab.agent import password_file
+from lab.cluster import DruidCluster
+from lab.demo import FOLLOW_SECONDS, STREAM
+from lab.faults import FAULTS
+from lab.webhook import Webhook
+
+FAULT_STAYS = 45  # seconds after its alert, so that its consequences can fire
+LATE_MESSAGES = 20  # seconds
+
+
+class DemoIncidents(unittest.TestCase):
+    def test_each_fault(self):
+        cluster = self.enterContext(DruidCluster(name="demo", data=True, topics=[STREAM], watched_through_paths=viewpoint.possible()))
+        cluster.ingestion.read(STREAM)
+        cluster.data.load()
+        cluster.ingestion.await_rows(STREAM)
+        chat = self.enterContext(Webhook(cluster.lab))
+        webhook = {"url_file": str(password_file(cluster.root, chat.url, "chat.url")), "format": "slack"}
+        for name in os.environ.get("DRUIDWATCH_FAULTS", "").split() or FAULTS:
+            # A new history for each fault: a series of faults would count as flapping.
+            agent = cluster.agent(cluster.druidwatch_config(cluster={"druid": {"data_sources": [STREAM]}}, alerting={"webhooks": [webhook]},
+                                                            storage={"path": str(cluster.lab.folder(f"history-{name}"))}))
+            with self.subTest(name):
+                self.play(name, cluster, agent.restart().await_ready(), chat)
+
+    def play(self, name, cluster, agent, chat):
+        def incidents():
+            return ask.get(f"{agent.url}/api/v1/incidents").json["incidents"]
+
+        def await_health():
+            wait.until(lambda: agent.clusters()[0]["stands"] and all(one["ended"] for one in incidents()), 480, "all is well", poll=1)
+
+        fault = FAULTS[name]
+        await_health()
+        chat.received.clear()
+        began = time.monotonic()
+        try:
+            fault(cluster)
+            agent.await_alert(fault.alert, FOLLOW_SECONDS)
+            wait.let_pass(FAULT_STAYS)
+            has_paged = bool(agent.alerts(severity="critical", state="firing"))
+        finally:
+            cluster.repair()
+        await_health()
+        wait.let_pass(LATE_MESSAGES)
+        messages = [one.json["text"] for one in chat.received]
+        print(f"\n== {name}: {len(incidents())} incidents, {len(messages)} messages, {time.monotonic() - began:.0f} s", *messages,
+              sep="\n\n", flush=True)
+        self.assertIn(len(messages), range(1, 5))
+        self.assertIn(len(incidents()), (1,) if has_paged else (0, 1), incidents())
+        if has_paged:
+            self.assertEqual(sum("The incident is over" in text for text in messages), 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
