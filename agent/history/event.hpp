@@ -110,7 +110,7 @@ bool matches(const Event& event, const Query& query);
 struct Scan {
     WallTime from;
     std::optional<std::string> cluster{};
-    bool only_parts = false;  ///< and the starts and stops of the agent
+    bool without_alerts = false;  ///< they are most of the history
 };
 
 using TakeEvent = std::function<void(const Event&)>;

@@ -25,7 +25,7 @@ constexpr auto of_both =
 constexpr auto as_recorded =
     "SELECT at, kind, cluster, tier, detail FROM events NOT INDEXED "
     "WHERE id >= (SELECT min(+id) FROM events INDEXED BY events_at WHERE at >= ?1) "
-    "AND (?2 = '' OR cluster IN (?2, '')) AND (?3 = 0 OR kind = 'parts' OR cluster = '') ORDER BY "
+    "AND (?2 = '' OR cluster IN (?2, '')) AND (?3 = 0 OR kind NOT GLOB 'alert_*') ORDER BY "
     "id";
 
 /// Returns nothing for a kind that this version does not know.
@@ -68,7 +68,7 @@ Stored<Found> HistoryTables::find(const Query& query) {
 Stored<void> HistoryTables::scan(const Scan& wanted, const TakeEvent& take) {
     const bool done = database_.rows(
         as_recorded,
-        {to_microseconds(wanted.from), wanted.cluster.value_or(""), wanted.only_parts ? 1 : 0},
+        {to_microseconds(wanted.from), wanted.cluster.value_or(""), wanted.without_alerts ? 1 : 0},
         [&](const Row& row) {
             if (const auto event = event_of(row)) take(*event);
         });

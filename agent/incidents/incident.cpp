@@ -69,25 +69,27 @@ IncidentBuilder::IncidentBuilder(std::string cluster, WallTime began, WallTime a
     : incident_{.cluster = std::move(cluster),
                 .began = began,
                 .duration = std::max(at, began) - began},
-      now_(at),
-      last_fault_{at, incident_.duration},
-      last_doubt_(last_fault_) {}
+      now_{at, incident_.duration},
+      last_fault_(now_),
+      last_doubt_(at) {}
 
 void IncidentBuilder::advance(WallTime to) {
-    if (to <= now_) return;
-    const auto passed = to - std::exchange(now_, to);
-    incident_.duration += passed;
+    if (to <= now_.at) return;
+    const auto passed = to - std::exchange(now_.at, to);
+    now_.after_beginning += passed;
     for (auto& impact : incident_.impacts) {
         if (impact.state == PartState::broken) impact.broken_for += passed;
     }
-    if (is_critical_) incident_.critical_until = now_;
-    if (has_fault_) last_fault_ = {now_, incident_.duration};
-    if (!is_proved_) last_doubt_ = {now_, incident_.duration};
+    if (is_critical_) incident_.critical_until = to;
+    if (has_fault_) last_fault_ = now_;
+    if (incident_.is_end_proved) return;
+    last_doubt_ = to;
+    incident_.duration = now_.after_beginning;
 }
 
 void IncidentBuilder::take(WallTime at, const history::PartsChange& change) {
     advance(at - change.clock_jump);
-    now_ = at;
+    now_.at = at;
     has_fault_ = incidents::has_fault(change);
     take_states(change);
     take_faults(change);
@@ -96,7 +98,7 @@ void IncidentBuilder::take(WallTime at, const history::PartsChange& change) {
         std::ranges::all_of(incident_.impacts,
                             [](const Impact& one) { return one.state == PartState::proved; }) &&
         std::ranges::count(change.states, PartState::proved) > 0;
-    is_proved_ = !has_fault_ && (is_proved_ || are_all_proved);
+    incident_.is_end_proved = !has_fault_ && (incident_.is_end_proved || are_all_proved);
 }
 
 void IncidentBuilder::take_states(const history::PartsChange& change) {
@@ -137,10 +139,8 @@ void IncidentBuilder::take_faults(const history::PartsChange& change) {
 }
 
 void IncidentBuilder::close() {
-    const auto& end = is_proved_ ? last_doubt_ : last_fault_;
-    incident_.is_end_proved = is_proved_;
-    incident_.ended = end.at;
-    incident_.duration = end.after_beginning;
+    incident_.ended = incident_.is_end_proved ? last_doubt_ : last_fault_.at;
+    if (!incident_.is_end_proved) incident_.duration = last_fault_.after_beginning;
 }
 
 }  // namespace druidwatch::incidents

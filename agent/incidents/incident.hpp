@@ -22,8 +22,9 @@ struct Incident {
     std::string cluster;
     WallTime began{};
     std::optional<WallTime> ended{};
-    bool is_end_proved = false;  ///< false: the agent gave up waiting for the proof
-    Duration duration{};         ///< without jumps of the wall clock
+    /// All its parts work again. That is known a little before `ended` is set: see `Tracker::calm`.
+    bool is_end_proved = false;
+    Duration duration{};  ///< without jumps of the wall clock
     /// Of its worst fault that fired. `info` if all ended within their holds, as in a failover.
     invariants::Severity severity = invariants::Severity::info;
     std::optional<Fault> cause{};
@@ -66,7 +67,6 @@ class IncidentBuilder {
     void close();
 
     bool has_fault() const { return has_fault_; }
-    bool is_proved() const { return is_proved_; }
     const Incident& incident() const { return incident_; }
 
   private:
@@ -79,13 +79,12 @@ class IncidentBuilder {
     void take_states(const history::PartsChange& change);
 
     Incident incident_;
-    WallTime now_;
+    Moment now_;
     bool has_fault_ = false;
     bool is_critical_ = false;
-    bool is_proved_ = false;
     history::PartSet had_outage_;  ///< then no milder text replaces that of the outage
     Moment last_fault_;
-    Moment last_doubt_;
+    WallTime last_doubt_;
 };
 
 /// Whether a part is broken, or the whole cluster is out of reach.

@@ -111,7 +111,7 @@ void ReportBuilder::take(const history::Event& event) {
 /// After the period, only the rest of its last incident is wanted.
 bool ReportBuilder::is_wanted(const Cluster& cluster, WallTime at) const {
     const auto& query = report_.query;
-    return query.content >= Content::incidents &&
+    return query.content >= Content::list &&
            (at <= query.to || (cluster.open && cluster.open->incident().began <= query.to));
 }
 
@@ -137,7 +137,7 @@ void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, Wall
         open->close();
         keep_incident(cluster);
     }
-    if (!open && parts.incident && report_.query.content >= Content::incidents)
+    if (!open && parts.incident && report_.query.content >= Content::list)
         open.emplace(name, *parts.incident, at);
     if (open) open->take(at, parts);
     if (report_.query.content == Content::timeline && is_wanted(cluster, at)) {

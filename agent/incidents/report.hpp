@@ -12,7 +12,8 @@ struct ReportQuery {
     enum class Content {
         availability,
         lanes,      ///< availability, with spans and days
-        incidents,  ///< with their alerts and failovers
+        list,       ///< of incidents and failovers
+        incidents,  ///< the same, with the alerts and texts of each incident
         timeline,   ///< the same, with a timeline
     };
 

@@ -61,34 +61,15 @@ json::object failover_json(const Failover& failover, std::string_view cluster) {
             {"to", failover.to},          {"gap_seconds", in_seconds(failover.gap)}};
 }
 
-json::value cause_json(const Incident& incident) {
-    if (!incident.cause) return nullptr;
-    return json::object{{"alert", invariants::alert_name(incident.cause->name)},
-                        {"tier", name_of(incident.cause->tier)},
-                        {"summary", summary_of(*incident.cause)},
-                        {"description", incident.description}};
-}
-
-json::object json_of(const Incident& incident, const ClusterReport& cluster) {
-    json::array impacts;
-    for (const auto& [part, text, broken_for, state] : incident.impacts)
-        impacts.push_back(
-            json::object{{"part", history::part_names[part]},
-                         {"text", text},
-                         {"broken_seconds", in_seconds(broken_for)},
-                         {"state", name_of(state)},
-                         {"is_broken_now", state == PartState::broken && !incident.ended}});
-    json::array failovers;
-    for (const auto& failover : during(incident, cluster.failovers))
-        failovers.push_back(failover_json(failover, incident.cluster));
-    json::array alerts;
-    for (const auto& alert : during(incident, cluster.alerts))
-        alerts.push_back(json::object{{"alert", invariants::alert_name(alert.name)},
-                                      {"tier", name_of(alert.tier)},
-                                      {"node", alert.node},
-                                      {"severity", name_of(alert.severity)},
-                                      {"fired", rfc3339(alert.at)},
-                                      {"resolved", time_or_null(alert.resolved)}});
+json::object brief_json(const Incident& incident) {
+    json::value cause;
+    if (const auto& fault = incident.cause)
+        cause = {{"alert", invariants::alert_name(fault->name)},
+                 {"tier", name_of(fault->tier)},
+                 {"summary", summary_of(*fault)}};
+    json::array parts;
+    for (const auto& impact : incident.impacts)
+        parts.emplace_back(history::part_names[impact.part]);
     return {{"id", incident.id()},
             {"druid_cluster", incident.cluster},
             {"began", rfc3339(incident.began)},
@@ -96,11 +77,34 @@ json::object json_of(const Incident& incident, const ClusterReport& cluster) {
             {"is_end_proved", incident.is_end_proved},
             {"duration_seconds", in_seconds(incident.duration)},
             {"severity", name_of(incident.severity)},
-            {"probable_cause", cause_json(incident)},
-            {"impact", std::move(impacts)},
-            {"nodes", json::value_from(incident.nodes)},
-            {"failovers", std::move(failovers)},
-            {"alerts", std::move(alerts)}};
+            {"probable_cause", std::move(cause)},
+            {"parts", std::move(parts)}};
+}
+
+json::object json_of(const Incident& incident, const ClusterReport& cluster) {
+    auto object = brief_json(incident);
+    if (incident.cause) object["probable_cause"].as_object()["description"] = incident.description;
+    object["nodes"] = json::value_from(incident.nodes);
+    auto& impacts = object["impact"].emplace_array();
+    for (const auto& [part, text, broken_for, state] : incident.impacts)
+        impacts.push_back(
+            json::object{{"part", history::part_names[part]},
+                         {"text", text},
+                         {"broken_seconds", in_seconds(broken_for)},
+                         {"state", name_of(state)},
+                         {"is_broken_now", state == PartState::broken && !incident.ended}});
+    auto& failovers = object["failovers"].emplace_array();
+    for (const auto& failover : during(incident, cluster.failovers))
+        failovers.push_back(failover_json(failover, incident.cluster));
+    auto& alerts = object["alerts"].emplace_array();
+    for (const auto& alert : during(incident, cluster.alerts))
+        alerts.push_back(json::object{{"alert", invariants::alert_name(alert.name)},
+                                      {"tier", name_of(alert.tier)},
+                                      {"node", alert.node},
+                                      {"severity", name_of(alert.severity)},
+                                      {"fired", rfc3339(alert.at)},
+                                      {"resolved", time_or_null(alert.resolved)}});
+    return object;
 }
 
 /// An element of a list whose JSON is made only when it is written.
@@ -134,12 +138,15 @@ json::object availability_json(const Report& report) {
 }
 
 std::string incidents_document(const Report& report, std::size_t limit) {
+    const bool is_brief = report.query.content == ReportQuery::Content::list;
     std::vector<Element> incidents;
     std::vector<Element> failovers;
     for (const auto& [name, cluster] : report.clusters) {
         for (const auto& one : cluster.incidents)
-            incidents.push_back(
-                {one.incident().began, [&] { return json_of(one.incident(), cluster); }});
+            incidents.push_back({one.incident().began, [&] {
+                                     return is_brief ? brief_json(one.incident())
+                                                     : json_of(one.incident(), cluster);
+                                 }});
         for (const auto& one : cluster.failovers) {
             if (one.at >= report.query.from && one.at <= report.query.to)
                 failovers.push_back({one.at, [&] { return failover_json(one, name); }});

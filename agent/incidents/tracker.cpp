@@ -29,7 +29,7 @@ std::optional<history::Event> Tracker::observe(history::PartsChange parts, bool 
 bool Tracker::is_over(bool may_return, Monotonic now) {
     const bool goes_on = builder_->has_fault() || incident()->has(PartState::maintenance);
     // No proof can come for a part that is not watched any more.
-    const bool awaits_proof = !builder_->is_proved() &&
+    const bool awaits_proof = !incident()->is_end_proved &&
                               (incident()->has(PartState::unknown) || incident()->impacts.empty());
     if (goes_on || !gives_up_at_) gives_up_at_ = now + proof_awaited;
     if (goes_on || awaits_proof || !calm_at_) calm_at_ = now + calm;

@@ -10,7 +10,7 @@ class Tracker {
   public:
     /// An incident stays open for this time after its proof. One fault often uncovers the next
     /// one: after ZooKeeper is back, two masters may lead.
-    static constexpr milliseconds calm = 15s;
+    static constexpr milliseconds calm = 30s;
     /// If no fault is left but a part stays unknown, the incident ends after this time.
     static constexpr milliseconds proof_awaited = 15min;
 

@@ -122,7 +122,7 @@ void add_open_incident(const NotifiedAlert& alert, bool is_brief, const AgentLin
 void add_end_of_incident(const NotifiedAlert& alert, std::vector<ChatLine>& lines) {
     const auto& incident = alert.news->incident;
     const auto cause = incident.cause ? incidents::summary_of(*incident.cause) : alert.summary;
-    if (!incident.is_end_proved) {
+    if (!incident.is_end_proved || alert.is_withdrawn) {
         lines.push_back({.bold = fmt::format("[CLOSED] {}: {}", alert.key.cluster, cause)});
         lines.push_back(
             {.plain = alert.is_withdrawn

@@ -31,7 +31,8 @@ net::Task<ReportOrError> report_of_period(AgentApi& agent, const Options& option
     const auto availability = parse_answer(*answer).as_object();
     const auto same_period =
         report_query(options, time_of(availability, "from"), time_of(availability, "to"));
-    auto incidents = co_await agent.get("/api/v1/incidents" + same_period, report_awaited);
+    const auto* form = options.format == OutputFormat::json ? "" : "&brief=true";
+    auto incidents = co_await agent.get("/api/v1/incidents" + same_period + form, report_awaited);
     if (!incidents) co_return incidents;
     if (options.format == OutputFormat::json) {
         incidents->insert(1,

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cli/api_client/reading.hpp"
-
 namespace druidwatch::cli {
 namespace {
 
@@ -184,12 +182,7 @@ bool Drill::is_quiet() const {
 }
 
 bool Drill::over() const {
-    const bool awaits_all_clear = std::ranges::any_of(report_.incidents, [&](const auto& incident) {
-        return incident.at("ended").is_null() &&
-               time_of(incident.as_object(), "began") >= report_.began;
-    });
-    return report_.first_sign && !awaits_all_clear && is_quiet() &&
-           report_.ended - last_change_ >= calm_for;
+    return report_.first_sign && is_quiet() && report_.ended - last_change_ >= calm_for;
 }
 
 DrillReport Drill::report() const {

@@ -3,8 +3,7 @@
 #include <cmath>
 #include <ranges>
 
-#include <boost/json/value_to.hpp>
-#include <fmt/ranges.h>
+#include <fmt/format.h>
 
 #include "base/human_time.hpp"
 #include "cli/api_client/reading.hpp"
@@ -39,15 +38,20 @@ std::string percent_at(const json::object& object, std::string_view key) {
     return share ? fmt::format("{:.3f} %", std::floor(*share * 100'000 + 1e-7) / 1000) : "-";
 }
 
+std::string names_at(const json::object& object, std::string_view key) {
+    std::string names;
+    for (const auto& name : object.at(key).as_array())
+        names.append(names.empty() ? "" : ", ").append(name.as_string());
+    return names;
+}
+
 std::string cause_in(const json::object& incident, std::string_view key) {
     const auto* cause = incident.at("probable_cause").if_object();
     return cause ? text_of(*cause, key) : "";
 }
 
 TextDocument::Row incident_row(const json::object& incident) {
-    std::string parts;
-    for (const auto& impact : objects_in(incident, "impact"))
-        parts += (parts.empty() ? "" : ", ") + text_of(impact, "part");
+    const auto parts = names_at(incident, "parts");
     return {text_of(incident, "id"),
             duration_at(incident, "duration_seconds") +
                 (incident.at("ended").is_null() ? ", open" : ""),
@@ -65,11 +69,12 @@ Rows failover_rows(const json::object& object) {
 std::string period_of_incident(const json::object& incident) {
     const auto began = time_at(incident, "began");
     const auto duration = duration_at(incident, "duration_seconds");
+    const bool is_proved = incident.at("is_end_proved").as_bool();
     if (incident.at("ended").is_null())
-        return fmt::format("It began at {}, and is still open after {}.", began, duration);
+        return fmt::format("It began at {}. After {}, {}.", began, duration,
+                           is_proved ? "all parts worked again" : "it is still open");
     return fmt::format("It lasted {}, from {} to {}.{}", duration, began,
-                       time_at(incident, "ended"),
-                       incident.at("is_end_proved").as_bool() ? "" : " Its end was not proved.");
+                       time_at(incident, "ended"), is_proved ? "" : " Its end was not proved.");
 }
 
 }  // namespace
@@ -127,9 +132,8 @@ std::string incident_text(const json::object& incident, OutputFormat format) {
     if (const auto cause = cause_in(incident, "summary"); !cause.empty())
         document.paragraph(
             fmt::format("Probable cause: {} ({})", cause, cause_in(incident, "alert")));
-    if (const auto nodes = json::value_to<std::vector<std::string>>(incident.at("nodes"));
-        !nodes.empty())
-        document.paragraph(fmt::format("Nodes: {}", fmt::join(nodes, ", ")));
+    if (const auto nodes = names_at(incident, "nodes"); !nodes.empty())
+        document.paragraph("Nodes: " + nodes);
     Rows impacts{{"part", "broken for", "effect on users"}};
     for (const auto& one : objects_in(incident, "impact"))
         impacts.push_back(

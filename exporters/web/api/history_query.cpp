@@ -86,6 +86,7 @@ std::expected<ReportRequest, std::string> read_report_query(std::string_view que
         return std::unexpected(
             fmt::format("limit is not a number from 1 to {}", history_limit_at_most));
     if (values->contains("cluster")) cluster = values->at("cluster");
+    if ((*values)["brief"] == "true") content = incidents::ReportQuery::Content::list;
     request.has_details = (*values)["details"] == "true";
     if (request.has_details && !cluster) return std::unexpected("details=true needs cluster=NAME");
     return request;

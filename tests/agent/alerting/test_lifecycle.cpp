@@ -49,6 +49,43 @@ TEST_CASE("an alert fires when its hold is over, and the lifecycle knows when th
     CHECK(watched.alert() == AlertState::firing);
 }
 
+TEST_CASE("an alert that is only kept open blames nobody, and a new fault has a new beginning") {
+    Watched watched;
+    watched.input.keep_firing = 5min;
+    watched.input.text = "m1 is the false leader.";
+    watched.input.nodes = {"m1"};
+    const auto alert = [&] { return watched.lifecycle.alerts().front(); };
+    watched.is(State::violated, 0s);
+    watched.is(State::violated, 10s);
+    watched.is(State::unknown, 11s);
+    CHECK(is_present(alert()));
+    watched.is(State::holds, 12s);
+    CHECK(alert().description ==
+          "The fault is over since 1970-01-01 01:00:12 UTC. The alert closes at 1970-01-01 "
+          "01:05:10 UTC, unless the fault returns.");
+    CHECK(alert().nodes.empty());
+    SECTION("a peer still proves it") {
+        watched.peer_proves(State::violated);
+        watched.is(State::holds, 13s);
+    }
+    SECTION("it returns") {
+        watched.is(State::violated, 1min);
+        CHECK(alert().violated_since == watched.now().wall);
+    }
+    CHECK(is_present(alert()));
+    CHECK(alert().nodes == watched.input.nodes);
+}
+
+TEST_CASE("the alert of a second failover has the time of that failover") {
+    Watched watched;
+    watched.input.is_event = true;
+    for (const auto at : {1min, 10min}) {
+        watched.input.since = Instant{} + 1h + at;
+        watched.is(State::violated, at);
+        CHECK(watched.lifecycle.alerts().front().violated_since == watched.now().wall);
+    }
+}
+
 TEST_CASE("a violation that is shorter than its hold fires no alert") {
     Watched watched;
     watched.is(State::violated, 0s);

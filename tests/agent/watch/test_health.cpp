@@ -40,6 +40,22 @@ Alert alert(Tier tier, const std::string& name, seconds age,
 
 }  // namespace
 
+TEST_CASE("health follows the fault, and not its alert") {
+    auto kept = alert(Tier::overlord, "MultipleLeaders", 1min);
+    kept.violated_now = false;
+    CHECK(health(healthy(), {kept}).is_healthy == false);
+    kept.over.emplace();
+    CHECK(health(healthy(), {kept}).sentence == health(healthy()).sentence);
+    CHECK(health(healthy(), {kept}).is_healthy == true);
+}
+
+TEST_CASE("a broken part takes the headline from an older warning") {
+    std::vector all{alert(Tier::broker, "NoRedundancy", 1h),
+                    alert(Tier::overlord, "RowsNotPublished", 1min)};
+    for (auto& one : all) one.severity = invariants::Severity::warning;
+    CHECK(health(healthy(), all).sentence == health(healthy(), {all.back()}).sentence);
+}
+
 TEST_CASE("a healthy cluster says how many nodes are spare") {
     const auto found = health(healthy());
     CHECK(found.is_healthy == true);

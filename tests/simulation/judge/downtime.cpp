@@ -20,12 +20,17 @@ history::ByPart<bool> working_parts(const World& world) {
         return leader && leader->does_its_work();
     };
     const auto answers = [&](const Server* its) { return answers_queries(world, *its); };
+    // While a dead Historical is announced, queries fail. After that, they return less data.
+    const auto announced = world.druid.those_that(Kind::historical, &Process::is_announced);
+    const auto dead = world.druid.those_that(
+        Kind::historical, [](const Process& one) { return !one.server.works(); });
     return {world.ensemble.writes(),
             world.databases.take_writes(),
             is_led(Role::coordinator),
             is_led(Role::overlord),
-            any_of(world.all(world.setup.entry_point().value_or(Kind::broker)), answers),
-            is_data_whole(world),
+            any_of(world.all(world.setup.entry_point().value_or(Kind::broker)), answers) &&
+                (announced & dead).none(),
+            !world.druid.segments.is_any_lost(announced),
             !world.setup.has_supervisor || !world.druid.supervisor.has_fault()};
 }
 

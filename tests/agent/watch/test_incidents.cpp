@@ -1,0 +1,254 @@
+#include "alerting/webhooks/chat_message.hpp"
+#include "alerting/webhooks/stored_alert.hpp"
+#include "alerting/webhooks/webhook_request.hpp"
+#include "incidents/report_json.hpp"
+#include "support/catch.hpp"
+#include "support/temporary_folder.hpp"
+#include "watch/part_recorder.hpp"
+#include "watch/stored_report.hpp"
+
+// From the parts and alerts of snapshots to the history on disk, the report and the chat.
+
+namespace test_incidents {
+
+using namespace druidwatch;
+using namespace druidwatch::alerting;
+using enum history::PartState;
+using incidents::ReportQuery;
+using invariants::Severity;
+
+namespace {
+
+enum Part : std::size_t { zookeeper, metadata, coordinator, overlord, queries, data, ingestion };
+
+const WallTime midnight = std::chrono::sys_days(std::chrono::year(2027) / 1 / 2);
+
+struct OnCall {
+    Instant now{Monotonic(1h), midnight};
+    watch::ClusterSnapshot cluster;
+    test::TemporaryFolder folder;
+    std::optional<history::HistoryWriter> archive;
+    watch::PartRecorder recorder;
+    WebhookOutbox outbox;
+    SendResult answer;
+    std::string last_text;
+
+    OnCall() {
+        cluster.view.name = "eu";
+        for (const auto name : history::part_names) cluster.health.parts.push_back({name, proved});
+        archive.emplace(history::HistorySettings{config::Storage{.path = folder.path()}, "a", "1"},
+                        [] { return Instant{{}, midnight}; });
+        start();
+    }
+
+    void start() {
+        recorder = {};
+        recorder.resume(watch::read_report(*archive, {now.wall - 1h, now.wall}, now.wall));
+        outbox = {};
+        outbox.configure(
+            outbox_settings({.settings = {.format = config::WebhookFormat::slack}}, {}));
+    }
+
+    void restart() {
+        const auto open = outbox.open_alerts("eu");
+        start();
+        for (const auto& one : open)
+            outbox.restore(parse_stored_alert(to_document({"url", one}), {}).value().open);
+    }
+
+    void set(Part part, history::PartState state) { cluster.health.parts[part].state = state; }
+
+    Alert& fire(Tier tier, const std::string& name) {
+        const auto& row = *invariants::find({tier, name});
+        return cluster.alerts.emplace_back(Alert{.key = {"eu", tier, name, ""},
+                                                 .severity = row.severity,
+                                                 .state = AlertState::firing,
+                                                 .violated_since = now.wall,
+                                                 .firing_since = now.wall,
+                                                 .summary = row.summary,
+                                                 .nodes = {"b1", "<!here>"}});
+    }
+    void end(std::string_view name) {
+        std::erase_if(cluster.alerts, [&](const Alert& one) { return one.key.name == name; });
+    }
+    void lose_brokers() {
+        set(queries, broken);
+        fire(Tier::broker, "NoneServing");
+    }
+    void repair_brokers() {
+        set(queries, proved);
+        end("NoneServing");
+    }
+
+    /// The first word of each message that arrives in this time.
+    std::string during(seconds time, seconds step = 1s) {
+        std::string words;
+        for (const auto until = now.mono + time; now.mono < until; now = now + step) {
+            archive->record(recorder.new_events({.taken = now, .clusters = {cluster}}));
+            outbox.update("eu", cluster.alerts, {}, now.mono, recorder.incident_of("eu"));
+            const auto message = outbox.take(now.mono);
+            if (!message) continue;
+            outbox.report(*message, answer, now.mono);
+            if (answer.outcome != SendResult::Outcome::delivered) continue;
+            last_text =
+                chat_text(config::WebhookFormat::slack, *message, {.external_url = "http://w"});
+            words += last_text.substr(1, last_text.find(']'));
+        }
+        return words;
+    }
+
+    incidents::ClusterReport report(seconds from = 0s, seconds to = 1h) const {
+        auto found = watch::read_report(*archive, {midnight + from, midnight + to}, now.wall);
+        REQUIRE(!found.from_memory);
+        return found.clusters.at("eu");
+    }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(OnCall, "a chat gets what users lose, the nodes, a link, and one all-clear") {
+    lose_brokers();
+    CHECK(during(6s) == "[FIRING]");
+    CHECK(last_text.contains("Effect on users: Queries fail.\nNodes: `‹!here›, b1`"));
+    CHECK(last_text.contains("\nFirst: "));
+    CHECK(last_text.contains("<http://w/?incident=eu-20270102T000000Z#eu|Timeline>"));
+    restart();
+    CHECK(during(114s).empty());
+    repair_brokers();
+    set(queries, unknown);
+    CHECK(during(1min).empty());
+    set(queries, proved);
+    CHECK(during(10min) == "[RESOLVED]");
+    CHECK(last_text.contains("over after 3 min."));
+    CHECK(last_text.contains("queries for 2 min."));
+}
+
+TEST_CASE_METHOD(OnCall, "a part that stays unknown gets no all-clear") {
+    lose_brokers();
+    during(1min);
+    repair_brokers();
+    set(queries, unknown);
+    CHECK(during(20min) == "[UPDATE][CLOSED]");
+    const auto incident = report().incidents.at(0).incident();
+    CHECK(!incident.is_end_proved);
+    CHECK(incident.duration == 1min);
+}
+
+TEST_CASE_METHOD(OnCall, "an incident that lasts hides no outage, also not the same one again") {
+    set(ingestion, broken);
+    fire(Tier::overlord, "IngestionStopped");
+    CHECK(during(1min) == "[FIRING]");
+    for (int i = 0; i < 2; ++i) {
+        lose_brokers();
+        CHECK(during(6s) == "[UPDATE]");
+        CHECK(last_text.starts_with("*[UPDATE] eu: No Broker serves."));
+        repair_brokers();
+        CHECK(during(1min) == "[UPDATE]");
+        CHECK(!last_text.contains("Queries fail"));
+    }
+}
+
+TEST_CASE_METHOD(OnCall, "warnings wait for the end of a critical incident") {
+    fire(Tier::metadata, "ReplicationLag");
+    CHECK(during(1min) == "[FIRING]");
+    lose_brokers();
+    fire(Tier::zookeeper, "QuorumAtRisk");
+    fire(Tier::overlord, "FailoverSlow");
+    CHECK(during(1min) == "[FIRING]");
+    end("ReplicationLag");
+    CHECK(during(1min) == "[ENDED]");
+    SECTION("it ends") {
+        repair_brokers();
+        CHECK(during(1min) == "[RESOLVED]");
+        CHECK(last_text.contains("Open warnings: "));
+    }
+    SECTION("it lasts") { CHECK(during(27min).empty()); }
+    CHECK(during(2min) == "[FIRING]");
+    CHECK(last_text.contains("DruidHaQuorumAtRisk"));
+    CHECK(!last_text.contains("DruidHaFailoverSlow"));
+}
+
+TEST_CASE_METHOD(OnCall, "a chat that was down gets the current state of an incident") {
+    lose_brokers();
+    answer.outcome = SendResult::Outcome::uncertain;
+    during(1min);
+    restart();
+    answer = {};
+    CHECK(during(1min) == "[FIRING]");
+    repair_brokers();
+    answer.outcome = SendResult::Outcome::not_delivered;
+    during(2min);
+    answer = {};
+    SECTION("after a restart") { restart(); }
+    SECTION("another part has broken") {
+        set(overlord, broken);
+        CHECK(during(1min).empty());
+        set(overlord, proved);
+    }
+    CHECK(during(2min) == "[RESOLVED]");
+}
+
+TEST_CASE_METHOD(OnCall, "only proved time is available, and each second has one state") {
+    during(10min);
+    lose_brokers();
+    during(1min);
+    now = now + 5min;  // without CPU time
+    set(queries, unknown);
+    end("NoneServing");
+    during(2min);
+    cluster.in_maintenance.set(queries);
+    during(3min);
+    const auto part =
+        availability_json(
+            watch::read_report(*archive, {midnight + 1min, midnight + 21min}, now.wall))
+            .at("clusters")
+            .at_pointer("/0/parts/queries");
+    CHECK(part.at("proved_seconds") == 540.0);
+    CHECK(part.at("broken_seconds") == 59.0);
+    CHECK(part.at("unrecorded_seconds") == 301.0);
+    CHECK(part.at("unknown_seconds") == 120.0);
+    CHECK(part.at("maintenance_seconds") == 180.0);
+    CHECK(part.at("availability_of_recorded") == 540.0 / 719);
+    CHECK(part.at("availability_of_period") == 540.0 / 1020);
+}
+
+TEST_CASE_METHOD(OnCall, "a report of an hour has the whole of a long incident") {
+    lose_brokers();
+    during(14h, 10s);
+    repair_brokers();
+    during(1min);
+    auto found = report(12h + 30min, 13h + 30min);
+    CHECK(found.parts[queries].times[broken] == 1h);
+    CHECK(found.parts[data].times[proved] == 1h);
+    CHECK(found.incidents.at(0).incident().impacts.at(0).broken_for == 14h);
+    CHECK(report(14h + 1s, 15h).incidents.empty());
+    CHECK(archive->find({.from = midnight + 1s, .to = now.wall}).events.empty());
+}
+
+TEST_CASE_METHOD(OnCall, "the time of a removed cluster is unrecorded, and its incident ends") {
+    lose_brokers();
+    during(1min);
+    archive->record(recorder.new_events({.taken = now}));
+    now = now + 1h;
+    auto found = report();
+    CHECK(found.parts[queries].times[unrecorded] == 59min);
+    CHECK(found.incidents.at(0).incident().ended == midnight + 1min);
+}
+
+TEST_CASE_METHOD(OnCall,
+                 "a window covers only the parts that it names, while they are not proved") {
+    lose_brokers();
+    set(overlord, unknown);
+    const auto covered = [&](const LabelSet& match) {
+        return watch::parts_in_maintenance("eu", cluster.health, cluster.alerts,
+                                           {{.match = match}});
+    };
+    CHECK(covered({{"druid_cluster", "us"}}).none());
+    CHECK(covered({{"tier", "master"}}) == 1U << overlord);
+    cluster.alerts.front().in_maintenance = true;
+    CHECK(covered({{"alertname", "DruidHaNoneServing"}}) == 1U << queries);
+    fire(Tier::balancer, "Down");
+    CHECK(covered({{"tier", "broker"}}).none());
+}
+
+}  // namespace test_incidents
