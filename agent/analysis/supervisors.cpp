@@ -72,7 +72,10 @@ std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Mono
         if (one.kind == Kind::other) return is(not_watched, "unknown kind of supervisor");
         if (one.kind == Kind::completed) return is(completed);
         if (one.is_suspended) return is(suspended);
-        if (!leader) return is(unknown, "no Overlord leads");
+        if (!leader)
+            return is(unknown, view.druid->is_led(cluster::Role::overlord, now)
+                                   ? "several Overlords lead"
+                                   : "no Overlord leads");
         if (one.loss) return is(lost);
         if (view.has_lost_primary(now)) return is(unknown, "the metadata store has no primary");
         if (ingestion.is_overdue(one, now) || (!one.answered_at && does_status_fail)) {

@@ -995,7 +995,7 @@ std::vector<Invariant> of_broker() {
          .hold = 15s,
          .counts_spares = true,
          .because_of = {host_of_broker, no_broker},
-         .summary = "Only one Broker serves.",
+         .summary = "Druid has no spare Broker.",
          .phrase = "has one serving Broker left",
          .applies_to = has_brokers,
          .compares_nodes = true,

@@ -12,6 +12,30 @@ namespace {
 
 using cluster::ClusterView;
 
+/// " It led as Coordinator and Overlord, and m2:8081 took over." Empty for a standby.
+std::string lost_roles(const cluster::DruidView& druid, const NodeStatus& master) {
+    // At a normal end, a master gives up its roles some seconds before it closes its port.
+    const auto shortly_before = master.since - 10s;
+    std::map<std::string, std::vector<std::string>> by_successor;
+    for (const auto role : cluster::both_roles) {
+        const auto& history = druid.history_of(role);
+        const auto failover =
+            std::ranges::find(history.failovers, master.node, &cluster::Failover::from);
+        if (history.leader == master.node) {
+            if (history.last_proof && history.last_proof->answered.mono >= shortly_before)
+                by_successor[""].push_back(display_name(role));
+        } else if (failover != history.failovers.end() &&
+                   failover->last_proof_of_old.mono >= shortly_before) {
+            by_successor[failover->to].push_back(display_name(role));
+        }
+    }
+    std::string text;
+    for (const auto& [successor, roles] : by_successor)
+        text += fmt::format(" It led as {}{}.", enumerate(roles),
+                            successor.empty() ? "" : ", and " + successor + " took over");
+    return text;
+}
+
 template <class Node>
 Verdict process_down(const Facts& facts, const Node& process) {
     const auto status = facts.status_of(process);
@@ -22,7 +46,9 @@ Verdict process_down(const Facts& facts, const Node& process) {
     if (status.status == Status::down) {
         std::string kind(name_of(Node::kind.tier));
         kind.front() = static_cast<char>(std::toupper(kind.front()));
-        return violated(fmt::format("{} {} is down.", kind, status.node), status.evidence());
+        auto text = fmt::format("{} {} is down.", kind, status.node);
+        if (Node::kind.tier == Tier::master) text += lost_roles(facts.druid(), status);
+        return violated(std::move(text), status.evidence());
     }
     return unknown(
         status.check == cluster::ProbeStatus::rejected

@@ -35,6 +35,15 @@ cluster::EvidenceList evidence_of_service(const Service& service) {
     return lines;
 }
 
+/// A node that is only silent may be healthy.
+std::vector<std::string> broken_candidates(const Service& service) {
+    std::vector<std::string> nodes;
+    for (const auto& one : service.candidates) {
+        if (one.status >= Status::failing) nodes.emplace_back(one.node);
+    }
+    return nodes;
+}
+
 }  // namespace
 
 Verdict outage(Service service, Monotonic now) {
@@ -51,7 +60,9 @@ Verdict outage(Service service, Monotonic now) {
     };
     const auto pages_after = [&](milliseconds patience, std::string text) {
         if (now - since < patience) return unknown(std::move(text), std::move(evidence));
-        return violated(std::move(text), std::move(evidence)).after(service.hold_without_proof);
+        return violated(std::move(text), std::move(evidence))
+            .after(service.hold_without_proof)
+            .blaming(broken_candidates(service));
     };
 
     if (service.is_explained_elsewhere) return unclear();
@@ -59,7 +70,8 @@ Verdict outage(Service service, Monotonic now) {
         return {.state = State::violated,
                 .text = says.down,
                 .evidence = std::move(evidence),
-                .hold = service.hold};
+                .hold = service.hold,
+                .culprits = broken_candidates(service)};
     if (best == Status::failing)
         return pages_after(service.patience_if_failing, says.failing + witness_of(service, best));
     if (best <= Status::reached_by_peer) return unclear();

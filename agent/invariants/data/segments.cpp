@@ -141,6 +141,20 @@ std::set<std::string> holders_of_lost_segments(const ClusterView& view, Monotoni
     return holders;
 }
 
+/// The labels of these servers, without those that are back: listed, and not known to fail.
+std::vector<std::string> still_gone(const std::set<std::string>& servers, const ClusterView& view,
+                                    Monotonic now) {
+    std::vector<std::string> labels;
+    const auto& known = view.druid->data->servers;
+    for (const auto& server : servers) {
+        const auto* node = historical_called(*view.druid, server);
+        const bool is_listed = known.contains(server) && known.at(server).is_listed;
+        if (!is_listed || (node && node->ready.failure(now)))
+            labels.push_back(label_of_server(*view.druid, server));
+    }
+    return labels;
+}
+
 Verdict lost_for_limited_brokers(const ClusterView& view, Monotonic now) {
     auto gaps = gaps_of_limited_brokers(view, now);
     if (gaps.empty()) {
@@ -160,12 +174,13 @@ Verdict lost_for_limited_brokers(const ClusterView& view, Monotonic now) {
     if (!is_proved)
         return unknown(
             fmt::format("It is not known whether each segment of {} has a {}.", names, what));
-    return violated(
-        fmt::format(
-            "Segments of {} have no {}.{} {}", names, what,
-            servers.empty() ? "" : fmt::format(" They were on {}.", name_servers(view, servers)),
-            short_results),
-        evidence_of_counts(view, now));
+    return violated(fmt::format("Segments of {} have no {}.{} {}", names, what,
+                                servers.empty()
+                                    ? ""
+                                    : fmt::format(" They were on {}.", name_servers(view, servers)),
+                                short_results),
+                    evidence_of_counts(view, now))
+        .blaming(still_gone(servers, view, now));
 }
 
 bool wants_several_copies(const DataSource& source) {
@@ -253,7 +268,8 @@ Verdict segments_lost(const Facts& facts) {
                                                     : fmt::format(" They were on {}.",
                                                                   name_servers(view, holders)),
                                     short_results),
-                        evidence_of_counts(view, now));
+                        evidence_of_counts(view, now))
+            .blaming(still_gone(holders, view, now));
     }
 
     auto for_brokers = lost_for_limited_brokers(view, now);
@@ -271,8 +287,10 @@ Verdict segments_lost(const Facts& facts) {
                                    "of {} may have no other copy, and queries for them fail.",
                                    name_servers(view, servers), enumerate_some(names));
     };
-    if (auto text = exposed_by(failing_servers(facts, failover_budget(view))); !text.empty())
-        return violated(std::move(text), evidence_of_counts(view, now));
+    const auto failing = failing_servers(facts, failover_budget(view));
+    if (auto text = exposed_by(failing); !text.empty())
+        return violated(std::move(text), evidence_of_counts(view, now))
+            .blaming(still_gone(failing, view, now));
     if (auto text = exposed_by(unproved_servers(facts)); !text.empty())
         return unknown(std::move(text));
     if (for_brokers.state == State::unknown) return for_brokers;

@@ -50,14 +50,15 @@ Verdict stopped_together(const std::vector<const SupervisorStatus*>& members) {
                                         known.state, partitions_of(*known.stream->stop())),
                             known.answered_at->wall});
     }
+    // The rows may have come until Druid next read the offsets.
+    since = since + 30s;
     auto text = fmt::format(
         "Ingestion of {}{} has stopped: {}. There is no sign of progress since {:%F %T} UTC.",
         enumerate_some(std::move(sources)),
         members.size() == 1 ? fmt::format(" ({})", partitions_of(stop)) : "", first.why,
         fmt::gmtime(WallTime::clock::to_time_t(since.wall)));
     text += stop.error.empty() ? error_of_tasks(first.known) : " The last error is: " + stop.error;
-    // The rows may have come until Druid next read the offsets.
-    return violated(std::move(text), std::move(evidence)).from(since + 30s);
+    return violated(std::move(text), std::move(evidence)).from(since);
 }
 
 Verdicts stopped(const ClusterView& view, Monotonic now, bool of_named) {

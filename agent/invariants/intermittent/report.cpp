@@ -65,7 +65,7 @@ Verdict violation_of_service(const ProviderGroups& groups, const OutcomeWindow* 
                                    how_often(*outages, facts.now, recent_span),
                                    outages->last_failure().answer);
     }
-    return verdict;
+    return std::move(verdict).blaming(std::move(names));
 }
 
 bool has_steady_fault(const Facts& facts, Tier tier, const std::string& name) {

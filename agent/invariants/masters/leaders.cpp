@@ -118,13 +118,17 @@ Verdict two_lead(const ClusterView& view, Role role, const cluster::OverlappingC
     // Sorted, because the text must not change with each answer.
     const auto& [one, other] = std::minmax(overlap.first.node, overlap.other.node);
     auto text = fmt::format("{} and {} both say that they lead.", one, other);
+    std::vector<std::string> false_leaders;
     for (const auto* master : claimants) {
         const auto signs = why_it_is_false(view, role, *master, now);
         if (signs.empty()) continue;
         text += fmt::format(" {} is the false leader: {}.", master->node, signs);
         evidence.push_back({master->node, signs, overlap.again.answered.wall});
+        false_leaders.push_back(master->node);
     }
-    return violated(text, std::move(evidence));
+    // Without a true leader, the election may still choose one of them.
+    if (false_leaders.size() == claimants.size()) false_leaders.clear();
+    return violated(text, std::move(evidence)).blaming(std::move(false_leaders));
 }
 
 /// Evaluates whether this master leads without answering.

@@ -57,6 +57,7 @@ Verdict cut_off_leader(const cluster::Master& leader, cluster::Evidence evidence
                fmt::format("The leader {} can't use the metadata store: {}. So its writes fail.",
                            leader.node, cause),
                {std::move(evidence)})
+        .blaming({leader.node})
         .from(leader.store_read.newest()->asked)
         .proved_by(leader.store_read);
 }
@@ -72,12 +73,14 @@ Verdicts writes_blocked(const MetadataView& view, Monotonic now) {
             return unknown("Druid's writes wait for other nodes of the metadata store.");
         const auto& statement = wait->statement;
         return violated(
-            fmt::format(
-                "Druid's {} waits at {}: {}.{}", statement.verb, node.node, statement.reason,
-                statement.blocker.empty() ? "" : " It is blocked by " + statement.blocker + "."),
-            evidence_from(node, fmt::format("session {} of {} has waited for {}", statement.session,
-                                            view.druid_user.name,
-                                            human(std::chrono::floor<seconds>(waited)))));
+                   fmt::format(
+                       "Druid's {} waits at {}: {}.{}", statement.verb, node.node, statement.reason,
+                       statement.blocker.empty() ? ""
+                                                 : " It is blocked by " + statement.blocker + "."),
+                   evidence_from(node, fmt::format("session {} of {} has waited for {}",
+                                                   statement.session, view.druid_user.name,
+                                                   human(std::chrono::floor<seconds>(waited)))))
+            .blaming({node.node});
     };
     return evaluate_primaries(view, now, &DatabaseState::shows_waits, evaluate);
 }
@@ -87,10 +90,10 @@ Verdicts rights_missing(const MetadataView& view, Monotonic now) {
     if (!user.is_configured && !user.is_confirmed) return {};
     const auto evaluate = [&](const DatabaseNode& node, const DatabaseState& state) {
         if (state.missing_rights.empty()) return holds();
-        return violated(
-            fmt::format("Druid's user {} lacks rights at {}: {}.", user.name, node.node,
-                        state.missing_rights),
-            evidence_from(node, "has_table_privilege or has_schema_privilege is false"));
+        return violated(fmt::format("Druid's user {} lacks rights at {}: {}.", user.name, node.node,
+                                    state.missing_rights),
+                        evidence_from(node, "has_table_privilege or has_schema_privilege is false"))
+            .blaming({node.node});
     };
     return evaluate_primaries(view, now, &DatabaseState::shows_rights, evaluate);
 }

@@ -153,7 +153,11 @@ Verdict evaluate_endpoint(const Facts& facts) {
 }  // namespace
 
 Verdict endpoint_not_primary(const Facts& facts) {
-    return unless_switching_over(evaluate_endpoint(facts), facts.store(), facts.now);
+    auto verdict = evaluate_endpoint(facts);
+    // Without a primary, nothing may be wrong with the address.
+    if (verdict.state == State::violated && facts.store().primary(facts.now))
+        verdict.culprits = {host_of_druid(facts).node};
+    return unless_switching_over(std::move(verdict), facts.store(), facts.now);
 }
 
 void note_end_of_outage(MetadataView& view, const Facts& facts) {

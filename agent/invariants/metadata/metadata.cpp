@@ -95,6 +95,18 @@ std::optional<Verdict> commits_wait_at(const DatabaseNode& primary, const Databa
         evidence_from(primary, fact));
 }
 
+/// The standbys and members of a group that refuse connections.
+std::vector<std::string> stopped_followers(const MetadataView& view, Monotonic now) {
+    std::vector<std::string> names;
+    for (const auto& node : view.nodes) {
+        const auto* before = node.state.last_answer();
+        if (probe_status(node.state, now) == cluster::ProbeStatus::down && before &&
+            (before->answer->standby || before->answer->group))
+            names.push_back(node.node);
+    }
+    return names;
+}
+
 /// Whether the node does not answer now, and was neither a standby nor a member of a group before.
 bool was_no_standby(const DatabaseNode& node, Monotonic now) {
     const auto* before = node.state.last_answer();
@@ -260,11 +272,13 @@ Verdict commits_stalled(const MetadataView& view, Monotonic now) {
         }
         if (!state->writable || !state->synchronous) continue;
         if (hides_commits(*state)) unseen = &node;
-        if (auto waiting = commits_wait_at(node, *state)) return std::move(*waiting);
+        if (auto waiting = commits_wait_at(node, *state))
+            return std::move(*waiting).blaming(stopped_followers(view, now));
     }
     if (grouped && !a_group_decides) {
         return violated("The group of the metadata store has no quorum, so it can't commit.",
-                        evidence_from_all(view));
+                        evidence_from_all(view))
+            .blaming(stopped_followers(view, now));
     }
     if (!view.primary(now))
         return unknown("It is not known whether commits wait, because no primary answers.");

@@ -36,6 +36,10 @@ Verdicts new_connections_fail(const cluster::MetadataView& view, Monotonic now);
 /// Whether NoPrimary is violated, or will be if nothing changes.
 bool is_primary_missing(const Facts& facts);
 
+/// Whether a server that the agent does not reach may be the primary: a standby streams from it,
+/// Druid's address leads to it, or a leader reads from it.
+bool is_there_sign_of_primary(const Facts& facts);
+
 /// Evidence that Druid may use this read-only node under another name than the default: that user
 /// was never seen, and the node may have sessions of others.
 std::optional<cluster::Evidence> unknown_druid_user(const cluster::MetadataView& view,

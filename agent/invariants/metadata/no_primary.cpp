@@ -59,32 +59,6 @@ bool druid_writes_to_a_replica(const MetadataView& view, Monotonic now) {
     });
 }
 
-/// Whether a server that the agent does not reach may be the primary: a standby streams from it,
-/// Druid's address leads to it, or a leader reads from it.
-bool is_there_sign_of_primary(const Facts& facts) {
-    const auto& view = facts.store();
-    const auto now = facts.now;
-    const auto any_leader = [&](DatabaseAccess access) {
-        return std::ranges::any_of(leading_masters(facts.view, now), [&](const auto* leader) {
-            return access_of_leader(facts.view, *leader, now).access == access;
-        });
-    };
-    const auto may_serve_reads = [&](const DatabaseNode& node) {
-        return node.state.current(now) && node.state.current(now)->druid_sessions != 0;
-    };
-    const auto streams = [&](const DatabaseNode& node) {
-        const auto* state = node.state.current(now);
-        return state && is_streaming(*state) && !follows_a_standby(view, node, now);
-    };
-    const auto writes = [&](const DatabaseNode& host) {
-        return host.state.current(now) && host.state.current(now)->writable;
-    };
-    return (std::ranges::any_of(view.nodes, streams) && !any_leader(DatabaseAccess::fails)) ||
-           (any_leader(DatabaseAccess::works) &&
-            std::ranges::none_of(view.nodes, may_serve_reads)) ||
-           (view.endpoint && std::ranges::any_of(view.endpoint->hosts, writes));
-}
-
 /// Since a node last said that it is writable. A standby that fails later changes nothing.
 Monotonic without_primary_since(const Facts& facts) {
     auto first_failure = facts.now;
@@ -143,10 +117,61 @@ Service primary(const Facts& facts) {
     return service;
 }
 
+/// The node that was the primary last; empty if that is not known, or if it was only made
+/// read-only. An earlier primary must not be started again.
+std::string lost_primary(const MetadataView& view, Monotonic now) {
+    if (read_only_primary(view, now)) return {};
+    const DatabaseNode* last_writer = nullptr;
+    std::vector<std::string> never_seen;
+    for (const auto& node : view.nodes) {
+        const auto* last = node.state.last_answer();
+        if (!last) {
+            never_seen.push_back(node.node);
+        } else if (is_made_read_only(*last->answer)) {
+            return {};
+        } else if (last->answer->writable &&
+                   (!last_writer ||
+                    last->answered.mono > last_writer->state.last_answer()->answered.mono)) {
+            last_writer = &node;
+        }
+    }
+    if (!view.failovers.empty()) return view.failovers.front().to;
+    if (last_writer) return last_writer->node;
+    return never_seen.size() == 1 ? never_seen.front() : "";
+}
+
 }  // namespace
 
+bool is_there_sign_of_primary(const Facts& facts) {
+    const auto& view = facts.store();
+    const auto now = facts.now;
+    const auto any_leader = [&](DatabaseAccess access) {
+        return std::ranges::any_of(leading_masters(facts.view, now), [&](const auto* leader) {
+            return access_of_leader(facts.view, *leader, now).access == access;
+        });
+    };
+    const auto may_serve_reads = [&](const DatabaseNode& node) {
+        return node.state.current(now) && node.state.current(now)->druid_sessions != 0;
+    };
+    const auto streams = [&](const DatabaseNode& node) {
+        const auto* state = node.state.current(now);
+        return state && is_streaming(*state) && !follows_a_standby(view, node, now);
+    };
+    const auto writes = [&](const DatabaseNode& host) {
+        return host.state.current(now) && host.state.current(now)->writable;
+    };
+    return (std::ranges::any_of(view.nodes, streams) && !any_leader(DatabaseAccess::fails)) ||
+           (any_leader(DatabaseAccess::works) &&
+            std::ranges::none_of(view.nodes, may_serve_reads)) ||
+           (view.endpoint && std::ranges::any_of(view.endpoint->hosts, writes));
+}
+
 Verdict no_primary(const Facts& facts) {
-    return unless_switching_over(outage(primary(facts), facts.now), facts.store(), facts.now);
+    auto verdict = outage(primary(facts), facts.now);
+    std::erase_if(verdict.culprits, [&](const std::string& node) {
+        return node != lost_primary(facts.store(), facts.now);
+    });
+    return unless_switching_over(std::move(verdict), facts.store(), facts.now);
 }
 
 bool is_primary_missing(const Facts& facts) {

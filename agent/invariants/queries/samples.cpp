@@ -87,9 +87,13 @@ Verdict violation_of(const Faults& faults, const Facts& facts) {
         brokers.push_back(fault.broker->node);
         data_sources.push_back(fault.path->last.answer->data_source);
         by_culprit[fault.blamed.culprit].push_back(fault);
+        if (fault.blamed.culprit == Culprit::target)
+            verdict.culprits.push_back(label_of_server(facts.druid(), fault.blamed.target.node));
+        if (fault.blamed.culprit == Culprit::source) verdict.culprits.push_back(fault.broker->node);
         add_evidence_of(fault, facts, verdict.evidence);
         verdict.last_proof = std::max(verdict.last_proof, {fault.path->last.answered.mono});
     }
+    sort_without_doubles(verdict.culprits);
     sort_without_doubles(brokers);
     sort_without_doubles(data_sources);
     verdict.text =

@@ -79,6 +79,22 @@ std::string stalled_threads(const Ensemble& ensemble, Monotonic now) {
     return text;
 }
 
+/// The voters that are down, hang, or have a thread that has stopped. The others only lack a
+/// majority.
+std::vector<std::string> broken_voters(const Ensemble& ensemble, Monotonic now) {
+    std::vector<std::string> names;
+    for (const auto& member : ensemble.members) {
+        const auto& trends = member.asked->trends;
+        const bool is_stuck = member.asked->state.current(now) &&
+                              (trends.requests.stalled_for() > 0s || trends.log.stalled_for() > 0s);
+        // Without a quorum, a healthy member closes the connection of each new session.
+        const bool hangs = member.status == Status::failing && !member.answers_at_all;
+        if (member.voter && (member.status == Status::down || hangs || is_stuck))
+            names.push_back(member.asked->node);
+    }
+    return names;
+}
+
 /// Whether each member that grants sessions has just restarted, and was not asked for its ensemble
 /// since. With a wrong file it runs alone, and grants them without the others.
 bool is_granted_only_after_restart(const Ensemble& ensemble, Monotonic now) {
@@ -234,6 +250,7 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
                   "ready yet.";
         text += stalled_threads(ensemble, now);
         return violated(std::move(text), all_sessions(ensemble))
+            .blaming(broken_voters(ensemble, now))
             .after(longest_pause_of_writes(ensemble))
             .from(ensemble.last_sign);
     }
@@ -245,6 +262,7 @@ Verdict quorum_lost(const Ensemble& ensemble, Monotonic now) {
                         "None of the {} voters answers. Seen from here, ZooKeeper has no quorum.",
                         ensemble.quorum.voters().size()),
                     all_sessions(ensemble))
+        .blaming(broken_voters(ensemble, now))
         .after(std::max(no_answer_hold, view.gives_up_after()))
         .from(ensemble.last_sign);
 }
