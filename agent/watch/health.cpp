@@ -152,6 +152,10 @@ const std::array<PartRule, 6> part_rules{{
      watches_role<cluster::Role::coordinator>},
 }};
 
+/// Ingestion comes after the parts that have a rule.
+constexpr std::size_t ingestion_part = part_rules.size();
+static_assert(history::part_names[ingestion_part] == "ingestion");
+
 /// Everything that the health of a cluster follows from.
 struct HealthInput {
     const cluster::ClusterView& view;
@@ -242,17 +246,13 @@ PartState state_of_ingestion(const HealthInput& input) {
         const auto* verdict = input.verdict_of(id);
         return verdict && verdict->state == State::violated;
     };
-    // A stream that was stopped stays so until it is proved to be read, also if its Overlord is
-    // gone.
-    const auto has_alert = [&](auto condition) {
-        return std::ranges::any_of(input.alerts, [&](const Alert& alert) {
-            return condition(alert) && alert.key.tier == Tier::ingestion;
-        });
-    };
+// While an alert waits for the proof of its end, as after a restart, so does the part.
+const auto has_alert = [&](auto condition) { return std::ranges::any_of(input.alerts, [&](const Alert& alert) { return condition(alert) && parts_broken_by(alert)[ingestion_part]; }); };
+const auto awaits_proof = [](const Alert& alert) { return fires_without_proof(alert) && !alert.over; };
     if (has(stopped) || has(lost) || has(not_publishing) || has_alert(is_critical_now) ||
         is_violated(invariants::rows::tasks_wait))
         return PartState::broken;
-    if (has(unknown) || has_alert(is_critical_in_doubt) ||
+    if (has(unknown) || has_alert(awaits_proof) ||
         is_violated(invariants::rows::lost_worker))
         return PartState::unknown;
     const auto& druid = input.view.druid;
@@ -421,7 +421,7 @@ history::PartSet parts_broken_by(const Alert& alert) {
     history::PartSet parts;
     for (std::size_t i = 0; i < part_rules.size(); ++i)
         parts[i] = is_grave && part_rules[i].has(id.tier);
-    parts[part_rules.size()] = id.tier == Tier::ingestion || id == other_stream_stopped ||
+    parts[ingestion_part] = id.tier == Tier::ingestion || id == other_stream_stopped ||
                                id == not_published || id == tasks_wait;
     return parts;
 }
@@ -445,10 +445,8 @@ history::PartSet parts_in_maintenance(const std::string& cluster, const Health& 
     for (std::size_t i = 0; i < health.parts.size(); ++i) {
         const auto state = health.parts[i].state;
         if (state == PartState::not_watched) uncovered.set(i);
-        if (state != PartState::proved &&
-            (i < part_rules.size() ? std::ranges::any_of(part_rules[i].tiers, has_window)
-                                   : has_window(Tier::ingestion)))
-            covered.set(i);
+const auto tiers = i == ingestion_part ? std::vector{Tier::ingestion} : part_rules[i].tiers;
+if (state != PartState::proved && std::ranges::any_of(tiers, has_window)) covered.set(i);
     }
     return covered & ~uncovered;
 }

@@ -2,7 +2,7 @@
 
 _druidwatch() {
     local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}
-    local commands="run check status audit discover drill replay record ok-to-stop test-alert runbook rules version"
+    local commands="run check status audit discover drill report replay record ok-to-stop test-alert runbook rules version"
     local every="--log.level= --log.format= --version --help"
     local configured="--config.file= --config.check --config.syntax-only"
     local served="--config.auto-reload --web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
@@ -23,7 +23,11 @@ _druidwatch() {
             compopt -o filenames
             mapfile -t COMPREPLY < <(compgen -f -- "$word")
             return ;;
-        --format) mapfile -t COMPREPLY < <(compgen -W "text json" -- "$word"); return ;;
+        --format)
+            local formats="text json"
+            [[ $command == report ]] && formats+=" markdown"
+            mapfile -t COMPREPLY < <(compgen -W "$formats" -- "$word")
+            return ;;
         --rules.format) mapfile -t COMPREPLY < <(compgen -W "prometheus alertmanager kubernetes" -- "$word"); return ;;
         --log.level) mapfile -t COMPREPLY < <(compgen -W "debug info warn error" -- "$word"); return ;;
         --log.format) mapfile -t COMPREPLY < <(compgen -W "logfmt json" -- "$word"); return ;;
@@ -38,6 +42,7 @@ _druidwatch() {
         audit) words+=" $configured $searching --format=" ;;
         discover) words+=" $searching" ;;
         drill) words+=" $asking --timeout=" ;;
+        report) words+=" $asking --from= --to= --cluster.name=" ;;
         replay) words+=" --config.file= --http.config.file= --format= --from= --to=" ;;
         record) words+=" --url= --http.config.file= --from= --to= --out= --anonymous" ;;
         ok-to-stop) words+=" --config.file= --url= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;

@@ -51,6 +51,7 @@ def examples(build: Path) -> dict[str, str]:
         "check": printed["check"],
         "status": printed["status"],
         "drill": printed["drill"],
+        "report --from=1h": printed["report"][:-1],
         "audit": beginning(printed["audit"], 14),
         "discover zk1:2181 --cluster.name=production": printed["discover"],
         "ok-to-stop m2:8081": printed["m2:8081"],
@@ -62,7 +63,8 @@ def examples(build: Path) -> dict[str, str]:
         "rules": beginning(output_of(program, "rules", "--config.file=packaging/druidwatch.yml"), 14),
         "version": re.split(r"(?<=\d\.\d\.\d)", output_of(program, "version"))[0] + " ...\n",  # the rest depends on the build
     }
-    texts = {"slack": printed["slack"] + "\n", "alert": json.dumps(printed["alert"], indent=2) + "\n"}
+    texts = {"slack": printed["slack"] + "\n", "alert": json.dumps(printed["alert"], indent=2) + "\n",
+             "incident": "$ druidwatch report production-20261124T000010Z\n" + printed["incident"][:-1]}
     for command, output in outputs.items():
         name = command.split()[0]
         texts[name] = texts.get(name, "") + f"$ druidwatch {command}\n{output}"

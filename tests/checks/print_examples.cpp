@@ -3,14 +3,19 @@
 
 #include "agent/cli/audit/judged.hpp"
 #include "alerting/webhooks/chat_message.hpp"
+#include "alerting/webhooks/webhook_request.hpp"
 #include "cli/audit/text.hpp"
 #include "cli/discover/yaml.hpp"
 #include "cli/drill/drill.hpp"
 #include "cli/nagios.hpp"
+#include "cli/report/report_text.hpp"
 #include "cli/status/screen.hpp"
 #include "exporters/web/api/documents.hpp"
 #include "exporters/web/api/node_json.hpp"
+#include "incidents/report_json.hpp"
 #include "support/story.hpp"
+#include "watch/event_detector.hpp"
+#include "watch/part_recorder.hpp"
 
 using namespace druidwatch;
 
@@ -39,6 +44,40 @@ std::string drill() {
         drill.take_view(view_of(story.until(at).snapshot()));
     return drill_text(drill.report());
 }
+
+/// Both Brokers are killed, and are back after 40 s.
+struct BrokerOutage {
+    std::string first_message;
+    incidents::Report report;
+
+    BrokerOutage() {
+        test::Story story([](test::Scene& scene, seconds at) {
+            scene.all_is_well();
+            if (at < 10s || at >= 50s) return;
+scene.fails_balancer(Reason::unavailable).fails_query_through("lb", Reason::unavailable).fails_query_through("r1", Reason::unavailable);
+            for (const auto* broker : {"b1", "b2"})
+                scene.fails_broker(broker, Reason::refused).fails_query(broker, Reason::refused);
+        });
+        constexpr auto slack = config::WebhookFormat::slack;
+        const auto from = story.until(0s).snapshot().taken.wall;
+        watch::EventDetector alerts;
+        watch::PartRecorder parts;
+        incidents::ReportBuilder builder(
+            {from, from + 1h, incidents::ReportQuery::Content::timeline});
+        alerting::WebhookOutbox outbox;
+        outbox.configure(alerting::outbox_settings({.settings = {.format = slack}}, links()));
+        for (auto at = 1s; at < 90s; ++at) {
+            const auto seen = story.until(at).snapshot();
+            for (const auto& event : alerts.new_events(seen)) builder.take(event);
+            for (const auto& event : parts.new_events(seen)) builder.take(event);
+            outbox.update("production", seen.clusters.front().alerts, {}, seen.taken.mono,
+                          parts.incident_of("production"));
+            if (const auto message = outbox.take(seen.taken.mono); message && first_message.empty())
+                first_message = chat_text(slack, *message, links());
+        }
+        report = std::move(builder).finish(from + 1h);
+    }
+};
 
 /// One ZooKeeper member is down.
 std::string audit() {
@@ -84,10 +123,17 @@ boost::json::value ok_to_stop(std::string_view node) {
 int main() {
     const auto outage = test::story("two-leaders").until(74s).snapshot();
     const alerting::Alert alert = outage.alerts().front();
+    const auto [first_message, report] = BrokerOutage();
+    constexpr auto text = cli::OutputFormat::text;
     const boost::json::object examples{
         {"check", cli::nagios_result(outage).text},
         {"status", cli::status_screen(view_of(outage), {})},
-        {"slack", chat_text(config::WebhookFormat::slack, {"production", {{alert}}}, links())},
+        {"slack", first_message},
+        {"report",
+         availability_text(availability_json(report), text) +
+             incident_list_text(boost::json::parse(incidents_document(report)).as_object(), text)},
+        {"incident",
+         incident_text(incident_json(report, "production-20261124T000010Z").value(), text)},
         {"alert", alert_object(alert, links(), outage.taken.wall)},
         {"drill", drill()},
         {"audit", audit()},

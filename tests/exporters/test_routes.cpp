@@ -50,7 +50,7 @@ TEST_CASE("every route that an error names has an answer") {
         static const std::map<std::string, int> others{
             {"/probe", 400},          {"/api/v1/ok-to-stop", 400},
             {"/api/v1/history", 503}, {"/api/v1/recording", 503},
-            {"/config", 503},         {"/-/reload", 405}};
+            {"/api/v1/availability", 503}, {"/api/v1/incidents", 503}, {"/api/v1/incidents/production", 404}, {"/config", 503},         {"/-/reload", 405}};
         const auto other = others.find(path);
         CHECK(get(path).status == (other == others.end() ? 200 : other->second));
     }

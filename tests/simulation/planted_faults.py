@@ -30,6 +30,9 @@ class Fault:
 
 FAULTS = {
     "nodes that hang are only silent": Fault("agent/invariants/outage.cpp", "best == Status::failing", "false"),
+    "a kept alert counts as a fault": Fault("agent/alerting/alert.cpp", "!alert.over", "true"),
+    "a jump of the clock counts as downtime": Fault("agent/watch/part_recorder.cpp", "abs(jump) < smallest_jump", "true"),
+    "a restart begins a new incident": Fault("agent/watch/part_recorder.cpp", "!cluster.incidents.empty()", "false"),
     "silence pages nobody": Fault("agent/invariants/outage.cpp", "best == Status::not_checked", "true"),
     "a name without an address proves nothing": Fault("agent/analysis/reported_processes.cpp", "!name.is_certain", "true"),
     "a paused Patroni would promote": Fault("agent/cluster/metadata/manager_answers.cpp", 'fields["pause"] == true', "false"),

@@ -76,6 +76,7 @@ class Story {
             // The next stop may follow a start at once. The judge must see the moment between them.
             if (operator_.restarts() && play_.is_judged) judge_.step();
             run_agents();
+            downtime_.step(seen_by_first());
             if (world_.now % judged_every != 0ms) continue;
             judge();
             is_over = is_over_now();
@@ -169,6 +170,10 @@ class Story {
     bool does_first_run() const { return world_.agent.runs && !world_.agent.is_starved; }
     Agent* running_agent() { return does_first_run() && first_ ? &*first_ : nullptr; }
 
+    const watch::ClusterSnapshot* seen_by_first() {
+        return running_agent() ? &first_->snapshot()->clusters.front() : nullptr;
+    }
+
     void run_agents() {
         if (second_) second_->step();
         if (does_first_run() &&
@@ -213,9 +218,7 @@ class Story {
     void judge() {
         const auto now = world_.now;
         if (play_.is_judged) judge_.step();
-        const auto* seen = running_agent() ? &first_->snapshot()->clusters.front() : nullptr;
-        downtime_.step(seen);
-        chat_.step(seen, now);
+        chat_.step(seen_by_first(), now);
         for (const auto& [name, alert] : alertmanager_.take_changes()) {
             note_change(name, alert);
             if (!alert.fires() || !play_.is_judged) continue;

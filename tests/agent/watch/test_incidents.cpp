@@ -1,3 +1,5 @@
+#include <random>
+
 #include "alerting/webhooks/chat_message.hpp"
 #include "alerting/webhooks/stored_alert.hpp"
 #include "alerting/webhooks/webhook_request.hpp"
@@ -186,6 +188,35 @@ TEST_CASE_METHOD(OnCall, "a chat that was down gets the current state of an inci
         set(overlord, proved);
     }
     CHECK(during(2min) == "[RESOLVED]");
+}
+
+TEST_CASE_METHOD(OnCall, "a chat that works again knows whether an incident is open, and gets nothing twice") {
+std::mt19937 random(GENERATE(1U, 2U, 3U));
+bool is_broken = false;
+std::string words = "[RESOLVED]" + during(1s);
+for (int round = 0; round < 12; ++round) {
+  for (int change = 0; change < 5; ++change) {
+    if (random() % 2 == 0) std::exchange(is_broken, !is_broken) ? repair_brokers() : lose_brokers();
+    if (random() % 4 == 0) restart();
+    answer.outcome = random() % 2 == 0 ? SendResult::Outcome::delivered : SendResult::Outcome::not_delivered;
+    const auto told = during(seconds(1 + random() % 50));
+    REQUIRE_FALSE((is_broken && told.contains("RESOLVED")));
+    words += told;
+  }
+  answer = {};
+  words += during(70s);
+  REQUIRE(words.ends_with("[RESOLVED]") == !is_broken);
+  restart();
+  REQUIRE(during(40s).empty());
+}
+CHECK(!words.contains("[RESOLVED][RESOLVED]"));
+}
+
+TEST_CASE_METHOD(OnCall, "a clock that jumps by a week makes no incident longer") {
+lose_brokers(); during(1min);
+now.wall += 7 * 24h;
+during(1min); repair_brokers(); during(1min);
+CHECK(report().incidents.at(0).incident().duration == 2min);
 }
 
 TEST_CASE_METHOD(OnCall, "only proved time is available, and each second has one state") {

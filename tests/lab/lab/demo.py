@@ -216,11 +216,12 @@ def heal():
     watch = Watch(agent, ingestion=cluster.ingestion if "stream" in cluster.lab.remembered().get("broken", []) else None)
     watch.during(repair)
     watch.say("the cluster is whole again")
-    if not watch.until(lambda: not [alert for alert in agent.alerts(state="firing") if alert["severity"] in ("critical", "warning")],
-                       FOLLOW_SECONDS):
+    if not watch.until(lambda: not [alert for alert in agent.alerts(state="firing")
+                                    if alert["severity"] in ("critical", "warning") and "over_since" not in alert], FOLLOW_SECONDS):
         print("what still fires needs longer to be sure, see `status`")
     if watch.ingestion:
         watch.say(stream_line(watch.ingestion, agent))
+    print(f"for the incidents and the availability: {agent.binary} report --url={agent.url} --from=1h")
 
 
 def must_watch(agent):

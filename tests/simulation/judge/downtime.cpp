@@ -2,7 +2,6 @@
 
 #include <fmt/ranges.h>
 
-#include "simulation/judge/judge.hpp"
 #include "simulation/judge/users.hpp"
 #include "watch/stored_report.hpp"
 
@@ -44,15 +43,15 @@ incidents::ClusterReport report_of(const history::HistoryWriter& archive, const 
 
 void Downtime::Total::step(bool is_true_now) {
     if (!std::exchange(is_true, is_true_now) && is_true_now) ++periods;
-    if (is_true) time += judged_every;
+    if (is_true) time += step_length;
 }
 
 void Downtime::step(const watch::ClusterSnapshot* seen) {
     paused_.step(!seen);
-    const auto works = working_parts(world_);
+    if (world_.now % 1s == 0s) works_ = working_parts(world_);
     const auto shown = seen ? seen->recorded_states() : history::ByPart<PartState>();
     for (std::size_t i = 0; i < parts_.size(); ++i) {
-        parts_[i].down.step(seen && !works[i]);
+        parts_[i].down.step(seen && !works_[i]);
         parts_[i].shown_broken.step(shown[i] == PartState::broken);
         parts_[i].shown_proved.step(shown[i] == PartState::proved);
     }

@@ -14,7 +14,7 @@ class Downtime {
     Downtime(const World& world, const history::HistoryWriter& archive, Report& report)
         : world_(world), archive_(archive), report_(report) {}
 
-    /// Call it every `judged_every`. `seen` is nullptr while the agent does not run.
+    /// Call it after each step of the model. `seen` is nullptr while the agent does not run.
     void step(const watch::ClusterSnapshot* seen);
 
     /// For every story: the report has the times that the agent's page has shown.
@@ -41,6 +41,7 @@ class Downtime {
     const history::HistoryWriter& archive_;
     Report& report_;
     history::ByPart<Part> parts_{};
+    history::ByPart<bool> works_{true, true, true, true, true, true, true};
     Total paused_;
 };
 
