@@ -109,10 +109,13 @@ void IncidentBuilder::take_states(const history::PartsChange& change) {
         if (known == impacts.end() && state != PartState::broken) continue;
         auto& impact = known == impacts.end() ? impacts.emplace_back(part) : *known;
         impact.state = state;
+        if (state != PartState::broken) {
+            if (had_outage_[part]) impact.text = impact_of_outage[part];
+            continue;
+        }
         const bool fires = std::ranges::any_of(
             change.faults, [&](const Fault& one) { return one.parts[part] && one.fires; });
-        if (impact.text.empty() || (fires && !had_outage_[part]))
-            impact.text = impact_on(part, change.faults);
+        if (impact.text.empty() || fires) impact.text = impact_on(part, change.faults);
         if (fires && impact.text == impact_of_outage[part]) had_outage_.set(part);
     }
 }

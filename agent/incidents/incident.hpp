@@ -11,8 +11,8 @@ using Duration = WallTime::duration;
 
 /// What users have lost by one part.
 struct Impact {
-    std::size_t part = 0;   ///< its place in `history::part_names`
-    std::string_view text;  ///< "Queries fail."
+    std::size_t part = 0;     ///< its place in `history::part_names`
+    std::string_view text{};  ///< "Queries fail." While the part is broken, of its current faults
     Duration broken_for{};
     PartState state = PartState::broken;  ///< the last one
 };
@@ -82,7 +82,7 @@ class IncidentBuilder {
     Moment now_;
     bool has_fault_ = false;
     bool is_critical_ = false;
-    history::PartSet had_outage_;  ///< then no milder text replaces that of the outage
+    history::PartSet had_outage_;  ///< these parts get the text of the outage when they work again
     Moment last_fault_;
     WallTime last_doubt_;
 };

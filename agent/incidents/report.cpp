@@ -151,7 +151,7 @@ void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, Wall
 void ReportBuilder::count(Cluster& cluster, WallTime until) const {
     const auto& query = report_.query;
     if (cluster.parts.states == PartsChange().states) return;
-if (until > cluster.since + longest_span) {
+    if (until > cluster.since + longest_span) {
         until = cluster.since + longest_span;
         if (cluster.open) cluster.open->take(until, {});
     }

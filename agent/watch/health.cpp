@@ -246,14 +246,19 @@ PartState state_of_ingestion(const HealthInput& input) {
         const auto* verdict = input.verdict_of(id);
         return verdict && verdict->state == State::violated;
     };
-// While an alert waits for the proof of its end, as after a restart, so does the part.
-const auto has_alert = [&](auto condition) { return std::ranges::any_of(input.alerts, [&](const Alert& alert) { return condition(alert) && parts_broken_by(alert)[ingestion_part]; }); };
-const auto awaits_proof = [](const Alert& alert) { return fires_without_proof(alert) && !alert.over; };
+    // While an alert waits for the proof of its end, as after a restart, so does the part.
+    const auto has_alert = [&](auto condition) {
+        return std::ranges::any_of(input.alerts, [&](const Alert& alert) {
+            return condition(alert) && parts_broken_by(alert)[ingestion_part];
+        });
+    };
+    const auto awaits_proof = [](const Alert& alert) {
+        return fires_without_proof(alert) && !alert.over;
+    };
     if (has(stopped) || has(lost) || has(not_publishing) || has_alert(is_critical_now) ||
         is_violated(invariants::rows::tasks_wait))
         return PartState::broken;
-    if (has(unknown) || has_alert(awaits_proof) ||
-        is_violated(invariants::rows::lost_worker))
+    if (has(unknown) || has_alert(awaits_proof) || is_violated(invariants::rows::lost_worker))
         return PartState::unknown;
     const auto& druid = input.view.druid;
     constexpr auto overlord = cluster::Role::overlord;
@@ -422,7 +427,7 @@ history::PartSet parts_broken_by(const Alert& alert) {
     for (std::size_t i = 0; i < part_rules.size(); ++i)
         parts[i] = is_grave && part_rules[i].has(id.tier);
     parts[ingestion_part] = id.tier == Tier::ingestion || id == other_stream_stopped ||
-                               id == not_published || id == tasks_wait;
+                            id == not_published || id == tasks_wait;
     return parts;
 }
 
@@ -445,8 +450,8 @@ history::PartSet parts_in_maintenance(const std::string& cluster, const Health& 
     for (std::size_t i = 0; i < health.parts.size(); ++i) {
         const auto state = health.parts[i].state;
         if (state == PartState::not_watched) uncovered.set(i);
-const auto tiers = i == ingestion_part ? std::vector{Tier::ingestion} : part_rules[i].tiers;
-if (state != PartState::proved && std::ranges::any_of(tiers, has_window)) covered.set(i);
+        const auto tiers = i == ingestion_part ? std::vector{Tier::ingestion} : part_rules[i].tiers;
+        if (state != PartState::proved && std::ranges::any_of(tiers, has_window)) covered.set(i);
     }
     return covered & ~uncovered;
 }

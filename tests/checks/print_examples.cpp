@@ -54,7 +54,9 @@ struct BrokerOutage {
         test::Story story([](test::Scene& scene, seconds at) {
             scene.all_is_well();
             if (at < 10s || at >= 50s) return;
-scene.fails_balancer(Reason::unavailable).fails_query_through("lb", Reason::unavailable).fails_query_through("r1", Reason::unavailable);
+            scene.fails_balancer(Reason::unavailable)
+                .fails_query_through("lb", Reason::unavailable)
+                .fails_query_through("r1", Reason::unavailable);
             for (const auto* broker : {"b1", "b2"})
                 scene.fails_broker(broker, Reason::refused).fails_query(broker, Reason::refused);
         });

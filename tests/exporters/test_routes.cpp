@@ -47,10 +47,15 @@ TEST_CASE("every route that an error names has an answer") {
         if (path.ends_with("{path}")) path.replace(path.find('{'), 6, "role/NoLeader");
         CAPTURE(path);
         // These need a target, an archive, a recording, a configuration or a POST.
-        static const std::map<std::string, int> others{
-            {"/probe", 400},          {"/api/v1/ok-to-stop", 400},
-            {"/api/v1/history", 503}, {"/api/v1/recording", 503},
-            {"/api/v1/availability", 503}, {"/api/v1/incidents", 503}, {"/api/v1/incidents/production", 404}, {"/config", 503},         {"/-/reload", 405}};
+        static const std::map<std::string, int> others{{"/probe", 400},
+                                                       {"/api/v1/ok-to-stop", 400},
+                                                       {"/api/v1/history", 503},
+                                                       {"/api/v1/recording", 503},
+                                                       {"/api/v1/availability", 503},
+                                                       {"/api/v1/incidents", 503},
+                                                       {"/api/v1/incidents/production", 404},
+                                                       {"/config", 503},
+                                                       {"/-/reload", 405}};
         const auto other = others.find(path);
         CHECK(get(path).status == (other == others.end() ? 200 : other->second));
     }

@@ -47,7 +47,9 @@ std::vector<Alert> ChatIncident::take_faults(std::span<const Alert> alerts,
     for (const auto& alert : alerts) {
         if (alert.state != AlertState::firing) continue;
         const bool is_known = is_open() && alert_->news->topics.faults.contains(topic_of(alert));
-        const bool is_new = has_incident && unsent.contains(alert.key) &&
+        // A further fault that has ended already is worth no update.
+        const bool is_new = has_incident && (needs_repair(alert) || !is_open()) &&
+                            unsent.contains(alert.key) &&
                             std::ranges::count(incident->fired, row_of_alert(alert)) > 0;
         if (!is_known && !is_new) continue;
         unsent.erase(alert.key);
@@ -75,7 +77,8 @@ void ChatIncident::follow(std::vector<Alert> faults, Monotonic now) {
     // While a fault comes and goes, or lacks its evidence, the step stays what it was.
     std::string step;
     if (!faults.empty() && needs_repair(faults.front()))
-        step = faults.front().violated_now || is_worse_now ? first_step(faults.front()) : news.topics.step;
+        step = faults.front().violated_now || is_worse_now ? first_step(faults.front())
+                                                           : news.topics.step;
     if (std::exchange(next_step_, step) != step || !next_step_since_) next_step_since_ = now;
     if (is_worse_now ||
         now - *next_step_since_ >= (step.empty() ? all_clear_awaited : step_settles))

@@ -255,7 +255,9 @@ bool WebhookOutbox::has_failed_alerts() const {
 std::vector<WebhookOutbox::OpenAlert> WebhookOutbox::open_alerts(const std::string& cluster) const {
     std::vector<OpenAlert> open;
     for (const auto& [labels, entry] : clusters_.at(cluster).entries) {
-if (entry.may_be_open()) open.push_back({entry.alert, entry.at_receiver.has_value() && !entry.is_being_sent && !entry.needs_update()});
+        if (entry.may_be_open())
+            open.push_back({entry.alert, entry.at_receiver.has_value() && !entry.is_being_sent &&
+                                             !entry.needs_update()});
     }
     return open;
 }

@@ -99,8 +99,11 @@ class WebhookOutbox {
         Topics told{};         ///< of an incident
         bool is_held = false;  ///< an all-clear, while a part is broken
 
-bool needs_update() const { return alert.news && alert.state == AlertState::firing && !told.covers(alert.news->topics); }
-bool differs() const { return at_receiver != alert.state || needs_update(); }
+        bool needs_update() const {
+            return alert.news && alert.state == AlertState::firing &&
+                   !told.covers(alert.news->topics);
+        }
+        bool differs() const { return at_receiver != alert.state || needs_update(); }
         bool may_be_open() const { return is_being_sent || at_receiver != AlertState::resolved; }
         void resolve(WallTime at, bool is_withdrawn);
     };

@@ -150,6 +150,25 @@ TEST_CASE_METHOD(OnCall, "an incident that lasts hides no outage, also not the s
     }
 }
 
+TEST_CASE_METHOD(OnCall, "an update has the effect of the new fault, unless that fault has ended") {
+    set(overlord, broken);
+    fire(Tier::overlord, "NoLeader");
+    during(1min);
+    end("NoLeader");
+    auto& second = fire(Tier::overlord, "MultipleLeaders");
+    during(2s);
+    SECTION("it lasts") {
+        CHECK(during(1min) == "[UPDATE]");
+        CHECK(last_text.contains("Effect on users: Tasks may fail"));
+    }
+    SECTION("it ends at once") {}
+    second.over.emplace();
+    set(overlord, proved);
+    CHECK(during(5min) == "[RESOLVED]");
+    CHECK(report().incidents.at(0).incident().impacts.at(0).text.starts_with(
+        "New tasks can't start"));
+}
+
 TEST_CASE_METHOD(OnCall, "warnings wait for the end of a critical incident") {
     fire(Tier::metadata, "ReplicationLag");
     CHECK(during(1min) == "[FIRING]");
@@ -190,33 +209,39 @@ TEST_CASE_METHOD(OnCall, "a chat that was down gets the current state of an inci
     CHECK(during(2min) == "[RESOLVED]");
 }
 
-TEST_CASE_METHOD(OnCall, "a chat that works again knows whether an incident is open, and gets nothing twice") {
-std::mt19937 random(GENERATE(1U, 2U, 3U));
-bool is_broken = false;
-std::string words = "[RESOLVED]" + during(1s);
-for (int round = 0; round < 12; ++round) {
-  for (int change = 0; change < 5; ++change) {
-    if (random() % 2 == 0) std::exchange(is_broken, !is_broken) ? repair_brokers() : lose_brokers();
-    if (random() % 4 == 0) restart();
-    answer.outcome = random() % 2 == 0 ? SendResult::Outcome::delivered : SendResult::Outcome::not_delivered;
-    const auto told = during(seconds(1 + random() % 50));
-    REQUIRE_FALSE((is_broken && told.contains("RESOLVED")));
-    words += told;
-  }
-  answer = {};
-  words += during(70s);
-  REQUIRE(words.ends_with("[RESOLVED]") == !is_broken);
-  restart();
-  REQUIRE(during(40s).empty());
-}
-CHECK(!words.contains("[RESOLVED][RESOLVED]"));
+TEST_CASE_METHOD(
+    OnCall, "a chat that works again knows whether an incident is open, and gets nothing twice") {
+    std::mt19937 random(GENERATE(1U, 2U, 3U));
+    bool is_broken = false;
+    std::string words = "[RESOLVED]" + during(1s);
+    for (int round = 0; round < 12; ++round) {
+        for (int change = 0; change < 5; ++change) {
+            if (random() % 2 == 0)
+                std::exchange(is_broken, !is_broken) ? repair_brokers() : lose_brokers();
+            if (random() % 4 == 0) restart();
+            answer.outcome = random() % 2 == 0 ? SendResult::Outcome::delivered
+                                               : SendResult::Outcome::not_delivered;
+            const auto told = during(seconds(1 + random() % 50));
+            REQUIRE_FALSE((is_broken && told.contains("RESOLVED")));
+            words += told;
+        }
+        answer = {};
+        words += during(70s);
+        REQUIRE(words.ends_with("[RESOLVED]") == !is_broken);
+        restart();
+        REQUIRE(during(40s).empty());
+    }
+    CHECK(!words.contains("[RESOLVED][RESOLVED]"));
 }
 
 TEST_CASE_METHOD(OnCall, "a clock that jumps by a week makes no incident longer") {
-lose_brokers(); during(1min);
-now.wall += 7 * 24h;
-during(1min); repair_brokers(); during(1min);
-CHECK(report().incidents.at(0).incident().duration == 2min);
+    lose_brokers();
+    during(1min);
+    now.wall += 7 * 24h;
+    during(1min);
+    repair_brokers();
+    during(1min);
+    CHECK(report().incidents.at(0).incident().duration == 2min);
 }
 
 TEST_CASE_METHOD(OnCall, "only proved time is available, and each second has one state") {
