@@ -3324,7 +3324,7 @@ groups:
           severity: warning
           tier: broker
         annotations:
-          summary: 'Only one Broker serves.'
+          summary: 'Druid has no spare Broker.'
           description: '{{ $labels.druid_cluster }} has one serving Broker left.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NoRedundancy{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaNodeDown
