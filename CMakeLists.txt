@@ -34,7 +34,7 @@ add_module(history agent/history WITHOUT_MODEL NEEDS cluster net LINK Boost::jso
 add_module(watch agent/watch NEEDS probes invariants alerting history)
 add_module(recording agent/recording NEEDS watch LINK Boost::json ZLIB::ZLIB)
 add_module(stopping agent/stopping NEEDS watch LINK Boost::json
-                RARE advi*.cpp answer.cpp details_reader.cpp plan.cpp request.cpp stop.cpp
+                RARE advi*.cpp answer.cpp dead_nodes.cpp details_reader.cpp plan.cpp request.cpp stop.cpp
                      stop_database.cpp stop_leaders.cpp stop_queries.cpp)
 add_module(exporters exporters NEEDS recording stopping
                 LINK PkgConfig::prometheus PkgConfig::cmark_gfm Boost::json Boost::url ZLIB::ZLIB crypt

@@ -22,7 +22,7 @@ struct Wording {
 
 const Wording& wording_of(Outcome outcome) {
     static constexpr Wording all[] = {{"yes", "Yes: you may stop {}.", 0},
-                                      {"not_now", "Not now: wait before you stop {}.", 1},
+                                      {"not_now", "Not now: do not stop {} yet.", 1},
                                       {"unknown", "Unknown: do not stop {}.", 3},
                                       {"no", "No: do not stop {}.", 2}};
     return all[static_cast<std::size_t>(outcome)];

@@ -9,6 +9,7 @@
 #include "cluster/all_checks.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
+#include "stopping/dead_nodes.hpp"
 #include "stopping/places.hpp"
 
 namespace druidwatch::stopping {
@@ -19,15 +20,19 @@ using cluster::ProbeStatus;
 using invariants::State;
 using Names = Situation::Names;
 
-/// Whatever the intervals are, an older answer allows no stop.
-constexpr seconds oldest_answer{10};
-
 /// Whether the agent knows how the node is now: it has just answered or refused.
 bool has_fresh_result(const analysis::Facts& facts, const std::string& node) {
     const auto result = facts.newest_results().find(node);
     return result != facts.newest_results().end() &&
            facts.now - result->second.at <= oldest_answer &&
            result->second.reach != ProbeStatus::no_response;
+}
+
+bool is_down_or_failing(const analysis::Facts& facts, const std::string& name) {
+    return std::ranges::any_of(
+        std::array{Tier::zookeeper, Tier::metadata, Tier::master, Tier::broker, Tier::router,
+                   Tier::balancer, Tier::historical},
+        [&](Tier tier) { return facts.status_of(tier, name).status >= analysis::Status::failing; });
 }
 
 bool is_in_unready_pod(const cluster::ClusterView& view, const Details& details,
@@ -155,7 +160,9 @@ void require_all_parts(Stop& stop, Situation& situation) {
         stop.object({.outcome = is_broken ? Outcome::not_now : Outcome::unknown,
                      .problem = fmt::format("The part `{}` is {}. {}", part.name,
                                             is_broken ? "broken" : "not proved", why),
-                     .remedy = "Wait until `druidwatch status` calls the cluster healthy.",
+                     .remedy = is_broken
+                                   ? "Repair that part first: see `druidwatch status`."
+                                   : "Ask again. If the answer stays, see `druidwatch status`.",
                      .risk = Risk::other_parts});
     }
 }
@@ -170,6 +177,14 @@ Answer answer_to(Situation& situation, const Details& details, const Nodes& node
     for (const auto& node : nodes) stop.answer.nodes.push_back(node.name);
     if (view.kubernetes && !view.kubernetes->is_current())
         stop.object({Outcome::unknown, "The pods can't be read. " + view.kubernetes->error});
+    // A removal and the audit ask about the future, in which the nodes would be missed.
+    if (!request.remove && !request.is_failure && std::ranges::all_of(nodes, [&](const Node& node) {
+            return is_proved_dead(before, details, node);
+        })) {
+        for (const auto& node : nodes)
+            stop.note(node.name + " is down already, so its stop takes nothing away.");
+        return std::move(stop.answer);
+    }
     require_watched_nodes(stop);
     if (has_kind(nodes, Kind::zookeeper)) judge_zookeeper(stop);
     if (has_kind(nodes, Kind::metadata)) judge_metadata(stop);
@@ -218,10 +233,14 @@ void Stop::object(Objection objection) {
     }
 }
 
-bool Stop::require(const invariants::Verdict& verdict, std::string impact) {
+bool Stop::require(const invariants::Verdict& verdict, std::string impact, std::string remedy) {
+    if (remedy.empty())
+        remedy = verdict.culprits.empty() ? "Unless an election or a failover is running, repair "
+                                            "this first: see `druidwatch status`."
+                                          : remedy_for(verdict.culprits);
     if (verdict.state == State::unknown) object({Outcome::unknown, verdict.text});
     if (verdict.state == State::violated)
-        object({Outcome::not_now, verdict.text, std::move(impact), "Wait until this has ended."});
+        object({Outcome::not_now, verdict.text, std::move(impact), std::move(remedy)});
     return verdict.state == State::holds;
 }
 
@@ -248,12 +267,22 @@ void Stop::wait_for(const std::vector<std::string>& others, std::string problem,
     if (std::ranges::any_of(others, [&](const auto& node) {
             return (!has_fresh_result(before, node) ||
                     before.newest_results().at(node).reach >= ProbeStatus::not_allowed) &&
-                   !is_pod_unready(node);
+                   !is_pod_unready(node) && !is_down_or_failing(before, node);
         }))
         return object({Outcome::unknown,
                        fmt::format("It depends on {}, and the agent lacks fresh answers.", names)});
-    object({Outcome::not_now, std::move(problem), std::move(impact),
-            fmt::format("Wait for {}.", names)});
+    object({Outcome::not_now, std::move(problem), std::move(impact), remedy_for(others)});
+}
+
+std::string Stop::remedy_for(const std::vector<std::string>& others) const {
+    auto broken = others;
+    std::erase_if(broken, [&](const auto& node) { return !is_down_or_failing(before, node); });
+    if (!broken.empty())
+        return fmt::format("Start or repair {} first.", analysis::enumerate_some(broken));
+    return fmt::format(
+        "After a restart or an election, wait for {}. Otherwise see `druidwatch status` for the "
+        "repair.",
+        analysis::enumerate_some(others));
 }
 
 }  // namespace druidwatch::stopping

@@ -7,6 +7,9 @@
 
 namespace druidwatch::stopping {
 
+/// Whatever the intervals are, an older answer allows no stop.
+inline constexpr seconds oldest_answer{10};
+
 /// A cluster at one moment, before any stop. The page and the plan ask about each node, and these
 /// questions share the evaluation of the cluster's parts.
 class Situation {
@@ -55,8 +58,9 @@ struct Stop {
         if (std::ranges::count(answer.effects, effect) == 0)
             answer.effects.push_back(std::move(effect));
     }
-    /// Objects unless the verdict holds. Returns whether it does.
-    bool require(const invariants::Verdict& verdict, std::string impact);
+    /// Objects unless the verdict holds. Returns whether it does. Without a `remedy`, the objection
+    /// names the verdict's culprits.
+    bool require(const invariants::Verdict& verdict, std::string impact, std::string remedy = {});
     /// Says how many more nodes of this kind may then fail. `kind` is "Broker", for example.
     void note_spares(std::string_view kind, int spares);
     /// Objects because the nodes that stay would be too few, even if all of them worked.
@@ -64,6 +68,8 @@ struct Stop {
                    bool are_all_known);
     /// Objects because these nodes stay, but don't serve.
     void wait_for(const std::vector<std::string>& others, std::string problem, std::string impact);
+    /// What to do about nodes that don't serve. A node that is down does not return by itself.
+    std::string remedy_for(const std::vector<std::string>& others) const;
 };
 
 // In stop_leaders.cpp.

@@ -193,7 +193,8 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
     const auto remedy =
         absent.empty()
             ? "Wait until the Coordinator has loaded the missing copies."
-            : fmt::format("Wait until the Brokers use the segments of {}.", enumerate_some(absent));
+            : fmt::format("The Brokers must use the segments of {} first. Start what is down.",
+                          enumerate_some(absent));
     for (const auto& [fate, counts] : fates_of(stop, servers, usable)) {
         const auto lost = describe_counts(counts) + " would be unavailable" + for_whom;
         switch (fate) {
@@ -377,7 +378,7 @@ void judge_workers(Stop& stop) {
                             "Enable another worker (POST /druid/worker/v1/enable), or wait until "
                             "it is no longer blacklisted."});
     stop.object({Outcome::not_now, "No other worker answers and is ready.", impact,
-                 "Wait until one is back."});
+                 "Start or enable another worker first."});
 }
 
 }  // namespace druidwatch::stopping

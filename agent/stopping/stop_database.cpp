@@ -212,8 +212,7 @@ void require_commits(Stop& stop) {
     const auto away = standbys_after(stop, *primary).away;
     if (away.empty() || acknowledging_after(stop, leading) >= commits->needed) return;
     stop.object({Outcome::not_now, "A standby for which commits wait is leaving, or is away.",
-                 no_writes, fmt::format("Wait for {}.", analysis::enumerate(away)),
-                 Risk::other_parts});
+                 no_writes, stop.remedy_for(away), Risk::other_parts});
 }
 
 }  // namespace druidwatch::stopping

@@ -43,15 +43,26 @@ bool is_next_in_latch_ready(const Stop& stop, Role role) {
            });
 }
 
+/// Empty unless several masters lead.
+std::string remedy_for_two_leaders(const Stop& stop, Role role) {
+    const auto verdict = invariants::role::multiple_leaders(stop.before, role);
+    if (verdict.state != State::violated) return {};
+    return fmt::format("Restart the false leader{}: see `druidwatch runbook {}/MultipleLeaders`.",
+                       verdict.culprits.empty() ? "" : " " + analysis::enumerate(verdict.culprits),
+                       name_of(tier_of(role)));
+}
+
 void require_working_leader(Stop& stop, const analysis::Facts& facts, Role role) {
     namespace rules = invariants::role;
     const auto& view = facts.view;
+    const auto remedy = remedy_for_two_leaders(stop, role);
 
-    stop.require(rules::multiple_leaders(facts, role), "Two leaders may undo each other's work.");
+    stop.require(rules::multiple_leaders(facts, role), "Two leaders may undo each other's work.",
+                 remedy);
     if (view.zookeeper || !invariants::holder_of_lock(view, role).empty())
-        stop.require(rules::latch_mismatch(view, role, stop.now), impact_without(role));
+        stop.require(rules::latch_mismatch(view, role, stop.now), impact_without(role), remedy);
     for (const auto& verdict : rules::leader_not_initialized(facts, role))
-        stop.require(verdict, impact_without(role));
+        stop.require(verdict, impact_without(role), remedy);
 }
 
 /// A leader that loses its member goes to the end of the latch. Then the entry of a dead master
@@ -143,7 +154,10 @@ void judge_zookeeper(Stop& stop) {
     auto staying = before.quorum.voters();
     analysis::ServerIds serving;  // the leader's count is left out: it still has those that stop
     std::vector<std::string> absent;
-    std::string problem = "ZooKeeper would lose its quorum.";
+    std::string problem =
+        invariants::zookeeper::quorum_lost(before, stop.now).state == State::violated
+            ? "ZooKeeper has no quorum, and the other members can't form one."
+            : "ZooKeeper would lose its quorum.";
     for (std::size_t i = 0; i < before.members.size(); ++i) {
         const auto& member = before.members[i];
         if (!member.voter) continue;

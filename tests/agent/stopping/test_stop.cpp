@@ -32,6 +32,7 @@ TEST_CASE("after a yes, each part works, and the stop breaks nothing that worked
             }
             CAPTURE(seed, query, after.manager, after.what_works());
             REQUIRE(after.what_works() == seen.model.what_works());
+            if (after.health == seen.model.health) continue;  // only dead nodes were stopped
             REQUIRE(std::ranges::includes(after.what_works(), parts));
             REQUIRE((accepts_failover || after.health["pg1"] == Health::well));
         }
@@ -91,6 +92,74 @@ TEST_CASE("the answer says whether waiting can help") {
     seen.config.zones = {{"east", {"zk1", "zk2:2181"}}};
     CHECK(text_of(seen.ask("zone=east")).contains("ZooKeeper would lose its quorum."));
     CHECK(seen.ask("host=w1").outcome() == Outcome::not_now);
+}
+
+TEST_CASE("in an outage, a dead process may stop") {
+    for (const auto& dead :
+         {Names{"pg1"}, Names{"zk2", "zk3"}, Names{"b1", "b2"}, Names{"m1", "m2"}}) {
+        auto model = small_model();
+        for (const auto& name : dead) model.health[name] = Health::dead;
+        model.unable_to_write.insert("m1");
+        model.health["pg2"] = model.health["r1"] = model.health["r2"] = Health::joining;
+        Seen seen(model);
+        const auto query = "node=" + label_of(dead.front());
+        CAPTURE(query);
+        CHECK_THAT(text_of(seen.ask(query)),
+                   Catch::StartsWith("Yes") && Catch::Contains("down already"));
+        CHECK(seen.ask(query + ",zk1:2181").outcome() != Outcome::yes);
+        CHECK(seen.ask(query + "&remove=true").outcome() != Outcome::yes);
+        seen.scene.at(13s);
+        CHECK(seen.ask(query).outcome() != Outcome::yes);
+    }
+}
+
+TEST_CASE("a process that refuses only the agent is not dead") {
+    Seen seen(small_model());
+    seen.scene.at(3s);
+    SECTION("a standby streams from it") {
+        seen.fail("pg1", Reason::refused);
+        CHECK(seen.ask("node=pg1:5432").outcome() != Outcome::yes);
+    }
+    SECTION("it is announced") {
+        seen.scene.view().druid->routers.clear();
+        seen.scene.announces({"m1", "m2", "b1", "b2"});
+        for (const auto* name : {"b1", "b2"}) seen.fail(name, Reason::refused);
+        CHECK(seen.ask("node=b1:8082").outcome() == Outcome::not_now);
+    }
+}
+
+TEST_CASE("a Broker that hangs may stop when it has lost its announcement") {
+    Seen seen(small_model());
+    seen.scene.view().druid->routers.clear();
+    seen.scene.announces({"m1", "m2", "b1", "b2"}).at(3s).hangs("b1").hangs("b2");
+    CHECK_THAT(text_of(seen.ask("node=b1:8082")), Catch::Contains("No other Broker serves."));
+    seen.scene.at(4s).announces({"m1", "m2"});
+    CHECK(seen.ask("node=b1:8082").outcome() == Outcome::yes);
+}
+
+TEST_CASE("a fault that does not end by itself gets its repair as advice") {
+    const auto advises = [](const Seen& seen, const std::string& node, const std::string& repair) {
+        CHECK_THAT(text_of(seen.ask("node=" + label_of(node))),
+                   Catch::Contains(repair) && !Catch::Contains("Wait") && !Catch::Contains("wait"));
+    };
+    auto model = small_model();
+    SECTION("a dead primary") {
+        model.health["pg1"] = Health::dead;
+        advises(Seen(model), "pg2", "Start or repair pg1:5432");
+        advises(Seen(model), "b1", "Repair that part");
+    }
+    SECTION("a lost quorum") {
+        model.health["zk2"] = model.health["zk3"] = Health::dead;
+        advises(Seen(model), "zk1", "ZooKeeper has no quorum");
+        advises(Seen(model), "m1", "Start or repair zk2:2181 and zk3:2181");
+    }
+    SECTION("two leaders") {
+        Seen seen(model);
+        seen.scene.at(2100ms).leads("m2").at(2200ms).leads("m1").at(2300ms).leads("m2");
+        seen.scene.shows_latch(cluster::Role::coordinator, {"m1"});
+        advises(seen, "m1", "Restart the false leader m2:8081");
+        advises(seen, "zk2", "Restart the false leader m2:8081");
+    }
 }
 
 TEST_CASE("what looks like a spare does not always count") {
