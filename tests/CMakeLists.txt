@@ -129,7 +129,8 @@ endforeach()
 # Only `ctest -C Extended` runs them, before a release.
 set(only_for_releases arrival calm calm_databases druid druid_data druid_footprint druid_hangs druid_logins druid_setups ingestion
                       metadata_store mysql_version notifications one_page_per_cause peers postgresql_versions streams_one_copy
-                      streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth zookeeper_partition)
+                      pasted_runbooks streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth
+                      zookeeper_partition)
 # These have more tests with DRUIDWATCH_EXTENDED=1, so they also run before a release.
 set(longer_for_releases failover_managers)
 # Figures are promises of the program as shipped, so they run on that build. What measures wall time runs alone.

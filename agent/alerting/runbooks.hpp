@@ -9,8 +9,30 @@ namespace druidwatch::alerting {
 /// "overlord/NoLeader". nullptr if there is none.
 const EmbeddedFile* find_runbook(std::string_view name);
 
+/// The names for `find_runbook` that a person may mean by "DruidHaNodeDown", "NodeDown" or
+/// "broker/NodeDown.md".
+std::vector<std::string> runbooks_called(std::string_view name);
+
+/// The query with which an agent fills in a runbook: "?cluster=production&tier=overlord". Empty
+/// without a cluster.
+std::string runbook_query(std::string_view cluster);
+std::string runbook_query(const AlertKey& alert);
+
+/// The values of one mark in the runbook's last line. docs/developing.md lists the marks.
+std::vector<std::string> marks_of(std::string_view runbook, std::string_view mark);
+/// The runbook as a person reads it.
+std::string_view without_marks(std::string_view runbook);
+
+/// The whole step that repairs the alert's nodes, with its number; empty if no step is marked so.
+std::string_view repair_step(std::string_view runbook);
+
+/// Whether the alert says which nodes to repair. A gap in the evidence does not change that, so
+/// that chats get no new first step for each timeout.
+bool has_diagnosis(const Alert& alert);
+
 /// What to do first, in one sentence; empty if the alert has no runbook. The sentence comes from
-/// the runbook, so a notification and its runbook can't disagree.
+/// the runbook, so a notification and its runbook can't disagree. It is the repair if the alert has
+/// the diagnosis, and else step 1.
 std::string_view first_step(const Alert& alert);
 
 }  // namespace druidwatch::alerting

@@ -125,9 +125,11 @@ std::string text_of_findings(const Findings& findings, bool names_clusters) {
         text += one_line(fault_line(fault, names_clusters)) + "\n";
         const auto& cause = fault.input.cause;
         const bool begins_elsewhere = !cause.empty() && &fault != findings.faults.data();
-        const auto advice = begins_elsewhere
-                                ? invariants::describe_related(key.tier, cause)
-                                : fmt::format("First: {}", alerting::first_step({.key = key}));
+        const auto advice =
+            begins_elsewhere
+                ? invariants::describe_related(key.tier, cause)
+                : fmt::format("First: {}",
+                              alerting::first_step({.key = key, .nodes = fault.input.nodes}));
         write_once(fmt::format("{} All steps: druidwatch runbook {}", advice,
                                invariants::runbook_of({key.tier, key.name})));
         write_evidence(fault.input.evidence);

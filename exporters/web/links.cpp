@@ -4,6 +4,7 @@
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
 
+#include "alerting/runbooks.hpp"
 #include "base/url.hpp"
 
 namespace druidwatch::exporters {
@@ -38,8 +39,9 @@ std::string silence_url(std::string_view alertmanager, const alerting::Alert& al
 
 std::string runbook_url(std::string_view base, const alerting::Alert& alert) {
     if (base.empty()) return {};
-    return fmt::format("{}/{}", without_trailing_slashes(base),
-                       invariants::runbook_of({alert.key.tier, alert.key.name}));
+    return fmt::format("{}/{}{}", without_trailing_slashes(base),
+                       invariants::runbook_of({alert.key.tier, alert.key.name}),
+                       alerting::runbook_query(alert.key));
 }
 
 }  // namespace druidwatch::exporters

@@ -42,6 +42,7 @@ _druidwatch() {
         record) words+=" --url= --http.config.file= --from= --to= --out= --anonymous" ;;
         ok-to-stop) words+=" --config.file= --url= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;
         test-alert) words+=" --config.file= --cluster.name= --severity=" ;;
+        runbook) words+=" --url= $searching" ;;
         rules) words+=" $configured --rules.format= --rules.runbooks=" ;;
     esac
     [[ $COMP_CWORD -eq 1 ]] && words+=" $commands"

@@ -24,12 +24,23 @@ LONGEST_FIRST_STEP = 110  # characters: the agent prints this sentence in chat m
 STEP = re.compile(r"\d+\. (?:\*\*(?P<purpose>\S.*?)\*\*(?= |$))?")
 MARKUP = re.compile(r"[`<>*|&]|\]\(|://")
 EXAMPLE_HOST = re.compile(r"\b(?:(?:zk|pg|db|master|broker|historical|router|lb|watch|am|node|druidwatch-)\d|\w+-vip|\w+\.example)\b")
-BLOCK = re.compile(r"^(?P<indent> *)```(?P<language>\w*)\n(?P<code>(?:(?! *```).*\n)*)(?P=indent)```$", re.MULTILINE)
-STOPS = re.compile(r"""\b(?: systemctl\ (?:restart|stop|kill)\ (?!druidwatch|haproxy|nginx|keepalived|pgbouncer)
+BLOCK = re.compile(
+    r"^(?P<indent> *)```(?P<language>\w*)(?: (?P<effect>\w+))?\n(?P<code>(?:(?! *```).*\n)*)(?P=indent)```$", re.MULTILINE)
+STOPS = re.compile(r"""\b(?: systemctl\ (?:restart|stop|kill|disable)\ (?!druidwatch|haproxy|nginx|keepalived|pgbouncer)
                           | kubectl\ .*\b(?:delete\ pods?|rollout\ restart|drain)\ (?!(?:\w+/)?druidwatch)
                           | (?:pg_ctl|pg_ctlcluster|patronictl|zkServer\.sh)\ .*\b(?:restart|stop)\b
                           | (?<!systemctl\ )p?kill\ (?!-CONT) )""", re.VERBOSE)
 ASKS = re.compile(r"\s*druidwatch ok-to-stop --url=\S+ [^;&|\n]+\n")
+CHANGES = re.compile(r"""systemctl\ (?!status|show|--failed) | kubectl\ (?!describe|logs|get|auth) | patronictl\ (?!list) | -X\ POST
+                       | -U\ postgres | able\ server | \b(?:reconfig|pg_basebackup|zkCleanup|kill|test-alert)\b""", re.VERBOSE)
+MARKS = re.compile(r"\n\n<!--(?P<marks>(?: (?:(?:culprit|any-culprit|host|leader|standby)=[a-z.]+\d?|repair=\d+))+) -->\n\Z")
+# ZooKeeper closes the connection after four letters. An unread newline makes that a reset, and nc may lose the answer.
+SENDS_NEWLINE = re.compile(r"\becho \w{4} *\| *nc\b|\bnc\b.*<<<")
+# A standby answers all but these two paths with a redirect that has no body.
+NEEDS_LEADER = re.compile(r"\bcurl (?P<options>[^|;\n]*)http://(?:master\d|\$m):\d+/druid/\w+/v1/(?!(?:isLeader|leader)\b)")
+
+# These stop a node during a fault that can itself prevent a yes of ok-to-stop.
+RESTART_WITHOUT_ASKING = {"metadata/SplitBrain", "master/NoneServing", "role/LeaderUnhealthy", "broker/NoneServing"}
 
 # Times in "How it ends" that are no interval of `poll` and not in the catalog, by the constant that has them.
 ENDS = {
@@ -181,13 +192,41 @@ def how_steps_begin(text):
         purpose = step["purpose"] or ""
         if not purpose.endswith(".") or ". " in purpose:
             yield f"{number}: the step does not begin with its purpose as one bold sentence on one line"
-    number, first = next(((number, step["purpose"] or "") for number, step in steps if step[0].startswith("1. ")), (0, ""))
-    if not number:
-        yield "1: there is no step 1"
-    if len(first) > LONGEST_FIRST_STEP:
-        yield f"{number}: the purpose of step 1 has more than {LONGEST_FIRST_STEP} characters"
-    if found := MARKUP.search(first) or EXAMPLE_HOST.search(first):
-        yield f"{number}: the purpose of step 1 is printed alone as plain text, and must not have {found[0]}"
+    for printed in sorted({"1", *re.findall(r" repair=(\d+) ", text)}):
+        number, first = next(((number, step["purpose"] or "") for number, step in steps if step[0].startswith(f"{printed}. ")), (0, ""))
+        if not number:
+            yield f"1: there is no step {printed}"
+        if len(first) > LONGEST_FIRST_STEP:
+            yield f"{number}: the purpose of step {printed} has more than {LONGEST_FIRST_STEP} characters"
+        if found := MARKUP.search(first) or EXAMPLE_HOST.search(first):
+            yield f"{number}: the purpose of step {printed} is printed alone as plain text, and must not have {found[0]}"
+
+
+def how_it_is_marked(text):
+    """The agent relies on the marks when it fills in the commands."""
+    blocks, marks = list(BLOCK.finditer(text)), MARKS.search(text)
+    if "<!--" in text and not marks:
+        yield "1: the marks are not the last line, or have another form than <!-- culprit=zk2 repair=3 -->"
+    for name in re.findall(r"=([a-z]\S+)", marks["marks"]) if marks else ():
+        if not any(name in block["code"] for block in blocks):
+            yield f"1: no command has the marked name {name}"
+    for block in blocks:
+        needed = "stops" if STOPS.search(block["code"]) else "changes" if CHANGES.search(block["code"]) else None
+        if block["language"] == "sh" and block["effect"] not in ("stops", needed, needed or "changes"):
+            yield f"{line_of(text, block.start())}: begin the block with ```sh {needed or ''}"
+
+
+def commands_that_fail_silently(text):
+    for block in BLOCK.finditer(text):
+        number, code = line_of(text, block.start()), block["code"].replace("\\\n", "")
+        if SENDS_NEWLINE.search(code):
+            yield f"{number}: send the four letters with printf, without a newline"
+        for found in NEEDS_LEADER.finditer(code):
+            options = found["options"].split()
+            if "-L" not in options and "redirect_url" not in found["options"]:
+                yield f"{number}: without -L, curl prints nothing at a standby"
+            elif "-u" in options and "--location-trusted" not in options:
+                yield f"{number}: without --location-trusted, curl sends no password to the leader"
 
 
 def how_commands_stand(text):
@@ -262,7 +301,10 @@ def objections(root, rows):
             if row is None or path.parent.parent != home or path.suffix != ".md":
                 yield f"{file}: the catalog has no such row"
             yield from (f"{file}:{trouble}" for trouble in how_it_is_built(path.stem, text))
-            for check in (how_steps_begin, how_commands_stand, stops_without_asking):
+            checks = [how_steps_begin, how_commands_stand, how_it_is_marked, commands_that_fail_silently]
+            if f"{path.parent.name}/{path.stem}" not in RESTART_WITHOUT_ASKING:
+                checks.append(stops_without_asking)
+            for check in checks:
                 yield from (f"{file}:{trouble}" for trouble in check(text))
             yield from (f"{file}:{trouble}" for trouble in what_times_it_tells(
                 f"{path.parent.name}/{path.stem}", text, row.lasts if row else (), poll, constants, patience))

@@ -12,13 +12,14 @@ PRINTED = """\
 """
 METRICS = "| `druid_ha_headroom` | gauge | … |\n| `druid_ha_failover_duration_seconds` | histogram | … |\n"
 PURPOSE = "**Find out which members still serve.**"
-COMMAND = "echo ruok | nc zk1 2181"
+COMMAND = "printf ruok | nc zk1 2181"
 ASK = "druidwatch ok-to-stop --url=http://watch1:19105 zk1:2181"
 RESTART = "ssh zk1 systemctl restart zookeeper"
 
 
 def block(command):
-    return f"   ```sh\n   {command}\n   ```\n"
+    effect = "" if command in (COMMAND, ASK) else " stops"
+    return f"   ```sh{effect}\n   {command}\n   ```\n"
 
 
 def step(number, *commands):
@@ -179,6 +180,24 @@ The end.
         for wrong in ("$ date", "jstat <pid> 1000"):
             self.assert_change_objects(COMMAND, wrong, "can't be copied")
         self.assert_change_objects(f"sh\n   {COMMAND}", "sql\n   select pg_reload_conf();")
+
+    def test_commands_that_may_print_nothing_for_a_healthy_server(self):
+        for wrong in ("echo srvr | nc zk1 2181", "nc zk1 2181 <<< mntr"):
+            self.assert_change_objects(COMMAND, wrong, "with printf")
+        workers = "http://master1:8081/druid/indexer/v1/workers"
+        self.assert_change_objects(COMMAND, f"curl -s {workers}", "without -L")
+        self.assert_change_objects(COMMAND, f"curl -s -L -u monitor {workers}", "without --location-trusted")
+        self.assert_change_objects(COMMAND, f"curl -s -L {workers}; curl -s http://master1:8081/druid/indexer/v1/isLeader")
+
+    def test_a_block_that_changes_something_says_so(self):
+        self.assert_change_objects(COMMAND, "ssh zk1 systemctl start zookeeper", "```sh changes")
+        self.assert_steps_object(step(2, ASK, RESTART).replace("sh stops", "sh changes"), "```sh stops")
+
+    def test_marks_name_what_the_runbook_has(self):
+        end = "## How it was proved\n\n"
+        self.assert_change_objects(end, end + "<!-- culprit=zk1 repair=1 -->\n")
+        self.assert_change_objects(end, end + "<!-- culprit=zk2 repair=2 -->\n", "no step 2", "marked name zk2")
+        self.assert_change_objects(end, end + "<!-- guilty=zk1 -->\n", "another form")
 
     def test_commands_are_not_run(self):
         self.assert_change_objects(COMMAND, f"touch {self.root}/ran")

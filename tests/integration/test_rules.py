@@ -50,7 +50,8 @@ class OneFaultToldTwice(unittest.TestCase):
         (alert,) = self.held()
         self.assertEqual(alert["labels"], {"alertname": "DruidHaQuorumLost", "severity": "critical", "tier": "zookeeper",
                                            "druid_cluster": "lab"})
-        self.assertEqual(alert["annotations"]["runbook_url"], f"{self.agent_url}/runbooks/zookeeper/QuorumLost")
+        by_prometheus = f"{self.agent_url}/runbooks/zookeeper/QuorumLost"
+        self.assertIn(alert["annotations"]["runbook_url"], (by_prometheus, by_prometheus + "?cluster=lab&tier=zookeeper"))
         page = self.webhook.await_request(lambda request: request.path == "/critical", GROUP_WAIT, "the page")
         self.assertIn("evidence", page.json["alerts"][0]["annotations"], "the text of the agent, although Prometheus has sent its own")
 

@@ -59,7 +59,9 @@ std::map<std::string, std::string> annotations_of(const Alert& alert, const Agen
     }
     if (!links.runbooks.empty()) {
         const auto runbook = invariants::runbook_of({alert.key.tier, alert.key.name});
-        annotations.emplace("runbook_url", link_to_runbook(links.runbooks, runbook));
+        const bool is_served_here = links.runbooks == links.external_url + "/runbooks";
+        annotations.emplace("runbook_url", link_to_runbook(links.runbooks, runbook) +
+                                               (is_served_here ? runbook_query(alert.key) : ""));
     }
     std::erase_if(annotations, [](const auto& annotation) { return annotation.second.empty(); });
     return annotations;

@@ -78,9 +78,11 @@ constexpr std::array commands{
                  "Sends a test alert to each receiver, and resolves it.", "[FLAGS]",
                  "The alert DruidHaTest has the labels of a cluster. It goes to every Alertmanager "
                  "and every webhook of the configuration. Exit status: 0 if all took it, else 1."},
-    NamedCommand{"runbook", Command::runbook, "Prints what to do about an alert.", "[NAME]",
-                 "NAME is as `check` prints it, such as role/NoLeader. Without a name, it prints "
-                 "the list of all alerts. Exit status: 0, or 1 if there is no such runbook."},
+    NamedCommand{"runbook", Command::runbook, "Prints what to do about an alert.", "[NAME] [FLAGS]",
+                 "NAME is as `check` prints it, such as role/NoLeader, or the name of an alert. "
+                 "With --url, the commands have the cluster's addresses. Without a name, it prints "
+                 "the list of all alerts. Exit status: 0, or 1 if there is no such runbook or the "
+                 "agent does not give it."},
     NamedCommand{"rules", Command::rules,
                  "Prints rules for Prometheus, or a configuration for Alertmanager.", "[FLAGS]",
                  "The rules follow the overrides and the failover_budget of the configuration. "
@@ -121,12 +123,13 @@ constexpr std::array known_flags{
          "Serves everything below this path. Default: the path of --web.external-url.", watching,
          false, serving},
     Flag{"url", "URL",
-         "The agent to ask. Default http://localhost:19105. For ok-to-stop, there is no default.",
-         asking | on(Command::record) | advising},
+         "The agent to ask. Default http://localhost:19105. For ok-to-stop and runbook, there is "
+         "no default.",
+         asking | on(Command::record, Command::runbook) | advising},
     Flag{"http.config.file", "FILE",
          "TLS and login for the agent or for Druid at ADDRESS, with keys of Prometheus's HTTP "
          "clients.",
-         asking | searching | advising | on(Command::replay, Command::record)},
+         asking | searching | advising | on(Command::replay, Command::record, Command::runbook)},
     Flag{"watch", "", "Updates the table every second, until Ctrl-C.", on(Command::status)},
     Flag{"at", "TIME",
          "Shows what the agent knew at that time, such as 2026-12-23T03:12:00Z, or 30m for half an "
@@ -148,8 +151,8 @@ constexpr std::array known_flags{
          on(Command::drill, Command::check) | advising},
     Flag{"cluster.name", "NAME",
          "The name of the cluster in the configuration. Default druid; for test-alert, the first "
-         "one; for ok-to-stop, all.",
-         searching | on(Command::test_alert) | advising},
+         "one; for ok-to-stop, all; for runbook, the one with the alert.",
+         searching | on(Command::test_alert, Command::runbook) | advising},
     Flag{"host", "HOST", "Every process on this host, or on this Kubernetes node.", advising, true},
     Flag{"zone", "NAME", "Every process in this zone.", advising, true},
     Flag{"remove", "", "The nodes will not come back. The others must have room, and a spare.",

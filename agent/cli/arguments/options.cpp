@@ -316,6 +316,7 @@ std::optional<std::string> read_recording(const po::variables_map& flags, Option
 
 std::optional<std::string> read_asking(const po::variables_map& flags, Options& options) {
     options.http_config_file = given(flags, "http.config.file");
+    options.has_url = flags.contains("url");
     options.watch = flags["watch"].as<bool>();
     if (auto wrong = read_value(flags, "url", config::parse_agent_url, options.url)) return wrong;
     if (auto wrong = read_value(flags, "timeout", config::parse_duration, options.timeout)) {
@@ -464,6 +465,9 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
         }
         if (auto wrong = not_its_own(flags, command, options))
             return Usage({*std::move(wrong), command});
+        if (command == Command::runbook && !flags.contains("url") &&
+            (flags.contains("cluster.name") || flags.contains("http.config.file")))
+            return Usage({"--cluster.name and --http.config.file need --url", command});
         if (auto wrong = mixed_sources(flags, options); wrong && takes_address(command))
             return Usage({*std::move(wrong), command});
     }

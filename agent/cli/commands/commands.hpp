@@ -46,7 +46,7 @@ int rules(const Options& options);
 /// Sends a harmless alert and its end to each receiver. Exit status: 0 if all took both, else 1.
 int test_alert(const Options& options);
 
-/// Prints a runbook, for people who have no running agent. Exit status: 0, or 1 if there is none.
+/// Prints a runbook. With --url, that agent fills it in. Exit status: 0, or 1 if there is none.
 int runbook(const Options& options);
 
 /// Says whether nodes may stop now. Exit status: 0 yes, 1 not now, 2 no, 3 unknown.

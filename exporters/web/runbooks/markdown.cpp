@@ -59,20 +59,20 @@ void keep_words(cmark_node* node) {
     cmark_node_free(node);
 }
 
-void lead_to_page(cmark_node* link) {
+void lead_to_page(cmark_node* link, std::string_view query) {
     std::string to = cmark_node_get_url(link);
     const auto file_end = std::min(to.find('#'), to.size());
     if (to.starts_with("../../")) {
         keep_words(link);
     } else if (std::string_view(to).substr(0, file_end).ends_with(".md") && !to.contains(':')) {
-        to.erase(file_end - 3, 3);
+        to.replace(file_end - 3, 3, query);
         cmark_node_set_url(link, to.c_str());
     }
 }
 
 /// Changes headings, links and images. A node is changed only when the iterator leaves it, because
 /// then the iterator does not use it any more.
-void adapt(cmark_node* document) {
+void adapt(cmark_node* document, std::string_view query) {
     const Iterator walk(cmark_iter_new(document));
     std::string words;  // since the last heading began
     for (auto event = cmark_iter_next(walk.get()); event != CMARK_EVENT_DONE;
@@ -85,7 +85,7 @@ void adapt(cmark_node* document) {
         } else if (type == CMARK_NODE_HEADING) {
             name_heading(node, words);
         } else if (type == CMARK_NODE_LINK) {
-            lead_to_page(node);
+            lead_to_page(node, query);
         } else if (type == CMARK_NODE_IMAGE) {
             keep_words(node);
         }
@@ -94,13 +94,13 @@ void adapt(cmark_node* document) {
 
 }  // namespace
 
-std::string html_of_markdown(std::string_view text) {
+std::string html_of_markdown(std::string_view text, std::string_view query) {
     cmark_gfm_core_extensions_ensure_registered();
     const MarkdownParser parser(cmark_parser_new(options));
     cmark_parser_attach_syntax_extension(parser.get(), cmark_find_syntax_extension("table"));
     cmark_parser_feed(parser.get(), text.data(), text.size());
     const Node document(cmark_parser_finish(parser.get()));
-    adapt(document.get());
+    adapt(document.get(), query);
     return Text(cmark_render_html(document.get(), options,
                                   cmark_parser_get_syntax_extensions(parser.get())))
         .get();

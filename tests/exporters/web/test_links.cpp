@@ -16,7 +16,8 @@ TEST_CASE("the link for a silence has all labels of its alert") {
 
 TEST_CASE("the link to a runbook has the tier and the name, or is empty") {
     const alerting::Alert alert{.key = {"production", Tier::broker, "NodeDown", ""}};
-    CHECK(runbook_url("https://wiki/druid/", alert) == "https://wiki/druid/broker/NodeDown");
+    CHECK(runbook_url("https://wiki/druid/", alert) ==
+          "https://wiki/druid/broker/NodeDown?cluster=production&tier=broker");
     CHECK(runbook_url("", alert) == "");
 }
 

@@ -167,6 +167,12 @@ TEST_CASE("rules are for Prometheus, unless --rules.format says otherwise") {
           "--rules.format: write prometheus, alertmanager or kubernetes");
 }
 
+TEST_CASE("runbook asks an agent only with --url") {
+    CHECK_FALSE(options_of({"runbook", "NoLeader"}).has_url);
+    CHECK(options_of({"runbook", "NoLeader", "--url=http://w:1", "--cluster.name=a"}).has_url);
+    CHECK(error_of({"runbook", "NoLeader", "--cluster.name=a"}).contains("need --url"));
+}
+
 TEST_CASE("--rules.runbooks sets the URL of the runbooks") {
     CHECK(options_of({"rules"}).runbooks.empty());
     CHECK(options_of({"run", "--rules.runbooks=https://wiki.example/druid/"}).runbooks ==

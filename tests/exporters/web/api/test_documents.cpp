@@ -82,7 +82,8 @@ TEST_CASE("an alert has its severity, start, evidence, runbook and silence") {
     CHECK(alert.at("node") == "");
     CHECK(alert.at("since") == "2026-11-24T00:01:00.400Z");
     CHECK(!alert.as_object().contains("resolved_at"));
-    CHECK(alert.at("runbook_url") == "https://wiki/role/MultipleLeaders");
+    CHECK(alert.at("runbook_url") ==
+          "https://wiki/role/MultipleLeaders?cluster=production&tier=overlord");
     CHECK(alert.at("silence_url").as_string().starts_with("http://am1:9093/#/silences/new"));
     CHECK(alert.at("evidence").as_array().front().at("at").is_string());
 }
