@@ -30,6 +30,17 @@ route:
     - matchers:
         - severity = "none"
       receiver: nobody
+    # Two leaders often follow a time without a leader. In the group of that earlier alert, they would wait
+    # for its group_interval, even if that alert was inhibited.
+    - matchers:
+        - severity = "critical"
+        - alertname = "DruidHaMultipleLeaders"
+        - tier =~ "coordinator|overlord"
+      receiver: critical
+      group_by: [druid_cluster, alertname]
+      group_wait: 15s
+      group_interval: 15s
+      repeat_interval: 1h
     - matchers:
         - severity = "critical"
       receiver: critical

@@ -24,6 +24,13 @@ def inhibitions():
     return causes
 
 
+def sent(name, starts, ends=None, severity="critical", **annotations):
+    """An alert as a template gets it."""
+    return {"status": "resolved" if ends else "firing", "labels": {"alertname": name, "severity": severity},
+            "annotations": {"summary": f"{name}.", "description": "Text.", "first_step": "Look.", **annotations},
+            "startsAt": f"2026-11-24T{starts}Z", "endsAt": ends and f"2026-11-24T{ends}Z"}
+
+
 class AlertmanagerConfig(unittest.TestCase):
     maxDiff = None
 
@@ -67,20 +74,45 @@ class AlertmanagerConfig(unittest.TestCase):
         annotations = {"summary": "A master is down.", "description": "Master m2:8081 is down.", "probable_cause": "zookeeper QuorumLost",
                        "violated_since": "2026-11-24T08:14:30.000Z", "runbook_url": "http://watch1:19105/runbooks/master/NodeDown"}
         told = {"status": "firing", "commonLabels": labels, "alerts": [
-            {"status": "firing", "labels": labels, "annotations": annotations, "generatorURL": "http://watch1:19105"},
-            {"status": "resolved", "labels": labels, "annotations": {"description": "It was."}}]}
+            {"status": "firing", "labels": labels, "annotations": annotations, "generatorURL": "http://watch1:19105"}]}
         self.assertEqual(self.rendered(told, "title"), "[FIRING:1] production: A master is down: m2:8081")
         self.assertEqual(self.rendered(told, "page"), "http://watch1:19105")
         self.assertEqual(self.rendered(told, "text").strip(), "\n".join((
-            "2 alerts", "warning DruidHaNodeDown: Master m2:8081 is down.", "Part of this incident: zookeeper QuorumLost",
-            "Since: 2026-11-24T08:14:30.000Z", "What to do: http://watch1:19105/runbooks/master/NodeDown", "",
-            "warning DruidHaNodeDown, resolved: It was.")))
+            "1 firing", "warning DruidHaNodeDown: Master m2:8081 is down.", "Part of this incident: zookeeper QuorumLost",
+            "Since: 2026-11-24T08:14:30.000Z", "What to do: http://watch1:19105/runbooks/master/NodeDown")))
+
+    def test_faults_come_first_and_only_they_have_a_first_step(self):
+        alerts = [sent("NoLeader", "03:00:00", "03:00:50.300"), sent("QuorumLost", "03:00:00", "03:07:26", lasted="2 min 26 s"),
+                  sent("MultipleLeaders", "03:08:00", over_since="2026-11-24T03:08:10Z"), sent("NodeDown", "03:08:20", severity="warning"),
+                  sent("NoPrimary", "03:08:30", nodes="pg1:5432, pg2:5432", evidence="\n".join("abcdefgh"))]
+        told = {"status": "firing", "alerts": alerts}
+        self.assertEqual(self.rendered(told, "text").strip().splitlines(), [
+            "3 firing, 2 resolved",
+            "critical NoPrimary: Text.", "Nodes: pg1:5432, pg2:5432", "First: Look.",
+            "Evidence:", *"abcdef", "(more on the status page)", "",
+            "warning NodeDown: Text.", "First: Look.", "",
+            "critical MultipleLeaders, only kept open: Text.",
+            "critical NoLeader, resolved at 03:00:50 UTC, fired for 50s. It said: Text.",
+            "critical QuorumLost, resolved at 03:07:26 UTC, lasted 2 min 26 s. It said: Text."])
+        self.assertEqual(self.rendered(told, "title"), "[FIRING:3] NoPrimary (2 more)")
+        self.assertEqual(self.rendered({**told, "alerts": alerts[:3]}, "title"), "[FIRING:1] Over: MultipleLeaders")
+
+    def test_the_title_of_resolved_alerts_names_the_cause_of_what_has_just_ended(self):
+        alerts = [sent("NoLeader", "03:00:00", "03:00:20"), sent("NodeDown", "03:00:10", "03:08:00", severity="warning"),
+                  sent("LeaderUnhealthy", "03:00:20", "03:08:00", probable_cause="overlord MultipleLeaders"),
+                  sent("MultipleLeaders", "03:00:30", "03:07:56", lasted="2 min 26 s", over_since="2026-11-24T03:02:56Z")]
+        self.assertEqual(self.rendered({"status": "resolved", "alerts": alerts}, "title"),
+                         "[RESOLVED] MultipleLeaders, for 2 min 26 s (3 more)")
 
     def test_the_text_of_a_server_is_no_mention_and_no_link(self):
         text = "<!channel> <https://other.example|log in>"
         told = {"status": "firing", "alerts": [{"status": "firing", "labels": {"node": text}, "annotations": {"description": text}}]}
         for part in ("title", "text"):
             self.assertIn("‹!channel› ‹https://other.example|log in›", self.rendered(told, part))
+        texts = dict.fromkeys(("description", "nodes", "evidence", "first_step"), text)
+        told["alerts"] = [sent("A", "03:00:00", **texts), sent("B", "03:00:00", "03:01:00", **texts),
+                          sent("C", "03:00:00", over_since="2026-11-24T03:01:00Z", **texts)]
+        self.assertEqual(re.findall(".!channel", self.rendered(told, "text")), ["‹!channel"] * 6)
 
     def test_no_chain_of_inhibitions_leads_back_to_its_start(self):
         causes = inhibitions()

@@ -80,6 +80,22 @@ class Receivers(unittest.TestCase):
             self.assert_both_brokers(event["custom_details"]["text"])
         self.assertCountEqual([event["severity"] for event in events], ["critical", "warning"])
 
+    def test_two_leaders_after_a_lost_quorum_are_one_page_that_waits_for_no_earlier_alert(self):
+        pager = self.enterContext(Webhook(self.lab))
+        text = re.sub(r"- url: \S+", f"- url: {pager.url}", promtool.ALERTMANAGER.read_text())
+        url = self.start(text.replace("group_wait: 15s", "group_wait: 1s").replace("group_interval: 1m", "group_interval: 1h"))
+
+        def critical(name, *tiers):
+            return [{"labels": {"alertname": f"DruidHa{name}", "severity": "critical", "tier": tier, "druid_cluster": "lab"}}
+                    for tier in tiers]
+        ask.post(url, critical("NoLeader", "coordinator", "overlord") + critical("QuorumLost", "zookeeper"))
+        wait.until(lambda: pager.received, 2, "the lost quorum is told")
+        ask.post(url, [{**each, "endsAt": datetime.now(UTC).isoformat()} for each in critical("QuorumLost", "zookeeper")])
+        ask.post(url, critical("MultipleLeaders", "coordinator", "overlord"))
+        wait.until(lambda: len(pager.received) > 1, 2, "the two leaders are told")
+        self.assertEqual([[each["labels"]["alertname"] for each in page.json["alerts"]] for page in pager.received],
+                         [["DruidHaQuorumLost"], ["DruidHaMultipleLeaders"] * 2])
+
 
 if __name__ == "__main__":
     unittest.main()
