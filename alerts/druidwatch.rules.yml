@@ -4284,7 +4284,10 @@ groups:
     rules:
       - record: druid_cluster_tier:druid_ha_invariant:serving
         expr: |-
-          max by (druid_cluster, tier) (
+          0 * max by (druid_cluster, tier) (
+            druid_ha_invariant{invariant=~"MultipleLeaders|SplitBrain|EndpointNotPrimary|DruidOnStandby|CommitsStalled|WritesBlocked|RightsMissing|LeaderWithoutDatabase|LeaderUnhealthy|LeaderNotInitialized|NoWorkers|DataSourceDown|DataQueriesFail",state="violated"} == 1
+          )
+          or max by (druid_cluster, tier) (
             druid_ha_invariant{invariant=~"QuorumLost|NoPrimary|NoneServing|NoLeader|Down",state="holds"}
             unless on (druid_cluster, tier, node)
               druid_ha_invariant{invariant=~"QuorumLost|NoPrimary|NoneServing|NoLeader|Down",state="violated"} == 1
@@ -4296,15 +4299,88 @@ groups:
               )
             ) == 1
           )
+          or label_replace(
+            min by (druid_cluster) (
+              druid_ha_part_state{part="data",state="proved"} == 1
+              or 0 * (druid_ha_part_state{part="data",state="broken"} == 1)
+            ),
+            "tier", "historical", "", ""
+          )
+          or label_replace(
+            min by (druid_cluster) (
+              druid_ha_part_state{part="ingestion",state="proved"} == 1
+              or 0 * (druid_ha_part_state{part="ingestion",state="broken"} == 1)
+            ),
+            "tier", "ingestion", "", ""
+          )
+      - record: druid_cluster_tier:druid_ha_invariant:leaderless
+        expr: |-
+          max by (druid_cluster, tier) (
+            druid_ha_invariant{invariant="NoLeader",state="violated"} == 1
+            or 0 * (druid_ha_invariant{invariant="NoLeader",state="holds"} == 1)
+          )
+  - name: druid-ha-part-seconds
+    interval: 1m
+    rules:
+      - record: instance_part_state:druid_ha_part_seconds:delta1m
+        expr: |-
+          druid_ha_part_seconds_total - druid_ha_part_seconds_total offset 1m >= 0
+          or druid_ha_part_seconds_total < druid_ha_part_seconds_total offset 1m
+      - record: instance_part_state:druid_ha_part_seconds:increase1m
+        expr: |-
+          60 * instance_part_state:druid_ha_part_seconds:delta1m
+            / ignoring (state) group_left () (sum without (state) (instance_part_state:druid_ha_part_seconds:delta1m) > 55)
+          or instance_part_state:druid_ha_part_seconds:delta1m
+      - record: druid_cluster_part_state:druid_ha_part_seconds:increase1m
+        expr: |-
+          label_replace(
+            max by (druid_cluster, part) (sum without (state) (instance_part_state:druid_ha_part_seconds:increase1m{state=~"maintenance"})),
+            "state", "maintenance", "", ""
+          )
+          or label_replace(
+            max by (druid_cluster, part) (sum without (state) (instance_part_state:druid_ha_part_seconds:increase1m{state=~"maintenance|broken"}))
+            - max by (druid_cluster, part) (sum without (state) (instance_part_state:druid_ha_part_seconds:increase1m{state=~"maintenance"})),
+            "state", "broken", "", ""
+          )
+          or label_replace(
+            max by (druid_cluster, part) (sum without (state) (instance_part_state:druid_ha_part_seconds:increase1m{state=~"maintenance|broken|proved"}))
+            - max by (druid_cluster, part) (sum without (state) (instance_part_state:druid_ha_part_seconds:increase1m{state=~"maintenance|broken"})),
+            "state", "proved", "", ""
+          )
+          or label_replace(
+            max by (druid_cluster, part) (sum without (state) (instance_part_state:druid_ha_part_seconds:increase1m{state=~"maintenance|broken|proved|unknown"}))
+            - max by (druid_cluster, part) (sum without (state) (instance_part_state:druid_ha_part_seconds:increase1m{state=~"maintenance|broken|proved"})),
+            "state", "unknown", "", ""
+          )
   - name: druid-ha-availability
     interval: 5m
     rules:
       - record: druid_cluster_tier:druid_ha_invariant:avg1d_serving
         expr: |-
           avg_over_time(druid_cluster_tier:druid_ha_invariant:serving[1d])
+      - record: druid_cluster_part_state:druid_ha_part_seconds:increase1d
+        expr: |-
+          sum_over_time(druid_cluster_part_state:druid_ha_part_seconds:increase1m[1d])
+      - record: druid_cluster_part:druid_ha_part_seconds:availability1d
+        expr: |-
+          sum without (state) (druid_cluster_part_state:druid_ha_part_seconds:increase1d{state="proved"})
+          / (sum without (state) (druid_cluster_part_state:druid_ha_part_seconds:increase1d{state!="maintenance"}) > 0)
+      - record: druid_cluster_part:druid_ha_part_seconds:unrecorded1d
+        expr: |-
+          clamp_min(86400 - sum without (state) (druid_cluster_part_state:druid_ha_part_seconds:increase1d), 0)
       - record: druid_cluster_tier:druid_ha_invariant:avg30d_serving
         expr: |-
           avg_over_time(druid_cluster_tier:druid_ha_invariant:serving[30d])
+      - record: druid_cluster_part_state:druid_ha_part_seconds:increase30d
+        expr: |-
+          sum_over_time(druid_cluster_part_state:druid_ha_part_seconds:increase1m[30d])
+      - record: druid_cluster_part:druid_ha_part_seconds:availability30d
+        expr: |-
+          sum without (state) (druid_cluster_part_state:druid_ha_part_seconds:increase30d{state="proved"})
+          / (sum without (state) (druid_cluster_part_state:druid_ha_part_seconds:increase30d{state!="maintenance"}) > 0)
+      - record: druid_cluster_part:druid_ha_part_seconds:unrecorded30d
+        expr: |-
+          clamp_min(2592000 - sum without (state) (druid_cluster_part_state:druid_ha_part_seconds:increase30d), 0)
       - record: druid_cluster_tier:druid_ha_invariant:leaderless_seconds1d
         expr: |-
-          86400 * (1 - druid_cluster_tier:druid_ha_invariant:avg1d_serving{tier=~"coordinator|overlord"})
+          30 * sum_over_time(druid_cluster_tier:druid_ha_invariant:leaderless[1d])

@@ -1,6 +1,6 @@
 # promtool test rules alerts/tests/availability.yml
 #
-# A tier serves as long as its invariant holds. While no agent knows whether it holds, nothing is recorded.
+# A tier serves while its invariant holds and it has no outage. While no agent knows whether it holds, nothing is recorded.
 rule_files: [../druidwatch.rules.yml]
 evaluation_interval: 30s
 
@@ -60,4 +60,45 @@ tests:
       - expr: druid_cluster_tier:druid_ha_invariant:leaderless_seconds1d
         eval_time: 59m
         exp_samples:
-          - {labels: 'druid_cluster_tier:druid_ha_invariant:leaderless_seconds1d{druid_cluster="production",tier="overlord"}', value: 21600}
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:leaderless_seconds1d{druid_cluster="production",tier="overlord"}', value: 600}
+
+  - name: Two leaders, a missing table, missing segments and a stopped stream are outages, but no time without a leader.
+    interval: 1m
+    input_series:
+      - series: druid_ha_invariant{druid_cluster="production",tier="overlord",invariant="NoLeader",state="holds",instance="watch1:19105"}
+        values: 1x5
+      - series: druid_ha_invariant{druid_cluster="production",tier="overlord",invariant="MultipleLeaders",state="violated",instance="watch1:19105"}
+        values: 0 1x4
+      - series: druid_ha_invariant{druid_cluster="production",tier="broker",invariant="NoneServing",state="holds",instance="watch1:19105"}
+        values: 1x5
+      - series: druid_ha_invariant{druid_cluster="production",tier="broker",invariant="DataSourceDown",state="violated",instance="watch1:19105"}
+        values: 0 1x4
+      - series: druid_ha_part_state{druid_cluster="production",part="data",state="proved",instance="watch1:19105"}
+        values: 1 0x4
+      - series: druid_ha_part_state{druid_cluster="production",part="data",state="broken",instance="watch1:19105"}
+        values: 0 1x4
+      - series: druid_ha_part_state{druid_cluster="production",part="data",state="proved",instance="watch2:19105"}
+        values: 1x5
+      - series: druid_ha_part_state{druid_cluster="production",part="ingestion",state="proved",instance="watch1:19105"}
+        values: 1 0x4
+      - series: druid_ha_part_state{druid_cluster="production",part="ingestion",state="broken",instance="watch1:19105"}
+        values: 0 1x4
+    promql_expr_test:
+      - expr: druid_cluster_tier:druid_ha_invariant:serving
+        eval_time: 0m
+        exp_samples:
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:serving{druid_cluster="production",tier="overlord"}', value: 1}
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:serving{druid_cluster="production",tier="broker"}', value: 1}
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:serving{druid_cluster="production",tier="historical"}', value: 1}
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:serving{druid_cluster="production",tier="ingestion"}', value: 1}
+      - expr: druid_cluster_tier:druid_ha_invariant:serving
+        eval_time: 2m
+        exp_samples:
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:serving{druid_cluster="production",tier="overlord"}', value: 0}
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:serving{druid_cluster="production",tier="broker"}', value: 0}
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:serving{druid_cluster="production",tier="historical"}', value: 0}
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:serving{druid_cluster="production",tier="ingestion"}', value: 0}
+      - expr: druid_cluster_tier:druid_ha_invariant:leaderless_seconds1d
+        eval_time: 5m
+        exp_samples:
+          - {labels: 'druid_cluster_tier:druid_ha_invariant:leaderless_seconds1d{druid_cluster="production",tier="overlord"}', value: 0}

@@ -1,4 +1,5 @@
 """The dashboard to open first: is the cluster healthy, what may still fail, who leads, what fires."""
+from .availability import availability
 from .frame import AGENT_URL, CLUSTER_PAGE
 from .model import (Color, Column, Dashboard, Lines, Link, Query, Section, Stat, State, Table,
                     Timeline, Unit)
@@ -168,5 +169,5 @@ def failovers() -> Section:
 
 OVERVIEW = Dashboard(
     "druidwatch-overview", "Druid HA: overview",
-    "Whether the cluster is healthy, what it survives, who leads, what fires, and past failovers.",
-    (answers(), now(), course(), failovers()))
+    "Whether the cluster is healthy, what it survives, who leads, what fires, its availability, and past failovers.",
+    (answers(), now(), availability(), course(), failovers()))

@@ -17,7 +17,7 @@ from builder.model import Lines, Stat, Table, Timeline, Unit
 from lab import npm
 
 # For each unit: a value, and its text. {} is the value with the decimals of the panel.
-EXAMPLES = {Unit.NUMBER: (7, "{}"), Unit.SECONDS: (7, "{} s"), Unit.BYTES: (2048, "2 KiB"), Unit.RATIO: (0.5, "50%"),
+EXAMPLES = {Unit.NUMBER: (7, "{}"), Unit.SECONDS: (7, "{} s"), Unit.BYTES: (2048, "2 KiB"), Unit.RATIO: (0.5, "{}%"),
             Unit.PER_SECOND: (7, "7 c/s"), Unit.SINCE: (1000 * (time.time() - 3 * 86400), "3 days ago")}
 
 
@@ -39,7 +39,7 @@ def values_of(part):
     """(value, text, colour) for the unit, the states and the steps of a panel or a column."""
     if part.unit in EXAMPLES:
         value, text = EXAMPLES[part.unit]
-        yield value, text.format(f"{value:.{part.decimals or 0}f}"), ANY
+        yield value, text.format(f"{value * (100 if part.unit is Unit.RATIO else 1):.{part.decimals or 0}f}"), ANY
     for state in part.states:
         for value in (state.value, state.value - 2) if state.or_less else (state.value,):
             yield value, state.word, state.color.value

@@ -56,6 +56,14 @@ def series_of_commits(waiting, verdict):
         yield series("druid_ha_invariant", int(each == verdict), tier="metadata", invariant="CommitsStalled", state=each)
 
 
+def series_of_minutes(agent, letters):
+    """The counters of an agent at each full minute. After a pause, they begin at 0."""
+    for state in ("proved", "broken", "unknown", "maintenance"):
+        values = ["_" if f"-{letters}-"[at:at + 2] == "--" else str(60 * letters[:at].rpartition("-")[2].count(state[0]))
+                  for at in range(len(letters) + 1)]
+        yield {**series("druid_ha_part_seconds_total", 0, instance=agent, part="queries", state=state), "values": " ".join(values)}
+
+
 def panel(dashboard, title):
     (found,) = [each for each in panels(dashboards()[dashboard]) if each["title"] == title]
     return found
@@ -64,19 +72,34 @@ def panel(dashboard, title):
 class Panels(unittest.TestCase):
     def assert_values(self, panel, cases):
         """`cases` has pairs: the series, and the value of the panel's query (None: no value)."""
-        if not shutil.which("promtool"):
-            self.skipTest("there is no promtool")
         (target,) = panel["targets"]
         question = substituted(target["expr"], **CLUSTER)
         tests = [{"interval": "1m", "input_series": list(exported), "promql_expr_test": [
                      {"expr": question, "eval_time": "1m",
                       "exp_samples": [] if value is None else [{"labels": "{}", "value": value}]}]}
                  for exported, value in cases]
+        self.assert_promtool_passes(tests)
+
+    def assert_promtool_passes(self, tests):
+        if not shutil.which("promtool"):
+            self.skipTest("there is no promtool")
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:  # JSON is YAML
             json.dump({"rule_files": [], "tests": tests}, file)
             file.flush()
             done = subprocess.run(["promtool", "test", "rules", file.name], capture_output=True, text=True)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_availability_counts_two_agents_once_and_no_time_without_an_agent(self):
+        # A letter is a minute: proved, broken, unknown, maintenance, or "-" if the agent does not run.
+        minutes = {"watch1": "ppbbbupmm---------pp", "watch2": "ppbbppubbpu---------"}
+        exported = [each for agent, letters in minutes.items() for each in series_of_minutes(agent, letters)]
+        targets = [target for title in ("Available in the recorded time", "Time that was not proved")
+                   for target in panel("overview", title)["targets"]]
+        times = {"__range": "20m", "__interval": "1m", "__rate_interval": "60001ms"}  # both ends of a minute, also in Prometheus 3
+        self.assert_promtool_passes([{"interval": "1m", "input_series": exported, "promql_expr_test": [
+            {"expr": f"round({substituted(target['expr'], druid_cluster='production', **times)}, 0.01)", "eval_time": "20m1s",
+             "exp_samples": [{"labels": '{part="queries"}', "value": value}]}
+            for target, value in zip(targets, (round(7 / 11, 2), 180, 60, 120, 420), strict=True)]}])
 
     def test_a_broker_without_an_answer_is_not_counted_as_not_ready(self):
         ready = panel("tiers", "Brokers that are ready")

@@ -19,7 +19,7 @@ class Tiles:
         (panel,) = [panel for panel in panels(self.documents[dashboard]) if panel["title"] == title]
         found = {}
         for target in panel["targets"]:
-            question = substituted(target["expr"], job=job, druid_cluster=cluster, __range="1h", __rate_interval="10s")
+            question = substituted(target["expr"], job=job, druid_cluster=cluster, __range="1h", __interval="5s", __rate_interval="10s")
             for labels, value in self.prometheus.query(question):
                 name = " ".join(labels[label] for label in ("tier", "instance", "druid_cluster", "supervisor") if label in labels)
                 found[name] = tile(panel, None if math.isnan(value) else value)

@@ -137,27 +137,6 @@ AlertingRule peer_silent() {
                 "{{ $labels.node }} does not answer another agent.");
 }
 
-// The invariants that must hold for a tier to serve. Each tier has at most one of these names. For
-// load balancers it is about single nodes, and one of them is enough.
-constexpr std::string_view serving = "QuorumLost|NoPrimary|NoneServing|NoLeader|Down";
-
-RecordingRule tier_serving() {
-    return {"druid_cluster_tier:druid_ha_invariant:serving",
-            fmt::format(R"(max by (druid_cluster, tier) (
-  druid_ha_invariant{{invariant=~"{0}",state="holds"}}
-  unless on (druid_cluster, tier, node)
-    druid_ha_invariant{{invariant=~"{0}",state="violated"}} == 1
-) == 1
-or 0 * (
-  min by (druid_cluster, tier) (
-    max by (druid_cluster, tier, node) (
-      druid_ha_invariant{{invariant=~"{0}",state="violated"}}
-    )
-  ) == 1
-))",
-                        serving)};
-}
-
 }  // namespace
 
 std::string agent_rules(std::string_view runbooks, const config::OwnLabels& labels) {
@@ -169,23 +148,6 @@ std::string agent_rules(std::string_view runbooks, const config::OwnLabels& labe
           certificate_expiring_rule()}) {
         text += text_of(alert, runbooks, labels);
     }
-    return text;
-}
-
-std::string availability_rules() {
-    constexpr std::string_view now = "druid_cluster_tier:druid_ha_invariant:serving";
-    constexpr std::string_view day = "druid_cluster_tier:druid_ha_invariant:avg1d_serving";
-    const auto over = [&](std::string_view window) {
-        return fmt::format("avg_over_time({}[{}])", now, window);
-    };
-    auto text = group_head("druid-ha-serving", 30s) + text_of(tier_serving());
-    text += group_head("druid-ha-availability", 5min);
-    text += text_of(RecordingRule{std::string(day), over("1d")});
-    text +=
-        text_of(RecordingRule{"druid_cluster_tier:druid_ha_invariant:avg30d_serving", over("30d")});
-    text += text_of(
-        RecordingRule{"druid_cluster_tier:druid_ha_invariant:leaderless_seconds1d",
-                      fmt::format(R"(86400 * (1 - {}{{tier=~"coordinator|overlord"}}))", day)});
     return text;
 }
 

@@ -10,7 +10,4 @@ namespace druidwatch::alerting {
 /// The group of alerting rules about the agents themselves. For `runbooks` see `text_of`.
 std::string agent_rules(std::string_view runbooks, const config::OwnLabels& labels);
 
-/// The groups of recording rules that record how available each tier was.
-std::string availability_rules();
-
 }  // namespace druidwatch::alerting

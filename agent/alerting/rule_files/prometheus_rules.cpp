@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "alerting/rule_files/agent_rules.hpp"
+#include "alerting/rule_files/availability_rules.hpp"
 #include "alerting/rule_files/rule_cases.hpp"
 #include "alerting/rule_files/rule_text.hpp"
 #include "invariants/catalog.hpp"
