@@ -25,14 +25,16 @@ using namespace druidwatch;
 namespace {
 
 /// Tells the story until `until`, and records what was known in each second of it, as if that was
-/// `age` ago.
-void record(test::Story& story, seconds until, std::chrono::days age, const std::string& folder) {
+/// `age` ago. `note` gets each snapshot with its true time.
+void record(test::Story& story, seconds until, std::chrono::days age, const std::string& folder,
+            const std::function<void(const watch::Snapshot&)>& note) {
     const auto config =
         std::make_shared<const config::Config>(config::Config{.clusters = {test::small_cluster()}});
     recording::FrameWriter writer;
     recording::RecordingFolder files(folder, 1 << 24);
     for (seconds at{0}; at <= until; ++at) {
         auto snapshot = story.until(at).snapshot();
+        note(snapshot);
         snapshot.config = config;
         snapshot.taken.wall -= age;
         if (at == 0s) files.begin_file(writer.begin_file(snapshot), snapshot.taken.wall).value();
@@ -56,7 +58,14 @@ int main(int argc, char** argv) {
     auto story = test::story(name);
     if (name == "two-leaders") story.beside_a_healthy_one("staging");
     const test::TemporaryFolder recorded;
-    record(story, from, age, recorded.path());
+    watch::EventDetector chronicle;
+    watch::PartRecorder parts;
+    std::vector<history::Event> events;
+    const auto note = [&](const watch::Snapshot& snapshot) {
+        std::ranges::move(chronicle.new_events(snapshot), std::back_inserter(events));
+        std::ranges::move(parts.new_events(snapshot), std::back_inserter(events));
+    };
+    record(story, from, age, recorded.path(), note);
     const auto begin = story.now();
 
     const Clock clock = [begin] { return story_time(begin); };
@@ -66,8 +75,7 @@ int main(int argc, char** argv) {
         clock);
     if (age > 0s) archive->record(test::reported_day("production", begin.wall - age));
     archive->record(test::reported_day("production", begin.wall));
-    watch::EventDetector chronicle;
-    watch::PartRecorder parts;
+    archive->record(std::exchange(events, {}));
     watch::SnapshotBoard board;
     exporters::WebServer server(
         {.listen_addresses = {"127.0.0.1:0"},
@@ -84,8 +92,8 @@ int main(int argc, char** argv) {
     seconds at = from;
     do {
         const auto next = std::make_shared<const watch::Snapshot>(story.until(at++).snapshot());
-        archive->record(chronicle.new_events(*next));
-        archive->record(parts.new_events(*next));
+        note(*next);
+        archive->record(std::exchange(events, {}));
         board.publish(next);
     } while (poll(&input, 1, second) == 0);
     server.stop();

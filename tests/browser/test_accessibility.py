@@ -27,13 +27,17 @@ class Axe(unittest.TestCase):
                             page.wait("performance.getEntriesByType('resource').some((one) => one.name.includes('/history'))")
                             self.assertEqual(axe.complaints(page), [])
 
-    def test_finds_nothing_on_a_stale_page_nor_in_a_nodes_detail(self):
+    def test_finds_nothing_on_a_stale_page_nor_in_a_dialog(self):
         with Browser() as page, PageServer("quorum-lost", 100) as server:
             page.open(server.url)
             page.run("document.querySelector('.node').click()")
             page.wait("document.querySelectorAll('#questions tr').length > 0")
             self.assertEqual(axe.complaints(page), [])
             page.run("document.querySelector('#node').close()")
+            page.click("#incident-link")
+            page.wait("document.querySelector('#report-steps li')")
+            self.assertEqual(axe.complaints(page), [])
+            page.press("Escape")
             server.stop()
             page.wait("document.body.classList.contains('stale')")
             self.assertEqual(axe.complaints(page), [])

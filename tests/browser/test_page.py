@@ -22,7 +22,7 @@ class Sentence(unittest.TestCase):
         with page_of("two-leaders") as (page, _):
             self.assertRegex(page.text("#sentence"), r"^production has two leading Overlords, for 1\d s\.$")
             self.assertRegex(page.text("#first-step"), "^First: Ask each master directly")
-            self.assertLess(page.run("document.querySelector('.alert').getBoundingClientRect().top"), 400)
+            self.assertLess(page.run("document.querySelector('#first-step').getBoundingClientRect().top"), 400)
             largest = page.run("""[...document.querySelectorAll('body *')]
                 .filter((each) => each.innerText)
                 .sort((a, b) => parseFloat(getComputedStyle(b).fontSize) -
@@ -52,6 +52,12 @@ class Tiers(unittest.TestCase):
             for name, state in {"clicks": "reading", "orders": "stopped", "views": "suspended"}.items():
                 self.assertRegex(card, rf"{name}\s+{state}")
                 self.assertIn(f'state="{state}",supervisor="{name}"}} 1', metrics)
+
+    def test_rows_that_are_not_published_mark_the_ingestion_and_not_the_overlord(self):
+        with page_of("not-publishing") as (page, _):
+            self.assertRegex(page.text('[aria-label="Ingestion"] .node.down'), r"clicks\s+not publishing, the tasks read the same rows")
+            self.assertIn("publish", page.text('[aria-label="Ingestion"] .trouble'))
+            self.assertEqual(page.text('[aria-label="Overlord"] .trouble'), "")
 
     def test_the_cards_show_what_ends_soon_and_what_is_full(self):
         with page_of("early-warnings") as (page, _):
@@ -97,7 +103,7 @@ class WhatIsWrong(unittest.TestCase):
         with page_of("two-leaders") as (page, _):
             alert = page.text(".alert.critical")
             self.assertIn("Two Overlords lead at once", alert)
-            self.assertRegex(alert, r"since 01:01:00 \(1\d s\)")
+            self.assertRegex(alert, r"since 01:01:00 GMT\+1 \(1\d s\)")
             self.assertRegex(alert, r"m2:8081\tisLeader: yes\t[\d.]+ s ago")
             self.assertEqual(page.run("document.querySelector('.alert .runbook').href"),
                              "https://runbooks.example/role/MultipleLeaders")
@@ -129,13 +135,6 @@ class WhatIsWrong(unittest.TestCase):
             told = page.text("#refused li")
             self.assertIn("zk3:2181: conf", told)
             self.assertIn("4lw.commands.whitelist", told)
-
-    def test_comes_before_the_tiers(self):
-        order = "document.querySelector('#wrong').nextElementSibling?.id"
-        with PageServer("quorum-lost", 100) as server, Browser() as page:
-            for screen in (PHONE, DESK):
-                page.open(server.url, **screen)
-                self.assertEqual(page.run(order), "tiers-section")
 
 
 # What the browser tells a page whose tab is in the background. Without a window, Chromium shows every tab.
@@ -251,7 +250,7 @@ class Liveness(unittest.TestCase):
             server.stop()
             page.wait("document.body.classList.contains('stale')")
             self.assertRegex(page.text("#stale"),
-                             r"Stale since 01:\d\d:\d\d\. The connection to the agent is lost\.")
+                             r"Stale since 01:\d\d:\d\d GMT\+1\. The connection to the agent is lost\.")
             self.assertIn("stale", page.text("#live"))
             self.assertEqual(page.run("document.title"), "? stale: production · druidwatch")
             self.assertNotIn("17713a", page.run("document.querySelector('#icon').href"))  # green
@@ -285,14 +284,14 @@ class Reader(unittest.TestCase):
                     page.run(LONG_NAMES)
                     self.assertLessEqual(page.run(SCROLLED), window["width"])
 
-    def test_the_whole_page_is_under_36_kB_as_it_is_sent(self):
+    def test_the_whole_page_is_under_45_kB_as_it_is_sent(self):
         with page_of("healthy") as (page, server):
             size = 0
             for url in {url for url in page.requested if url.startswith(server.url) and "/api/" not in url}:
                 request = urllib.request.Request(url, headers={"Accept-Encoding": "gzip"})
                 with urllib.request.urlopen(request) as answer:
                     size += len(answer.read())
-            self.assertLess(size, 36_000)
+            self.assertLess(size, 45_000)
 
     def test_light_and_dark_are_the_systems_wish_until_a_person_chooses(self):
         paper = "getComputedStyle(document.body).backgroundColor"

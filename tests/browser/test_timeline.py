@@ -18,9 +18,14 @@ class Lanes(unittest.TestCase):
         self.addCleanup(opened.__exit__, None, None, None)
         self.page.wait(READY)
 
-    def test_there_is_one_for_each_role_that_is_led(self):
+    def test_there_is_one_for_each_part(self):
         names = self.page.run("[...document.querySelectorAll('#lanes h3')].map((e) => e.innerText)")
-        self.assertEqual(names, ["ZooKeeper", "Metadata store", "Coordinator", "Overlord"])
+        self.assertEqual(names, ["ZooKeeper", "Metadata store", "Coordinator", "Overlord", "Queries", "Data", "Ingestion"])
+        self.page.wait("document.querySelector('#lanes .is-maintenance')")
+        self.assertRegex(lane(self.page, "Queries", ".innerText"),
+                         "unknown for 20 min · in maintenance for 30 min · not recorded for 1 h (29|30) min$")
+        self.assertIn("broken for 42 s", lane(self.page, "ZooKeeper", ".innerText"))
+        self.assertGreaterEqual(lane(self.page, "ZooKeeper", ".querySelector('.is-broken').offsetWidth"), 3)
 
     def test_a_leader_is_a_band_and_time_without_one_a_gap(self):
         bands = lane(self.page, "Coordinator", ".querySelectorAll('.band').length")
@@ -62,7 +67,7 @@ class Lanes(unittest.TestCase):
             })()""")
             page.wait("!document.querySelector('#past').hidden")
             self.assertIn("production is healthy", page.text("#sentence"))
-            self.assertRegex(page.text("#past"), r"You see what was known at [\d:]+\.")
+            self.assertRegex(page.text("#past"), r"You see what was known at [\d:]+ GMT\+1\.")
             page.run("document.querySelector('#now').click()")
             page.wait("document.querySelector('#sentence').innerText.includes('two leading')")
             self.assertTrue(page.run("document.querySelector('#past').hidden"))
@@ -74,7 +79,8 @@ class Lanes(unittest.TestCase):
             page.press("Enter")
             page.wait("!document.querySelector('#past').hidden")
             self.assertIn("production is healthy", page.text("#sentence"))
-            self.assertRegex(page.text("#past"), r"You see what was known at .*22.* 01:00:34\.")
+            self.assertRegex(page.text("#past"), r"You see what was known at .*22.* 01:00:34 GMT\+1\.")
+            self.assertRegex(page.run("location.href"), r"/\?at=2026-11-22T00:00:34.000Z#production$")
             # The time line shows the day around that moment, and a line at it.
             page.wait("document.querySelectorAll('.lane .overlap').length > 0")
             self.assertIn("m1:8081 leads · 1 change", lane(page, "Coordinator", ".innerText"))
@@ -90,7 +96,7 @@ class Lanes(unittest.TestCase):
             moment.value = 500;
             moment.dispatchEvent(new Event('input'));
         })()""")
-        self.assertRegex(self.page.text("#moment-words"), r"^[\w ]+13:01:\d\d, 12 h 0 min ago$")
+        self.assertRegex(self.page.text("#moment-words"), r"^[\w ]+13:01:\d\d GMT\+1, 12 h 0 min ago$")
         self.assertTrue(self.page.run("document.querySelector('#past').hidden"))
 
     def test_a_moment_that_was_not_recorded_says_so_and_the_slider_goes_back(self):
@@ -103,7 +109,7 @@ class Lanes(unittest.TestCase):
         with page_of("two-leaders") as (page, _):
             page.run("document.querySelector('#events').open = true")
             show = """[...document.querySelectorAll('#event-rows tr')]
-                .find((row) => row.innerText.includes('both say that they lead'))?.querySelector('button')"""
+                .find((row) => row.innerText.includes('both say that they lead'))?.querySelector('a')"""
             page.wait(f"{show} !== undefined")
             page.run(f"{show}.click()")
             page.wait("!document.querySelector('#past').hidden")
@@ -126,7 +132,7 @@ class Lanes(unittest.TestCase):
         self.page.press("Enter")
         self.page.wait("document.querySelector('#zoom-hour').ariaPressed === 'true'")
         self.assertEqual(self.page.run("document.querySelectorAll('.overlap').length"), 0)
-        self.assertRegex(self.page.text("#span"), r"^00:01:\d\d to now$")
+        self.assertRegex(self.page.text("#span"), r"^00:01:\d\d GMT\+1 to now$")
         for _ in range(2):
             self.page.run("document.querySelector('#earlier').focus()")
             self.page.press("Enter")
@@ -147,6 +153,9 @@ class Lanes(unittest.TestCase):
         table = self.page.text("#events")
         self.assertIn("m2:8081 leads now instead of m1:8081", table)
         self.assertIn("Agent", table)
+        lines = self.page.run("""document.querySelector('#event-rows td:nth-child(3)').append(' a long text'.repeat(50)),
+            document.querySelector('#event-rows a').getClientRects().length""")
+        self.assertEqual(lines, 1, "the link Show stays in one line")
         self.assertEqual(self.page.run("document.querySelector('#lanes .track').ariaHidden"), "true")
 
 

@@ -1,5 +1,7 @@
 #include "browser/told_day.hpp"
 
+#include <algorithm>
+
 namespace druidwatch::test {
 namespace {
 
@@ -31,6 +33,42 @@ void alert(std::vector<Event>& events, const std::string& cluster, const std::st
     events.push_back({.at = from + lasts, .cluster = cluster, .tier = tier, .what = change});
 }
 
+/// The states of the parts, which fit the other events of the day.
+void add_parts(std::vector<Event>& events, const std::string& cluster, WallTime now) {
+    using enum history::PartState;
+    history::PartsChange well;
+    well.states.fill(proved);
+    const auto add = [&](WallTime at, const history::PartsChange& parts) {
+        events.push_back({.at = at, .cluster = cluster, .what = parts});
+    };
+    const auto span = [&](std::string_view name, history::PartState state, WallTime from,
+                          seconds lasts, std::optional<history::Fault> fault = {}) {
+        const auto part = static_cast<std::size_t>(std::ranges::find(history::part_names, name) -
+                                                   history::part_names.begin());
+        auto parts = well;
+        parts.states.at(part) = state;
+        if (fault) {
+            fault->parts.set(part);
+            fault->fires = true;
+            parts.faults = {*fault};
+            parts.description = "A server said <b>this</b>.";
+            parts.incident = from;
+        }
+        add(from, parts);
+        add(from + lasts, {.states = well.states, .incident = parts.incident});
+        if (fault) add(from + lasts + 15s, well);
+    };
+    add(now - 23h, well);
+    span("coordinator", broken, now - 20h - 6700ms, 7s, {{Tier::coordinator, "NoLeader"}});
+    add(now - 13h - 30min, well);
+    span("zookeeper", broken, now - 9h, 42s,
+         {{.tier = Tier::zookeeper, .name = "QuorumLost", .nodes = {"zk2:2181", "<b>zk3</b>"}}});
+    span("queries", unknown, now - 6h, 20min);
+    span("queries", maintenance, now - 4h, 30min);
+    span("overlord", broken, now - 2h, 14s, {{Tier::overlord, "MultipleLeaders"}});
+    span("coordinator", broken, now - 33min, 3min, {{Tier::coordinator, "NoLeader"}});
+}
+
 }  // namespace
 
 std::vector<Event> reported_day(const std::string& cluster, WallTime now) {
@@ -56,6 +94,11 @@ std::vector<Event> reported_day(const std::string& cluster, WallTime now) {
                                                .alerted = true}});
     events.push_back(lead(now - 2h + 14s, cluster, "overlord", "m2:8081", "m1:8081", 0ms));
     events.push_back(lead(now - 30min, cluster, "coordinator", "m2:8081", "m1:8081", 3min));
+    add_parts(events, cluster, now);
+    // A report reads them in this order. At the same time, the agent's start comes before the
+    // parts.
+    std::ranges::sort(events, {},
+                      [](const Event& one) { return std::pair(one.at, one.what.index()); });
     return events;
 }
 

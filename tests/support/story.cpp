@@ -33,6 +33,12 @@ void two_overlords(Scene& scene, seconds at) {
     scene.answers_as_leader("m2", Role::overlord, {cluster::LeaderRequest::Status::answered, {}});
 }
 
+/// The second Overlord leads for 20 s. The alert stays open for minutes after that.
+void two_overlords_repaired(Scene& scene, seconds at) {
+    if (at < story_breaks + 20s) return two_overlords(scene, at);
+    scene.all_is_well();
+}
+
 void quorum_goes(Scene& scene, seconds at) {
     nothing_new(scene, at);
     if (at < story_breaks) return;
@@ -125,6 +131,20 @@ void stream_is_stopped(Scene& scene, seconds at) {
     }
 }
 
+/// A supervisor reads its stream, but its tasks publish nothing.
+void rows_are_not_published(Scene& scene, seconds at) {
+    nothing_new(scene, at);
+    auto& druid = *scene.view().druid;
+    auto& ingestion = druid.ingestion.edit();
+    ingestion.take({.id = "clicks",
+                    .data_source = "clicks",
+                    .state = "RUNNING",
+                    .offsets_age = 0s,
+                    .partitions = {{"0", "7"}}},
+                   {druid.masters.front().node, {}, false}, {}, scene.instant());
+    ingestion.remember_failed_publishing("clicks", scene.now());
+}
+
 /// One certificate ends in a week, and three Historicals are 80 % full.
 void early_warnings(Scene& scene, seconds at) {
     nothing_new(scene, at);
@@ -210,6 +230,7 @@ Story story(std::string_view name) {
     static const std::map<std::string_view, Story::Plot> stories{
         {"healthy", nothing_new},
         {"two-leaders", two_overlords},
+        {"two-leaders-repaired", two_overlords_repaired},
         {"quorum-lost", quorum_goes},
         {"unreachable", all_silent},
         {"silent-zookeeper", silent_zookeeper},
@@ -217,6 +238,7 @@ Story story(std::string_view name) {
         {"starting", [](Scene&, seconds) {}},
         {"refused", conf_is_refused},
         {"stopped-stream", stream_is_stopped},
+        {"not-publishing", rows_are_not_published},
         {"early-warnings", early_warnings},
         {"maintenance", nothing_new},
     };

@@ -11,7 +11,11 @@ import {drawWrong} from "./modules/alerts.js";
 import {drawUnchecked} from "./modules/unchecked.js";
 import {followHistory, redrawTimeline} from "./modules/timeline.js";
 import {announce, drawClusters, drawLiveness, drawTab, drawVerdict} from "./modules/summary.js";
-import "./modules/past.js";
+import {drawParts} from "./modules/parts.js";
+import {drawIncident, followIncident} from "./modules/incident.js";
+import {followMonth} from "./modules/month.js";
+import {followReport} from "./modules/report.js";
+import {followMoment} from "./modules/past.js";
 import "./modules/theme.js";
 
 function draw() {
@@ -25,29 +29,34 @@ function draw() {
     return;
   }
   const alerts = alertsOf(cluster);
+  lookUp();
   drawVerdict(cluster);
+  drawParts(cluster);
+  drawIncident(cluster);
   drawTiers(cluster, alerts);
   drawWrong(cluster, alerts);
   drawUnchecked(cluster);
   redrawTimeline();
-  if (shown === latest) followHistory(cluster, alerts);
   followNode();
-  arrange(alerts);
   announce(cluster, alerts);
 }
 
-/** Shows the alerts above the tiers, so that nobody must scroll to them. */
-function arrange(alerts) {
-  const urgent = alerts.some((each) => each.state !== "resolved" && each.severity !== "info");
-  const [first, second] = urgent ? ["wrong", "tiers-section"] : ["tiers-section", "wrong"];
-  if (byId(first).nextElementSibling !== byId(second)) byId(second).before(byId(first));
+/** Reads what the document lacks. Each module knows whether that is due. */
+function lookUp() {
+  const cluster = shown && currentCluster();
+  if (!cluster) return;
+  followMoment();
+  followIncident(cluster);
+  followReport();
+  followHistory();
+  followMonth(cluster);
 }
 
 updates.addEventListener("shown", draw);
-window.addEventListener("hashchange", chooseByHash);
+window.addEventListener("popstate", () => { chooseByHash(); lookUp(); });
 chooseByHash();
 follow(() => {
   drawLiveness();
   if (!latest) setText(byId("sentence"), "The agent has no data yet.");
 });
-setInterval(() => { refreshAges(); drawLiveness(); }, 500);
+setInterval(() => { refreshAges(); drawLiveness(); lookUp(); }, 500);

@@ -3,11 +3,12 @@
 import {byId, element, part, reconcile, setShape, setText, shape} from "./elements.js";
 import {ago, clock, clockTime, duration, setTime} from "./time.js";
 import {SEVERITY_SHAPES, TIERS, alertKey} from "./names.js";
-import {redraw} from "./state.js";
+import {isFault, redraw} from "./state.js";
 
 const EVIDENCE_OPEN = 6;
 const ALERTS_SHOWN = 10;  // in one list, until a person wants to see all
 
+const isKept = (alert) => alert.state === "firing" && Boolean(alert.over_since);
 const causeName = (alert) => `${alert.tier} ${alert.alert.replace(/^DruidHa/, "")}`;
 
 /** Each alert under the one that it names as its cause, where that one is shown too. */
@@ -37,7 +38,7 @@ function makeAlert() {
   const title = element("h3");
   title.append(shape("cross"), element("span", "severity"), element("span", "title"));
   const since = element("span", "since");
-  since.append("since ", element("time"));
+  since.append(element("time"));
   since.lastChild.tabIndex = 0;  // the keyboard reaches its time in UTC
   const links = element("span", "links");
   links.append(element("a", "runbook", "runbook"), element("a", "silence", "silence"));
@@ -46,8 +47,7 @@ function makeAlert() {
   const table = element("table", "evidence");
   table.append(element("tbody"));
   proof.append(element("summary"), table);
-  item.append(head, element("p", "description"), element("p", "first-step"), element("p", "cause"), proof,
-              element("ul", "consequences"));
+  item.append(head, element("p", "description"), element("p", "cause"), proof, element("ul", "consequences"));
   return item;
 }
 
@@ -59,33 +59,36 @@ function setLink(link, href, about) {
 }
 
 /** What is broken, and where: its node, or the tier that the summary does not name. */
-function titleOf(alert) {
+export function titleOf(alert) {
   const summary = alert.summary.replace(/\.$/, "");
   const tier = TIERS[alert.tier] || alert.tier;
-  const where = alert.node || (summary.toLowerCase().includes(tier.toLowerCase()) ? "" : tier);
+  const where = (!isKept(alert) && alert.node) || (summary.toLowerCase().includes(tier.toLowerCase()) ? "" : tier);
   return where ? `${summary}: ${where}` : summary;
 }
 
 const PHASES = {pending: "pending: fires if it lasts", firing: "", resolved: "resolved"};
 
+function drawSince(time, alert) {
+  if (isKept(alert)) return setTime(time, alert.over_since, (ms) => `over since ${clockTime(ms)}`);
+  setTime(time, alert.since, (ms) => alert.state === "resolved"
+    ? `since ${clockTime(ms)}, resolved at ${clockTime(Date.parse(alert.resolved_at))}`
+    : `since ${clockTime(ms)} (${duration(clock.shown() - ms)})`);
+}
+
 function drawAlert(item, tree, isConsequence) {
   const {alert} = tree;
-  item.className = `alert ${alert.severity} ${alert.state}`;
+  item.className = `alert ${isKept(alert) ? "over" : alert.severity} ${alert.state}`;
   const title = titleOf(alert);
-  setShape(part(item, "shape"), SEVERITY_SHAPES[alert.severity] || "info");
-  setText(part(item, "severity"), alert.severity);
+  setShape(part(item, "shape"), isKept(alert) ? "check" : SEVERITY_SHAPES[alert.severity] || "info");
+  setText(part(item, "severity"), isKept(alert) ? "over" : alert.severity);
   setText(part(item, "title"), title);
   setText(part(item, "phase"), alert.in_maintenance ? "⏸ in maintenance: not sent" : PHASES[alert.state]);
-  setTime(item.querySelector(".since time"), alert.since, (ms) => alert.state === "resolved"
-    ? `${clockTime(ms)}, for ${duration(Date.parse(alert.resolved_at) - ms)}`
-    : `${clockTime(ms)} (${duration(clock.shown() - ms)})`);
+  drawSince(item.querySelector(".since time"), alert);
   setLink(part(item, "runbook"), alert.runbook_url, title);
   setLink(part(item, "silence"), alert.silence_url, title);
   setText(part(item, "description"), alert.description);
-  part(item, "first-step").hidden = isConsequence || alert.state === "resolved";
-  setText(part(item, "first-step"), `First: ${alert.first_step}`);
   const cause = part(item, "cause");
-  cause.hidden = isConsequence || !alert.probable_cause;
+  cause.hidden = isConsequence || isKept(alert) || !alert.probable_cause;
   setText(cause, alert.related);
   const proof = part(item, "proof");
   if (!proof.dataset.drawn) proof.open = !isConsequence && alert.evidence.length <= EVIDENCE_OPEN;  // from then on as a person leaves it
@@ -138,17 +141,25 @@ function drawAlerts(list, trees, isConsequence = false) {
   });
 }
 
+/** The fault of the cluster to repair first. */
+export const worstFault = (alerts) =>
+  asTrees(alerts.filter((each) => isFault(each) && each.druid_cluster && !each.in_maintenance))[0]?.alert;
+
+const alone = (alert) => ({alert, consequences: []});
+
+function drawFolded(id, title, alerts) {
+  byId(id).hidden = alerts.length === 0;
+  setText(byId(`${id}-title`), `${title} (${alerts.length})`);
+  drawAlerts(byId(`${id}-alerts`), alerts.map(alone));
+}
+
 export function drawWrong(cluster, alerts) {
-  const wrong = alerts.filter((each) => each.state !== "resolved");
-  const over = alerts.filter((each) => each.state === "resolved");
-  const trees = asTrees(wrong);
-  drawAlerts(byId("alerts"), trees);
-  const worst = trees.find(({alert}) => alert.druid_cluster && alert.severity !== "info")?.alert;
-  byId("first-step").hidden = !worst;
-  if (worst) setText(byId("first-step"), `First: ${worst.first_step}`);
-  drawAlerts(byId("resolved-alerts"), over.map((alert) => ({alert, consequences: []})));
-  byId("resolved").hidden = over.length === 0;
-  setText(byId("resolved-title"), `Recently resolved (${over.length})`);
+  const wrong = alerts.filter(isFault);
+  const serious = alerts.filter((each) => each.severity !== "info");
+  drawAlerts(byId("alerts"), asTrees(wrong));
+  drawAlerts(byId("kept-alerts"), serious.filter(isKept).map(alone));
+  drawFolded("resolved", "Recently resolved", serious.filter((each) => each.state === "resolved"));
+  drawFolded("notes", "For your information", alerts.filter((each) => each.severity === "info" && each.state !== "resolved"));
 
   const held = cluster.invariants.filter((each) => each.state === "holds").length;
   const unknown = cluster.invariants.filter((each) => each.state === "unknown").length;

@@ -6,6 +6,12 @@ export function setText(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
+/** Hides the element if there is no text. */
+export function showText(element, text) {
+  element.hidden = !text;
+  setText(element, text || "");
+}
+
 export function element(tag, className = "", text = "") {
   const made = document.createElement(tag);
   if (className) made.className = className;

@@ -1,7 +1,8 @@
-// What the time line shows, as values: events of /api/v1/history → bands, gaps and overlaps.
+// What the time line shows, as values: events of /api/v1/history and the states of a part → bands, gaps and overlaps.
 // Every time here is in ms since the epoch.
 
 import {duration} from "./time.js";
+import {timesInWords} from "./names.js";
 
 /** What an alert calls it when nobody leads a tier, and when two do. */
 export const NOBODY_LEADS = {zookeeper: "DruidHaQuorumLost", metadata: "DruidHaNoPrimary",
@@ -25,7 +26,8 @@ export function alertSpans(events, alerts, to) {
     const end = alert.state === "resolved" ? Date.parse(alert.resolved_at) : to;
     spans.set([alert.tier, alert.alert, alert.node, from].join(" "),
               {alert: alert.alert, tier: alert.tier, node: alert.node, severity: alert.severity,
-               pending: alert.state === "pending", from, to: end});
+               pending: alert.state === "pending", from, to: end, overSince: Date.parse(alert.over_since),
+               isOpen: alert.state !== "resolved" && !alert.over_since});
   }
   return [...spans.values()].sort((a, b) => a.from - b.from);
 }
@@ -40,6 +42,25 @@ function merged(intervals) {
     else result.push({...each});
   }
   return result;
+}
+
+/** What is left of `intervals` outside of `holes`. */
+const without = (intervals, holes) => holes.reduce((rest, hole) => rest.flatMap(({from, to}) =>
+  [{from, to: Math.min(to, hole.from)}, {from: Math.max(from, hole.to), to}].filter((each) => each.to > each.from)), intervals);
+
+const STILL_OPEN_MS = 5000;
+const MOST_STATES = 1000;  // in an answer of the agent
+
+/** The states of a part, by an answer of /api/v1/availability. If it ends with the state `now`, that goes on until `to`. */
+export function statesOf(found, name, now, to) {
+  const states = (found?.clusters[0]?.parts[name]?.spans ?? [])
+    .map((each) => ({state: each.state, from: Date.parse(each.from), to: Date.parse(each.to)}));
+  const last = states.at(-1);
+  if (now && last && Date.parse(found.to) - last.to < STILL_OPEN_MS) {
+    states.push({state: last.state === "maintenance" ? last.state : now, from: last.to, to: Math.max(to, last.to)});
+    if (states.at(-1).state === last.state) last.to = states.pop().to;
+  }
+  return states;
 }
 
 /** While no agent watched, or before the first one did, nothing is known. */
@@ -66,9 +87,9 @@ export function leaderNow(tier) {
 
 /**
  * One tier's lane from `from` to `to`. `events` are oldest first. `leads` is who leads at the end,
- * or null if that is not known. If it is undefined, the events tell.
+ * or null if that is not known. If it is undefined, the events tell. `states` are those of its part.
  */
-export function laneOf(tier, leads, events, spans, from, to) {
+export function laneOf(tier, leads, {events, spans, states, unseen}, from, to) {
   const bands = [];
   const gaps = [];
   let start = from;
@@ -86,11 +107,19 @@ export function laneOf(tier, leads, events, spans, from, to) {
   }
   if (leads || leader) bands.push({leader: leads || leader, from: start, to});
   const named = (name) => spans.filter((each) => each.tier === tier && each.alert === name);
-  gaps.push(...named(NOBODY_LEADS[tier]));
+  // An alert may stay open after its fault, so its own times are too long.
+  const noFault = [...states.filter((each) => ["proved", "unknown"].includes(each.state)), ...unseen];
+  const faults = (alerts) => without(alerts.map((each) => ({from: each.from, to: each.overSince || each.to})), noFault);
   const overlaps = events
     .filter((event) => event.kind === "overlap" && event.tier === tier)
     .map((event) => ({from: Date.parse(event.from), to: Date.parse(event.until)}));
-  overlaps.push(...named(TWO_LEAD[tier]));
+  if (tier === "coordinator" || tier === "overlord") {  // the history has each overlap that has ended
+    const ended = {from: -Infinity, to: Math.max(...overlaps.map((each) => each.to))};
+    overlaps.push(...without(faults(named(TWO_LEAD[tier]).filter((each) => each.isOpen)), [ended]));
+  } else {
+    overlaps.push(...faults(named(TWO_LEAD[tier])));
+  }
+  gaps.push(...without(faults(named(NOBODY_LEADS[tier])), overlaps));
   return {tier, bands: bands.filter((band) => band.to > band.from),
           gaps: merged(gaps), overlaps: merged(overlaps), leads: leads === undefined ? leader : leads};
 }
@@ -104,6 +133,15 @@ export const within = (intervals, from, to) =>
   intervals.filter((each) => each.to >= from && each.from <= to);
 const total = (intervals, from, to) => intervals.reduce(
   (sum, each) => sum + Math.min(each.to, to) - Math.max(each.from, from), 0);
+
+/** "broken for 42 s · not recorded for 30 min". */
+export function stateWords(states, from, to) {
+  if (states.length >= MOST_STATES && from < states[0].from) return `only the newest ${MOST_STATES} states are shown`;
+  const seen = within(states, from, to);
+  const msIn = (state) => state === "unrecorded" ? to - from - total(seen, from, to)
+    : total(seen.filter((each) => each.state === state), from, to);
+  return timesInWords(msIn).join(" · ") || "worked all the time";
+}
 
 /** "m2:8081 leads · 2 changes · no leader for 6.7 s · two leaders for 14 s". */
 export function laneWords(lane, from, to) {

@@ -1,9 +1,10 @@
 // Shows what the agent knew at a past moment, by its recording. A person chooses the moment with the
-// slider below the time line, with date and time, or by an event.
+// slider below the time line, with date and time, by an event, or by a URL.
 
 import {byId, setText} from "./elements.js";
 import {ageing, clock, clockTime, duration} from "./time.js";
 import {readDocument} from "./api.js";
+import {named, remember} from "./address.js";
 import {showPast} from "./state.js";
 import {HOUR, markMoment, momentOfSlider, reveal, setZoom, zoomWindow} from "./timeline.js";
 
@@ -22,7 +23,31 @@ function chooseMoment(ms) {
   markMoment(ms);
 }
 
-async function showMoment(ms) {
+let followed = null;  // the `at` of the URL that was shown or tried last
+
+/** Shows the moment that the URL names. */
+export function followMoment() {
+  if (named("at") === followed) return;
+  followed = named("at");
+  const ms = followed === null ? null : Date.parse(followed.replace(/ (?=\d\d:\d\d$)/, "+"));  // in a URL, + is a space
+  if (Number.isNaN(ms)) refuse(`"${followed}" is not a time. Write it like 2026-11-24T08:15:00Z.`);
+  else showMoment(ms, true);
+}
+
+/** The bar at the top. It also says so if a link leads to a moment that can't be shown. */
+function drawBar(trouble = "") {
+  byId("past").hidden = clock.past === null && !trouble;
+  const seen = clock.past === null ? "the present" : `what was known at ${clockTime(clock.past)}`;
+  setText(byId("past-time"), `${trouble} You see ${seen}.`.trim());
+}
+
+function refuse(why) {
+  setText(byId("past-trouble"), why);
+  chooseMoment(clock.past);
+  drawBar(why);
+}
+
+async function showMoment(ms, isInUrl = false) {
   clearTimeout(showMoment.soon);
   showMoment.asked?.abort();  // so that the agent ends that look-up
   const asked = showMoment.asked = new AbortController();
@@ -35,15 +60,16 @@ async function showMoment(ms) {
     showPast(doc);
     setText(byId("past-trouble"), "");
   } catch (error) {
-    if (asked !== showMoment.asked) return;
-    setText(byId("past-trouble"), `${clockTime(ms)} can't be shown: ${error.message}.`);
-    chooseMoment(clock.past);
+    if (asked === showMoment.asked) refuse(`${clockTime(ms)} can't be shown: ${error.message}.`);
     return;
   }
-  byId("past").hidden = ms === null;
-  if (ms !== null) setText(byId("past-time"), `You see what was known at ${clockTime(clock.past)}.`);
+  drawBar();
+  if (isInUrl) return;
+  followed = ms === null ? null : new Date(ms).toISOString();
+  remember("at", followed);
 }
 
+setText(byId("zone"), Intl.DateTimeFormat().resolvedOptions().timeZone);
 byId("moment").addEventListener("input", () => chooseMoment(momentOfSlider()));
 byId("moment").addEventListener("change", () => {  // each arrow key is a change
   const wanted = momentOfSlider();
@@ -55,11 +81,6 @@ byId("date-form").addEventListener("submit", (event) => {
   showMoment(Date.parse(byId("date").value));
 });
 byId("now").addEventListener("click", () => showMoment(null));
-byId("event-rows").addEventListener("click", ({target}) => {
-  if (!target.closest("button")) return;
-  scrollTo(0, 0);
-  showMoment(Date.parse(target.closest("tr").dataset.at) + 1000);  // a second later, its consequences are known
-});
 // In a day, a click shows its hour; in an hour, the moment.
 byId("timeline").addEventListener("click", (event) => {
   const track = event.target.closest(".track");

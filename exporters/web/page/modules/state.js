@@ -1,7 +1,7 @@
 // Which document and which cluster the page shows. Only this module changes that.
 
 import {clock} from "./time.js";
-import {SEVERITIES} from "./names.js";
+import {SEVERITIES, alertKey} from "./names.js";
 
 export let latest = null;     // the newest document
 export let shown = null;      // the same, or one of a past moment
@@ -40,6 +40,13 @@ export function chooseByHash() {
   chosen = decodeURIComponent(location.hash.slice(1)) || null;
   if (shown && shown.clusters.some((each) => each.name === chosen)) redraw();
 }
+
+/** Whether the alert is about something that is wrong now. One that is only kept open is not. */
+export const isFault = (alert) => alert.state !== "resolved" && !alert.over_since && alert.severity !== "info";
+
+/** A text that changes whenever a part or an alert changes its state. */
+export const faultsOf = (cluster, alerts) =>
+  [...Object.values(cluster.parts), ...alerts.map((each) => alertKey(each) + each.state + isFault(each))].join();
 
 function severityRank(alert) {
   const phase = {firing: 0, pending: 1, resolved: 2}[alert.state];

@@ -3,6 +3,7 @@
 import {byId, element, part, reconcile, setAddress, setShape, setText, shape} from "./elements.js";
 import {clockTime, utc} from "./time.js";
 import {SEVERITY_SHAPES, TIERS} from "./names.js";
+import {isFault} from "./state.js";
 import {openNode} from "./node.js";
 
 /** state of the API → class, shape and word; whatever is not known is hatched. */
@@ -98,7 +99,7 @@ function tierClass(cluster, tier, worst) {
 
 function makeTier() {
   const card = element("section", "tier");
-  card.append(element("h3"), element("p", "trouble"), element("p", "room"), element("ul", "druid-tiers"),
+  card.append(element("h3"), element("p", "room"), element("p", "trouble"), element("ul", "druid-tiers"),
     element("ul", "nodes"));
   part(card, "trouble").append(shape("cross"), element("span"));
   part(card, "room").append(element("b"), " ", element("span"));
@@ -122,8 +123,7 @@ const OTHER_CARD = {DruidHaIngestionStopped: "ingestion", DruidHaRowsNotPublishe
 const cardOf = (alert) => OTHER_CARD[alert.alert] ?? alert.tier;
 
 function drawTier(card, cluster, tier, alerts) {
-  const worst = alerts.find((each) => cardOf(each) === tier.tier && each.state === "firing" &&
-                                      each.severity !== "info");
+  const worst = alerts.find((each) => cardOf(each) === tier.tier && each.state === "firing" && isFault(each));
   const least = isLeast(cluster, tier);
   card.className = `tier ${tierClass(cluster, tier, worst)}${least ? " least" : ""}`;
   card.setAttribute("aria-label", TIERS[tier.tier]);
@@ -153,8 +153,8 @@ function makeNode(cluster, hasDetail) {
   const node = element(hasDetail ? "button" : "div", "node");
   const text = element("span");
   const what = element("span", "what");
-  what.append(element("span", "word"), element("span", "note"));
-  text.append(element("span", "name"), what, element("span", "may-stop"));
+  what.append(element("span", "word"), element("span", "note"), " ", element("span", "may-stop"));
+  text.append(element("span", "name"), what);
   node.append(shape("unknown"), text);
   if (hasDetail) {
     node.type = "button";

@@ -31,10 +31,12 @@ export function duration(ms) {
 
 const sameDay = (a, b) => a.toDateString() === b.toDateString();
 
+const TIME_OF_DAY = new Intl.DateTimeFormat(
+  [], {hourCycle: "h23", hour: "2-digit", minute: "2-digit", second: "2-digit", timeZoneName: "short"});
+
 export function clockTime(ms) {
   const at = new Date(ms);
-  const time = at.toLocaleTimeString([], {hourCycle: "h23", hour: "2-digit", minute: "2-digit",
-                                          second: "2-digit"});
+  const time = TIME_OF_DAY.format(at);
   const now = new Date(clock.now());
   if (sameDay(at, now)) return time;
   const year = at.getFullYear() === now.getFullYear() ? undefined : "numeric";

@@ -1,10 +1,14 @@
-// The time line of a day or an hour: a lane for each role, the alerts below, and the same as a table.
+// The time line of a day or an hour: a lane for each part, the alerts below, and the same as a table.
 
-import {byId, element, part, reconcile, setText} from "./elements.js";
+import {byId, element, part, reconcile, setText, showText} from "./elements.js";
 import {clock, clockTime, setTime, utc} from "./time.js";
-import {SEVERITIES, TIERS, alertKey} from "./names.js";
-import {alertsOf, currentCluster, latest} from "./state.js";
-import {NOBODY_LEADS, alertSpans, laneOf, laneWords, leaderNow, seenPart, unseenSpans, within} from "./lanes.js";
+import {PARTS, PART_STATES, SEVERITIES, TIERS} from "./names.js";
+import {alertsOf, currentCluster, faultsOf, latest} from "./state.js";
+import {apiPath} from "./api.js";
+import {addressAfter} from "./address.js";
+import {isStale} from "./live.js";
+import {Lookup} from "./lookup.js";
+import {NOBODY_LEADS, alertSpans, laneOf, laneWords, leaderNow, seenPart, stateWords, statesOf, unseenSpans, within} from "./lanes.js";
 
 export const HOUR = 3600000;
 const DAY = 24 * HOUR;
@@ -12,29 +16,19 @@ const HISTORY_RENEWED_MS = 60000;
 // The events of this time before an earlier day tell who led when it began, and what fired already.
 const BEFORE_EARLIER_DAY = 7 * DAY;
 
-const day = {cluster: null, events: [], more: false, path: "", fetchedAt: -Infinity, state: "", error: ""};
+const pastEvents = new Lookup(redrawTimeline);
+const pastStates = new Lookup(redrawTimeline);
 const zoom = {hours: 24, end: null, isChosen: false};  // `end` null: until now, and on with it
 
-function historyPath(cluster) {
-  const path = `api/v1/history?limit=1000&cluster=${encodeURIComponent(cluster)}`;
-  const {from, to, isEarlier} = zoomWindow();
-  const iso = (ms) => new Date(ms).toISOString();
-  return isEarlier ? `${path}&from=${iso(from - BEFORE_EARLIER_DAY)}&to=${iso(to)}` : path;
-}
+/** Oldest first. */
+const knownEvents = () => pastEvents.found?.events.sort((a, b) => Date.parse(a.at) - Date.parse(b.at)) ?? [];
 
-async function fetchHistory(cluster) {
-  day.fetchedAt = performance.now();
-  const path = day.path = historyPath(cluster);
-  const answer = await fetch(path, {cache: "no-store"});
-  const found = await answer.json();
-  if (path !== day.path) return;  // another day or cluster was chosen meanwhile
-  if (!answer.ok) throw new Error(found.error);
-  day.events = found.events.sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
-  day.more = found.more;
-  day.error = found.source === "memory" && found.storage
-    ? `Older events are missing, because the agent can't use its disk: ${found.storage.last_error || "it does not answer"}.`
-    : "";
-  day.cluster = cluster;
+function historyTrouble() {
+  const error = pastEvents.error || pastStates.error;
+  if (error) return `History can't be shown: ${error}.`;
+  const {source, storage} = pastEvents.found ?? {};
+  return source === "memory" && storage &&
+    `Older events are missing, because the agent can't use its disk: ${storage.last_error || "it does not answer"}.`;
 }
 
 export function redrawTimeline() {
@@ -42,26 +36,17 @@ export function redrawTimeline() {
   if (cluster) drawTimeline(cluster, alertsOf(cluster, latest));
 }
 
-function renewHistory(cluster) {
-  fetchHistory(cluster.name)
-    .catch((error) => { day.error = `History can't be shown: ${error.message}.`; })
-    .then(redrawTimeline);
-}
-
-/** Asks again when leaders or alerts are others than before; the archive may be a moment behind. */
-export function followHistory(cluster, alerts) {
-  const leaders = cluster.tiers.map(leaderNow);
-  const states = alerts.map((each) => alertKey(each) + each.state);
-  const state = [cluster.name, ...leaders, ...states].join();
-  const old = performance.now() - day.fetchedAt > HISTORY_RENEWED_MS;
-  if (state === day.state && !old) return;
-  if (cluster.name !== day.cluster) day.events = [];
-  day.state = state;
-  renewHistory(cluster);
-  setTimeout(() => {
-    const stillShown = currentCluster(latest);
-    if (stillShown) renewHistory(stillShown);
-  }, 2000);
+/** Asks again when leaders, parts or alerts are others than before. */
+export function followHistory() {
+  const cluster = latest && currentCluster(latest);
+  if (!cluster) return;
+  const {from, to, now, isEarlier} = zoomWindow();
+  const when = {subject: [cluster.name, isEarlier && [from, to]].join(), maxAgeMs: HISTORY_RENEWED_MS};
+  const period = {cluster: cluster.name, to: isEarlier ? to : null};
+  pastEvents.follow({...when, state: cluster.tiers.map(leaderNow) + faultsOf(cluster, alertsOf(cluster, latest)),
+                     path: apiPath("history", {...period, limit: "1000", from: isEarlier ? from - BEFORE_EARLIER_DAY : null})});
+  pastStates.follow({...when, state: faultsOf(cluster, []),
+                     path: apiPath("availability", {...period, details: "true", from: isEarlier ? from : now - DAY})});
 }
 
 /** What the time line shows. `isEarlier`: it begins before the last day. */
@@ -76,11 +61,7 @@ export function setZoom(hours, end) {
   zoom.isChosen = true;
   zoom.hours = hours;
   zoom.end = end === null || end >= clock.now() ? null : end;
-  const cluster = latest && currentCluster(latest);
-  if (cluster && historyPath(cluster.name) !== day.path) {
-    day.events = [];
-    renewHistory(cluster);
-  }
+  followHistory();
   redrawTimeline();
 }
 
@@ -137,19 +118,27 @@ function drawSpans(track, spans, view) {
   });
 }
 
-function makeLane() {
+/** A track for the states of the part; and one for its leaders, if it has any. */
+function makeLane(name) {
   const lane = element("div", "lane");
-  const track = element("div", "track");
-  track.setAttribute("aria-hidden", "true");
-  lane.append(element("h3"), track, element("p", "words"));
+  const tracks = element("div");
+  tracks.append(element("div", "track states"), element("div", "track leaders"));
+  for (const track of tracks.children) track.setAttribute("aria-hidden", "true");
+  lane.append(element("h3", "", PARTS[name]), tracks, element("p", "words"));
   return lane;
 }
 
-function drawLane(item, lane, unseen, view) {
+function drawLane(item, lane, {states, unseen}, view) {
+  const words = [lane && laneWords(lane, view.from, view.to), pastStates.found && stateWords(states, view.from, view.to)];
+  setText(part(item, "words"), words.filter(Boolean).join(" · "));
+  drawSpans(part(item, "states"), [
+    ...states.map((each) => ({...each, kind: `is-${each.state}`, text: "", title: PART_STATES[each.state]})),
+    ...(lane ? [] : chosenMoment()),
+  ], view);
+  part(item, "leaders").hidden = !lane;
+  if (!lane) return;
   const leaders = [...new Set(lane.bands.map((band) => band.leader))].sort();
-  setText(item.firstChild, TIERS[lane.tier]);
-  setText(part(item, "words"), laneWords(lane, view.from, view.to));
-  drawSpans(part(item, "track"), [
+  drawSpans(part(item, "leaders"), [
     ...lane.bands.map((band) => ({...seenPart(band, unseen), kind: `band leader${leaders.indexOf(band.leader) % 4}`,
                                   text: band.leader, title: `${band.leader} led`})),
     ...unseen.map((each) => ({...each, kind: "unseen", text: "", title: "nothing is known"})),
@@ -203,28 +192,26 @@ function drawZoom(view) {
 
 function drawTable() {
   const begin = zoomWindow().to - DAY;
-  const events = day.events.filter((event) => Date.parse(event.at) >= begin);
+  const events = knownEvents().filter((event) => Date.parse(event.at) >= begin);
   const count = events.length === 1 ? "1 event" : `${events.length} events`;
-  const isCut = day.more && events.length === day.events.length;
+  const isCut = pastEvents.found?.more && events.length === knownEvents().length;
   setText(byId("events-title"), `As a table: ${count}${isCut ? ", the newest" : ""}`);
   const make = () => {
     const row = element("tr");
     const when = element("th");
     when.scope = "row";
     when.append(element("time"));
-    const button = element("button", "", "Show");
-    button.type = "button";
     const show = element("td");
-    show.append(button);
+    show.append(element("a", "inside", "Show"));
     row.append(when, element("td"), element("td"), show);
     return row;
   };
   reconcile(byId("event-rows"), byId("events").open ? events.toReversed() : [],
             (event) => [event.at, event.tier, event.kind, event.text].join(" "), make,
             (row, event) => {
-    row.dataset.at = event.at;
+    row.querySelector("a").href = addressAfter(event.at);
     setTime(row.firstChild.firstChild, event.at, clockTime);
-    row.querySelector("button").setAttribute(
+    row.querySelector("a").setAttribute(
       "aria-label", `Show what was known at ${clockTime(Date.parse(event.at))}`);
     setText(row.children[1], TIERS[event.tier] || "Agent");
     setText(row.children[2], event.text);
@@ -236,7 +223,7 @@ function drawTable() {
  * it is the one of the moment shown, if that is in this day.
  */
 function leaderThen(tier, {from, to}) {
-  const hasChanged = day.events.some((event) => event.kind === "leader_change" && event.tier === tier);
+  const hasChanged = knownEvents().some((event) => event.kind === "leader_change" && event.tier === tier);
   if (hasChanged || clock.past === null || clock.past < from || clock.past > to) return undefined;
   const then = currentCluster()?.tiers.find((each) => each.tier === tier);
   return (then && leaderNow(then)) ?? undefined;
@@ -245,7 +232,7 @@ function leaderThen(tier, {from, to}) {
 /** Until the reader chooses: the shortest time that has all since the agent's first start. */
 function fitZoom() {
   if (zoom.isChosen) return;
-  const [first] = day.events;
+  const [first] = knownEvents();
   const known = first?.kind === "agent_started" ? clock.now() - Date.parse(first.at) : DAY;
   zoom.hours = [1 / 12, 1 / 4, 1, 6].find((hours) => hours * HOUR >= known) ?? 24;
 }
@@ -254,20 +241,22 @@ function drawTimeline(cluster, alerts) {
   fitZoom();
   const view = zoomWindow();
   const [from, to] = view.isEarlier ? [view.from, view.to] : [view.now - DAY, view.now];
-  const spans = alertSpans(day.events, alerts, to);
-  const unseen = unseenSpans(day.events, from, to);
+  const events = knownEvents();
+  const spans = alertSpans(events, alerts, to);
+  const unseen = unseenSpans(events, from, to);
   const leads = (tier) => view.isEarlier ? leaderThen(tier.tier, view) : leaderNow(tier);
-  const lanes = cluster.tiers.filter((tier) => tier.tier in NOBODY_LEADS)
-    .map((tier) => laneOf(tier.tier, leads(tier), day.events, spans, from, to));
-  reconcile(byId("lanes"), lanes, (lane) => lane.tier, makeLane,
-            (item, lane) => drawLane(item, lane, unseen, view));
+  const isLive = !view.isEarlier && !isStale() && !pastStates.error;
+  reconcile(byId("lanes"), Object.keys(PARTS), String, makeLane, (item, name) => {
+    const known = {events, spans, unseen, states: statesOf(pastStates.found, name, isLive && cluster.parts[name], to)};
+    const tier = name in NOBODY_LEADS && cluster.tiers.find((each) => each.tier === name);
+    drawLane(item, tier && laneOf(name, leads(tier), known, from, to), known, view);
+  });
   drawAlertLane(spans, view);
   drawAxis(view);
   drawZoom(view);
   placeMoment(view);
   drawTable();
-  byId("history-error").hidden = !day.error;
-  setText(byId("history-error"), day.error);
+  showText(byId("history-error"), historyTrouble());
 }
 
 /** Moves the time line by so many days or hours, as it shows. */

@@ -1,0 +1,30 @@
+// What the page's URL names besides the cluster: `?incident=ID`, or a past moment as `?at=TIME`.
+
+import {currentCluster} from "./state.js";
+
+export const named = (name) => new URLSearchParams(location.search).get(name);
+
+/** The URL of the page with these parameters. Leaves out those that are null. */
+export function addressOf(parameters, cluster = currentCluster()?.name ?? "") {
+  const query = String(new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== null)));
+  return `${location.pathname}${query && "?"}${query.replaceAll("%3A", ":")}#${encodeURIComponent(cluster)}`;
+}
+
+/** The page a second after an event, when its consequences are known. */
+export const addressAfter = (at, cluster) => addressOf({at: new Date(Date.parse(at) + 1000).toISOString()}, cluster);
+
+/** Puts what the page shows into the URL, and into the browser's history. */
+export function remember(name, value) {
+  if (named(name) === value) return;
+  history.pushState(null, "", addressOf({at: named("at"), incident: named("incident"), [name]: value}));
+}
+
+// A link with the class `inside` does not load the page again. The modules follow it as they follow the Back button.
+document.addEventListener("click", (event) => {
+  const link = event.target.closest("a.inside");
+  if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  history.pushState(null, "", link.href);
+  dispatchEvent(new Event("popstate"));
+  if (!named("incident")) scrollTo(0, 0);
+});

@@ -1,0 +1,62 @@
+// The box below the parts: the incident of the moment shown, what users lose, and what to do first.
+// Without an incident, it shows the worst alert.
+
+import {byId, setText, showText} from "./elements.js";
+import {clock, clockTime, duration, setTime} from "./time.js";
+import {causeOf} from "./names.js";
+import {apiPath} from "./api.js";
+import {addressOf} from "./address.js";
+import {alertsOf, currentCluster, faultsOf} from "./state.js";
+import {titleOf, worstFault} from "./alerts.js";
+import {Lookup} from "./lookup.js";
+
+const NODES_SHOWN = 6;
+const MINUTE = 60000;
+
+const newest = new Lookup(() => drawIncident(currentCluster()));
+
+export function incidentShown() {
+  const incident = newest.found?.incidents[0];
+  const isOver = incident?.ended && (clock.past === null || Date.parse(incident.ended) < clock.past);
+  return isOver ? undefined : incident;
+}
+
+export function followIncident(cluster) {
+  newest.follow({
+    subject: `${cluster.name} ${clock.past}`, state: faultsOf(cluster, alertsOf(cluster)),
+    path: apiPath("incidents", {cluster: cluster.name, limit: "1", from: clock.shown() - MINUTE, to: clock.past}),
+    maxAgeMs: incidentShown() && clock.past === null ? 5000 : MINUTE,
+  });
+}
+
+function lossOf({impact}, {parts}) {
+  const lost = impact.filter((each) => parts[each.part] === "broken").map((each) => each.text);
+  if (lost.length) return [...new Set(lost)].join(" ");
+  if (impact.length === 0) return "It is not known what users lose.";
+  return impact.every((each) => parts[each.part] === "proved")
+    ? "Its parts work again. The incident ends if that lasts." : "It is not known yet whether its parts work again.";
+}
+
+function nodesOf({nodes = []}) {
+  const more = nodes.length > NODES_SHOWN ? ` and ${nodes.length - NODES_SHOWN} more` : "";
+  return nodes.length ? ` Nodes: ${nodes.slice(0, NODES_SHOWN).join(", ")}${more}.` : "";
+}
+
+export function drawIncident(cluster) {
+  if (!cluster) return;
+  const incident = incidentShown();
+  // Only an alert names nodes here. Those of the incident may be repaired by now.
+  const worst = worstFault(alertsOf(cluster));
+  byId("incident").hidden = !incident && !worst;
+  byId("incident-link").hidden = !incident;
+  byId("incident-runbook").hidden = !worst;
+  showText(byId("first-step"), worst?.first_step && `First: ${worst.first_step}`);
+  if (!incident && !worst) return;
+  byId("incident").className = worst?.severity ?? "over";
+  setText(byId("incident-title"), incident ? `Incident: ${causeOf(incident).replace(/\.$/, "")}` : titleOf(worst));
+  setTime(byId("incident-since"), incident?.began ?? worst.since, (ms) => `since ${clockTime(ms)} (${duration(clock.shown() - ms)})`);
+  showText(byId("loss"), incident && lossOf(incident, cluster));
+  showText(byId("diagnosis"), worst && worst.description + (worst.node ? "" : nodesOf(worst)));
+  if (incident) byId("incident-link").href = addressOf({incident: incident.id});
+  if (worst) byId("incident-runbook").href = worst.runbook_url;
+}

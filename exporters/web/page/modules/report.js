@@ -1,0 +1,57 @@
+// The dialog of the incident that the URL names: its cause, what users lost, its nodes and its timeline.
+
+import {byId, element, reconcile, setText, showText} from "./elements.js";
+import {clockTime, duration} from "./time.js";
+import {PARTS, causeOf} from "./names.js";
+import {addressAfter, named, remember} from "./address.js";
+import {alertsOf, latest} from "./state.js";
+import {worstFault} from "./alerts.js";
+import {Lookup} from "./lookup.js";
+
+const report = new Lookup(drawReport);
+
+export function followReport() {
+  const id = named("incident");
+  if (!id) return byId("report").close();
+  report.follow({subject: id, path: `api/v1/incidents/${encodeURIComponent(id)}`, maxAgeMs: report.found?.ended ? 60000 : 5000});
+  if (byId("report").open) return;
+  drawReport();
+  byId("report").showModal();
+}
+
+function makeStep({at, text}, cluster) {
+  const item = element("li");
+  const link = element("a", "inside", clockTime(Date.parse(at)));
+  link.href = addressAfter(at, cluster);
+  item.append(link, element("span", "", text));
+  return item;
+}
+
+function drawReport() {
+  const incident = report.found;
+  showText(byId("report-trouble"), report.error && `This incident can't be read: ${report.error}.`);
+  setText(byId("report-title"), incident ? `Incident in ${incident.druid_cluster}: ${causeOf(incident)}` : "Incident");
+  byId("report-body").hidden = !incident;
+  if (!incident) return;
+  const {began, ended, impact, druid_cluster: name} = incident;
+  const end = ended ? clockTime(Date.parse(ended)) : "now";
+  const doubt = ended && !incident.is_end_proved ? ". The agent has no proof of the repair." : "";
+  setText(byId("report-time"), `${clockTime(Date.parse(began))} to ${end} (${duration(1000 * incident.duration_seconds)})${doubt}`);
+  const step = !ended && worstFault(alertsOf({name}, latest))?.first_step;
+  showText(byId("report-step"), step && `First: ${step}`);
+  setText(byId("report-cause"), incident.probable_cause?.description ?? "not known");
+  setText(byId("report-nodes"), incident.nodes.join(", ") || "none named");
+  byId("report-no-loss").hidden = impact.length > 0;
+  reconcile(byId("report-loss"), impact, (each) => each.part, () => element("li"), (item, each) => setText(
+    item, `${PARTS[each.part]}, for ${duration(1000 * each.broken_seconds)}${each.is_broken_now ? " so far" : ""}: ${each.text}`));
+  reconcile(byId("report-steps"), [...incident.timeline.entries()], ([index, {at, text}]) => `${index} ${at} ${text}`,
+            ([, each]) => makeStep(each, name), () => {});
+}
+
+function close() {
+  remember("incident", null);
+  followReport();
+}
+
+byId("report-close").addEventListener("click", close);
+byId("report").addEventListener("cancel", close);
