@@ -157,7 +157,7 @@ constexpr std::array known_flags{
          on(Command::drill, Command::check) | advising},
     Flag{"cluster.name", "NAME",
          "The name of the cluster in the configuration. Default druid; for test-alert, the first "
-         "one; for ok-to-stop, all; for runbook, the one with the alert.",
+         "one; for ok-to-stop and report, all; for runbook, the one with the alert.",
          searching | on(Command::report, Command::test_alert, Command::runbook) | advising},
     Flag{"host", "HOST", "Every process on this host, or on this Kubernetes node.", advising, true},
     Flag{"zone", "NAME", "Every process in this zone.", advising, true},
