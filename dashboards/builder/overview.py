@@ -48,7 +48,7 @@ def answers() -> Section:
     return Section("", (
         Stat(title="Is it healthy?",
              description="Yes: every watched part is proved to work. No: a part has stopped, or has "
-                         "a critical alert. Unknown: a proof is missing, or no agent answers.",
+                         "a critical fault. Unknown: a proof is missing, or no agent answers.",
              queries=(Query(stands(), "{{druid_cluster}}"),), unit=Unit.STATE, width=4,
              states=STANDS),
         Stat(title="Can it lose another node?",
@@ -57,7 +57,7 @@ def answers() -> Section:
              queries=(Query(lowest, "{{druid_cluster}}"),), unit=Unit.NUMBER, width=4,
              states=(*HEADROOM, State(0, "no", Color.ORANGE)), steps=SURVIVES),
         headroom(SERVING, 16, "Failures that each tier survives", (ZOOKEEPER, METADATA, TIERS)),
-        firing("Critical alerts", "critical", "Alerts that fire and need a person now."),
+        firing("Critical alerts", "critical", "Alerts that need a person now, or are only kept open after their fault."),
         firing("Warnings", "warning", "Alerts that fire and can wait until the next working day."),
         firing("About to fire", "~critical|warning",
                "Violations that have not yet lasted for their hold.", "pending"),

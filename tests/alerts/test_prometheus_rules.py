@@ -1,5 +1,6 @@
 """Tests alerts/druidwatch.rules.yml: it must be what the program prints, and promtool must accept it. Each rule has a test."""
 import re
+import shutil
 import tempfile
 import unittest
 from pathlib import Path
@@ -47,9 +48,15 @@ class PrometheusRules(unittest.TestCase):
         self.assertEqual(set(every_row.released()) - present, set())
 
     def test_the_tests_in_alerts_pass(self):
+        # Tests of recorded series get only those rules, because promtool evaluates all rules at each step.
+        rules = promtool.RULES.read_text()
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (folder / promtool.RULES.name).write_text("groups:\n" + rules[rules.index("  - name: druid-ha-serving"):])
+        copies = shutil.copytree(promtool.ALERTS / "tests", folder / "tests")
         for file in sorted((promtool.ALERTS / "tests").glob("*.yml")):
             with self.subTest(file.name):
-                content, said = promtool.run("promtool", "test", "rules", str(file))
+                tested = file if "alertname" in file.read_text() else copies / file.name
+                content, said = promtool.run("promtool", "test", "rules", str(tested))
                 self.assertTrue(content, said)
 
     def test_an_unwatched_cluster_is_critical_for_an_hour_and_then_a_warning_for_a_day(self):

@@ -164,7 +164,8 @@ export function drawWrong(cluster, alerts) {
   const held = cluster.invariants.filter((each) => each.state === "holds").length;
   const unknown = cluster.invariants.filter((each) => each.state === "unknown").length;
   byId("nothing").hidden = wrong.length > 0;
-  setText(byId("nothing"), unknown === 0
+  setText(byId("nothing"), held === cluster.invariants.length
     ? `Nothing. All ${held} invariants were checked, and they hold.`
+    : unknown === 0 ? `Nothing. ${held} invariants hold.`
     : `Nothing is known to be wrong. ${held} invariants hold, ${unknown} could not be checked.`);
 }

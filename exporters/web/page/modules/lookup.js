@@ -9,7 +9,7 @@ export class Lookup {
   found = null;
   error = "";
   #subject;
-  #state;
+  #state = "";
   #dueAt = 0;
   #request = null;
 
@@ -17,9 +17,9 @@ export class Lookup {
 
   /**
    * Call it often. A new `subject` drops the answer. The answer is renewed after `maxAgeMs`, and
-   * twice after a change of `state`: at once, and when the history has that change.
+   * after a change of `state`: at once, and again when the history has that change, unless it `isWritten` already.
    */
-  async follow({subject, state = "", path, maxAgeMs}) {
+  async follow({subject, state = "", isWritten = false, path, maxAgeMs}) {
     if (subject !== this.#subject) {
       this.#request?.abort();
       this.found = this.#request = null;
@@ -27,7 +27,7 @@ export class Lookup {
       this.#subject = subject;
       this.#dueAt = 0;
     }
-    const hasChanged = state !== (this.#state ?? "");
+    const hasChanged = state !== this.#state;
     if (document.hidden || this.#request || (!hasChanged && performance.now() < this.#dueAt)) return;
     this.#state = state;
     const request = this.#request = new AbortController();
@@ -35,7 +35,7 @@ export class Lookup {
     if (request !== this.#request) return;
     Object.assign(this, result);
     this.#request = null;
-    this.#dueAt = performance.now() + (this.error ? RETRY_MS : hasChanged ? WRITTEN_MS : maxAgeMs);
+    this.#dueAt = performance.now() + (this.error ? RETRY_MS : hasChanged && !isWritten ? WRITTEN_MS : maxAgeMs);
     this.onAnswer();
   }
 }

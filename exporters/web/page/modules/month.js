@@ -20,7 +20,7 @@ let openIncident = "";
 /** These are the largest look-ups. So they are renewed only rarely, and when an incident begins or ends. */
 export function followMonth({name: cluster}) {
   if (clock.past === null) openIncident = incidentShown()?.id ?? "";
-  const when = {subject: cluster, state: openIncident, maxAgeMs: RENEWED_MS};
+  const when = {subject: cluster, state: openIncident, isWritten: true, maxAgeMs: RENEWED_MS};
   figures.follow({...when, path: apiPath("availability", {cluster, details: "true"})});
   incidents.follow({...when, path: apiPath("incidents", {cluster, limit: String(INCIDENTS_SHOWN)})});
   if (!figures.found) drawAvailability();

@@ -50,7 +50,7 @@ export const faultsOf = (cluster, alerts) =>
 
 function severityRank(alert) {
   const phase = {firing: 0, pending: 1, resolved: 2}[alert.state];
-  return phase * 10 + SEVERITIES.indexOf(alert.severity);
+  return SEVERITIES.indexOf(alert.severity) * 10 + phase;
 }
 
 /**
