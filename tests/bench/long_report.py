@@ -8,7 +8,6 @@ import os
 import sqlite3
 import subprocess
 import sys
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -62,7 +61,7 @@ def report(agent: Agent, count: int) -> tuple[float, float]:
 
 
 def missed_rounds(agent: Agent) -> float:
-    time.sleep(1.5)  # until the next snapshot
+    wait.let_pass(1.5)  # until the next snapshot
     return next(float(line.split()[-1]) for line in agent.metrics().splitlines() if line.startswith("druidwatch_missed_rounds_total"))
 
 
