@@ -166,9 +166,11 @@ void Lifecycle::update_cause(Entry& entry, const AlertInput& input) const {
     auto& alert = entry.alert;
     const bool is_event = input.looks_back > 0ms && input.since;
     if (input.is_event && is_event && alert.happened_at && alert.happened_at != input.since->wall) {
-// The next failover has its own cause.
-alert.probable_cause = cause_in_the_past(input); entry.cause_fired = !alert.probable_cause.empty(); }
-if (entry.was_kept) entry.ruled_out.clear();  // the fault has ended, and is here again
+        // The next failover has its own cause.
+        alert.probable_cause = cause_in_the_past(input);
+        entry.cause_fired = !alert.probable_cause.empty();
+    }
+    if (entry.was_kept) entry.ruled_out.clear();  // the fault has ended, and is here again
     if (!is_event && entry.violated_for >= cause_seen_within) {
         entry.ruled_out.insert(input.absent_causes.begin(), input.absent_causes.end());
     }

@@ -65,6 +65,7 @@ json::object json_of(const PartsChange& change) {
                          {"nodes", json::array(fault.nodes.begin(), fault.nodes.end())}});
     object["description"] = change.description;
     if (change.incident) object["incident"] = to_microseconds(*change.incident);
+    if (change.found_late != 0s) object["found_late"] = change.found_late.count();
     if (change.clock_jump != 0s) object["clock_jump"] = change.clock_jump.count();
     return object;
 }
@@ -146,6 +147,8 @@ PartsChange parts_change(const json::object& object) {
     constexpr microseconds longest = std::chrono::years(100);  // a damaged file may have any number
     change.clock_jump =
         std::clamp(microseconds(number(object, "clock_jump").value_or(0)), -longest, longest);
+    change.found_late = std::clamp<microseconds>(
+        microseconds(number(object, "found_late").value_or(0)), 0s, PartsChange::latest_finding);
     return change;
 }
 

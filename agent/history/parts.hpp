@@ -15,6 +15,8 @@ namespace druidwatch::history {
 inline constexpr std::array<std::string_view, 7> part_names{
     "zookeeper", "metadata", "coordinator", "overlord", "queries", "data", "ingestion"};
 
+inline constexpr std::size_t ingestion_part = 6;
+
 template <class T>
 using ByPart = std::array<T, part_names.size()>;
 using PartSet = std::bitset<part_names.size()>;
@@ -57,12 +59,16 @@ struct PartsChange {
     /// An unchanged state is stored again after this time. So a reader finds the state of any
     /// moment without reading all events before.
     static constexpr std::chrono::hours repeated_after{6};
+    static constexpr std::chrono::minutes latest_finding{10};  ///< the limit of `found_late`
 
     ByPart<PartState> states{};
     std::vector<Fault> faults{};             ///< the most probable cause comes first
     std::string description{};               ///< of the first fault
     std::optional<WallTime> incident{};      ///< when the open incident began
     std::chrono::microseconds clock_jump{};  ///< of the wall clock, since the event before
+    /// For this time before the event, ingestion was already broken. The proof that a stream has
+    /// stopped takes minutes, and they must not count as available.
+    std::chrono::microseconds found_late{};
 
     bool operator==(const PartsChange&) const = default;
 };

@@ -109,6 +109,8 @@ void IncidentBuilder::take_states(const history::PartsChange& change) {
         if (known == impacts.end() && state != PartState::broken) continue;
         auto& impact = known == impacts.end() ? impacts.emplace_back(part) : *known;
         impact.state = state;
+        if (part == history::ingestion_part)
+            impact.broken_for += std::min<Duration>(change.found_late, now_.after_beginning);
         if (state != PartState::broken) {
             if (had_outage_[part]) impact.text = impact_of_outage[part];
             continue;

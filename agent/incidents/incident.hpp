@@ -57,7 +57,7 @@ std::string summary_of(const Fault& fault);
 /// all use this class, so a message and a report can't disagree.
 class IncidentBuilder {
   public:
-    /// `at` is the time of the first change. It is after `began` if the retention has deleted some.
+    /// `at` is the time of the first change. It is after `began` if the fault was found late.
     IncidentBuilder(std::string cluster, WallTime began, WallTime at);
 
     /// Counts the time since the last call for the current states.

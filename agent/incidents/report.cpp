@@ -1,5 +1,7 @@
 #include "incidents/report.hpp"
 
+#include <ranges>
+
 #include <fmt/ranges.h>
 
 #include "incidents/tracker.hpp"
@@ -7,6 +9,7 @@
 namespace druidwatch::incidents {
 namespace {
 
+using history::ingestion_part;
 using history::PartsChange;
 using std::chrono::days;
 using Content = ReportQuery::Content;
@@ -22,6 +25,19 @@ void add_to_lane(PartReport& part, PartReport::Span span) {
     }
     if (spans.size() == PartReport::most_spans) spans.erase(spans.begin());
     spans.push_back(span);
+}
+
+/// Lets the last `time` of these spans be broken.
+void revise(std::vector<PartReport::Span>& spans, Duration time) {
+    if (spans.empty()) return;
+    const auto end = spans.back().to;
+    auto left = time;
+    for (auto& span : spans | std::views::reverse) {
+        const auto taken = std::clamp<Duration>(span.to - span.from, 0s, left);
+        span.to -= taken;
+        left -= taken;
+    }
+    spans.push_back({end - (time - left), end, PartState::broken});
 }
 
 /// "Broken: coordinator, overlord. Unknown: data."; empty if no state has changed.
@@ -112,7 +128,8 @@ void ReportBuilder::take(const history::Event& event) {
 bool ReportBuilder::is_wanted(const Cluster& cluster, WallTime at) const {
     const auto& query = report_.query;
     return query.content >= Content::list &&
-           (at <= query.to || (cluster.open && cluster.open->incident().began <= query.to));
+           (at - PartsChange::latest_finding <= query.to ||
+            (cluster.open && cluster.open->incident().began <= query.to));
 }
 
 void ReportBuilder::take_alert(Cluster& cluster, const history::Event& event) const {
@@ -132,6 +149,7 @@ void ReportBuilder::take_alert(Cluster& cluster, const history::Event& event) co
 void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, WallTime at,
                                  const PartsChange& parts) {
     count(cluster, at);
+    if (parts.found_late > 0s) revise(cluster.revisable, parts.found_late);
     auto& open = cluster.open;
     if (open && parts.incident != open->incident().began) {
         open->close();
@@ -141,6 +159,11 @@ void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, Wall
         open.emplace(name, *parts.incident, at);
     if (open) open->take(at, parts);
     if (report_.query.content == Content::timeline && is_wanted(cluster, at)) {
+        if (parts.found_late >= 1s)
+            cluster.report.timeline.push_back(
+                {at - parts.found_late,
+                 fmt::format("Ingestion stops, as the agent proves {} later.",
+                             human(parts.found_late))});
         if (auto text = describe_change(cluster.parts, parts); !text.empty())
             cluster.report.timeline.push_back({at, std::move(text)});
     }
@@ -149,21 +172,30 @@ void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, Wall
 }
 
 void ReportBuilder::count(Cluster& cluster, WallTime until) const {
-    const auto& query = report_.query;
     if (cluster.parts.states == PartsChange().states) return;
     if (until > cluster.since + longest_span) {
         until = cluster.since + longest_span;
         if (cluster.open) cluster.open->take(until, {});
     }
-    const auto from = std::max(cluster.since, query.from);
-    const auto to = std::min(until, query.to);
-    for (std::size_t i = 0; from < to && i < history::part_names.size(); ++i) {
-        const auto state = cluster.parts.states[i];
-        if (state == PartState::unrecorded) continue;
-        auto& part = cluster.report.parts[i];
-        part.times[state] += to - from;
-        if (query.content == Content::lanes) add_to_lane(part, {from, to, state});
+    for (std::size_t i = 0; i < history::part_names.size(); ++i) {
+        const PartReport::Span span{cluster.since, until, cluster.parts.states[i]};
+        if (i == ingestion_part) {
+            cluster.revisable.push_back(span);
+        } else {
+            count(cluster.report.parts[i], span);
+        }
     }
+    for (auto& spans = cluster.revisable; spans.front().to < until - PartsChange::latest_finding;
+         spans.erase(spans.begin()))
+        count(cluster.report.parts[ingestion_part], spans.front());
+}
+
+void ReportBuilder::count(PartReport& part, PartReport::Span span) const {
+    const auto& query = report_.query;
+    span = {std::max(span.from, query.from), std::min(span.to, query.to), span.state};
+    if (span.from >= span.to) return;
+    part.times[span.state] += span.to - span.from;
+    if (query.content == Content::lanes) add_to_lane(part, span);
 }
 
 void ReportBuilder::keep_incident(Cluster& cluster) const {
@@ -178,6 +210,8 @@ void ReportBuilder::keep_incident(Cluster& cluster) const {
 Report ReportBuilder::finish(WallTime now) && {
     for (auto& [name, cluster] : clusters_) {
         count(cluster, now);
+        for (const auto& span : cluster.revisable)
+            count(cluster.report.parts[ingestion_part], span);
         if (cluster.open) {
             cluster.open->advance(now);
             if (now > cluster.since + longest_span)

@@ -108,6 +108,8 @@ class ReportBuilder {
         history::PartsChange parts;
         WallTime since;
         std::optional<IncidentBuilder> open;
+        /// The last spans of ingestion. They are counted when no late finding can change them.
+        std::vector<PartReport::Span> revisable;
         /// By tier, name and node; points into `report.alerts`.
         std::map<std::tuple<Tier, std::string, std::string>, FiredAlert*> firing;
     };
@@ -115,6 +117,7 @@ class ReportBuilder {
     void change_parts(const std::string& name, Cluster& cluster, WallTime at,
                       const history::PartsChange& parts);
     void count(Cluster& cluster, WallTime until) const;
+    void count(PartReport& part, PartReport::Span span) const;
     void keep_incident(Cluster& cluster) const;
     void take_alert(Cluster& cluster, const history::Event& event) const;
     bool is_wanted(const Cluster& cluster, WallTime at) const;

@@ -30,6 +30,7 @@ class Tracker {
 
   private:
     bool is_open() const { return builder_ && !incident()->ended; }
+    void limit_late_finding(history::PartsChange& parts, Monotonic now);
     bool is_over(bool may_return, Monotonic now);
 
     std::string cluster_;
@@ -37,6 +38,8 @@ class Tracker {
     history::PartsChange stored_;
     Monotonic stored_at_{};
     Duration clock_jump_{};
+    /// Since when ingestion has been proved or unknown, and no incident has ended.
+    std::optional<Monotonic> revisable_since_{};
     std::optional<Monotonic> calm_at_{};
     std::optional<Monotonic> gives_up_at_{};
 };

@@ -153,8 +153,8 @@ const std::array<PartRule, 6> part_rules{{
 }};
 
 /// Ingestion comes after the parts that have a rule.
-constexpr std::size_t ingestion_part = part_rules.size();
-static_assert(history::part_names[ingestion_part] == "ingestion");
+using history::ingestion_part;
+static_assert(ingestion_part == part_rules.size());
 
 /// Everything that the health of a cluster follows from.
 struct HealthInput {

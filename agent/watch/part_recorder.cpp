@@ -17,7 +17,7 @@ void add_to(Fault& fault, const alerting::Alert& alert) {
     }
 }
 
-history::PartsChange current_parts(const ClusterSnapshot& cluster) {
+history::PartsChange current_parts(const ClusterSnapshot& cluster, WallTime now) {
     history::PartsChange parts{.states = cluster.recorded_states()};
     history::PartSet broken;
     for (std::size_t i = 0; i < broken.size(); ++i)
@@ -30,6 +30,9 @@ history::PartsChange current_parts(const ClusterSnapshot& cluster) {
         const invariants::InvariantId id{alert.key.tier, alert.key.name};
         const auto its_parts = parts_broken_by(alert) & broken;
         if (its_parts.none() && id != invariants::rows::out_of_reach) continue;
+        if (its_parts[history::ingestion_part])
+            parts.found_late = std::max(
+                parts.found_late, floor<std::chrono::microseconds>(now - alert.violated_since));
         const Fault empty{.tier = id.tier,
                           .name = alert.key.name,
                           .parts = its_parts,
@@ -71,7 +74,8 @@ std::vector<history::Event> PartRecorder::new_events(const Snapshot& snapshot) {
         if (i < before.size() && &before[i] == &cluster) continue;
         auto& tracker = trackers_.try_emplace(cluster.view.name, cluster.view.name).first->second;
         const bool may_return = std::ranges::any_of(cluster.alerts, may_break_again);
-        if (auto event = tracker.observe(current_parts(cluster), may_return, snapshot.taken))
+        if (auto event = tracker.observe(current_parts(cluster, snapshot.taken.wall), may_return,
+                                         snapshot.taken))
             events.push_back(*std::move(event));
     }
     if (trackers_.size() > snapshot.clusters.size()) forget_removed(snapshot, events);

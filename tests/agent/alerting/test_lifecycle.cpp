@@ -78,13 +78,18 @@ TEST_CASE("an alert that is only kept open blames nobody, and a new fault has a 
 
 TEST_CASE("the alert of a second failover has the time and the cause of that failover") {
     Watched watched;
-    watched.input.is_event = true; watched.input.looks_back = 15min;
-const Alert first{.key = watched.input.key, .state = AlertState::firing, .happened_at = WallTime(), .probable_cause = "zookeeper QuorumLost"};
-watched.lifecycle.restore(std::array{RememberedAlert{.alert = first}}, Instant{} + 1h);
+    watched.input.is_event = true;
+    watched.input.looks_back = 15min;
+    const Alert first{.key = watched.input.key,
+                      .state = AlertState::firing,
+                      .happened_at = WallTime(),
+                      .probable_cause = "zookeeper QuorumLost"};
+    watched.lifecycle.restore(std::array{RememberedAlert{.alert = first}}, Instant{} + 1h);
     for (const auto at : {1min, 10min}) {
         watched.input.since = Instant{} + 1h + at;
         watched.is(State::violated, at);
         CHECK(watched.lifecycle.alerts().front().violated_since == watched.now().wall);
+        CHECK(watched.lifecycle.alerts().front().probable_cause.empty());
     }
 }
 

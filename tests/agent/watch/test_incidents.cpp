@@ -268,6 +268,22 @@ TEST_CASE_METHOD(OnCall, "only proved time is available, and each second has one
     CHECK(part.at("availability_of_period") == 540.0 / 1020);
 }
 
+TEST_CASE_METHOD(
+    OnCall, "a stopped stream counts from its last progress, but not before the agent's start") {
+    const auto [ago, counted] = GENERATE(std::pair(3min, 3min), std::pair(8min, 5min));
+    during(4min);
+    set(ingestion, unknown);
+    during(1min);
+    set(ingestion, broken);
+    fire(Tier::ingestion, "IngestionStopped").violated_since -= ago;
+    during(1min);
+    auto found = report();
+    CHECK(found.parts[ingestion].times[broken] == counted + 1min);
+    CHECK(found.parts[ingestion].times[proved] == 5min - counted);
+    CHECK(found.incidents.at(0).incident().began == midnight + 5min - counted);
+    CHECK(found.incidents.at(0).incident().impacts.at(0).broken_for == counted + 1min);
+}
+
 TEST_CASE_METHOD(OnCall, "a report of an hour has the whole of a long incident") {
     lose_brokers();
     during(14h, 10s);

@@ -11,7 +11,7 @@ namespace {
 using history::PartState;
 
 /// The time of detection, for the beginning and for the end of an outage.
-constexpr history::ByPart<milliseconds> detected_within{15s, 15s, 15s, 15s, 15s, 15s, 3min};
+constexpr history::ByPart<milliseconds> detected_within{15s, 15s, 15s, 15s, 15s, 15s, 1min};
 
 history::ByPart<bool> working_parts(const World& world) {
     const auto is_led = [&](Role role) {
@@ -59,7 +59,8 @@ void Downtime::step(const watch::ClusterSnapshot* seen) {
 
 void Downtime::compare_with_health() {
     auto reported = report_of(archive_, world_);
-    for (std::size_t i = 0; i < parts_.size(); ++i) {
+    // The report dates a stopped stream back, so it differs from the page for ingestion.
+    for (std::size_t i = 0; i < history::ingestion_part; ++i) {
         for (const auto& [state, shown] : {std::pair(PartState::broken, parts_[i].shown_broken),
                                            {PartState::proved, parts_[i].shown_proved}}) {
             const auto time = reported.parts[i].times[state];
