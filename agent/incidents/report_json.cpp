@@ -36,8 +36,11 @@ json::object part_json(const PartReport& part, bool has_lane) {
     auto object = times_json(times);
     const auto recorded =
         times.seconds_of(proved) + times.seconds_of(broken) + times.seconds_of(unknown);
+    // In the first second of the agent, a part that is not watched may be unknown.
+    const bool has_figure = times.seconds_of(proved) + times.seconds_of(broken) > 0 ||
+                            times.seconds_of(unknown) > times.seconds_of(not_watched);
     const auto share_of = [&](double all) {
-        return recorded > 0 ? json::value(times.seconds_of(proved) / all) : nullptr;
+        return has_figure ? json::value(times.seconds_of(proved) / all) : nullptr;
     };
     object["availability_of_recorded"] = share_of(recorded);
     object["availability_of_period"] = share_of(recorded + times.seconds_of(unrecorded));

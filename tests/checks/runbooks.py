@@ -166,7 +166,8 @@ def what_it_names(path, text, rows, known_metrics):
             if found["row"] not in alerts:
                 yield f"{number}: no alert is called {found[0]}"
         for found in METRIC.finditer(line):
-            if found[0] not in known_metrics:
+            is_recorded = line[found.end():].startswith(":")  # the name of a recording rule drops a counter's _total
+            if found[0] not in known_metrics and not (is_recorded and found[0] + "_total" in known_metrics):
                 yield f"{number}: no metric is called {found[0]}"
         for found in LINK.finditer(line):
             if "://" not in found["to"] and not (path.parent / found["to"]).exists():

@@ -35,13 +35,13 @@ class Floors(unittest.TestCase):
         self.assert_fine("agent/cli/a.cpp", '#include "exporters/server.hpp"')
 
     def test_what_stands_above_is_not_known(self):
-        self.assert_objects("agent/net/a.cpp", '#include "watch/snapshot.hpp"', "net (floor 2) must not know watch (floor 6)")
+        self.assert_objects("agent/net/a.cpp", '#include "watch/snapshot.hpp"', "net (floor 2) must not know watch (floor 7)")
         self.assert_objects("agent/watch/a.cpp", '#include "exporters/server.hpp"', "must not know exporters")
 
     def test_the_two_rooms_of_a_floor_do_not_know_each_other(self):
         self.assert_objects("agent/cluster/a.hpp", '#include "net/http.hpp"', "cluster and net share floor 2")
         self.assert_objects("agent/probes/a.hpp", '#  include "invariants/verdict.hpp"', "share floor 4")
-        self.assert_objects("agent/alerting/a.hpp", '#include "history/history_tables.hpp"', "share floor 5")
+        self.assert_objects("agent/invariants/a.hpp", '#include "history/history_tables.hpp"', "share floor 4")
 
     def test_the_two_kinds_of_exporters_do_not_know_each_other(self):
         self.assert_objects("exporters/web/a.cpp", '#include "exporters/prometheus/b.hpp"', "web and prometheus must not include each other")

@@ -12,6 +12,7 @@ from lab.webhook import Webhook
 
 FAULT_STAYS = 45  # seconds after its alert, so that its consequences can fire
 LATE_MESSAGES = 20  # seconds
+SEGMENT_SECONDS = 300
 
 
 class DemoIncidents(unittest.TestCase):
@@ -38,6 +39,10 @@ class DemoIncidents(unittest.TestCase):
 
         fault = FAULTS[name]
         await_health()
+        # If the stream's task needs a new segment while the database is read-only, the task fails, and Druid 33 may keep it pending
+        # for ever. That is a second outage.
+        if "metadata" in fault.tiers and (until_next_segment := -time.time() % SEGMENT_SECONDS) < 120:
+            wait.let_pass(until_next_segment + 10)
         chat.received.clear()
         began = time.monotonic()
         try:

@@ -284,6 +284,19 @@ TEST_CASE_METHOD(
     CHECK(found.incidents.at(0).incident().impacts.at(0).broken_for == counted + 1min);
 }
 
+TEST_CASE_METHOD(OnCall,
+                 "a part that is not watched has no availability, and an unknown part has 0") {
+    set(ingestion, unknown);
+    set(data, unknown);
+    during(1s);
+    set(ingestion, not_watched);
+    during(1min);
+    const boost::json::value all =
+        availability_json(watch::read_report(*archive, {midnight, now.wall}, now.wall));
+    CHECK(all.at_pointer("/clusters/0/parts/ingestion/availability_of_recorded").is_null());
+    CHECK(all.at_pointer("/clusters/0/parts/data/availability_of_recorded") == 0.0);
+}
+
 TEST_CASE_METHOD(OnCall, "a report of an hour has the whole of a long incident") {
     lose_brokers();
     during(14h, 10s);
