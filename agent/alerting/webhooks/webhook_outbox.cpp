@@ -79,7 +79,31 @@ bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> al
         const bool has_other_labels = alert && alert->state == AlertState::firing;
         entry.resolve(has_resolved ? alert->resolved_at : ends_when_sent, has_other_labels);
     }
+    if (settings_.tells_incidents) join_ends_of_warnings(state, now);
     return forget_finished(state) || has_forgotten;
+}
+
+/// After one repair, the warnings of a fault end one by one. A chat gets these ends together.
+void WebhookOutbox::join_ends_of_warnings(Cluster& cluster, Monotonic now) {
+    constexpr milliseconds of_one_fault = 2min;  // between the beginnings of two warnings
+    constexpr milliseconds longest_wait = 1min;
+    const auto is_warning = [](const Entry& entry) {
+        return !entry.alert.news && entry.alert.severity == invariants::Severity::warning;
+    };
+    auto warnings = cluster.entries | std::views::values | std::views::filter(is_warning);
+    for (auto& entry : warnings) {
+        const bool fires = entry.alert.state == AlertState::firing;
+        if (fires) entry.fired_until = now;
+        entry.is_held =
+            !fires && !entry.alert.is_withdrawn && now < entry.fired_until + longest_wait &&
+            std::ranges::any_of(
+                warnings,
+                [&](const Entry& other) {
+                    return other.alert.state == AlertState::firing &&
+                           abs(other.alert.violated_since - entry.alert.violated_since) <=
+                               of_one_fault;
+                });
+    }
 }
 
 /// Returns true if it has forgotten a fault, which is then news again if it returns.
@@ -125,7 +149,8 @@ void WebhookOutbox::forget_failures() {
 std::optional<Monotonic> WebhookOutbox::due_at(const Entry& entry) const {
     // The receiver could process two open requests about one alert in the wrong order.
     if (!entry.differs() || entry.is_being_sent || entry.open_repetitions > 0) return {};
-    if (entry.is_held || (has_ordinary_request_ && !is_urgent(entry.alert))) return {};
+    if (entry.is_held && entry.alert.state == AlertState::resolved) return {};
+    if (has_ordinary_request_ && !is_urgent(entry.alert)) return {};
     const auto spacing = std::max(settings_.spacing, has_open_requests() ? careful_spacing : 0ms);
     return std::max({entry.attempts.not_before, paused_until_, last_request_ + spacing});
 }

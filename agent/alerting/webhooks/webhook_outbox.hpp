@@ -97,7 +97,8 @@ class WebhookOutbox {
         int open_repetitions = 0;    ///< open requests that have the alert in `still_firing`
 
         Topics told{};         ///< of an incident
-        bool is_held = false;  ///< an all-clear, while a part is broken
+        bool is_held = false;  ///< its end waits for a broken part, or for related warnings
+        Monotonic fired_until{};
 
         bool needs_update() const {
             return alert.news && alert.state == AlertState::firing &&
@@ -116,6 +117,7 @@ class WebhookOutbox {
     };
 
     static bool update_incident(Cluster& cluster);
+    static void join_ends_of_warnings(Cluster& cluster, Monotonic now);
     std::optional<Monotonic> due_at(const Entry& entry) const;
     std::vector<const Entry*> most_urgent(Monotonic now) const;
     Notification compose(const std::vector<const Entry*>& entries) const;

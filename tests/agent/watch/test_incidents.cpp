@@ -169,6 +169,18 @@ TEST_CASE_METHOD(OnCall, "an update has the effect of the new fault, unless that
         "New tasks can't start"));
 }
 
+TEST_CASE_METHOD(OnCall, "the warnings of one fault end in one message") {
+    fire(Tier::zookeeper, "MemberDown");
+    fire(Tier::zookeeper, "QuorumAtRisk");
+    CHECK(during(1min) == "[FIRING]");
+    end("MemberDown");
+    CHECK(during(20s).empty());
+    SECTION("the other one ends") { end("QuorumAtRisk"); }
+    SECTION("the other one stays") { CHECK(during(38s).empty()); }
+    CHECK(during(5s) == "[RESOLVED]");
+    CHECK(last_text.contains("DruidHaMemberDown"));
+}
+
 TEST_CASE_METHOD(OnCall, "warnings wait for the end of a critical incident") {
     fire(Tier::metadata, "ReplicationLag");
     CHECK(during(1min) == "[FIRING]");
