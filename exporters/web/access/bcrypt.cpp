@@ -11,12 +11,12 @@ namespace {
 constexpr std::string_view alphabet =
     "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 constexpr std::size_t version_and_cost = 7;                 // "$2y$10$"
-constexpr std::size_t length = version_and_cost + 22 + 31;  // with salt and checksum
+constexpr std::size_t hash_length = version_and_cost + 22 + 31;  // with salt and checksum
 
 }  // namespace
 
 bool is_bcrypt_hash(std::string_view text) {
-    if (text.size() != length || !text.starts_with("$2") || text[3] != '$' || text[6] != '$') {
+    if (text.size() != hash_length || !text.starts_with("$2") || text[3] != '$' || text[6] != '$') {
         return false;
     }
     const auto cost = text.substr(4, 2);
