@@ -22,7 +22,7 @@ using config::Value;
 
 std::vector<gid_t> groups_of_process() {
     std::vector<gid_t> groups(static_cast<std::size_t>(std::max(::getgroups(0, nullptr), 0)));
-    ::getgroups(static_cast<int>(groups.size()), groups.data());
+    if (::getgroups(static_cast<int>(groups.size()), groups.data()) < 0) groups.clear();
     return groups;
 }
 
