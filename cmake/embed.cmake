@@ -25,12 +25,15 @@ if(CMAKE_SCRIPT_MODE_FILE STREQUAL CMAKE_CURRENT_LIST_FILE)
     string(REGEX REPLACE "\\.md$" "" name ${name})
     file(READ ${input} body)
     string(SHA256 hash "${body}")
-    string(APPEND entries "    {\"${name}\", R\"embedded(${body})embedded\", \"${hash}\"},\n")
+    string(APPEND entries "    {\"${name}\", R\"embedded(${body})embedded\"sv, \"${hash}\"},\n")
   endforeach()
   file(WRITE ${OUTPUT} "#include \"base/embedded.hpp\"
 
 namespace druidwatch {
 namespace {
+
+// Without the suffix sv, the compiler needs seconds to count the characters.
+using namespace std::string_view_literals;
 
 constexpr EmbeddedFile ${FUNCTION}_files[] = {
 ${entries}};

@@ -1,4 +1,5 @@
 """Builds the Debian package, and makes a copy of this machine to try it on."""
+import functools
 import os
 import subprocess
 import tempfile
@@ -18,6 +19,7 @@ def run(*command, **options):
     return done.stdout
 
 
+@functools.cache
 def build(*flags):
     """Makes the package from the build to which DRUIDWATCH_BINARY belongs."""
     return Path(run(ROOT / "scripts/package", *flags, "--build", default_binary().resolve().parent).strip())
@@ -32,7 +34,8 @@ def next_version(package, folder):
                                for line in control.read_text().splitlines(keepends=True)))
     with open(unpacked / "etc/druidwatch/druidwatch.yml", "a", encoding="utf-8") as file:
         file.write("# As version 9.0 has it.\n")
-    run("dpkg-deb", "--root-owner-group", "--build", unpacked, Path(folder) / "next.deb")
+    # Compressing it would take longer than the test.
+    run("dpkg-deb", "--root-owner-group", "-Znone", "--build", unpacked, Path(folder) / "next.deb")
     return Path(folder) / "next.deb"
 
 
