@@ -3,6 +3,7 @@ project(druidwatch VERSION 0.3.0 LANGUAGES CXX
         DESCRIPTION "Watches the high availability of Apache Druid clusters")
 
 include(cmake/toolchain.cmake)
+include(cmake/hardening.cmake)
 include(cmake/dependencies.cmake)
 
 option(DRUIDWATCH_FUZZ "Build the fuzz targets, and nothing else" OFF)
@@ -59,9 +60,7 @@ if(TARGET PkgConfig::jemalloc)
   target_link_libraries(druidwatch PRIVATE PkgConfig::jemalloc)
 endif()
 apply_common_options(druidwatch WITHOUT_MODEL)
-link_optimised_first(druidwatch)
-# RARE sources leave 1 MB of functions that nothing calls.
-target_link_options(druidwatch PRIVATE -Wl,--gc-sections)
+target_link_options(druidwatch PRIVATE ${link_as_pie} -Wl,--gc-sections)
 install(TARGETS druidwatch RUNTIME)
 add_subdirectory(packaging)
 

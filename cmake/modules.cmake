@@ -6,6 +6,17 @@ set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug" OR DRUIDWATCH_SANITIZE)
   set(unoptimised _unoptimised)
 endif()
+# Such code is never shipped, so it needs no hardening.
+set(unoptimised_options -O0 -fno-stack-protector -U_FORTIFY_SOURCE)
+
+# prefer_under_sanitizers(LIBRARY): many objects have a copy of the same template or inline function, and mold
+# keeps the first one. Link options come before all objects. So each program gets the copies of this optimised
+# library, not those of a test or a RARE source. That saves a third of the time of the unit tests.
+function(prefer_under_sanitizers library)
+  if(DRUIDWATCH_SANITIZE)
+    target_link_options(${library} INTERFACE $<TARGET_FILE:${library}>)
+  endif()
+endfunction()
 
 # druidwatch_precompile(NAME HEADERS...): headers of this folder, compiled once. They are compiled
 # once more for sources without optimisation, because the flags must be the same.
@@ -15,7 +26,7 @@ function(druidwatch_precompile name)
     set(target ${name}${suffix})
     add_library(${target} STATIC EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/cmake/precompiled.cpp)
     if(suffix)
-      target_compile_options(${target} PRIVATE -O0)
+      target_compile_options(${target} PRIVATE ${unoptimised_options})
     endif()
     target_precompile_headers(${target} PRIVATE ${headers})
     target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR}/agent ${PROJECT_SOURCE_DIR})
@@ -33,6 +44,7 @@ endif()
 # Asio, its TLS and Beast are declared everywhere and compiled here, once.
 add_library(asio_parts STATIC ${PROJECT_SOURCE_DIR}/cmake/asio_parts.cpp)
 target_link_libraries(asio_parts PUBLIC Boost::headers OpenSSL::SSL Threads::Threads)
+prefer_under_sanitizers(asio_parts)
 
 # apply_common_options(TARGET [UNOPTIMISED] [WITHOUT_MODEL]): what every target of the project shares:
 # include roots and a precompiled header. WITHOUT_MODEL: the target does not use the views of agent/cluster.
@@ -44,7 +56,7 @@ function(apply_common_options target)
   endif()
   if(IS_UNOPTIMISED AND unoptimised)
     string(APPEND precompiled ${unoptimised})
-    target_compile_options(${target} PRIVATE -O0)
+    target_compile_options(${target} PRIVATE ${unoptimised_options})
   endif()
   target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR}/agent ${PROJECT_SOURCE_DIR})
   target_precompile_headers(${target} REUSE_FROM ${precompiled})
@@ -52,8 +64,8 @@ function(apply_common_options target)
 endfunction()
 
 # add_module(NAME FOLDER [WITHOUT_MODEL] [NEEDS modules below] [LINK libraries] [RARE patterns]): a
-# library of all sources in FOLDER. RARE: the sources that run once or rarely. A unity build does not
-# optimise them, and puts them into a second library.
+# library of all sources in FOLDER. RARE: the sources that run once or rarely. A build with sanitizers
+# does not optimise them, and puts them into a second library. Other builds treat all sources alike.
 function(add_module name folder)
   cmake_parse_arguments(MODULE "WITHOUT_MODEL" "" "NEEDS;LINK;RARE" ${ARGN})
   set(module druidwatch_${name})
@@ -65,8 +77,9 @@ function(add_module name folder)
   list(TRANSFORM MODULE_NEEDS PREPEND druidwatch_)
   target_link_libraries(${module} PUBLIC ${MODULE_NEEDS} ${MODULE_LINK})
   apply_common_options(${module} ${options})
+  prefer_under_sanitizers(${module})
 
-  if(MODULE_RARE AND CMAKE_UNITY_BUILD AND unoptimised)
+  if(MODULE_RARE AND DRUIDWATCH_SANITIZE)
     list(TRANSFORM MODULE_RARE PREPEND ${PROJECT_SOURCE_DIR}/${folder}/)
     file(GLOB_RECURSE rare CONFIGURE_DEPENDS ${MODULE_RARE})
     list(REMOVE_ITEM sources ${rare})
@@ -74,30 +87,11 @@ function(add_module name folder)
     target_link_libraries(${module}_rare PRIVATE ${module})
     target_link_libraries(${module} INTERFACE ${module}_rare)
     apply_common_options(${module}_rare UNOPTIMISED ${options})
+    # Shared libraries, such as fmt, would call the unoptimised copies if the program exported them.
+    target_link_options(${module} INTERFACE LINKER:--exclude-libs,$<TARGET_FILE_NAME:${module}_rare>)
   endif()
   if(NOT sources)
     set(sources ${PROJECT_SOURCE_DIR}/cmake/precompiled.cpp)
   endif()
   target_sources(${module} PRIVATE ${sources})
-  set_property(GLOBAL APPEND PROPERTY DRUIDWATCH_MODULES ${name})
-endfunction()
-
-# link_optimised_first(PROGRAM [EXCEPT modules]): many objects have a copy of the same template or inline
-# function, and the linker keeps the first one. That must not be the copy of a RARE source. So the
-# optimised objects come before all libraries.
-function(link_optimised_first program)
-  if(NOT CMAKE_UNITY_BUILD OR NOT unoptimised)
-    return()
-  endif()
-  cmake_parse_arguments(MODULES "" "" "EXCEPT" ${ARGN})
-  get_property(modules GLOBAL PROPERTY DRUIDWATCH_MODULES)
-  list(REMOVE_ITEM modules ${MODULES_EXCEPT})
-  # Shared libraries, such as fmt, would also call the copies of a RARE source if the program exported them.
-  foreach(name IN LISTS modules)
-    if(TARGET druidwatch_${name}_rare)
-      target_link_options(${program} PRIVATE LINKER:--exclude-libs,$<TARGET_FILE_NAME:druidwatch_${name}_rare>)
-    endif()
-  endforeach()
-  list(TRANSFORM modules REPLACE ".+" "$<TARGET_OBJECTS:druidwatch_\\0>")
-  target_link_libraries(${program} PRIVATE ${modules} $<TARGET_OBJECTS:asio_parts>)
 endfunction()

@@ -27,7 +27,7 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/alerts DESTINATION ${doc})
 
 add_executable(launcher EXCLUDE_FROM_ALL tarball/launcher.cpp)
 target_include_directories(launcher PRIVATE ${PROJECT_SOURCE_DIR}/agent)
-target_link_options(launcher PRIVATE -static -s -Wl,--gc-sections)
+target_link_options(launcher PRIVATE -static-pie -s -Wl,--gc-sections)
 
 # What scripts/package builds.
 add_custom_target(packaged DEPENDS druidwatch launcher)

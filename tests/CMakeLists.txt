@@ -19,7 +19,6 @@ target_link_libraries(page_server PRIVATE druidwatch_exporters druidwatch_test_s
 apply_common_options(page_server UNOPTIMISED)
 
 add_subdirectory(simulation)
-link_optimised_first(simulate EXCEPT net cli)
 
 # What exporters/prometheus/METRICS.md has to say.
 add_executable(print_metrics checks/print_metrics.cpp)

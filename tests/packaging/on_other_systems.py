@@ -15,6 +15,7 @@ from lab.tls import Authority
 from lab.webhook import Webhook
 from packages import ROOT, Machine, run
 from test_getting_started import follow_first_steps
+from test_hardening import assert_bundle_is_hardened
 
 SOON = 120  # seconds; qemu is slow
 CA_FILES = {"2.17": "etc/pki/tls/certs/ca-bundle.crt", "2.28": "etc/ssl/certs/ca-certificates.crt",
@@ -93,6 +94,7 @@ class Released(unittest.TestCase):
             folder = self.lab.folder(f"any folder: {arch}")
             run("tar", "xf", self.tarballs[arch], "--strip-components=1", "-C", folder)
             self.assertIn("libssl3", (folder / "NOTICE").read_text())
+            assert_bundle_is_hardened(self, folder)
             for glibc, ca_file in CA_FILES.items():
                 with self.subTest(arch=arch, glibc=glibc):
                     root = self.lab.folder(f"{arch}-{glibc}")
