@@ -95,7 +95,7 @@ function(add_python_test name labels timeout path)
     ENVIRONMENT "DRUIDWATCH_BINARY=$<TARGET_FILE:druidwatch>;PAGE_SERVER=$<TARGET_FILE:page_server>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/lab")
 endfunction()
 
-foreach(check floors links python_style tree)
+foreach(check floors links python_style tree workflows)
   add_test(NAME checks_${check}
            COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checks/${check}.py)
   set_tests_properties(checks_${check} PROPERTIES LABELS checks SKIP_RETURN_CODE 77)

@@ -22,7 +22,7 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with: {persist-credentials: false}
-      # The image has no micromamba, so the tests with servers from conda-forge, such as MySQL, are skipped.
+      # The image has no micromamba, so the tests with programs from conda-forge, such as MySQL and actionlint, are skipped.
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
