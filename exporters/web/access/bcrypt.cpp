@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::string_view alphabet =
     "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-constexpr std::size_t version_and_cost = 7;                 // "$2y$10$"
+constexpr std::size_t version_and_cost = 7;                      // "$2y$10$"
 constexpr std::size_t hash_length = version_and_cost + 22 + 31;  // with salt and checksum
 
 }  // namespace
