@@ -43,10 +43,10 @@ _druidwatch() {
         discover) words+=" $searching" ;;
         drill) words+=" $asking --timeout=" ;;
         report) words+=" $asking --from= --to= --cluster.name=" ;;
-        replay) words+=" --config.file= --http.config.file= --format= --from= --to=" ;;
+        replay) words+=" --url= --config.file= --http.config.file= --format= --from= --to=" ;;
         record) words+=" --url= --http.config.file= --from= --to= --out= --anonymous" ;;
         ok-to-stop) words+=" --config.file= --url= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;
-        test-alert) words+=" --config.file= --cluster.name= --severity=" ;;
+        test-alert) words+=" --config.file= --cluster.name= --severity= --largest" ;;
         runbook) words+=" --url= $searching" ;;
         rules) words+=" $configured --rules.format= --rules.runbooks=" ;;
     esac

@@ -86,15 +86,15 @@ class Receivers(unittest.TestCase):
             "alerting": {"webhooks": [{"url_file": str(password_file(self.lab.root, url, f"{number}.url")), "format": kind}
                                       for number, (url, kind) in enumerate(webhooks)]}})
 
-    def send_test(self, webhooks):
-        return subprocess.run([default_binary(), "test-alert", "--config.file=/dev/stdin"], input=self.configuration(webhooks),
+    def send_test(self, webhooks, *flags):
+        return subprocess.run([default_binary(), "test-alert", "--config.file=/dev/stdin", *flags], input=self.configuration(webhooks),
                               capture_output=True, text=True)
 
     def test_each_chat_posts_its_own_format_at_the_largest_size(self):
         chats = [self.enterContext(StandInChat(self.lab, name)) for name in CHATS]
         wrong = self.send_test([(chat.url, "alertmanager") for chat in chats]).stdout
         self.assertEqual((wrong.count("check that `format` fits"), wrong.count("202 only means queued")), (4, 1), wrong)
-        right = self.send_test([(chat.url, chat.name) for chat in chats])
+        right = self.send_test([(chat.url, chat.name) for chat in chats], "--largest")
         self.assertEqual(right.returncode, 0, right.stdout)
         for chat in chats:
             firing, resolved = chat.posted

@@ -48,6 +48,7 @@ def follow_first_steps(test, lab, tarball, router):
     test.assertEqual(done.returncode, 0, done)
     test.assertRegex(done.stdout, "^DRUID OK - druid is healthy")
     test.assertIn("[FIRING] production", webhook.received[0].json["text"])
+    test.assertLess(len(webhook.received[0].json["text"]), 500)
     return folder
 
 
@@ -73,8 +74,6 @@ class GettingStarted(unittest.TestCase):
         *_, installing, starting = blocks(GUIDE)
         self.bash(f"cd /home/operator; export WEBHOOK=http://localhost:1\n{installing}{starting}")
         self.bash("cd /usr/share/druidwatch/alerts\n" + "".join(blocks(ALERTS)))
-        self.bash("sed -i 's|^alerting: {|&alertmanagers: [http://localhost:9093], |' /etc/druidwatch/druidwatch.yml\n"
-                  "systemctl restart druidwatch")
         seeing = "amtool alert query --alertmanager.url=http://localhost:9093"  # Druid does not run on the copy
         found = wait.until(lambda: re.search("DruidHaUnreachable|DruidHa\\w+Down|DruidHaNoneServing", self.seen(seeing)), 90,
                            "Alertmanager has an alert about the cluster")

@@ -50,7 +50,9 @@ constexpr std::array commands{
                  3},
     NamedCommand{"discover", Command::discover,
                  "Asks one address, and prints a configuration for its cluster.", "ADDRESS [FLAGS]",
-                 "Exit status: 0, or 1 if nothing was found."},
+                 "It tries the configuration, turns what does not work from this host into "
+                 "comments, and ends with the list of what is not watched. Exit status: 0, or 1 if "
+                 "no configuration would work."},
     NamedCommand{"drill", Command::drill,
                  "Reports what a running agent detects while you break something.", "[FLAGS]",
                  "It ends when everything is healthy again, at --timeout, or on Ctrl-C. Exit "
@@ -64,8 +66,8 @@ constexpr std::array commands{
                  "that incident. Exit status: 0, or 1 if the agent gives no report."},
     NamedCommand{
         "replay", Command::replay, "Shows the alerts and events of a past time, from a recording.",
-        "SOURCE [FLAGS]",
-        "SOURCE is a running agent, such as http://localhost:19105, a file that `record` has "
+        "[SOURCE] [FLAGS]",
+        "Without SOURCE, it asks the agent at --url. SOURCE is a file that `record` has "
         "saved, or the folder `recording` in storage.path. With --config.file, it shows which "
         "alerts would have been different with that configuration. Exit status: 0, or 1 if "
         "the recording can't be read, is damaged, or has nothing of that time."},
@@ -130,7 +132,7 @@ constexpr std::array known_flags{
     Flag{"url", "URL",
          "The agent to ask. Default http://localhost:19105. For ok-to-stop and runbook, there is "
          "no default.",
-         asking | on(Command::record, Command::runbook) | advising},
+         asking | on(Command::replay, Command::record, Command::runbook) | advising},
     Flag{"http.config.file", "FILE",
          "TLS and login for the agent or for Druid at ADDRESS, with keys of Prometheus's HTTP "
          "clients.",
@@ -171,6 +173,9 @@ constexpr std::array known_flags{
          advising, true},
     Flag{"plan", "", "Prints a safe order for restarting all nodes.", advising},
     Flag{"severity", "SEVERITY", "critical, warning or info. Default warning.",
+         on(Command::test_alert)},
+    Flag{"largest", "",
+         "Pads the message for each webhook to the largest size that the agent sends.",
          on(Command::test_alert)},
     Flag{"format", "FORMAT", "text or json; for `report`, also markdown. Default text.",
          asking | on(Command::audit, Command::replay) | advising},

@@ -328,6 +328,7 @@ std::optional<std::string> read_asking(const po::variables_map& flags, Options& 
             read_value(flags, "cluster.name", config::parse_cluster_name, options.cluster_name)) {
         return wrong;
     }
+    options.is_largest = flags["largest"].as<bool>();
     if (flags.contains("severity")) {
         options.severity = invariants::parse_severity(given(flags, "severity"))
                                .value_or(invariants::Severity::none);
@@ -424,12 +425,9 @@ std::optional<std::string> read_words(std::span<const std::string> words, Comman
     if (command == Command::discover && is_empty) {
         return "discover needs an ADDRESS, such as zk1:2181 or http://master1:8081";
     }
-    if (command == Command::replay && is_empty) {
-        return "replay needs a SOURCE, such as http://localhost:19105 or a file";
-    }
     const bool is_address = !is_empty && takes_address(command) && !is_yaml(words.front()) &&
                             !find_command(words.front());
-    if (is_address || command == Command::replay) {
+    if (is_address || (command == Command::replay && !is_empty)) {
         options.address = words.front();
         // A replay can ask a running agent. Any other source is a path.
         const auto agent = config::parse_agent_url(options.address);
@@ -488,6 +486,11 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
     for (const auto& read :
          {read_listen, read_web, read_rules, read_log, read_asking, read_recording}) {
         if (auto wrong = read(flags, options)) return Usage({*std::move(wrong), command});
+    }
+    if (command == Command::replay) {
+        if (options.has_url && !options.address.empty())
+            return Usage({"give either --url or a SOURCE", command});
+        if (options.address.empty()) options.address = options.url;
     }
     if (helped && !words.empty()) options.help_of = command;
     options.config_file = given(flags, "config.file");

@@ -54,6 +54,7 @@ struct Options {
     bool anonymous = false;
     std::optional<std::string> cluster_name{};
     invariants::Severity severity = invariants::Severity::warning;  ///< for `test-alert`
+    bool is_largest = false;                                        ///< its message
     std::string stop_query{};        ///< the question of `ok-to-stop`, as the API takes it
     std::string runbook = "README";  ///< the name of the runbook to print
     bool has_url = false;

@@ -43,7 +43,8 @@ class AlertTest {
                  .violated_since = loop_.now().wall,
                  .firing_since = loop_.now().wall,
                  .summary = "This is a test of druidwatch.",
-                 .description = "Somebody ran druidwatch test-alert. Nothing is wrong."} {}
+                 .description = "Somebody ran druidwatch test-alert. Nothing is wrong."},
+          is_largest_(options.is_largest) {}
 
     /// Returns whether all have taken both.
     bool run() {
@@ -109,7 +110,7 @@ class AlertTest {
         co_return " and its end" + route;
     }
 
-    /// Sends the alert at the largest size, and then resolves it.
+    /// Sends the alert, and then resolves it.
     net::Task<Sent> to_webhook(alerting::WebhookTarget target) {
         using enum alerting::SendResult::Outcome;
         const auto& cluster = alert_.key.cluster;
@@ -118,8 +119,10 @@ class AlertTest {
         alerting::Notification message{cluster,
                                        {{alert_, labels_of(alert_, links_.labels.of(cluster))}}};
         std::string remark;
-        auto response = co_await http_.send(largest_request(target, message, links_, now));
-        if (result_of(target, response).outcome == content_refused) {
+        auto request = is_largest_ ? largest_request(target, message, links_, now)
+                                   : webhook_request(target, message, links_, now);
+        auto response = co_await http_.send(std::move(request));
+        if (is_largest_ && result_of(target, response).outcome == content_refused) {
             remark = "; it refuses the largest message, so the agent will split long messages";
             co_await loop_.wheel().sleep_until(loop_.in(spacing));
             response = co_await http_.send(webhook_request(target, message, links_, now));
@@ -144,6 +147,7 @@ class AlertTest {
     net::HttpClient http_{loop_};
     alerting::AgentLinks links_;
     alerting::Alert alert_;
+    bool is_largest_;
     int running_ = 0;
     bool has_failed_ = false;
 };

@@ -202,6 +202,9 @@ TEST_CASE("the URL of an agent may have the path of its metrics or its API") {
         CHECK(options_of({"record", "--url=" + copied}).url == "http://watch1:19105");
         CHECK(options_of({"replay", copied}).address == "http://watch1:19105");
     }
+    CHECK(options_of({"replay", "--url=http://watch1:19105"}).address == "http://watch1:19105");
+    CHECK(options_of({"replay"}).address == options_of({"status"}).url);
+    CHECK(!parse_options({"replay", "saved", "--url=http://watch1:19105"}));
     CHECK(options_of({"replay", "saved/metrics"}).address == "saved/metrics");
 }
 
