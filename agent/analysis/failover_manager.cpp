@@ -242,16 +242,20 @@ bool may_become_synchronous(const Facts& facts, const DatabaseNode& node) {
            !facts.store().lags(node, 1);
 }
 
-std::string_view unwatched_failover(const MetadataView& view) {
-    if (view.manager == ManagerKind::repmgr) return "whether repmgr.conf has failover=automatic";
-    if (view.has_standby_at_provider()) return "the provider's standby of the metadata store";
+std::optional<Gap> unwatched_failover(const MetadataView& view) {
+    if (view.manager == ManagerKind::repmgr)
+        return Gap{"whether repmgr.conf has failover=automatic"};
+    if (view.has_standby_at_provider()) return Gap{"the provider's standby of the metadata store"};
     const bool needs_no_manager = std::ranges::any_of(view.nodes, [](const DatabaseNode& node) {
         const auto* last = node.state.last_answer();
         return last && (last->answer->group || shares_storage(*last->answer));
     });
-    return view.manager != ManagerKind::automatic || needs_no_manager
-               ? ""
-               : "the failover of the metadata store";
+    if (view.manager != ManagerKind::automatic || needs_no_manager) return {};
+    // The agent recognises Patroni and repmgr by itself, as soon as a node answers.
+    const bool has_answer = std::ranges::any_of(
+        view.nodes, [](const DatabaseNode& node) { return node.state.last_answer() != nullptr; });
+    return Gap{"the failover of the metadata store",
+               has_answer ? Remedy::name_failover_manager : Remedy::none};
 }
 
 bool is_primary_for_manager(const DatabaseNode& node, cluster::Epoch epoch, Monotonic now) {

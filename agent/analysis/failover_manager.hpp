@@ -3,6 +3,7 @@
 #include <expected>
 
 #include "analysis/facts.hpp"
+#include "analysis/gap.hpp"
 
 namespace druidwatch::analysis {
 
@@ -38,8 +39,8 @@ const cluster::PatroniConfig* chooser_of_synchronous(const Facts& facts);
 /// Whether Patroni would make this asynchronous standby synchronous in the place of another one.
 bool may_become_synchronous(const Facts& facts, const cluster::DatabaseNode& node);
 
-/// What the agent does not watch of the failover, for "Not watched: ..."; else empty.
-std::string_view unwatched_failover(const cluster::MetadataView& view);
+/// What the agent does not watch of the failover, for "Not watched: ..."; else nullopt.
+std::optional<Gap> unwatched_failover(const cluster::MetadataView& view);
 
 /// Whether the manager of this node confirms that it is the primary, by an answer of this epoch.
 bool is_primary_for_manager(const cluster::DatabaseNode& node, cluster::Epoch epoch, Monotonic now);

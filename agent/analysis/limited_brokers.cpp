@@ -82,10 +82,10 @@ std::vector<UsableRule> usable_rules(const std::string& data_source, const DataS
     return rules;
 }
 
-std::vector<Gap> gaps_of_limited_brokers(const ClusterView& view, Monotonic now) {
+std::vector<UnusableData> gaps_of_limited_brokers(const ClusterView& view, Monotonic now) {
     const auto& data = *view.druid->data;
     const auto brokers = limited_brokers(*view.druid);
-    std::vector<Gap> gaps;
+    std::vector<UnusableData> gaps;
     if (brokers.empty()) return gaps;
     for (const auto& [name, source] : data.sources) {
         const auto since = source.replicated_at.value_or(Monotonic{});

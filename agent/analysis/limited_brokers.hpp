@@ -25,13 +25,13 @@ std::vector<UsableRule> usable_rules(const std::string& data_source, const clust
 
 /// Segments of a data source that may have no copy for one Broker, although other tiers have
 /// copies. Neither the share nor the number of unavailable segments shows that.
-struct Gap {
+struct UnusableData {
     std::string source;
     std::string broker;
     std::set<std::string> servers{};  ///< the absent ones among those that the Broker uses
     bool is_proved = false;
 };
-std::vector<Gap> gaps_of_limited_brokers(const cluster::ClusterView& view, Monotonic now);
+std::vector<UnusableData> gaps_of_limited_brokers(const cluster::ClusterView& view, Monotonic now);
 
 /// A sentence that says why the copies of `brokers` can't be counted; empty if they can.
 std::string why_copies_are_unclear(const cluster::DataState& data,

@@ -114,8 +114,12 @@ std::optional<cluster::Evidence> unreported_supervisors(const cluster::ClusterVi
                              wall_time(view, now)};
 }
 
-std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, Monotonic now) {
+Gaps unwatched_ingestion(const cluster::ClusterView& view, Monotonic now) {
     const auto& ingestion = *view.druid->ingestion;
+    // Druid lists a supervisor only to a user with WRITE, which the agent should not have. It asks
+    // for the supervisors in `data_sources` by name.
+    const auto for_hidden =
+        view.druid->names_in_file.empty() ? Remedy::name_data_sources : Remedy::none;
     if (ingestion.supervisors.empty()) {
         const auto has_failed = [](const cluster::Master& one) {
             return one.supervisors.failing_since().has_value();
@@ -123,22 +127,25 @@ std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, M
         const bool is_refused = ingestion.list
                                     ? ingestion.list->is_refused
                                     : std::ranges::any_of(view.druid->masters, has_failed);
-        if (is_refused) return {"ingestion"};
-        if (ingestion.may_be_filtered) return {"ingestion (the agent's user sees no supervisor)"};
+        if (is_refused) return {{"ingestion", ingestion.list ? for_hidden : Remedy::none}};
+        if (ingestion.may_be_filtered)
+            return {{"ingestion", for_hidden, "the agent's user sees no supervisor"}};
         return {};
     }
-    std::map<std::string, std::vector<std::string>> by_reason;
+    std::map<std::pair<std::string, Remedy>, std::vector<std::string>> by_reason;
     for (const auto& one : supervisors(view, now)) {
-        if (one.state == SupervisorState::not_watched) by_reason[one.why].push_back(one.id);
-        if (one.state == SupervisorState::suspended) by_reason["suspended"].push_back(one.id);
+        const auto remedy = one.known.kind == Kind::hidden ? Remedy::read_data : Remedy::none;
+        if (one.state == SupervisorState::not_watched)
+            by_reason[{one.why, remedy}].push_back(one.id);
+        if (one.state == SupervisorState::suspended)
+            by_reason[{"suspended", remedy}].push_back(one.id);
     }
-    std::vector<std::string> titles;
-    titles.reserve(by_reason.size());
-    for (const auto& [why, ids] : by_reason)
-        titles.push_back(fmt::format("ingestion of {} ({})", enumerate_some(ids), why));
+    Gaps gaps;
+    for (const auto& [reason, ids] : by_reason)
+        gaps.push_back({"ingestion of " + enumerate_some(ids), reason.second, reason.first});
     if (ingestion.may_be_filtered)
-        titles.emplace_back("supervisors that Druid hides from the agent's user");
-    return titles;
+        gaps.push_back({"supervisors that Druid hides from the agent's user", for_hidden});
+    return gaps;
 }
 
 }  // namespace druidwatch::analysis

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "analysis/gap.hpp"
 #include "cluster/cluster_view.hpp"
 
 namespace druidwatch::analysis {
@@ -31,6 +32,6 @@ std::optional<cluster::Evidence> unreported_supervisors(const cluster::ClusterVi
                                                         Monotonic now);
 
 /// For "Not watched: ...": the supervisors about which the agent can prove nothing.
-std::vector<std::string> unwatched_ingestion(const cluster::ClusterView& view, Monotonic now);
+Gaps unwatched_ingestion(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::analysis

@@ -20,10 +20,14 @@ std::vector<std::string> unreachable_workers(const cluster::Master& leader, Mono
     return workers;
 }
 
-bool is_contact_with_workers_hidden(const cluster::DruidView& druid, Monotonic now) {
+std::optional<Gap> unwatched_contact_with_workers(const cluster::DruidView& druid, Monotonic now) {
     const auto* leader = druid.sole_leader(cluster::Role::overlord, now);
     const auto* failed = leader ? leader->failed_workers.current(now) : nullptr;
-    return failed && !failed->is_known;
+    if (!failed || failed->is_known) return {};
+    const auto* properties = leader->properties.last_answer();
+    const bool has_workers = properties && properties->answer->has_remote_runner;
+    return Gap{"the Overlord's contact with its workers",
+               has_workers ? Remedy::use_http_runner : Remedy::none};
 }
 
 std::string why_workers_take_no_task(const cluster::Master& leader, Monotonic now) {

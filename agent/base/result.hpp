@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <expected>
 #include <string>
 #include <string_view>
@@ -44,6 +45,24 @@ inline bool is_disconnect(Reason reason) {
     return reason == Reason::closed || reason == Reason::reset;
 }
 
+/// What the agent lacks, if the reason alone does not say which setting to correct.
+enum class Lack : std::uint8_t {
+    unknown,
+    // Permissions in Druid.
+    read_state,
+    read_config,
+    read_sys_servers,
+    // Of TLS.
+    authority,    ///< the CA that has signed the server's certificate
+    server_name,  ///< a name that this certificate has
+    valid_time,   ///< by the agent's clock, this certificate is not valid yet
+    client_certificate,
+    common_protocol,
+    other_scheme,  ///< only one side speaks TLS
+};
+BOOST_DESCRIBE_ENUM(Lack, unknown, read_state, read_config, read_sys_servers, authority,
+                    server_name, valid_time, client_certificate, common_protocol, other_scheme)
+
 /// Why one check failed: what the agent tried, which server it asked, and what came back.
 struct Failure {
     Reason reason;
@@ -53,10 +72,12 @@ struct Failure {
     int http_status = 0;    ///< 0 if no HTTP answer came, or if its body was not understood
     /// For `timed_out`: the host accepted a new connection, so the network to it works.
     bool was_accepted = false;
+    Lack lack = Lack::unknown;
 
     bool operator==(const Failure&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Failure, (), (reason, attempted, target, answer, http_status, was_accepted))
+BOOST_DESCRIBE_STRUCT(Failure, (),
+                      (reason, attempted, target, answer, http_status, was_accepted, lack))
 
 /// "new session on zk1:2181: timed out after 2 s".
 std::string to_string(const Failure& failure);

@@ -11,6 +11,7 @@
 #include "alerting/maintenance.hpp"
 #include "alerting/runbooks.hpp"
 #include "cli/terminal.hpp"
+#include "watch/gaps/gap_list.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -141,6 +142,19 @@ std::string text_of_findings(const Findings& findings, bool names_clusters) {
     return text;
 }
 
+/// Only the gaps that nodes show: the first line has the others, and `audit` their remedies.
+std::string text_of_gaps(const watch::Snapshot& snapshot) {
+    std::string text;
+    for (const auto& cluster : snapshot.clusters) {
+        for (const auto& gap : gaps_of(snapshot, cluster)) {
+            if (!gap.nodes.empty())
+                text += fmt::format("not watched: {}\n  {}\n", one_line(gap.title()),
+                                    one_line(gap.remedy));
+        }
+    }
+    return text;
+}
+
 /// The headroom of each tier as performance data. Nagios warns below 1 and is critical below 0. One
 /// copy of the segments is the operator's choice, so it is no warning.
 std::string perfdata(const watch::Snapshot& snapshot) {
@@ -176,7 +190,7 @@ NagiosResult nagios_result(const watch::Snapshot& snapshot) {
         sentences.insert(sentences.begin(), "Not everything could be checked: " + reason);
     auto text = fmt::format("DRUID {} - {} | {}\n", description[status], fmt::join(sentences, " "),
                             perfdata(snapshot));
-    text += text_of_findings(findings, snapshot.clusters.size() > 1);
+    text += text_of_findings(findings, snapshot.clusters.size() > 1) + text_of_gaps(snapshot);
     return {status, std::move(text)};
 }
 

@@ -45,14 +45,14 @@ std::expected<Startup, std::vector<std::string>> with_found_cluster(Startup star
     auto& gates = (access ? *access : own.emplace(options)).gates();
     const auto found =
         discovering::search(gates, *address, options.address, *login, options.timeout);
-    for (const auto& [what, remedy] : found.gaps)
-        startup.gaps.push_back(without_control_characters(fmt::format("{}; {}", what, remedy)));
-    auto config = discovering::config_of(found, options.cluster_name.value_or("druid"));
+    for (const auto& obstacle : found.obstacles)
+        startup.obstacles.push_back(without_control_characters(obstacle.text()));
+    auto config = discovering::config_for_first_look(found, options.cluster_name.value_or("druid"));
     if (!config) {
-        startup.gaps.push_back(
+        startup.obstacles.push_back(
             fmt::format("{} leads to no process of Druid: give the URL of a Router or a master",
                         options.address));
-        return std::unexpected(std::move(startup.gaps));
+        return std::unexpected(std::move(startup.obstacles));
     }
     startup.config = *std::move(config);
     startup.secrets.values = std::move(login->secrets);

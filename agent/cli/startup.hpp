@@ -16,10 +16,10 @@ class ClusterAccess;
 struct Startup {
     config::Config config;
     watch::ReadSecrets secrets;
-    std::vector<std::string> warnings;  ///< one line each
-    bool https = false;                 ///< the agent serves over TLS
-    std::vector<std::string> gaps{};    ///< what the search from an address could not find out
-    std::string config_text{};          ///< only with --config.auto-reload
+    std::vector<std::string> warnings;     ///< one line each
+    bool https = false;                    ///< the agent serves over TLS
+    std::vector<std::string> obstacles{};  ///< what the search from an address could not find out
+    std::string config_text{};             ///< only with --config.auto-reload
 };
 
 /// Reads the configuration and its secrets, or finds the cluster by an address. If there are

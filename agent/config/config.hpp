@@ -259,6 +259,7 @@ struct Druid {
     std::string pod_namespace{};              ///< empty: that of the section `kubernetes`
     std::vector<std::string> data_sources{};  ///< the agent queries each of them
     bool sample_queries = true;
+    bool has_no_load_balancer = false;  ///< the file says so, with an empty list
 
     /// Whether discovery also finds the kinds of processes that are not listed here.
     bool finds_all_kinds() const {

@@ -7,6 +7,7 @@
 
 #include "invariants/intermittent/faults.hpp"
 #include "invariants/pods.hpp"
+#include "invariants/unknown_verdicts.hpp"
 #include "invariants/unreachable.hpp"
 
 namespace druidwatch::invariants {
@@ -90,6 +91,7 @@ void note_what_faults_explain(Drafts& drafts, const Facts&) {
 constexpr std::array stages{
     report_intermittent_faults,    replace_if_tier_has_no_pod, add_pods_to_violations,
     wait_until_names_are_compared, forget_if_no_node_answers,  note_what_faults_explain,
+    note_what_gaps_explain,
 };
 
 /// Lets rows share their verdicts, if all of these hold and are about the same nodes.

@@ -5,21 +5,17 @@
 
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/failover_manager.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/leader_routes.hpp"
 #include "analysis/reported_processes.hpp"
-#include "analysis/standbys.hpp"
-#include "analysis/supervisors.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/peer_reach.hpp"
 #include "invariants/masters/master.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/node_down.hpp"
-#include "invariants/pods.hpp"
+#include "invariants/node_gaps.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/queries/router.hpp"
 #include "invariants/unreachable.hpp"
@@ -103,10 +99,10 @@ std::map<std::string, Verdict, std::less<>> unclear_nodes(const Facts& facts, bo
 
 /// What each node does not tell, although a person could change that. Nodes that tell everything
 /// are left out.
-using Gaps = std::map<std::string, EvidenceList, std::less<>>;
+using GapsByNode = std::map<std::string, EvidenceList, std::less<>>;
 
 /// All nodes that are asked or have a gap, sorted. The result refers to `view` and `gaps`.
-std::vector<std::string_view> nodes_to_evaluate(const ClusterView& view, const Gaps& gaps) {
+std::vector<std::string_view> nodes_to_evaluate(const ClusterView& view, const GapsByNode& gaps) {
     std::vector<std::string_view> nodes;
     nodes.reserve(usual_number_of_nodes);
     for_each_node(view, [&](const auto& node) { nodes.push_back(node.node); });
@@ -121,11 +117,8 @@ std::vector<std::string_view> nodes_to_evaluate(const ClusterView& view, const G
     return nodes;
 }
 
-/// For this time, the agent may find no latches and announcements without an alert.
-constexpr milliseconds znodes_found_within = 30s;
-
-Gaps refused_checks(const ClusterView& view, bool lacks_quorum, Monotonic now) {
-    Gaps gaps;
+GapsByNode refused_checks(const ClusterView& view, bool lacks_quorum, Monotonic now) {
+    GapsByNode gaps;
     const bool has_historicals = view.druid && watches_historicals(*view.druid);
     for_each_history(view, [&](const cluster::CheckId& asked, const auto& history) {
         if (!history.failing_since()) return;
@@ -143,78 +136,6 @@ Gaps refused_checks(const ClusterView& view, bool lacks_quorum, Monotonic now) {
         }
     });
     return gaps;
-}
-
-void add_gaps(const Ensemble& ensemble, Monotonic now, Gaps& gaps) {
-    const auto voters = unwatched_voters(ensemble);
-    if (voters) gaps[cluster::whole_ensemble].push_back(*voters);
-    const auto& announcements = ensemble.view->announcements;
-    if (const auto* all = announcements.current(now); all && !all->unreadable.empty()) {
-        gaps[cluster::whole_ensemble].push_back(
-            said(cluster::whole_ensemble, *announcements.newest(), all->unreadable));
-    }
-    for (const auto& member : ensemble.view->members) {
-        const auto* session = member.new_session.current(now);
-        if (session && session->wants_authentication) {
-            gaps[member.node].push_back(
-                {member.node,
-                 "it answers only in sessions that log in: set `digest` in the zookeeper section, "
-                 "and include digest in enforce.auth.schemes of this member. If it accepts only "
-                 "SASL (sessionRequireClientSASLAuth), druidwatch can't log in, and finds no "
-                 "master and no Broker there: list them under `druid`",
-                 member.new_session.newest()->answered.wall});
-        }
-        if (member.refuses_mntr) {
-            gaps[member.node].push_back(
-                {member.node,
-                 "it answers srvr, but not mntr, so its synced followers and its latency are not "
-                 "checked: set 4lw.commands.whitelist=srvr,mntr,conf,ruok, or `admin` in the "
-                 "zookeeper section",
-                 member.state.last_answer()->answered.wall});
-        }
-    }
-}
-
-void add_gaps_of_store(const Facts& facts, Gaps& gaps) {
-    const auto& metadata = facts.store();
-    const auto now = facts.now;
-    if (const auto others = unwatched_standbys(metadata, now)) gaps[others->who].push_back(*others);
-    for (const auto& node : metadata.nodes) {
-        if (auto doubt = metadata::unknown_druid_user(metadata, node, now))
-            gaps[node.node].push_back(*std::move(doubt));
-        const auto* state = node.state.current(now);
-        if (state && state->standby && metadata.primary(now)) {
-            const auto objections = objections_of_manager(facts, node);
-            if (!objections)
-                gaps[node.node].push_back(
-                    {node.node, objections.error(), node.state.newest()->answered.wall});
-        }
-        if (!state || state->hidden.empty()) continue;
-        gaps[node.node].push_back({node.node, "replication can't be seen: " + state->hidden,
-                                   node.state.newest()->answered.wall});
-    }
-}
-
-void add_gaps(const ClusterView& view, Monotonic now, Gaps& gaps) {
-    if (!view.druid) return;
-    const auto add = [&](std::optional<cluster::Evidence> others) {
-        if (others) gaps[others->who].push_back(*std::move(others));
-    };
-    if (now - view.started.mono >= znodes_found_within) add(master::wrong_base_path(view, now));
-    for (const auto& name : view.druid->unresolved) {
-        if (!name.error.empty() && !gaps.contains(name.node))
-            add(evidence_of(name, wall_time(view, now)));
-    }
-    add(unreported_supervisors(view, now));
-    if (!view.druid->names_compared) return;  // discovery may be about to add the others
-    // With a single watched master or Broker, the agent can't tell whether another one could take
-    // over.
-    if (view.druid->brokers.size() == 1) add(unwatched_brokers(view, now));
-    for (const auto role : cluster::both_roles) {
-        const auto masters = std::ranges::count_if(
-            view.druid->masters, [&](const auto& master) { return master.role(role) != nullptr; });
-        if (masters == 1) add(unwatched_masters(view, role, now));
-    }
 }
 
 /// Violated if the agent has looked for masters in vain, and no other alert tells of that.
@@ -247,12 +168,7 @@ Verdicts target_unknown(const Facts& facts) {
     const auto now = facts.now;
     const bool lacks_quorum = quorum_is_lost(facts);
     auto gaps = refused_checks(view, lacks_quorum, now);
-    if (facts.ensemble) add_gaps(*facts.ensemble, now, gaps);
-    if (view.metadata) add_gaps_of_store(facts, gaps);
-    if (view.kubernetes) {
-        for (auto& gap : gaps_of_kubernetes(view, now)) gaps[gap.who].push_back(gap);
-    }
-    add_gaps(view, now, gaps);
+    for (const auto& gap : gaps_of_nodes(facts)) gaps[gap.evidence.who].push_back(gap.evidence);
     const auto nodes = nodes_to_evaluate(view, gaps);
     Verdicts verdicts;
     verdicts.reserve(nodes.size());

@@ -69,6 +69,38 @@ bool waits_for_pod(const Invariant& row, const cluster::ClusterView& view) {
 
 }  // namespace
 
+void note_what_gaps_explain(Drafts& drafts, const Facts& facts) {
+    const auto gaps = std::ranges::find(drafts, rows::unknown_target,
+                                        [](const Draft& draft) { return draft.row->id; });
+    if (gaps == drafts.end()) return;
+    std::set<std::string_view> nodes;
+    for (const auto& verdict : gaps->verdicts) {
+        if (verdict.state == State::violated) nodes.insert(verdict.node);
+    }
+    if (nodes.empty()) return;
+    std::set<Tier> with_gap;
+    std::set<Tier> with_fault;
+    const auto note = [&](const cluster::CheckId& asked, const Failure* failure) {
+        const auto tier = cluster::tier_of_process(asked.check.tier);
+        if (nodes.contains(asked.node)) with_gap.insert(tier);
+        if (failure &&
+            cluster::probe_status_of(failure->reason) != cluster::ProbeStatus::not_allowed)
+            with_fault.insert(tier);
+    };
+    for_each_history(facts.view, [&](const auto& asked, const auto& history) {
+        note(asked, history.failure(facts.now));
+    });
+    for (auto& draft : drafts) {
+        const auto is_read = std::bind_front(reads_answers_of, draft.row->id.tier);
+        if (std::ranges::none_of(with_gap, is_read) || std::ranges::any_of(with_fault, is_read))
+            continue;
+        for (auto& verdict : draft.verdicts) {
+            if (verdict.state == State::unknown && !verdict.explained_by)
+                verdict.explained_by = gaps->row;
+        }
+    }
+}
+
 std::vector<cluster::UnknownVerdict> follow_unknown_verdicts(const Evaluation& evaluation,
                                                              const Facts& facts,
                                                              const IsTurnedOff& is_turned_off) {

@@ -11,6 +11,10 @@ namespace druidwatch::invariants {
 /// Whether the operator has turned off the alert of this row for this node.
 using IsTurnedOff = std::function<bool(InvariantId, const std::string& node)>;
 
+/// Sets `explained_by` of the verdicts that are unknown because nodes refuse checks. So `check` and
+/// the page name a missing password once, and not for each rule.
+void note_what_gaps_explain(Drafts& drafts, const Facts& facts);
+
 /// The next value of `ClusterView::unknown_verdicts`.
 std::vector<cluster::UnknownVerdict> follow_unknown_verdicts(const Evaluation& evaluation,
                                                              const Facts& facts,

@@ -87,9 +87,12 @@ struct Stream::Impl {
         }
         const auto reason = reason_of(error);
         if (reason == Reason::tls && tls) {
-            const auto verified = SSL_get_verify_result(tls->stream.native_handle());
-            return failure(reason_of_verification(verified, tls->files),
-                           describe_tls_failure(verified, error, tls->files, tls->host));
+            const auto* handle = tls->stream.native_handle();
+            const auto verified = SSL_get_verify_result(handle);
+            const auto cause = failure_of_tls(verified, error, tls->files, tls->host, handle);
+            auto failed = failure(reason_of_verification(verified, tls->files), cause.answer);
+            failed.lack = cause.lack;
+            return failed;
         }
         return failure(reason, error == asio::error::eof ? "connection closed" : error.message());
     }

@@ -17,12 +17,14 @@
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/queries/data_sources.hpp"
 #include "invariants/queries/samples.hpp"
+#include "invariants/zookeeper/zookeeper.hpp"
 
 namespace druidwatch::watch {
 namespace {
 
 using alerting::Alert;
 using alerting::AlertState;
+using analysis::Remedy;
 using invariants::Headroom;
 using invariants::Severity;
 using invariants::State;
@@ -375,46 +377,61 @@ std::string all_is_well(const cluster::ClusterView& view) {
     return fmt::format("ZooKeeper and the metadata store of {} work.", view.name);
 }
 
+void add_gap(analysis::Gaps& gaps, std::optional<analysis::Gap> gap) {
+    if (gap) gaps.push_back(*std::move(gap));
+}
+
+void add_gaps_of_druid(analysis::Gaps& gaps, const cluster::ClusterView& view, Monotonic now) {
+    const auto& druid = *view.druid;
+    if (watches_queries(view) && !druid.looks_for_brokers)
+        gaps.push_back({"single Brokers", Remedy::list_processes});
+    if (!druid.data->servers.empty() && !druid.data->sources.empty() &&
+        !analysis::watches_historicals(druid))
+        gaps.push_back({"single Historicals", Remedy::list_historicals});
+    if (std::ranges::any_of(druid.brokers, analysis::is_sql_off))
+        gaps.push_back({"queries", Remedy::enable_sql, "SQL is switched off"});
+    std::ranges::move(invariants::data_sources::not_watched(druid, now), std::back_inserter(gaps));
+    add_gap(gaps, invariants::samples::not_watched(view, now));
+    std::ranges::move(analysis::unwatched_ingestion(view, now), std::back_inserter(gaps));
+    add_gap(gaps, analysis::unwatched_contact_with_workers(druid, now));
+    add_gap(gaps, invariants::metadata::unwatched_access(view, now));
+    if (invariants::role::lists_no_duties(view, now))
+        gaps.push_back(
+            {"single runs of the Coordinator's duties", Remedy::upgrade_druid, "before Druid 32"});
+}
+
 /// " Not watched: ZooKeeper and the metadata store."
-std::string what_is_not_watched(const std::vector<Part>& parts, const HealthInput& input) {
-    const auto& view = input.view;
+std::string what_is_not_watched(const cluster::ClusterView& view, Monotonic now) {
     std::vector<std::string> titles;
-    for (std::size_t i = 0; i < part_rules.size(); ++i) {
-        const auto& rule = part_rules[i];
-        if (parts[i].state == PartState::not_watched && (view.druid || !rule.is_of_druid))
-            titles.emplace_back(rule.title);
-    }
-    if (const auto title = view.metadata ? analysis::unwatched_failover(*view.metadata) : "";
-        !title.empty())
-        titles.emplace_back(title);
-    if (!view.druid) {
-        titles.emplace_back("Druid");
-    } else {
-        if (watches_queries(view) && !view.druid->looks_for_brokers)
-            titles.emplace_back("single Brokers");
-        if (!view.druid->data->servers.empty() && !view.druid->data->sources.empty() &&
-            !analysis::watches_historicals(*view.druid))
-            titles.emplace_back("single Historicals");
-        if (std::ranges::any_of(view.druid->brokers, analysis::is_sql_off))
-            titles.emplace_back("queries (SQL is switched off)");
-        std::ranges::move(invariants::data_sources::not_watched(*view.druid, input.now.mono),
-                          std::back_inserter(titles));
-        if (auto title = invariants::samples::not_watched(view, input.now.mono); !title.empty())
-            titles.push_back(std::move(title));
-        std::ranges::move(analysis::unwatched_ingestion(view, input.now.mono),
-                          std::back_inserter(titles));
-        if (analysis::is_contact_with_workers_hidden(*view.druid, input.now.mono))
-            titles.emplace_back("the Overlord's contact with its workers");
-        if (auto title = invariants::metadata::unwatched_access(view, input.now.mono);
-            !title.empty())
-            titles.push_back(std::move(title));
-        if (invariants::role::lists_no_duties(view, input.now.mono))
-            titles.emplace_back("single runs of the Coordinator's duties (before Druid 32)");
-    }
+    for (auto& [what, remedy, why] : gaps_in_summary(view, now))
+        titles.push_back(why.empty() ? std::move(what) : fmt::format("{} ({})", what, why));
     return titles.empty() ? "" : fmt::format(" Not watched: {}.", analysis::enumerate(titles));
 }
 
 }  // namespace
+
+analysis::Gaps gaps_in_summary(const cluster::ClusterView& view, Monotonic now) {
+    analysis::Gaps gaps;
+    const auto elects_by = view.druid ? view.druid->discovery_type() : "";
+    if (!view.zookeeper && (elects_by.empty() || elects_by == "curator"))
+        gaps.push_back({"ZooKeeper", Remedy::add_zookeeper});
+    if (!view.metadata) gaps.push_back({"the metadata store", Remedy::add_store});
+    for (const auto& rule : part_rules) {
+        if (view.druid && rule.is_of_druid && !rule.is_watched(view))
+            gaps.push_back({std::string(rule.title), Remedy::list_processes});
+    }
+    if (view.zookeeper &&
+        std::ranges::any_of(view.zookeeper->members, invariants::zookeeper::has_no_list_of_servers))
+        gaps.push_back({"whether all ZooKeeper members list the same servers",
+                        Remedy::upgrade_zookeeper, "before 3.5"});
+    if (view.metadata) add_gap(gaps, analysis::unwatched_failover(*view.metadata));
+    if (view.druid) {
+        add_gaps_of_druid(gaps, view, now);
+    } else {
+        gaps.push_back({"Druid", Remedy::add_druid});
+    }
+    return gaps;
+}
 
 history::PartSet parts_broken_by(const Alert& alert) {
     using namespace invariants::rows;
@@ -496,7 +513,7 @@ Health health_of(const cluster::ClusterView& view,
     if (view.kubernetes && !view.kubernetes->error.empty() && !view.kubernetes->pods.empty())
         health.sentence +=
             " The agent can't read the pods in Kubernetes, and goes on with those that it knows.";
-    health.sentence += what_is_not_watched(health.parts, input);
+    health.sentence += what_is_not_watched(view, now.mono);
     return health;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "alerting/alert.hpp"
+#include "analysis/gap.hpp"
 #include "config/config.hpp"
 #include "history/parts.hpp"
 #include "invariants/evaluation.hpp"
@@ -39,6 +40,10 @@ Health health_of(const cluster::ClusterView& view,
                  const std::vector<invariants::EvaluatedInvariant>& evaluated,
                  const std::vector<invariants::Headroom>& headroom,
                  const std::vector<alerting::Alert>& alerts, Instant now);
+
+/// What `Health::sentence` names as not watched. A refused check is not among these, because an
+/// alert tells of it. gaps/gap_list.hpp has the whole list.
+analysis::Gaps gaps_in_summary(const cluster::ClusterView& view, Monotonic now);
 
 /// The parts that the fault of this alert breaks.
 history::PartSet parts_broken_by(const alerting::Alert& alert);

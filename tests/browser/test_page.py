@@ -132,9 +132,9 @@ class WhatIsWrong(unittest.TestCase):
 
     def test_what_may_not_be_asked_is_told_with_its_remedy(self):
         with page_of("refused") as (page, _):
-            told = page.text("#refused li")
-            self.assertIn("zk3:2181: conf", told)
-            self.assertIn("4lw.commands.whitelist", told)
+            told = page.text("#gaps li")
+            self.assertIn("zk3:2181", told)
+            self.assertIn("4lw.commands.whitelist", page.text("#gaps code"))
 
 
 # What the browser tells a page whose tab is in the background. Without a window, Chromium shows every tab.

@@ -109,7 +109,11 @@ std::string discover() {
             found.processes.push_back(
                 {.role = role, .host = host + std::to_string(number), .plaintext_port = port});
     }
-    return yaml_of(found, "production");
+    auto draft = draft_of(found, "production");
+    const Failure no_password{Reason::authentication, {}, {}, "no password supplied"};
+    draft.gaps = {watch::gap_of_node(Tier::metadata, "pg-vip:5432", no_password, draft)};
+    draft.metadata_store.reset();
+    return yaml_of(found, draft);
 }
 
 boost::json::value ok_to_stop(std::string_view node) {

@@ -108,7 +108,7 @@ class Whole(Audited):
         told = druidwatch("discover", address, "--cluster.name=found")
         self.assertEqual(told.returncode, 0, told.stderr)
         print(told.stdout, flush=True)
-        self.assertEqual(told.stderr, "")
+        self.assertRegex(told.stderr, r"^Not watched.*\n  - The metadata store .*password")
         for broker in self.cluster.brokers:
             self.assertIn(f"#   {broker.url}\n", told.stdout)
         for master in self.cluster.masters:
@@ -120,9 +120,9 @@ class Whole(Audited):
         # Fills in what the operator must add, as the comments in the file say: the standby and the password.
         words = "dbname=druid user=druidwatch"
         nodes = ", ".join(f'"host=127.0.0.1 port={node.port} {words}"' for node in self.cluster.replication.nodes)
-        text, found = re.subn(r"nodes: \[.*\]", f"nodes: [{nodes}]", told.stdout)
+        text, found = re.subn(r"nodes: \[.*\]", f"nodes: [{nodes}]", re.sub(r"(?m)^#(    \w|      )", r"\1", told.stdout))
         self.assertEqual(found, 1)
-        text = text.replace("# password_file: /etc/druidwatch/metadata.password", f"password_file: {password_file(self.cluster.root)}")
+        text = text.replace("password_file: /etc/druidwatch/metadata.password", f"password_file: {password_file(self.cluster.root)}")
         path = self.file("found.yml", text)
         for content in (told.stdout, text):
             path.write_text(content)

@@ -1,9 +1,13 @@
 """Runs the agent and its commands on a real Druid with logins, with exactly the rights that docs/druid.md advises."""
 import json
 import re
+import subprocess
 import unittest
 
+import yaml
+
 from lab import ask, logins, ok_to_stop, wait
+from lab.agent import default_binary, password_file
 from lab.ingestion import API
 from stage import troubles
 from with_logins import STREAM, WithLogins
@@ -102,6 +106,61 @@ class DruidLogins(WithLogins):
         self.assertEqual(self.view()["parts"]["ingestion"], "not_watched")
         self.assertEqual(troubles(self.agent.alerts(state="firing")), [])
         self.assertRegex(self.output_of("check", f"--config.file={self.agent.config_file}"), r"Not watched: [^.]*ingestion")
+
+
+class PrintedRemedies(WithLogins):
+    """A new user does only what the commands print. The user adds only what no server tells: addresses and a password."""
+
+    def printed(self, *arguments):
+        done = subprocess.run([default_binary(), *arguments], capture_output=True, text=True, check=False)
+        print(done.stderr, flush=True)
+        return done
+
+    def grant(self, remedy):
+        for one in map(json.loads, re.findall(r'`({"resource".*?)`', remedy)):
+            self.rights.append(logins.Right(one["action"], one["resource"]["type"], one["resource"]["name"]))
+        self.cluster.logins.allow(*self.rights)
+
+    def follow(self, remedy, file):
+        print(remedy, flush=True)
+        code = re.findall("`(.*?)`", remedy)
+        if code[0].startswith('{"resource"'):
+            self.grant(remedy)
+        elif code[0].startswith("CREATE ROLE"):
+            self.cluster.replication.first.query(code[0])
+            file |= yaml.safe_load(code[1])
+            file["metadata_store"]["password_file"] = str(password_file(self.cluster.root, "SECRET", "new.password"))
+        elif code[1] == "nodes":
+            (given,) = file[code[0]]["nodes"]
+            file[code[0]]["nodes"] = [re.sub(r"port=\d+", f"port={node.port}", given) for node in self.cluster.replication.nodes]
+        else:
+            file[code[0]] |= yaml.safe_load(code[1].replace("URL", self.cluster.balancer.url))
+
+    def test_they_lead_from_no_rights_to_an_empty_list(self):
+        self.rights = []
+        self.cluster.logins.allow()
+        self.cluster.replication.first.query("DROP ROLE druidwatch")
+        path = self.cluster.root / "user.yml"
+        path.write_text(json.dumps({"basic_auth": self.cluster.logins.section()}))
+        discover = "discover", self.cluster.routers[0].url, f"--http.config.file={path}"
+        refused = self.printed(*discover)
+        self.assertEqual((refused.returncode, refused.stdout), (1, ""))
+        self.grant(refused.stderr)
+        config = yaml.safe_load(self.printed(*discover).stdout)
+
+        def gaps():
+            path.write_text(json.dumps(config))
+            return json.loads(self.printed("audit", f"--config.file={path}", "--format=json").stdout)["clusters"][0]["not_watched"]
+
+        for _ in range(3):  # a remedy may show the next gap
+            for gap in gaps():
+                self.follow(gap["remedy"], config["clusters"][0])
+        self.assertEqual(gaps(), [])
+        self.assertCountEqual(self.rights, logins.OF_THE_MANUAL)
+        self.agent = self.cluster.agent(json.dumps(config)).start().await_ready()
+        self.await_reading()
+        wait.until(lambda: set(self.view()["parts"].values()) == {"proved"}, ALL_ASKED_SECONDS, "each part is proved", poll=1)
+        self.assertEqual(self.view()["not_watched"], [])
 
 
 class HiddenAuthorizer(WithLogins):

@@ -29,8 +29,9 @@ class FirstLook(unittest.TestCase):
         ensemble = Ensemble(self.lab, 3)
         ensemble.start()
         ensemble.await_ready()
+        closed = f"127.0.0.1:{self.lab.port('database')}"
         properties = {"druid.zk.service.host": ensemble.connect_string, "druid.metadata.storage.type": "postgresql",
-                      "druid.metadata.storage.connector.connectURI": f"jdbc:postgresql://127.0.0.1/druid?password={PASSWORD}"}
+                      "druid.metadata.storage.connector.connectURI": f"jdbc:postgresql://{closed}/druid?password={PASSWORD}"}
         druid = self.druid(properties)
         druid.announce(ensemble.await_leader())
         (self.lab.folder("conf") / "common.runtime.properties").write_text("".join(f"{k} : {v}\r\n" for k, v in properties.items()))
@@ -38,7 +39,7 @@ class FirstLook(unittest.TestCase):
         for address in (router, druid.brokers[0], ensemble.members[0].address, "conf"):
             self.assertRegex(self.says(0, "check", address), "^DRUID OK - druid is healthy.*1 ZooKeeper member")
         for address in ("conf", router.removeprefix("http://")):
-            self.assertIn("kind: postgresql", self.says(0, "discover", address))
+            self.assertRegex(self.says(0, "discover", address), rf"(?s)\n    zookeeper:.*\n# +kind: postgresql.*{closed}.*refused")
 
         druid.lead("")
         for member in ensemble.members[:2]:
@@ -90,6 +91,17 @@ class FirstLook(unittest.TestCase):
             f"basic_auth: {{username: monitor, password_file: password}}\ntls_config: {{ca_file: {authority.pem}}}")
         self.says(0, "check", router, "--http.config.file=login/http.yml")
         (self.lab.root / "found.yml").write_text(self.says(0, "discover", router, "--http.config.file=login/http.yml"))
+        self.says(0, "check", "--config.file=found.yml")
+
+    def test_a_shared_certificate_needs_its_name(self):
+        authority = Authority(self.lab)
+        druid = self.druid({"druid.discovery.type": "k8s"}, tls=authority.sign("druid", addresses="DNS:shared"))
+        arguments = f"https://127.0.0.1:{druid.tls_ports[druid.routers[0]]}", "--http.config.file=http.yml"
+        (self.lab.root / "http.yml").write_text(f"tls: {{ca_file: {authority.pem}}}")
+        self.assertRegex(told := self.says(3, "check", *arguments), "but for shared.*server_name")
+        self.assertNotIn("ca_file", told)
+        (self.lab.root / "http.yml").write_text(f"tls: {{ca_file: {authority.pem}, server_name: shared}}")
+        (self.lab.root / "found.yml").write_text(self.says(0, "discover", *arguments))
         self.says(0, "check", "--config.file=found.yml")
 
 

@@ -152,7 +152,7 @@ class Closed(EnsembleStage):
 
     def test_older_versions_are_watched_by_what_they_can_tell(self):
         self.all_is_known("3.5")
-        self.all_is_known("3.4", but=("MemberForeign", "MemberRemoved"))  # members of version 3.4 do not tell who the others are
+        self.all_is_known("3.4")
 
 
 if __name__ == "__main__":

@@ -16,9 +16,11 @@ list(TRANSFORM net REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/net/\\0.cpp")
 set_source_files_properties(${net} PROPERTIES UNITY_GROUP net)
 
 # The rest of the library druidwatch_cli needs the real network.
-set(check first_view nagios terminal)
+set(check first_view gap_text nagios terminal
+          discover/address discover/conf_folder discover/draft discover/java_properties discover/members
+          discover/search discover/tree discover/trial discover/yaml)
 list(TRANSFORM check REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/cli/\\0.cpp")
-set_source_files_properties(${check} PROPERTIES UNITY_GROUP scenario)
+set_source_files_properties(${check} PROPERTIES UNITY_GROUP commands)
 
 add_executable(simulate ${sources} ${net} ${check})
 set_target_properties(simulate PROPERTIES UNITY_BUILD_MODE GROUP RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
@@ -34,7 +36,8 @@ add_test(NAME simulation COMMAND simulate)
 add_test(NAME simulation_scenarios COMMAND simulate ${PROJECT_SOURCE_DIR}/tests/scenarios)
 add_test(NAME simulation_promises COMMAND simulate --promises)
 add_test(NAME simulation_visitors COMMAND simulate --visitors)
+add_test(NAME simulation_discover COMMAND simulate --discover --seeds 120)
 add_test(NAME simulation_files COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_files.py $<TARGET_FILE:simulate>)
-set_tests_properties(simulation simulation_files simulation_scenarios simulation_promises simulation_visitors
+set_tests_properties(simulation simulation_discover simulation_files simulation_scenarios simulation_promises simulation_visitors
                      PROPERTIES LABELS simulation TIMEOUT 600)
 set_tests_properties(simulation simulation_scenarios PROPERTIES PROCESSORS 2)

@@ -9,7 +9,9 @@ namespace druidwatch::simulation {
 namespace {
 
 config::Config config_of(const World& world) {
-    auto config = read_config(file_of(world.setup, world.servers, world.edition_of_file));
+    auto config = read_config(world.agent.file.empty()
+                                  ? file_of(world.setup, world.servers, world.edition_of_file)
+                                  : world.agent.file);
     if (!config) throw std::runtime_error("the agent refuses its file: " + config.error());
     return *std::move(config);
 }

@@ -6,6 +6,7 @@
 
 #include <fmt/ranges.h>
 
+#include "simulation/first_start.hpp"
 #include "simulation/scenario/seeds.hpp"
 #include "simulation/story.hpp"
 
@@ -119,6 +120,23 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& opti
         "\n{} of {} seeds had a mistake. {} simulated hours took {} s of CPU time.\n", failed,
         count, tally.played / 1h, cpu_seconds());
     return failed == 0 && has_demanded_all && keeps_shares;
+}
+
+bool play_first_starts(std::uint64_t first, std::uint64_t count, const RunOptions& options,
+                       std::ostream& out) {
+    std::mutex output;
+    std::size_t files = 0;
+    const auto failed = count_failures(count, options, [&](std::size_t i) {
+        const auto [has_file, mistake, story] = play_first_start(first + i);
+        const std::lock_guard lock(output);
+        files += has_file ? 1 : 0;
+        if (options.tells_stories) out << fmt::format("# seed {}\n{}", first + i, story);
+        if (!mistake.empty()) out << fmt::format("seed {}: {}\n", first + i, mistake) << std::flush;
+        return mistake.empty();
+    });
+    out << fmt::format("{} of {} seeds had a mistake. {} got a file. They took {} s of CPU time.\n",
+                       failed, count, files, cpu_seconds());
+    return failed == 0;
 }
 
 }  // namespace druidwatch::simulation

@@ -37,9 +37,10 @@ options::options_description flags() {
         ("print", options::value<std::uint64_t>(), "print the scenario of this seed")       //
         ("story", options::value<std::uint64_t>(), "tell all that happens with this seed")  //
         ("jobs", number(std::max(1U, std::thread::hardware_concurrency())),
-         "how many to play at once")                        //
-        ("fail-fast", "stop at the first failure")          //
-        ("promises", "check the promised times of alerts")  //
+         "how many to play at once")                                        //
+        ("fail-fast", "stop at the first failure")                          //
+        ("promises", "check the promised times of alerts")                  //
+        ("discover", "let the seeds draw healthy clusters for `discover`")  //
         ("visitors", "count what /probe and ok-to-stop cost Druid");
     return known;
 }
@@ -60,6 +61,8 @@ bool run(const options::variables_map& given) {
                                  .lists_alerts = given.contains("alerts")};
     if (given.contains("promises"))
         return check_promises(std::cout) && are_allowances_documented(std::cout);
+    if (given.contains("discover"))
+        return play_first_starts(number("first"), number("seeds"), run_options, std::cout);
     if (given.contains("visitors")) return check_visitors(std::cout);
     if (given.contains("print") || given.contains("story")) {
         const bool tells_story = given.contains("story");

@@ -89,11 +89,32 @@ ApiRefusal read_refusal(const json::object& object) {
             text_of(object, "remedy")};
 }
 
+/// An older agent tells only the refused questions. A host without an address refuses each one.
+std::vector<ApiGap> read_gaps(const json::object& cluster,
+                              const std::vector<ApiRefusal>& refusals) {
+    std::vector<ApiGap> gaps;
+    if (const auto* listed = cluster.if_contains("not_watched")) {
+        for (const auto& gap : listed->as_array()) {
+            if (!gap.at("nodes").as_array().empty())
+                gaps.push_back(
+                    {text_of(gap.as_object(), "what"), text_of(gap.as_object(), "remedy")});
+        }
+        return gaps;
+    }
+    for (const auto& refusal : refusals) {
+        auto what = refusal.node + ": " + refusal.said;
+        if (std::ranges::count(gaps, what, &ApiGap::what) == 0)
+            gaps.push_back({std::move(what), refusal.remedy});
+    }
+    return gaps;
+}
+
 ApiCluster read_cluster(const json::object& object) {
     ApiCluster cluster{.name = text_of(object, "name"),
                        .sentence = text_of(object, "sentence"),
                        .tiers = each_of(object, "tiers", read_tier),
                        .refusals = each_of(object, "refused_questions", read_refusal)};
+    cluster.gaps = read_gaps(object, cluster.refusals);
     if (object.contains("supervisors"))
         cluster.supervisors = each_of(object, "supervisors", read_supervisor);
     if (const auto& healthy = object.at("stands"); !healthy.is_null()) {

@@ -95,6 +95,12 @@ struct ApiRefusal {
     std::string remedy;
 };
 
+/// Something that is not watched.
+struct ApiGap {
+    std::string what;
+    std::string remedy;
+};
+
 struct ApiCluster {
     std::string name;
     std::optional<bool> healthy;
@@ -103,6 +109,7 @@ struct ApiCluster {
     std::vector<ApiUnknown> unknowns;
     std::vector<ApiRefusal> refusals;
     std::vector<ApiSupervisor> supervisors{};
+    std::vector<ApiGap> gaps{};  ///< only those that nodes show
 };
 
 /// An Alertmanager that does not take what is sent to it.

@@ -6,6 +6,7 @@
 
 #include "cluster/evidence.hpp"
 #include "stopping/answer.hpp"
+#include "watch/gaps/gap_list.hpp"
 
 namespace druidwatch::cli::auditing {
 
@@ -35,7 +36,8 @@ struct ClusterAudit {
     std::string cluster;
     std::vector<Finding> findings;
     std::vector<stopping::Part>
-        losses{};  ///< of each host and zone; they don't change the exit status
+        losses{};           ///< of each host and zone; they don't change the exit status
+    watch::GapList gaps{};  ///< nor do these
 
     std::size_t count(Compliance compliance) const;
 };

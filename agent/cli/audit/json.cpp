@@ -33,7 +33,8 @@ json::object object_of(const ClusterAudit& audit) {
             {"broken", audit.count(Compliance::broken)},
             {"unknown", audit.count(Compliance::unknown)},
             {"sentences", std::move(requirements)},
-            {"losses", std::move(losses)}};
+            {"losses", std::move(losses)},
+            {"not_watched", exporters::gaps_json(audit.gaps)}};
 }
 
 }  // namespace

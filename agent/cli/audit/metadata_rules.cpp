@@ -44,7 +44,7 @@ std::string who_promotes(const cluster::MetadataView& view) {
         return "repmgrd would promote it if repmgr.conf has failover=automatic, which the agent "
                "can't see.";
     if (view.manager == external) return "Something else does the failover, which is not watched.";
-    if (analysis::unwatched_failover(view).empty()) return "The nodes fail over by themselves.";
+    if (!analysis::unwatched_failover(view)) return "The nodes fail over by themselves.";
     return "No failover manager is known, so failover is not watched.";
 }
 

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "base/utf8.hpp"
+#include "cli/gap_text.hpp"
 
 namespace druidwatch::cli::auditing {
 namespace {
@@ -76,7 +77,7 @@ std::string text_of(const ClusterAudit& audit) {
     }
     if (!audit.losses.empty()) text += "\nDoes the cluster survive the loss of a host or a zone?\n";
     for (const auto& loss : audit.losses) text += text_of(loss);
-    return text;
+    return text + '\n' + gap_text(audit.gaps);
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ int audit(const Options& options) {
         for (const auto& line : startup.error()) fmt::print(stderr, "{}\n", line);
         return 3;
     }
-    for (const auto& gap : startup->gaps) print_message(gap);
+    for (const auto& obstacle : startup->obstacles) print_message(obstacle);
     const auto snapshot = access.look(*startup, watch::Purpose::command, nothing_is_unclear);
     if (const auto lack = lack_of_quickstart(options, *snapshot); !lack.empty()) {
         print_message(lack);
@@ -36,6 +36,7 @@ int audit(const Options& options) {
     for (std::size_t i = 0; i < answers.size(); ++i) {
         audits.push_back(
             auditing::audit_cluster(snapshot->clusters[i], answers[i], snapshot->taken.mono));
+        audits.back().gaps = gaps_of(*snapshot, snapshot->clusters[i]);
     }
     for (auto& loss : access.await(access.adviser().advise_on_losses()))
         std::ranges::find(audits, loss.cluster, &auditing::ClusterAudit::cluster)

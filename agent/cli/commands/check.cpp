@@ -32,7 +32,7 @@ int check(const Options& given) {
     const auto seen = access.look(*startup, watch::Purpose::check, nothing_is_unclear);
     const auto lack = lack_of_quickstart(options, *seen);
     auto result = lack.empty() ? nagios_result(*seen) : nagios_unknown({lack});
-    for (const auto& gap : startup->gaps) result.text += "not found: " + gap + "\n";
+    for (const auto& obstacle : startup->obstacles) result.text += "not found: " + obstacle + "\n";
     result.text += describe_config(options) + "\n";
     return tell(result);
 }

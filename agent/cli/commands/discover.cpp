@@ -2,13 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "base/utf8.hpp"
 #include "cli/cluster_access.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/discover/search.hpp"
-#include "cli/discover/yaml.hpp"
+#include "cli/discover/trial.hpp"
+#include "cli/gap_text.hpp"
 #include "cli/terminal.hpp"
-#include "config/load.hpp"
 
 namespace druidwatch::cli {
 
@@ -25,16 +24,14 @@ int discover(const Options& options) {
     }
     ClusterAccess access(options);
     const auto found = discovering::search(access.gates(), *address, options.address, *login);
-    for (const auto& gap : found.gaps) print_message(fmt::format("{}; {}", gap.what, gap.remedy));
-    if (found.is_empty()) return 1;
-    const auto text = as_utf8(discovering::yaml_of(found, options.cluster_name.value_or("druid")));
-    fmt::print("{}", text);
-    // This fails if a name from the network is not valid, for example.
-    const auto loaded = config::parse_config(text, "the configuration");
-    if (loaded) return 0;
-    for (const auto& error : loaded.error())
-        fmt::print(stderr, "{}\n", without_control_characters(to_string(error)));
-    return 1;
+    const auto tried = access.await(
+        try_out(access.gates(), found, login->secrets, options.cluster_name.value_or("druid")));
+    for (const auto& remark : tried.remarks) print_message(remark);
+    fmt::print("{}", tried.text);
+    // The file ends with the same list.
+    const bool is_list_visible = !tried.text.empty() && output_is_terminal();
+    if (!tried.gaps.empty() && !is_list_visible) fmt::print(stderr, "{}", gap_text(tried.gaps));
+    return tried.text.empty() ? 1 : 0;
 }
 
 }  // namespace druidwatch::cli

@@ -98,7 +98,7 @@ int run(const Options& given) {
     if (!check_descriptors(startup->config, log)) return 1;
     for (const auto& warning : options.warnings) log.warn(warning);
     for (const auto& warning : startup->warnings) log.warn(warning);
-    for (const auto& gap : startup->gaps) log.warn(gap);
+    for (const auto& obstacle : startup->obstacles) log.warn(obstacle);
     if (is_url_guessed && !startup->config.alerting.alertmanagers.empty() &&
         may_not_open_elsewhere(options)) {
         log.info("the links in alerts may not open on other machines: set --web.external-url",

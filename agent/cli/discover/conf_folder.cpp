@@ -75,10 +75,10 @@ config::Parsed<ConfFile> read_conf_file(const std::string& path) {
     boost::json::object all;
     for (const auto& [key, value] : values) all[key] = value;
     ConfFile file{.path = path, .properties = cluster::properties_of(all)};
-    for (const auto& error : unread) file.gaps.push_back({error, "its keys are not used"});
+    for (const auto& error : unread) file.obstacles.push_back({error, "its keys are not used"});
     for (const auto* key : needed_properties) {
         if (values[key].contains("${"))
-            file.gaps.push_back(
+            file.obstacles.push_back(
                 {fmt::format("{}: {} has a variable, and only Druid knows its value", path, key),
                  "start with the URL of a Router or a master"});
     }

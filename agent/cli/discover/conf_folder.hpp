@@ -11,7 +11,7 @@ namespace druidwatch::cli::discovering {
 struct ConfFile {
     std::string path;
     cluster::DruidProperties properties;
-    std::vector<Gap> gaps;
+    std::vector<Obstacle> obstacles;
 };
 
 /// Whether the file names no ZooKeeper, or that of Druid's examples. Then Druid may get the real

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,11 +13,14 @@
 namespace druidwatch::cli::discovering {
 
 /// Something that could not be found out, and what a person can do about it.
-struct Gap {
+struct Obstacle {
     std::string what;
     std::string remedy;
+    bool is_failed_request = false;
 
-    bool operator==(const Gap&) const = default;
+    std::string text() const { return what + "; " + remedy; }
+
+    bool operator==(const Obstacle&) const = default;
 };
 
 /// A Druid process, and the properties that it reported.
@@ -36,13 +40,19 @@ struct Found {
     /// The process whose properties are used; a master if one answered.
     std::optional<ProcessProperties> properties_from{};
     std::vector<cluster::Announcement> processes{};
-    std::vector<Gap> gaps{};
+    std::vector<Obstacle> obstacles{};
     bool reaches_zookeeper = false;  ///< a member has replied in any way, or its host has refused
     config::Client client{};         ///< how Druid was asked
     /// The process with which the search began, and its roles as Druid announces them.
     std::string first_url{};
     std::vector<std::string> first_roles{};
 
+    bool began_with(std::string_view role) const {
+        return std::ranges::count(first_roles, role) > 0;
+    }
+    bool may_use_zookeeper() const {
+        return !properties_from || properties_from->properties.discovery == "curator";
+    }
     bool is_empty() const {
         return asked_members.empty() && !properties_from && processes.empty() &&
                first_roles.empty();

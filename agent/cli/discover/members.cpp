@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "cli/discover/address.hpp"
+#include "watch/gaps/suggested_sections.hpp"
 
 namespace druidwatch::cli::discovering {
 namespace {
@@ -23,7 +23,7 @@ std::vector<Endpoint> by_client_address(const cluster::Membership& membership,
         auto client = parse_endpoint(server.client);
         if (!client || client->port == 0) return {};
         if (is_any_host(client->host)) client->host = host_of(server.address);
-        endpoints.push_back(as_seen_from_here(*std::move(client), to_string(asked)));
+        endpoints.push_back(watch::as_seen_from_here(*std::move(client), to_string(asked)));
     }
     return endpoints;
 }
@@ -43,12 +43,6 @@ std::vector<Endpoint> by_usual_port(const cluster::Membership& membership, const
 
 }  // namespace
 
-Endpoint as_seen_from_here(Endpoint reported, const std::string& reporter) {
-    const auto at = parse_endpoint(reporter);
-    if (at && is_loopback(reported.host)) reported.host = at->host;
-    return reported;
-}
-
 Members members_of(const Found& found) {
     const bool reported = found.membership && !found.membership->servers.empty();
     const std::size_t voters = reported ? found.membership->servers.size() : 0;
@@ -57,16 +51,10 @@ Members members_of(const Found& found) {
         auto members = by_client_address(*found.membership, asked.front());
         if (!members.empty()) return {std::move(members), to_string(asked.front()), voters};
     }
-    if (found.properties_from) {
-        if (auto named = parse_ensemble(found.properties_from->properties.zookeeper)) {
-            for (auto& one : named->members) {
-                one = as_seen_from_here(std::move(one), found.properties_from->node);
-            }
-            if (named->members.size() >= voters) {
-                return {std::move(named->members),
-                        "druid.zk.service.host of " + found.properties_from->node, voters};
-            }
-        }
+    if (const auto& from = found.properties_from) {
+        auto named = watch::suggested_zookeeper(from->properties, from->node);
+        if (named && named->ensemble.size() >= voters)
+            return {std::move(named->ensemble), "druid.zk.service.host of " + from->node, voters};
     }
     if (reported && !asked.empty()) {
         auto members = by_usual_port(*found.membership, asked.front());

@@ -15,8 +15,4 @@ struct Members {
 /// all of them; else the addresses that Druid's masters use; else the members that were asked.
 Members members_of(const Found& found);
 
-/// Replaces localhost by the host of `reporter` (host:port): what a process calls localhost is its
-/// own host.
-Endpoint as_seen_from_here(Endpoint reported, const std::string& reporter);
-
 }  // namespace druidwatch::cli::discovering

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/discover/members.hpp"
+#include "base/text.hpp"
 #include "cli/discover/tree.hpp"
 #include "cluster/discovery/discovery.hpp"
 #include "cluster/druid/answers.hpp"
@@ -13,6 +13,8 @@
 #include "cluster/probe_status.hpp"
 #include "probes/zookeeper/member.hpp"
 #include "probes/zookeeper/member_answers.hpp"
+#include "watch/gaps/remedies.hpp"
+#include "watch/gaps/suggested_sections.hpp"
 #include "watch/reload/credentials.hpp"
 
 namespace druidwatch::cli::discovering {
@@ -65,14 +67,14 @@ class Search {
 
   private:
     net::Task<void> from_file(ConfFile file) {
-        found_.gaps = file.gaps;
+        found_.obstacles = file.obstacles;
         found_.properties_from = ProcessProperties{file.path, file.properties};
         co_await search_its_zookeeper(file.properties);
         if (!has_default_zookeeper(file) || !found_.asked_members.empty() ||
             has_member_without_quorum_)
             co_return;
         found_.properties_from.reset();
-        found_.gaps = {
+        found_.obstacles = {
             {file.path +
                  " has only Druid's default for ZooKeeper, and nothing answers at localhost:2181",
              "give the URL of a Router, or the files that Druid runs with: its image has them in "
@@ -83,7 +85,7 @@ class Search {
     net::Task<void> try_as_process(Endpoint endpoint) {
         const auto url = (found_.client.tls ? "https://" : "http://") + to_string(endpoint);
         if (!co_await is_healthy(url)) co_return;
-        found_.gaps.clear();
+        found_.obstacles.clear();
         co_await from_process(url);
     }
 
@@ -104,8 +106,9 @@ class Search {
             found_.first_roles = {"ROUTER"};
             co_return;
         }
-        const auto status = brokers.error().http_status;
-        if (status == 0 || status == 401 || status == 403) co_return;  // it may be a Router
+        if (brokers.error().http_status == 0 ||
+            watch::is_matter_of_settings(brokers.error().reason))
+            co_return;  // it may be a Router
         for (const auto& [role, request, parse] : role_questions) {
             if (co_await ask(url, request, parse)) found_.first_roles.emplace_back(role);
         }
@@ -118,12 +121,12 @@ class Search {
         if (reported) {
             found_.properties_from = ProcessProperties{address_of_url(url), *reported};
         } else if (reported.error().http_status == 0) {
-            gap(reported.error(),
+            note_failure_of_druid(
+                reported.error(),
                 "check the address, or start with another process or with a ZooKeeper member");
             co_return;
         } else {
-            gap(reported.error(),
-                "start with a ZooKeeper member, or allow READ on the resource CONFIG");
+            note_failure_of_druid(reported.error(), "start with a ZooKeeper member");
         }
         co_await ask_roles(url);
         if (reported) co_await search_its_zookeeper(*reported);
@@ -134,12 +137,12 @@ class Search {
         if (properties.discovery != by_zookeeper || properties.zookeeper.empty()) co_return;
         auto ensemble = parse_ensemble(properties.zookeeper);
         if (!ensemble) {
-            gap("druid.zk.service.host is not a list of host:port",
-                "start with a ZooKeeper member");
+            note("druid.zk.service.host is not a list of host:port",
+                 "start with a ZooKeeper member");
             co_return;
         }
         for (auto& member : ensemble->members) {
-            member = as_seen_from_here(std::move(member), found_.properties_from->node);
+            member = watch::as_seen_from_here(std::move(member), found_.properties_from->node);
         }
         auto path = properties.base_path.empty() ? "" : ensemble->chroot + properties.base_path;
         co_await from_zookeeper(*std::move(ensemble), std::move(path));
@@ -150,7 +153,7 @@ class Search {
         auto why = co_await ask_membership(ensemble.members);
         net::ZooKeeperSession session(loop_, ensemble.members, session_timeout);
         const bool talks = co_await read_config(session);
-        if (!found_.membership) std::ranges::move(why, std::back_inserter(found_.gaps));
+        if (!found_.membership) std::ranges::move(why, std::back_inserter(found_.obstacles));
         lacks_quorum_ = !talks && has_member_without_quorum_;
         if (!talks) co_return;
         if (base_path.empty()) {
@@ -159,7 +162,8 @@ class Search {
         if (base_path.empty()) co_return;
         auto announced = co_await read_announcements(session, base_path, loop_.in(whole_tree));
         if (!announced) {
-            gap(to_string(announced.error()),
+            note_failure(
+                announced.error(),
                 "if ACLs protect Druid's znodes, add zookeeper.digest to the configuration");
             co_return;
         }
@@ -174,8 +178,8 @@ class Search {
     }
 
     /// Asks the members for their ensemble. If none of them tells it, returns the reasons.
-    net::Task<std::vector<Gap>> ask_membership(std::vector<Endpoint> members) {
-        std::vector<Gap> why;
+    net::Task<std::vector<Obstacle>> ask_membership(std::vector<Endpoint> members) {
+        std::vector<Obstacle> why;
         for (const auto& endpoint : members) {
             const probes::zookeeper::Member member{.endpoint = endpoint};
             auto said = co_await probes::zookeeper::send_command(loop_, member, "conf",
@@ -185,7 +189,7 @@ class Search {
                 found_.reaches_zookeeper = true;
                 found_.asked_members = {endpoint};
                 found_.membership = *std::move(seen.answer);
-                co_return std::vector<Gap>{};
+                co_return std::vector<Obstacle>{};
             }
             auto failure = seen.answer.error();
             has_member_without_quorum_ |= failure.reason == Reason::unavailable;
@@ -197,7 +201,8 @@ class Search {
             why.push_back({to_string(failure),
                            "check that it runs, and set "
                            "4lw.commands.whitelist=srvr,mntr,conf,ruok. If its port uses TLS, add "
-                           "zookeeper.tls to the configuration"});
+                           "zookeeper.tls to the configuration",
+                           true});
         }
         co_return why;
     }
@@ -207,7 +212,7 @@ class Search {
     net::Task<bool> read_config(net::ZooKeeperSession& session) {
         auto node = co_await session.get(std::string(config_path), false, loop_.in(question));
         if (!node) {
-            gap(to_string(node.error()), "start with another member, or with a master's URL");
+            note_failure(node.error(), "start with another member, or with a master's URL");
             co_return false;
         }
         if (found_.membership || !*node) co_return true;
@@ -220,12 +225,12 @@ class Search {
     net::Task<std::string> choose_base_path(net::ZooKeeperSession& session, std::string root) {
         auto paths = co_await find_base_paths(session, std::move(root), loop_.in(whole_tree));
         if (!paths) {
-            gap(to_string(paths.error()), "start with another member, or with a master's URL");
+            note_failure(paths.error(), "start with another member, or with a master's URL");
             co_return std::string{};
         }
         if (paths->empty()) {
-            gap("no process of Druid is announced in this ZooKeeper",
-                "check that Druid runs, and start with a master's URL");
+            note("no process of Druid is announced in this ZooKeeper",
+                 "check that Druid runs, and start with a master's URL");
             co_return std::string{};
         }
         found_.other_base_paths.assign(paths->begin() + 1, paths->end());
@@ -254,7 +259,8 @@ class Search {
             why.push_back(reported.error());
         }
         for (const auto& failure : why)
-            gap(failure,
+            note_failure_of_druid(
+                failure,
                 "copy the metadata store from druid.metadata.storage.connector.* of a master");
     }
 
@@ -284,7 +290,7 @@ class Search {
             found_.processes = std::move(listed->processes);
             std::erase_if(found_.processes, [](const auto& one) { return one.role == "PEON"; });
         } else {
-            gap(listed.error(), "start with the URL of a Coordinator");
+            note_failure_of_druid(listed.error(), "start with the URL of a Coordinator");
         }
     }
 
@@ -296,22 +302,24 @@ class Search {
         co_return std::move(seen.answer);
     }
 
-    void gap(Failure failure, std::string remedy) {
+    /// `otherwise` is the remedy unless a login, a permission or a key of TLS is missing.
+    void note_failure_of_druid(Failure failure, std::string otherwise) {
+        if (cluster::probe_status_of(failure.reason) != cluster::ProbeStatus::not_allowed &&
+            failure.reason != Reason::expired)
+            return note_failure(failure, std::move(otherwise));
         // The usual text names a key of the configuration, but there is none.
-        if (failure.http_status == 401) {
-            failure.answer = "HTTP 401";
-            remedy =
-                "give a login that Druid accepts, in the file of --http.config.file: `basic_auth: "
-                "{username: USER, password_file: FILE}`";
-        } else if (failure.reason == Reason::tls) {
-            remedy = "set TLS in the file of --http.config.file: `tls_config: {ca_file: FILE}`";
-        }
-        if (std::ranges::count(found_.gaps, remedy, &Gap::remedy) == 0)
-            gap(to_string(failure), std::move(remedy));
+        if (failure.http_status != 0) failure.answer = fmt::format("HTTP {}", failure.http_status);
+        auto remedy = watch::remedy_at_druid(failure, "the file of --http.config.file");
+        note_failure(failure, lower_case(remedy.substr(0, 1)) + remedy.substr(1));
     }
 
-    void gap(std::string what, std::string remedy) {
-        found_.gaps.push_back({std::move(what), std::move(remedy)});
+    void note_failure(const Failure& failure, std::string remedy) {
+        if (std::ranges::count(found_.obstacles, remedy, &Obstacle::remedy) == 0)
+            found_.obstacles.push_back({to_string(failure), std::move(remedy), true});
+    }
+
+    void note(std::string what, std::string remedy) {
+        found_.obstacles.push_back({std::move(what), std::move(remedy)});
     }
 
     probes::Gates& gates_;
@@ -324,19 +332,27 @@ class Search {
 
 }  // namespace
 
-Found search(probes::Gates& gates, const Address& address, std::string begun_with,
-             const HttpConfigFile& login, std::optional<milliseconds> limit) {
-    Found found{.begun_with = std::move(begun_with), .client = login.client};
+net::Task<void> search_into(Found& found, probes::Gates& gates, Address address,
+                            HttpConfigFile login) {
+    found.client = login.client;
     found.client.follow_redirects = false;
     // With `tls`, the agent asks the other processes at their TLS ports, too.
     const auto* process = std::get_if<Process>(&address);
     if (process && process->url.starts_with("https:") && !found.client.tls)
         found.client.tls.emplace();
     Search searching(gates, found, login.secrets);
+    co_await searching.run(address);
+}
+
+Found search(probes::Gates& gates, const Address& address, std::string begun_with,
+             const HttpConfigFile& login, std::optional<milliseconds> limit) {
+    Found found{.begun_with = std::move(begun_with)};
     const auto max_wait = limit.value_or(30s);
-    if (!gates.loop().run_task(searching.run(address), gates.loop().in(max_wait)))
-        found.gaps.push_back({fmt::format("the search took longer than {}", human(max_wait)),
-                              "check which of these addresses answer, and start with one of them"});
+    if (!gates.loop().run_task(search_into(found, gates, address, login),
+                               gates.loop().in(max_wait)))
+        found.obstacles.push_back(
+            {fmt::format("the search took longer than {}", human(max_wait)),
+             "check which of these addresses answer, and start with one of them"});
     return found;
 }
 

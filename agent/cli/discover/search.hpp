@@ -7,8 +7,12 @@
 
 namespace druidwatch::cli::discovering {
 
-/// Asks the address, then the servers that it names. It runs the loop of the gates, at most for
-/// `limit`, or else 30 s. What could not be found out is in `gaps`.
+/// Asks the address, then the servers that it names. If the task is cancelled, `found` has what was
+/// found until then.
+net::Task<void> search_into(Found& found, probes::Gates& gates, Address address,
+                            HttpConfigFile login);
+
+/// Runs that task on the loop of the gates, at most for `limit`, or else 30 s.
 Found search(probes::Gates& gates, const Address& address, std::string begun_with,
              const HttpConfigFile& login, std::optional<milliseconds> limit = {});
 

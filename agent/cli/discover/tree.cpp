@@ -7,7 +7,7 @@
 namespace druidwatch::cli::discovering {
 namespace {
 
-constexpr std::string_view discovery = "/internal-discovery";
+constexpr std::string_view announcements_folder = "/internal-discovery";
 constexpr std::string_view usual = "druid";
 constexpr std::string_view zookeepers_own = "zookeeper";
 /// A tree with more children belongs to another program.
@@ -17,7 +17,7 @@ using Names = std::vector<std::string>;
 
 net::Task<Result<bool>> announces(net::ZooKeeperSession& session, std::string path,
                                   Monotonic deadline) {
-    path += discovery;
+    path += announcements_folder;
     auto names = co_await session.children(std::move(path), false, deadline);
     if (!names) co_return std::unexpected(std::move(names.error()));
     co_return names->has_value();
@@ -63,7 +63,7 @@ net::Task<Result<std::vector<std::string>>> find_base_paths(net::ZooKeeperSessio
 net::Task<Result<std::vector<cluster::Announcement>>> read_announcements(
     net::ZooKeeperSession& session, std::string base_path, Monotonic deadline) {
     std::vector<cluster::Announcement> found;
-    const auto folder = base_path + std::string(discovery);
+    const auto folder = base_path + std::string(announcements_folder);
     auto roles = co_await session.children(folder, false, deadline);
     if (!roles) co_return std::unexpected(std::move(roles.error()));
     for (const auto& role : roles->value_or(Names{})) {

@@ -4,106 +4,54 @@
 #include <sstream>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/utf8.hpp"
 #include "cli/discover/members.hpp"
-#include "cluster/discovery/discovery.hpp"
-#include "cluster/metadata/connect_uri.hpp"
-#include "config/conninfo.hpp"
-#include "config/ensemble.hpp"
+#include "cli/gap_text.hpp"
 #include "config/http_client.hpp"
 #include "config/load.hpp"
+#include "watch/gaps/suggested_sections.hpp"
 
 namespace druidwatch::cli::discovering {
 namespace {
 
-using cluster::ConnectUri;
-
-/// Replaces control characters, so that the text cannot end a comment or a scalar.
-std::string plain(std::string_view text) {
-    std::string line;
-    for (const char c : text) line += static_cast<unsigned char>(c) < ' ' ? '?' : c;
-    return without_control_characters(line);
-}
-
-std::string in_quotes(std::string_view text) {
-    std::string scalar = "\"";
-    for (const char c : plain(text)) {
-        if (c == '"' || c == '\\') scalar += '\\';
-        scalar += c;
-    }
-    return scalar + '"';
-}
-
-std::string list_of(const std::vector<std::string>& items) {
-    std::vector<std::string> scalars;
-    for (const auto& item : items) scalars.push_back(in_quotes(item));
-    return fmt::format("[{}]", fmt::join(scalars, ", "));
-}
+using watch::yaml_list;
+using watch::yaml_text;
 
 /// Collects the lines of the configuration, with their indentation.
 class Writer {
   public:
-    void line(int depth, std::string_view text) {
-        text_ += std::string(static_cast<std::size_t>(2 * depth), ' ') + std::string(text) + "\n";
+    void line(std::size_t depth, std::string_view text) {
+        text_.append(is_left_out_ ? "#" : "").append(2 * depth, ' ').append(text).append("\n");
     }
-    void comment(int depth, std::string_view text) { line(depth, "# " + plain(text)); }
+    void comment(std::size_t depth, std::string_view text) {
+        line(depth, "# " + without_control_characters(text));
+    }
+
+    /// Each line of a section that is left out begins with #.
+    void begin_section(std::string_view name, bool is_left_out) {
+        if (is_left_out)
+            comment(
+                2,
+                "This section does not work yet. The end of this file says why, and what to do.");
+        is_left_out_ = is_left_out;
+        line(2, fmt::format("{}:", name));
+    }
+    void end_section() { is_left_out_ = false; }
+
     std::string take() { return std::move(text_); }
 
   private:
     std::string text_;
+    bool is_left_out_ = false;
 };
 
-bool finds_by_zookeeper(const Found& found) { return !found.base_path.empty(); }
-
-bool began_with(const Found& found, std::string_view role) {
-    return std::ranges::count(found.first_roles, role) > 0;
-}
-
-std::vector<std::string> urls_of(const Found& found, std::string_view role) {
-    std::vector<std::string> urls;
-    for (auto announced : found.processes) {
-        if (announced.role != role) continue;
-        if (const auto first = endpoint_of_url(found.first_url);
-            first && !is_loopback(first->host) && is_loopback(announced.host))
-            announced.host = first->host;
-        const auto process = cluster::process_of(announced, found.client.tls.has_value());
-        if (process && std::ranges::find(urls, process->url) == urls.end()) {
-            urls.push_back(process->url);
-        }
-    }
-    if (urls.empty() && began_with(found, role)) return {found.first_url};
-    std::ranges::sort(urls);
-    return urls;
-}
-
-/// Druid's base path as the announcements showed it, or else as a master tells it.
-std::string base_path_of(const Found& found) {
-    if (!found.base_path.empty() || !found.properties_from) return found.base_path;
-    const auto& reported = found.properties_from->properties;
-    const auto ensemble = config::parse_ensemble(reported.zookeeper);
-    return ensemble && !reported.base_path.empty() ? ensemble->chroot + reported.base_path
-                                                   : std::string{};
-}
-
-/// Returns whether it wrote the section.
-bool write_zookeeper(Writer& out, const Found& found) {
+void write_zookeeper(Writer& out, const Found& found, const config::ZooKeeper& section,
+                     bool is_left_out) {
     const auto members = members_of(found);
-    if (found.properties_from && found.properties_from->properties.discovery != "curator") {
-        out.comment(2, "Druid uses " + found.properties_from->properties.discovery +
-                           " for discovery, not ZooKeeper. So there is no section zookeeper.");
-        return false;
-    }
-    if (members.endpoints.empty()) {
-        out.comment(2, "zookeeper: {ensemble: [zk1:2181, zk2:2181, zk3:2181], base_path: /druid}");
-        return false;
-    }
-    std::vector<std::string> names;
-    for (const auto& endpoint : members.endpoints) names.push_back(to_string(endpoint));
-    out.line(2, "zookeeper:");
+    out.begin_section("zookeeper", is_left_out);
     out.comment(3, "Source: " + members.source + ".");
-    if (members.voters > names.size()) {
+    if (members.voters > section.ensemble.size()) {
         out.comment(3, fmt::format("ZooKeeper counts {} members: add those that are missing here, "
                                    "with their client ports.",
                                    members.voters));
@@ -111,14 +59,11 @@ bool write_zookeeper(Writer& out, const Found& found) {
         out.comment(
             3, "ZooKeeper did not report its members: check that all of them are in this list.");
     }
-    out.line(3, "ensemble: " + list_of(names));
-    if (const auto path = base_path_of(found); !path.empty()) {
-        out.line(3, "base_path: " + in_quotes(path));
-    }
-    for (const auto& other : found.other_base_paths) {
+    out.line(3, "ensemble: " + watch::ensemble_as_yaml(section));
+    if (!section.base_path.empty()) out.line(3, "base_path: " + yaml_text(section.base_path));
+    for (const auto& other : found.other_base_paths)
         out.comment(3, "Another Druid uses " + other + ". Add it as another cluster.");
-    }
-    return true;
+    out.end_section();
 }
 
 /// Cloud SQL is mostly reached by an IP address, which shows nothing.
@@ -130,100 +75,60 @@ bool is_managed(const Endpoint& server) {
     return std::ranges::any_of(marks, [&](auto mark) { return server.host.contains(mark); });
 }
 
-void write_store(Writer& out, const Found& found) {
-    if (!found.properties_from) {
-        out.comment(2, "metadata_store: no master reported it (see above).");
-        return;
-    }
-    const auto& reported = found.properties_from->properties;
-    const auto uri = cluster::parse_connect_uri(reported.connect_uri);
-    if (!uri) {
-        out.comment(2, fmt::format("metadata_store: {} says {} {}, which can't be watched.",
-                                   found.properties_from->node, reported.storage_type,
-                                   reported.connect_uri));
-        return;
-    }
-    std::vector<std::string> nodes;
-    for (const auto& host : uri->hosts) {
-        const auto endpoint = as_seen_from_here(host, found.properties_from->node);
-        nodes.push_back(config::print_conninfo(
-            {endpoint, {{"dbname", uri->database}, {"user", "druidwatch"}}}));
-    }
-    out.line(2, "metadata_store:");
-    out.comment(
-        3, fmt::format("{} connects to {}", found.properties_from->node, reported.connect_uri));
-    out.line(3, fmt::format("kind: {}", uri->driver == ConnectUri::Driver::postgresql ? "postgresql"
-                                                                                      : "mysql"));
-    if (std::ranges::any_of(uri->hosts, is_managed)) {
+void write_store(Writer& out, const ProcessProperties& master, const config::MetadataStore& section,
+                 bool is_left_out) {
+    out.begin_section("metadata_store", is_left_out);
+    out.comment(3, fmt::format("{} connects to {}", master.node, master.properties.connect_uri));
+    out.line(3, fmt::format("kind: {}", watch::kind_as_yaml(section)));
+    if (std::ranges::any_of(section.nodes, is_managed, &config::DatabaseTarget::endpoint)) {
         out.comment(
             3,
             "This is a managed database. If it has a standby (Multi-AZ, high availability), add:");
         out.comment(3, "failover_manager: provider");
     } else {
-        out.comment(3,
-                    "This is only the address that Druid connects to. Add every standby. If the "
-                    "address is a");
-        out.comment(3, "proxy, or moves to the new primary, write the servers behind it instead.");
+        out.comment(3, "Add each standby. Instead of a proxy, write the servers behind it.");
     }
-    out.line(3, "nodes: " + list_of(nodes));
-    out.comment(3,
-                "Create the database user druidwatch first: docs/databases.md lists its grants.");
-    out.comment(3, "password_file: /etc/druidwatch/metadata.password");
+    out.line(3, "nodes: " + watch::nodes_as_yaml(section));
+    if (is_left_out) out.line(3, fmt::format("password_file: {}", watch::suggested_password_file));
+    out.end_section();
 }
 
-void write_found(Writer& out, const Found& found, std::string_view role, std::string_view name) {
-    const auto urls = urls_of(found, role);
-    if (urls.empty() || found.processes.empty()) return;
-    out.comment(3, fmt::format("{}. druidwatch finds and watches them by itself:", name));
-    for (const auto& url : urls) out.comment(3, "  " + url);
-}
-
-/// The best way to find the other processes; empty if there is none.
-std::string discovery_of(const Found& found, bool has_zookeeper) {
-    if (finds_by_zookeeper(found) && has_zookeeper) return "zookeeper";
-    if (began_with(found, "ROUTER")) return "router";
-    if (!urls_of(found, "COORDINATOR").empty()) return "coordinator";
-    if (has_zookeeper) return "zookeeper";
-    return found.first_roles.empty() ? "" : "static";
-}
-
-void write_client(Writer& out, const config::Client& client) {
-    std::istringstream keys(config::client_as_yaml(client, config::Druid{}.client));
-    for (std::string line; std::getline(keys, line);) out.line(3, line);
-    if (client.proxy.url.contains('@')) out.comment(3, "Add the login to proxy_url again.");
-    if (!keys.view().empty()) return;
-    out.comment(3, "If Druid needs a login, or has certificates of your own CA:");
-    out.comment(3,
-                "basic_auth: {username: monitor, password_file: /etc/druidwatch/druid.password}");
-    out.comment(3, "tls: {ca_file: /etc/druidwatch/ca.pem}");
-}
-
-void write_druid(Writer& out, const Found& found, const std::string& way) {
-    if (way.empty()) {
-        out.comment(2, "druid: {coordinators: [http://master1:8081, http://master2:8081]}");
-        return;
-    }
-    const auto coordinators = urls_of(found, "COORDINATOR");
-    const auto overlords = urls_of(found, "OVERLORD");
-    out.line(2, "druid:");
-    out.line(3, "discovery: " + way);
-    if (began_with(found, "ROUTER")) out.line(3, "routers: " + list_of({found.first_url}));
-    if (began_with(found, "BROKER") && found.processes.empty())
-        out.line(3, "brokers: " + list_of({found.first_url}));
-    if (!coordinators.empty()) {
-        out.comment(3, "List every master, so that druidwatch also watches it while it is down.");
-        out.line(3, "coordinators: " + list_of(coordinators));
-    }
-    if (!overlords.empty() && overlords != coordinators) {
-        out.line(3, "overlords: " + list_of(overlords));
-    }
-    write_found(out, found, "BROKER", "Brokers");
-    write_found(out, found, "ROUTER", "Routers");
-    write_found(out, found, "HISTORICAL", "Historicals");
+/// Writes the listed processes of one role, and names the others in a comment.
+void write_processes(Writer& out, std::string_view key, const std::vector<std::string>& listed,
+                     std::vector<std::string> announced, bool are_found) {
+    if (!listed.empty()) out.line(3, fmt::format("{}: {}", key, yaml_list(listed)));
+    std::erase_if(announced, [&](const auto& url) { return std::ranges::count(listed, url) > 0; });
+    if (announced.empty()) return;
     out.comment(
-        3, "druidwatch can't find the load balancer in front of the Brokers. Write its address:");
-    out.comment(3, "load_balancers: [http://brokers.example:8082]");
-    write_client(out, found.client);
+        3, are_found
+               ? fmt::format("The agent finds these {} by itself:", key)
+               : fmt::format("List these in `{}` if the addresses work from here and never change:",
+                             key));
+    for (const auto& url : announced) out.comment(3, "  " + url);
+}
+
+std::string_view word_for(config::Discovery discovery) {
+    if (discovery == config::Discovery::zookeeper) return "zookeeper";
+    if (discovery == config::Discovery::router) return "router";
+    return discovery == config::Discovery::coordinator ? "coordinator" : "static";
+}
+
+void write_druid(Writer& out, const Found& found, const config::Druid& druid) {
+    out.line(2, "druid:");
+    out.line(3, fmt::format("discovery: {}", word_for(druid.discovery)));
+    const bool finds = druid.finds_all_kinds();
+    const auto coordinators = urls_of(found, "COORDINATOR");
+    write_processes(out, "coordinators", druid.coordinators, coordinators, finds);
+    if (const auto overlords = urls_of(found, "OVERLORD");
+        overlords != coordinators || druid.overlords != druid.coordinators)
+        write_processes(out, "overlords", druid.overlords, overlords, finds);
+    write_processes(out, "brokers", druid.brokers, urls_of(found, "BROKER"), finds);
+    write_processes(out, "routers", druid.routers, urls_of(found, "ROUTER"),
+                    finds && druid.discovery != config::Discovery::router);
+    write_processes(out, "historicals", druid.historicals, urls_of(found, "HISTORICAL"), finds);
+    std::istringstream keys(config::client_as_yaml(found.client, config::Druid{}.client));
+    for (std::string line; std::getline(keys, line);) out.line(3, line);
+    if (found.client.proxy.url.contains('@')) out.comment(3, "Add the login to proxy_url again.");
 }
 
 /// They are comments, so that the file works as it is, and a script can add its own sections.
@@ -240,33 +145,42 @@ constexpr std::string_view sections_to_fill_in = R"(
 
 }  // namespace
 
-std::string yaml_of(const Found& found, const std::string& cluster_name) {
+std::string yaml_of(const Found& found, const Draft& draft) {
     Writer out;
     out.comment(0, "What `druidwatch discover " + found.begun_with + "` found.");
-    for (const auto& gap : found.gaps) {
-        out.comment(0, "Not found: " + gap.what);
-        out.comment(0, "  Remedy: " + gap.remedy);
-    }
     out.line(0, "clusters:");
-    out.line(1, "- name: " + in_quotes(cluster_name));
-    const bool has_zookeeper = write_zookeeper(out, found);
-    write_store(out, found);
-    write_druid(out, found, discovery_of(found, has_zookeeper));
-    return out.take().append(sections_to_fill_in);
+    out.line(1, "- name: " + yaml_text(draft.name));
+    const auto whole = draft_of(found, draft.name);
+    if (whole.zookeeper)
+        write_zookeeper(out, found, draft.zookeeper.value_or(*whole.zookeeper), !draft.zookeeper);
+    if (whole.metadata_store)
+        write_store(out, *found.properties_from, *whole.metadata_store, !draft.metadata_store);
+    if (draft.druid) write_druid(out, found, *draft.druid);
+    out.line(0, sections_to_fill_in);
+    std::istringstream gaps(gap_text(draft.gaps));
+    for (std::string line; std::getline(gaps, line);) out.comment(0, line);
+    return as_utf8(out.take());
 }
 
-std::optional<config::Config> config_of(const Found& found, const std::string& cluster_name) {
-    auto loaded = config::parse_config(yaml_of(found, cluster_name), "");
-    if (!loaded || !loaded->clusters.front().druid) return {};
-    auto& cluster = loaded->clusters.front();
-    cluster.druid->client = found.client;
-    // The agent has no user there. Failed logins could lock an account.
-    cluster.metadata_store.reset();
+std::expected<config::Config, std::vector<config::ConfigError>> config_of(const Found& found,
+                                                                          const Draft& draft) {
+    auto loaded = config::parse_config(yaml_of(found, draft), "the configuration");
+    if (loaded && draft.druid) loaded->clusters.front().druid->client = found.client;
+    return loaded;
+}
+
+std::optional<config::Config> config_for_first_look(const Found& found,
+                                                    const std::string& cluster_name) {
+    auto draft = draft_of(found, cluster_name);
+    if (!draft.druid) return {};
+    // The agent has no password there. A failed login at each run could lock an account.
+    draft.metadata_store.reset();
     // A leader has listed the processes, so probably a firewall or TLS hides ZooKeeper from here.
     if (!found.reaches_zookeeper && !found.processes.empty() &&
-        cluster.druid->discovery != config::Discovery::zookeeper)
-        cluster.zookeeper.reset();
-    return *std::move(loaded);
+        draft.druid->discovery != config::Discovery::zookeeper)
+        draft.zookeeper.reset();
+    auto loaded = config_of(found, draft);
+    return loaded ? std::optional(*std::move(loaded)) : std::nullopt;
 }
 
 }  // namespace druidwatch::cli::discovering

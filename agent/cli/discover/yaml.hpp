@@ -1,16 +1,23 @@
 #pragma once
 
+#include <expected>
 #include <string>
 
-#include "cli/discover/found.hpp"
+#include "cli/discover/draft.hpp"
+#include "config/error.hpp"
 
 namespace druidwatch::cli::discovering {
 
-/// Writes a configuration with comments that the agent can load. It never has a password.
-std::string yaml_of(const Found& found, const std::string& cluster_name);
+/// Writes the draft as a configuration with comments. It never has a password.
+std::string yaml_of(const Found& found, const Draft& draft);
 
-/// The part of that configuration that works before a person has completed it; nullopt if it has no
-/// way to Druid.
-std::optional<config::Config> config_of(const Found& found, const std::string& cluster_name);
+/// What the agent reads from that text, with the login of the search.
+std::expected<config::Config, std::vector<config::ConfigError>> config_of(const Found& found,
+                                                                          const Draft& draft);
+
+/// The configuration of a command that gets an address instead of a file; nullopt if there is no
+/// way to Druid. It keeps the nodes that do not answer, because they may have a fault.
+std::optional<config::Config> config_for_first_look(const Found& found,
+                                                    const std::string& cluster_name);
 
 }  // namespace druidwatch::cli::discovering

@@ -66,23 +66,6 @@ std::string words_of(const std::vector<Concern>& concerns) {
     return description;
 }
 
-/// Joins refusals that differ only in their question: a host without an address refuses every one.
-std::vector<ApiRefusal> with_joined_questions(const std::vector<ApiRefusal>& refusals) {
-    std::vector<ApiRefusal> joined;
-    for (const auto& refusal : refusals) {
-        const auto same = std::ranges::find_if(joined, [&](const ApiRefusal& other) {
-            return other.node == refusal.node && other.said == refusal.said &&
-                   other.remedy == refusal.remedy;
-        });
-        if (same == joined.end()) {
-            joined.push_back(refusal);
-        } else {
-            same->question += ", " + refusal.question;
-        }
-    }
-    return joined;
-}
-
 }  // namespace
 
 std::string alert_list(const AgentView& view, std::string_view cluster, const Look& look) {
@@ -123,10 +106,8 @@ std::string unknown_list(const ApiCluster& cluster, const Look& look) {
         text +=
             "\n" + indented("not checked: " + words_of(concerned[description]), Colour::none, look);
     }
-    for (const auto& [node, question, said, remedy] : with_joined_questions(cluster.refusals)) {
-        text += "? " +
-                wrapped(without_control_characters(fmt::format("{} {}: {}", node, question, said)),
-                        2, look.columns);
+    for (const auto& [what, remedy] : cluster.gaps) {
+        text += "? " + wrapped(without_control_characters(what), 2, look.columns);
         text += "\n" + indented("remedy: " + remedy, Colour::none, look);
     }
     if (text.empty()) return text;

@@ -23,6 +23,12 @@ std::string_view missing_right(Permission needed) {
     return {};
 }
 
+Lack lack_of(Permission needed) {
+    if (needed == Permission::state_read) return Lack::read_state;
+    if (needed == Permission::config_read) return Lack::read_config;
+    return needed == Permission::sys_servers ? Lack::read_sys_servers : Lack::unknown;
+}
+
 // A single sign-on redirects to its login page with 302 or 303, and a load balancer redirects to
 // HTTPS with any of these. Druid itself redirects to the leader with 307.
 bool is_redirect_of_a_proxy(int status) {
@@ -43,6 +49,7 @@ Failure failure_of_answer(int status, std::string_view body, Permission needed) 
     } else if (status == 403) {
         failure.answer += "; ";
         failure.answer += missing_right(needed);
+        failure.lack = lack_of(needed);
     }
     return failure;
 }

@@ -12,6 +12,8 @@ bool lists_no_process(const Druid& druid) {
 
 void check_druid(Druid& druid, const Value& map, Problems& problems) {
     druid.client.follow_redirects = false;  // a standby's redirect is its answer
+    druid.has_no_load_balancer =
+        druid.load_balancers.empty() && map.find("load_balancers") != nullptr;
     if (druid.discovery == Discovery::kubernetes) {
         refuse_beside_pods({"coordinators", "overlords", "brokers", "historicals"}, map, problems);
     } else if (druid.discovery == Discovery::coordinator && druid.coordinators.empty()) {
@@ -41,6 +43,16 @@ Codec<Discovery> discovery() {
                               {"k8s", Discovery::kubernetes}});
 }
 
+Key<Druid> balancers_key(const std::vector<std::string_view>& pages) {
+    auto balancers = key("load_balancers", &Druid::load_balancers, urls(pages),
+                         "The addresses in front of the Brokers. An empty list says that there is "
+                         "no load balancer.");
+    balancers.write = [write = balancers.write](const Druid& druid) {
+        return druid.has_no_load_balancer ? std::optional(list({})) : write(druid);
+    };
+    return balancers;
+}
+
 }  // namespace
 
 Codec<Druid> druid_section() {
@@ -64,8 +76,7 @@ Codec<Druid> druid_section() {
          key("routers", &Druid::routers, urls(pages), "Each Router."),
          key("historicals", &Druid::historicals, urls(pages),
              "Each Historical. The Coordinator reports lost segments also without this list."),
-         key("load_balancers", &Druid::load_balancers, urls(pages),
-             "The addresses in front of the Brokers."),
+         balancers_key(pages),
          key("data_sources", &Druid::data_sources, list_of(one_line(), std::identity()),
              "The data sources that matter. The agent sends a cheap query of each one, and pages "
              "if it fails everywhere. Its user needs READ on them. The id of a supervisor stands "

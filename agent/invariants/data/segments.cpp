@@ -161,8 +161,8 @@ Verdict lost_for_limited_brokers(const ClusterView& view, Monotonic now) {
         auto why = why_copies_are_unclear(*view.druid->data, limited_brokers(*view.druid));
         return why.empty() ? holds() : unknown(std::move(why));
     }
-    const bool is_proved = std::ranges::any_of(gaps, &Gap::is_proved);
-    std::erase_if(gaps, [&](const Gap& gap) { return gap.is_proved != is_proved; });
+    const bool is_proved = std::ranges::any_of(gaps, &UnusableData::is_proved);
+    std::erase_if(gaps, [&](const UnusableData& gap) { return gap.is_proved != is_proved; });
     std::set<std::string> sources;
     std::set<std::string> servers;
     for (auto& gap : gaps) {

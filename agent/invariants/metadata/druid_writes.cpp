@@ -154,15 +154,15 @@ Verdicts standby_without_database(const Facts& facts) {
     return all;
 }
 
-std::string unwatched_access(const cluster::ClusterView& view, Monotonic now) {
-    constexpr std::string_view title = "the leaders' access to the metadata store";
+std::optional<Gap> unwatched_access(const cluster::ClusterView& view, Monotonic now) {
+    constexpr const char* title = "the leaders' access to the metadata store";
     for (const auto* leader : leading_masters(view, now)) {
         const auto* read = leader->store_read.current(now);
         const auto* properties = leader->properties.last_answer();
         if (read && read->status == cluster::StoreRead::Status::forbidden)
-            return fmt::format("{} ({})", title, describe(*read));
+            return Gap{title, Remedy::read_config, describe(*read)};
         if (properties && !properties->answer->has_audit_table)
-            return fmt::format("{} (druid.audit.manager.type is not sql)", title);
+            return Gap{title, Remedy::audit_in_database, "druid.audit.manager.type is not sql"};
     }
     return {};
 }

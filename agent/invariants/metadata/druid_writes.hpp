@@ -1,5 +1,6 @@
 #pragma once
 
+#include "analysis/gap.hpp"
 #include "invariants/verdict.hpp"
 
 // The rows about whether Druid can write to a primary that accepts writes. Each has no verdict if
@@ -18,7 +19,7 @@ Verdicts leader_without_database(const Facts& facts);
 Verdicts standby_without_database(const Facts& facts);
 
 /// For "Not watched: ...", if a setting or a right keeps the leaders from proving their access;
-/// else empty.
-std::string unwatched_access(const cluster::ClusterView& view, Monotonic now);
+/// else nullopt.
+std::optional<Gap> unwatched_access(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::metadata

@@ -274,15 +274,15 @@ Verdicts fails(const Facts& facts, Tier tier) {
     return evaluate_each(druid.brokers, [&](const Broker& one) { return fails_at(facts, one); });
 }
 
-std::vector<std::string> not_watched(const DruidView& druid, Monotonic now) {
-    std::vector<std::string> titles;
+Gaps not_watched(const DruidView& druid, Monotonic now) {
+    Gaps gaps;
     const auto hides_tables = [&](const Broker& broker) {
         const auto* tables = broker.tables.current(now, cluster::Epoch(druid.data->loaded_since));
         return tables && tables->is_empty();
     };
     if (druid.data->loaded_since && !druid.brokers.empty() &&
         std::ranges::all_of(druid.brokers, hides_tables))
-        titles.emplace_back("the tables of SQL (no READ on a data source)");
+        gaps.push_back({"the tables of SQL", Remedy::read_data, "no READ on a data source"});
 
     std::map<std::string, bool> is_hidden;  // at each node that has answered
     for_each_kind(druid, [&](const auto& nodes) {
@@ -301,8 +301,8 @@ std::vector<std::string> not_watched(const DruidView& druid, Monotonic now) {
         if (is_so && has(druid.data_sources, name)) hidden.push_back(name);
     }
     if (!hidden.empty())
-        titles.push_back(fmt::format("queries of {} (not allowed)", enumerate_some(hidden)));
-    return titles;
+        gaps.push_back({"queries of " + enumerate_some(hidden), Remedy::read_data, "not allowed"});
+    return gaps;
 }
 
 }  // namespace druidwatch::invariants::data_sources

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "analysis/gap.hpp"
 #include "invariants/verdict.hpp"
 
 // Whether queries of data work, by the Brokers' tables and by queries of `druid.data_sources`.
@@ -25,6 +26,6 @@ Verdicts fails(const Facts& facts, Tier tier);
 Verdict fails_at(const Facts& facts, const cluster::Broker& broker);
 
 /// What the agent's rights hide, for "Not watched: ...".
-std::vector<std::string> not_watched(const cluster::DruidView& druid, Monotonic now);
+Gaps not_watched(const cluster::DruidView& druid, Monotonic now);
 
 }  // namespace druidwatch::invariants::data_sources

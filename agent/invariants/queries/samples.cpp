@@ -139,18 +139,27 @@ Verdicts evaluate_direct_queries(const Facts& facts, Outcome outcome, const auto
     });
 }
 
-/// The error of the Brokers' last queries, if none of them was run; else empty.
-std::string why_queries_are_refused(const DruidView& druid, Monotonic now) {
-    std::string why;
+/// One of the Brokers' last queries, if none of them was run; else nullptr.
+const cluster::SampleQuery* refused_sample_query(const DruidView& druid, Monotonic now) {
+    const cluster::SampleQuery* refused = nullptr;
     for (const auto& broker : druid.brokers) {
         const auto* round = broker.sample_queries.current(now);
         if (!round) continue;
         for (const auto& query : round->queries) {
             if (query.outcome != Outcome::not_allowed && query.outcome != Outcome::busy) return {};
-            why = describe(query);
+            refused = &query;
         }
     }
-    return why;
+    return refused;
+}
+
+/// Whether no Broker shows the agent's user as many data sources as the Coordinator has.
+bool may_data_sources_be_hidden(const DruidView& druid, Monotonic now) {
+    return std::ranges::none_of(druid.brokers, [&](const Broker& broker) {
+        const auto* tables = broker.tables.current(now);
+        return tables && !tables->is_empty() &&
+               tables->known.size() + tables->missing.size() >= druid.data->sources.size();
+    });
 }
 
 }  // namespace
@@ -234,24 +243,31 @@ Verdicts queries_time_out(const Facts& facts) {
     return verdicts;
 }
 
-std::string not_watched(const cluster::ClusterView& view, Monotonic now) {
+std::optional<Gap> not_watched(const cluster::ClusterView& view, Monotonic now) {
     const auto& druid = *view.druid;
+    constexpr const char* title = "queries of real data";
     if (!druid.has_sample_queries && !druid.brokers.empty())
-        return "queries of real data (sample_queries is off)";
+        return Gap{title, Remedy::allow_sample_queries, "sample_queries is off"};
     const auto* coverage = sample_coverage(druid);
     if (!coverage) return {};
-    if (const auto why = why_queries_are_refused(druid, now); !why.empty())
-        return fmt::format("queries of real data ({})", why);
+    // The search for samples has shown that the user may read the data source.
+    if (const auto* query = refused_sample_query(druid, now))
+        return Gap{title,
+                   query->outcome == Outcome::busy ? Remedy::none : Remedy::write_query_context,
+                   describe(*query)};
     if (coverage->left_out.empty() && (!coverage->servers.empty() || coverage->error.empty()))
         return {};
-    const auto* usual_reason =
-        coverage->is_only_recent
-            ? "with virtual storage, they need READ on a DATASOURCE with rows of the last day"
-            : "they need READ on a DATASOURCE";
-    return fmt::format(
-        "queries of real data{} ({})",
-        coverage->servers.empty() ? "" : " at " + enumerate_some(coverage->left_out.items()),
-        coverage->error.empty() ? usual_reason : coverage->error);
+    Gap gap{title, Remedy::none, coverage->error};
+    if (!coverage->servers.empty()) gap.what += " at " + enumerate_some(coverage->left_out.items());
+    if (!gap.why.empty()) return gap;
+    if (may_data_sources_be_hidden(druid, now)) {
+        gap.remedy = Remedy::read_data;
+        gap.why = "they need READ on a DATASOURCE";
+    } else {
+        gap.why = coverage->is_only_recent ? "with virtual storage, they need rows of the last day"
+                                           : "no sample was found yet";
+    }
+    return gap;
 }
 
 }  // namespace druidwatch::invariants::samples

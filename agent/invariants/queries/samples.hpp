@@ -1,5 +1,6 @@
 #pragma once
 
+#include "analysis/gap.hpp"
 #include "invariants/verdict.hpp"
 
 // Whether the Brokers get rows from each Historical and task, by the sample queries. Druid does not
@@ -21,7 +22,7 @@ Verdicts data_servers_unreachable(const Facts& facts);
 Verdicts segments_unreadable(const Facts& facts);
 Verdicts queries_time_out(const Facts& facts);
 
-/// What no sample query proves, and why, for "Not watched: ..."; empty if there is nothing.
-std::string not_watched(const cluster::ClusterView& view, Monotonic now);
+/// What no sample query proves, and why, for "Not watched: ..."; nullopt if there is nothing.
+std::optional<Gap> not_watched(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::samples

@@ -31,4 +31,8 @@ Verdicts new_connections_fail(const Ensemble& ensemble, Monotonic now);
 Verdicts log_stalled(const Ensemble& ensemble, Monotonic now);
 Verdicts data_differs(const Ensemble& ensemble, Monotonic now);
 
+/// Whether this is a member of an ensemble of ZooKeeper 3.4. Only later versions tell their list
+/// of servers, in `conf` and in /zookeeper/config.
+bool has_no_list_of_servers(const cluster::ZooKeeperMember& member);
+
 }  // namespace druidwatch::invariants::zookeeper

@@ -26,7 +26,8 @@ inline std::string describe_answer(const cluster::Membership& membership) {
     for (const auto& server : membership.servers) {
         ids.push_back(fmt::format("{}{}", server.id, server.participant ? "" : " (observer)"));
     }
-    if (ids.empty()) return fmt::format("conf: server {}, alone", membership.server_id);
+    if (ids.empty())
+        return fmt::format("conf: server {}, no list of servers", membership.server_id);
     return fmt::format("conf: server {} of {}", membership.server_id, enumerate(ids));
 }
 

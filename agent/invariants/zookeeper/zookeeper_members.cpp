@@ -132,6 +132,20 @@ std::optional<cluster::Epoch> since_others_grant(const Ensemble& ensemble, const
     return {};
 }
 
+/// Does what `evaluate_members` does for a rule that needs each member's list of servers. A member
+/// that can never tell its list gets no verdict.
+template <class Evaluate>
+Verdicts evaluate_memberships(const Ensemble& ensemble, Evaluate evaluate) {
+    Verdicts all;
+    all.reserve(ensemble.members.size());
+    for (const auto& member : ensemble.members) {
+        if (member.belonging != MembershipStatus::unreported ||
+            !has_no_list_of_servers(*member.asked))
+            all.push_back(evaluate(member).of(member.asked->node));
+    }
+    return all;
+}
+
 /// The leader may count only some of the voters that do not answer the agent. Then the others are
 /// down. Nobody says which ones, so this verdict is about the ensemble.
 std::optional<Verdict> some_are_down(const Ensemble& ensemble, Monotonic now) {
@@ -244,8 +258,13 @@ Verdicts member_not_serving(const Ensemble& ensemble, Monotonic now) {
     });
 }
 
+bool has_no_list_of_servers(const ZooKeeperMember& member) {
+    const auto* last = member.state.last_answer();
+    return last && takes_part(*last->answer) && last->answer->version.starts_with("3.4.");
+}
+
 Verdicts member_foreign(const Ensemble& ensemble, Monotonic now) {
-    return evaluate_members(ensemble, [&](const Member& member) {
+    return evaluate_memberships(ensemble, [&](const Member& member) {
         const auto& node = member.asked->node;
         if (member.belonging == MembershipStatus::member) return holds();
         EvidenceList evidence;
@@ -285,7 +304,7 @@ Verdicts member_foreign(const Ensemble& ensemble, Monotonic now) {
 }
 
 Verdicts member_removed(const Ensemble& ensemble) {
-    return evaluate_members(ensemble, [&](const Member& member) {
+    return evaluate_memberships(ensemble, [&](const Member& member) {
         const auto& node = member.asked->node;
         if (member.belonging == MembershipStatus::unreported) {
             return unknown(fmt::format("{} does not tell its ensemble.", node));

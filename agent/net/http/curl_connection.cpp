@@ -279,12 +279,11 @@ Failure CurlConnection::failure_of(CURLcode code, const TlsFiles& files,
             // libcurl checks the name itself, after OpenSSL has accepted the chain.
             const auto chain =
                 std::max(info(CURLINFO_SSL_VERIFYRESULT), info(CURLINFO_PROXY_SSL_VERIFYRESULT));
-            return {reason_of_verification(info(CURLINFO_SSL_VERIFYRESULT), files),
-                    {},
-                    {},
-                    describe_tls_failure(
-                        chain > X509_V_ERR_UNSPECIFIED ? chain : X509_V_ERR_HOSTNAME_MISMATCH, {},
-                        files, files.server_name.empty() ? host : files.server_name)};
+            auto failure = failure_of_tls(
+                chain > X509_V_ERR_UNSPECIFIED ? chain : X509_V_ERR_HOSTNAME_MISMATCH, {}, files,
+                files.server_name.empty() ? host : files.server_name);
+            failure.reason = reason_of_verification(info(CURLINFO_SSL_VERIFYRESULT), files);
+            return failure;
         }
         case CURLE_SSL_CONNECT_ERROR:
         case CURLE_SEND_ERROR:
@@ -292,8 +291,7 @@ Failure CurlConnection::failure_of(CURLcode code, const TlsFiles& files,
         case CURLE_GOT_NOTHING:
         case CURLE_PARTIAL_FILE:
         case CURLE_COULDNT_CONNECT:
-            if (of_tls)
-                return {Reason::tls, {}, {}, describe_tls_failure(X509_V_OK, of_tls, files, host)};
+            if (of_tls) return failure_of_tls(X509_V_OK, of_tls, files, host);
             return {info(CURLINFO_OS_ERRNO) == ECONNRESET ? Reason::reset : Reason::closed,
                     {},
                     {},

@@ -174,7 +174,9 @@ class HttpClient::Impl {
                 .was_accepted = was_accepted && reason == Reason::timed_out});
         }
         std::unexpected<Failure> failure(const Failure& cause) const {
-            return failure(cause.reason, cause.answer);
+            auto failed = failure(cause.reason, cause.answer);
+            failed.error().lack = cause.lack;
+            return failed;
         }
         /// If the first hop is a proxy, nothing is known of the server.
         std::unexpected<Failure> failure_of_first_hop(const Failure& cause) const {

@@ -19,26 +19,6 @@ using boost::system::error_code;
 
 namespace {
 
-std::string of_verification(long result, const TlsFiles& files, const std::string& host) {
-    auto description =
-        std::string("the server's certificate: ") + X509_verify_cert_error_string(result);
-    switch (result) {
-        case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
-        case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
-        case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-        case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
-        case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-            return files.ca_file.empty()
-                       ? description + ": set ca_file to the CA that signed it"
-                       : fmt::format("{}: its CA is not in {}", description, files.ca_file);
-        case X509_V_ERR_HOSTNAME_MISMATCH:
-        case X509_V_ERR_IP_ADDRESS_MISMATCH:
-            return fmt::format("{}: the certificate is not for {}", description, host);
-        default:
-            return description;
-    }
-}
-
 // Whether a TLS alert says that the server refuses our certificate, or that it got none.
 bool about_our_certificate(int reason) {
     switch (reason) {
@@ -63,12 +43,16 @@ WallTime wall_time_of(const ASN1_TIME* time) {
     return WallTime(std::clamp(seconds(timegm(&date)), 0s, latest));
 }
 
-CertificateDates dates_of(const X509* certificate) {
+std::string common_name(const X509* certificate) {
     std::array<char, 65> name{};
     X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, name.data(),
                               name.size());
-    return {name.front() == '\0' ? "without a name" : excerpt(name.data()),
-            wall_time_of(X509_get0_notBefore(certificate)),
+    return name.front() == '\0' ? "" : excerpt(name.data());
+}
+
+CertificateDates dates_of(const X509* certificate) {
+    const auto name = common_name(certificate);
+    return {name.empty() ? "without a name" : name, wall_time_of(X509_get0_notBefore(certificate)),
             wall_time_of(X509_get0_notAfter(certificate))};
 }
 
@@ -76,6 +60,51 @@ std::vector<CertificateDates> dates_of(const STACK_OF(X509) * chain) {
     std::vector<CertificateDates> all(static_cast<std::size_t>(std::max(0, sk_X509_num(chain))));
     for (int i = 0; auto& one : all) one = dates_of(sk_X509_value(chain, i++));
     return all;
+}
+
+/// The first DNS name in the server's certificate, or else its common name.
+std::string name_of_server(const SSL* tls) {
+    const auto* certificate = tls ? sk_X509_value(SSL_get_peer_cert_chain(tls), 0) : nullptr;
+    if (!certificate) return {};
+    const std::unique_ptr<GENERAL_NAMES, decltype(&GENERAL_NAMES_free)> names(
+        static_cast<GENERAL_NAMES*>(
+            X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)),
+        GENERAL_NAMES_free);
+    for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
+        const auto* name = sk_GENERAL_NAME_value(names.get(), i);
+        if (name->type != GEN_DNS) continue;
+        const auto* text = ASN1_STRING_get0_data(name->d.dNSName);
+        return excerpt(std::string(text, text + ASN1_STRING_length(name->d.dNSName)));
+    }
+    return common_name(certificate);
+}
+
+Failure lacking(Lack lack, std::string answer) {
+    return {.reason = Reason::tls, .answer = std::move(answer), .lack = lack};
+}
+
+Failure of_verification(long result, const TlsFiles& files, const std::string& host,
+                        const SSL* tls) {
+    auto text = std::string("the server's certificate: ") + X509_verify_cert_error_string(result);
+    switch (result) {
+        case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
+        case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
+        case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+        case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+        case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
+            return lacking(Lack::authority,
+                           text + (files.ca_file.empty() ? ": set ca_file to the CA that signed it"
+                                                         : ": its CA is not in " + files.ca_file));
+        case X509_V_ERR_HOSTNAME_MISMATCH:
+        case X509_V_ERR_IP_ADDRESS_MISMATCH:
+            text += ": the certificate is not for " + host;
+            if (const auto name = name_of_server(tls); !name.empty()) text += ", but for " + name;
+            return lacking(Lack::server_name, text);
+        case X509_V_ERR_CERT_NOT_YET_VALID:
+            return lacking(Lack::valid_time, text);
+        default:
+            return lacking(Lack::unknown, text);
+    }
 }
 
 void raise_min_version(SSL_CTX* context, long version) {
@@ -166,24 +195,32 @@ Reason reason_of_verification(long verified, const TlsFiles& files) {
     return files.verify && verified == X509_V_ERR_CERT_HAS_EXPIRED ? Reason::expired : Reason::tls;
 }
 
-std::string describe_tls_failure(long verified, const error_code& error, const TlsFiles& files,
-                                 const std::string& host) {
-    if (files.verify && verified != X509_V_OK) return of_verification(verified, files, host);
+Failure failure_of_tls(long verified, const error_code& error, const TlsFiles& files,
+                       const std::string& host, const SSL* tls) {
+    if (files.verify && verified != X509_V_OK) return of_verification(verified, files, host, tls);
     const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
+    const auto message = error.message();
     if (reason == SSL_R_WRONG_VERSION_NUMBER)
-        return "the server does not use TLS: " + error.message();
+        return lacking(Lack::other_scheme, "the server does not use TLS: " + message);
+    if (reason == SSL_R_UNSUPPORTED_PROTOCOL || reason == SSL_R_TLSV1_ALERT_PROTOCOL_VERSION)
+        return lacking(Lack::common_protocol, message);
     if (files.cert_file.empty() && reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE) {
         // Java 17 answers this if it wants a certificate and gets none. Other servers mean by it
         // that no cipher fits.
-        return "the server may require a client certificate: set cert_file and key_file (" +
-               error.message() + ")";
+        return lacking(
+            Lack::client_certificate,
+            fmt::format(
+                "the server may require a client certificate: set cert_file and key_file ({})",
+                message));
     }
-    if (!about_our_certificate(reason)) return error.message();
-    return files.cert_file.empty()
-               ? "the server requires a client certificate: set cert_file and key_file (" +
-                     error.message() + ")"
-               : fmt::format("the server does not accept {} ({})", files.cert_file,
-                             error.message());
+    if (!about_our_certificate(reason)) return lacking(Lack::unknown, message);
+    return lacking(
+        Lack::client_certificate,
+        files.cert_file.empty()
+            ? fmt::format(
+                  "the server requires a client certificate: set cert_file and key_file ({})",
+                  message)
+            : fmt::format("the server does not accept {} ({})", files.cert_file, message));
 }
 
 }  // namespace druidwatch::net

@@ -48,8 +48,8 @@ Reason reason_of_verification(long verified, const TlsFiles& files);
 
 /// Says what failed in a TLS handshake or in the first read after it, and which file or name to
 /// check. With TLS 1.3 only that read tells that the server refused our certificate. `verified` is
-/// from SSL_get_verify_result.
-std::string describe_tls_failure(long verified, const boost::system::error_code& error,
-                                 const TlsFiles& files, const std::string& host);
+/// from SSL_get_verify_result. With `tls`, the text has the name in the server's certificate.
+Failure failure_of_tls(long verified, const boost::system::error_code& error, const TlsFiles& files,
+                       const std::string& host, const ssl_st* tls = nullptr);
 
 }  // namespace druidwatch::net

@@ -45,6 +45,7 @@ net::Task<void> UrlScheme::explain(const std::string& url, Failure& failure) {
     const bool is_https = url.starts_with("https:");
     if (!speaks_tls_ || *speaks_tls_ == is_https) co_return;
     failure.reason = Reason::tls;
+    failure.lack = Lack::other_scheme;
     failure.answer = is_https
                          ? "it does not speak TLS: write http:// instead of https:// in its URL"
                          : "it speaks TLS: write https:// instead of http:// in its URL";

@@ -38,12 +38,13 @@ net::Task<bool> answers_plain(net::Loop& loop, Endpoint endpoint, Monotonic dead
 std::optional<Failure> PortProtocol::wrong_protocol() {
     if (!misunderstood_) return {};
     if (may_look()) begin_to_look();
-    return Failure{Reason::tls,
-                   {},
-                   to_string(endpoint_),
-                   tls_ ? "it speaks plain ZooKeeper: name its secureClientPort in `ensemble`, or "
-                          "leave `tls` out of the zookeeper section"
-                        : "it speaks TLS: give the zookeeper section `tls`"};
+    return Failure{
+        .reason = Reason::tls,
+        .target = to_string(endpoint_),
+        .answer = tls_ ? "it speaks plain ZooKeeper: name its secureClientPort in `ensemble`, or "
+                         "leave `tls` out of the zookeeper section"
+                       : "it speaks TLS: give the zookeeper section `tls`",
+        .lack = Lack::other_scheme};
 }
 
 void PortProtocol::understood() {

@@ -6,10 +6,10 @@
 #include "cluster/all_checks.hpp"
 #include "exporters/rows/node_rows.hpp"
 #include "exporters/web/api/json_parts.hpp"
-#include "exporters/web/api/remedies.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
 #include "stopping/advice.hpp"
+#include "watch/gaps/remedies.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -135,24 +135,18 @@ json::array certificates_json(const cluster::ClusterView& view) {
     return array;
 }
 
-/// The checks that are refused for a reason that a person can remove.
-json::array refused_questions_json(const watch::ClusterSnapshot& cluster, Monotonic now) {
+json::array refused_questions_json(const watch::Snapshot& snapshot,
+                                   const watch::ClusterSnapshot& cluster) {
     json::array array;
-    cluster::for_each_history(
-        cluster.view, [&](const cluster::CheckId& asked, const auto& history) {
-            const auto* failure = history.failure(now);
-            const auto what_to_do = failure ? remedy(asked, failure->reason) : std::string_view{};
-            if (what_to_do.empty()) return;
-            // If no member grants a session, the members themselves tell why.
-            const bool is_reported_by_members = failure->reason == Reason::unreachable;
-            if (asked.node == cluster::whole_ensemble && is_reported_by_members) return;
-            array.push_back(json::object{{"tier", name_of(asked.check.tier)},
-                                         {"node", asked.node},
-                                         {"question", asked.check.title},
-                                         {"reason", name_of(failure->reason)},
-                                         {"said", failure->answer},
-                                         {"remedy", what_to_do}});
-        });
+    for (const auto& [asked, failure] : watch::refused_checks(cluster.view, snapshot.taken.mono)) {
+        array.push_back(json::object{
+            {"tier", name_of(asked.check.tier)},
+            {"node", asked.node},
+            {"question", asked.check.title},
+            {"reason", name_of(failure.reason)},
+            {"said", failure.answer},
+            {"remedy", watch::remedy_text(asked, failure, file_of(snapshot, cluster))}});
+    }
     return array;
 }
 
@@ -189,6 +183,15 @@ json::array invariants_json(const watch::ClusterSnapshot& cluster) {
 
 }  // namespace
 
+json::array gaps_json(const watch::GapList& gaps) {
+    json::array array;
+    for (const auto& gap : gaps)
+        array.push_back(json::object{{"what", gap.title()},
+                                     {"nodes", json::array(gap.nodes.begin(), gap.nodes.end())},
+                                     {"remedy", gap.remedy}});
+    return array;
+}
+
 json::object parts_json(const watch::Health& health) {
     json::object parts;
     for (const auto& [name, state] : health.parts) parts[name] = name_of(state);
@@ -207,7 +210,8 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
             {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
             {"certificates", certificates_json(cluster.view)},
             {"invariants", invariants_json(cluster)},
-            {"refused_questions", refused_questions_json(cluster, snapshot.taken.mono)}};
+            {"refused_questions", refused_questions_json(snapshot, cluster)},
+            {"not_watched", gaps_json(gaps_of(snapshot, cluster))}};
 }
 
 json::array clusters_json(const watch::Snapshot& snapshot) {

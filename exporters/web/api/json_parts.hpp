@@ -4,6 +4,7 @@
 #include <boost/json/object.hpp>
 
 #include "exporters/web/api/documents.hpp"
+#include "watch/gaps/gap_list.hpp"
 
 namespace druidwatch::exporters {
 
@@ -12,5 +13,7 @@ boost::json::array clusters_json(const watch::Snapshot& snapshot);
 boost::json::object cluster_json(const watch::Snapshot& snapshot,
                                  const watch::ClusterSnapshot& cluster);
 boost::json::array alerts_json(const watch::Snapshot& snapshot, const LinkBases& links);
+
+boost::json::array gaps_json(const watch::GapList& gaps);
 
 }  // namespace druidwatch::exporters

@@ -219,7 +219,7 @@ TEST_CASE("the text of a TLS failure names the file, the name or the setting to 
         CHECK_THAT(co_await words(server.by_name(), {}),
                    Catch::EndsWith("set ca_file to the CA that signed it"));
         CHECK_THAT(co_await words(server.by_address(), trusting),
-                   Catch::EndsWith("the certificate is not for 127.0.0.1"));
+                   Catch::Contains("the certificate is not for 127.0.0.1"));
         CHECK_THAT(co_await words(wants_certificate.by_name(), trusting),
                    Catch::Contains("set cert_file and key_file"));
         TlsFiles not_signed = known;

@@ -31,10 +31,14 @@ std::string druid_node(const Server& server) {
                        service.substr(0, service.size() - 1), server.own_host, server.port);
 }
 
-std::string properties_of(const Setup& setup, const Server& server) {
+std::string properties_of(const World& world, const Server& server) {
+    const auto& setup = world.setup;
+    std::vector<std::string_view> members;
+    for (const auto* member : world.all(Kind::member)) members.push_back(member->host);
     return fmt::format(
         R"({{{8}"druid.host":"{0}","druid.plaintextPort":"{1}","druid.discovery.type":"{2}",)"
         R"("druid.zk.service.sessionTimeoutMs":"{3}","druid.zk.paths.base":"{4}",)"
+        R"("druid.zk.service.host":"{9}",)"
         R"("druid.coordinator.period":"PT{5}S","druid.coordinator.startDelay":"PT{5}S",)"
         R"("druid.metadata.storage.type":"{6}","druid.metadata.storage.connector.user":"druid",)"
         R"("druid.metadata.storage.connector.connectURI":"jdbc:{6}://db:5432/{7}"}})",
@@ -42,7 +46,8 @@ std::string properties_of(const Setup& setup, const Server& server) {
         setup.session_timeout.count(), server.has(Defect::other_base_path) ? "/other" : "/druid",
         Druid::period.count(), setup.store == Store::mysql ? "mysql" : "postgresql",
         server.has(Defect::other_database) ? "other" : "druid",
-        setup.has_cold_tier ? R"("druid.broker.segment.watchedTiers":"[\"hot\"]",)" : "");
+        setup.has_cold_tier ? R"("druid.broker.segment.watchedTiers":"[\"hot\"]",)" : "",
+        fmt::join(members, ","));
 }
 
 std::string list_of_processes(const World& world) {
@@ -182,14 +187,28 @@ HttpAnswer read_of_database(const World& world, const Server& master) {
                                 : "Connection to db:5432 refused."));
 }
 
+bool is_allowed_by_master(const World& world, std::string_view what) {
+    if (what.starts_with("supervisor") || what.starts_with("task")) return true;
+    const bool is_of_config =
+        what == "config" || what == "totalWorkerCapacity" || what.contains("/history");
+    return is_of_config ? world.agent.may_read_config : world.agent.may_read_state;
+}
+
 HttpAnswer answer_of_master(const World& world, const Server& server, std::string_view path) {
+    if (!path.starts_with("/druid/coordinator/") && !path.starts_with("/druid/indexer/") &&
+        !path.contains("TaskRunner/"))
+        return http(404);
     const auto& election = election_for(world, path);
     const auto* master = election.find(server);
     if (!master) return http(404);
     const auto what = path.substr(path.find("/v1/") + 4);
     if (what == "isLeader")
         return master->claims ? http(200, R"({"leader":true})") : http(404, R"({"leader":false})");
+    // A standby redirects before it looks at the permissions (RedirectFilter.java).
+    if ((what == "leader" || master->claims) && !is_allowed_by_master(world, what))
+        return http(403);
     if (what == "leader" || !master->claims) return redirect(election, *master, path);
+    if (what == "duties" && world.setup.has_old_druid) return http(404);
     if (path.contains("TaskRunner/") && world.druid.worker.uses_zookeeper) return http(403);
     // This needs only the announcements, and no database (ClusterResource.java).
     if (what == "cluster") return http(200, list_of_processes(world));
@@ -245,6 +264,7 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& 
     const auto& segments = world.druid.segments;
     const auto& query = request.body;
     const bool may_read = !broker.server.has(Defect::forbidden_data);
+    if (!request.path.starts_with("/druid/v2")) return http(404);
     if (request.path == "/druid/v2/datasources")
         return http(
             200, may_read && (broker.historicals & segments.hot()).any() ? R"(["events"])" : "[]");
@@ -261,6 +281,7 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& 
     if (query.contains("INFORMATION_SCHEMA"))
         return http(
             200, broker.server.has(Defect::missing_tables) ? "[]" : R"([{"TABLE_NAME":"events"}])");
+    if (!world.agent.may_read_state) return http(403);
     // For sys.servers, a Broker first asks who leads.
     if (!broker.can_read() || world.druid.election(Role::coordinator).leaders() == 0) return {};
     if (query.contains("plaintext_port")) return http(200, rows_of_processes(world));
@@ -294,6 +315,7 @@ HttpAnswer pass_to_next_broker(World& world, const Server& proxy, Request& reque
 }
 
 HttpAnswer answer_of_router(World& world, const Process& router, Request& request) {
+    if (request.path.starts_with("/druid/router/") && !world.agent.may_read_state) return http(403);
     if (request.path == "/druid/router/v1/brokers")
         return http(
             200, fmt::format(R"({{"druid/broker":{}}})",
@@ -345,8 +367,10 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
     const auto& process = world.druid.process_of(server);
     if (request.path == "/status") return http(200, R"({"version":"33.0.0"})");
     if (request.path == "/status/health") return http(200, "true");
-    if (request.path == "/status/properties") return http(200, properties_of(world.setup, server));
-    if (request.path.ends_with("/readiness")) return http(process.is_ready() ? 200 : 503);
+    if (request.path == "/status/properties")
+        return world.agent.may_read_config ? http(200, properties_of(world, server)) : http(403);
+    if (request.path.ends_with("/readiness") && server.kind >= Kind::broker)
+        return http(process.is_ready() ? 200 : 503);
     if (server.kind == Kind::broker) return answer_of_broker(world, process, request);
     if (server.kind == Kind::historical) return answer_of_historical(world, server, request);
     if (server.kind == Kind::router) return answer_of_router(world, process, request);

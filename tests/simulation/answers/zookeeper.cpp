@@ -26,6 +26,8 @@ std::string answer_to_word(const World& world, const Member& member, std::string
         return "This ZooKeeper instance is not currently serving requests\n";
     if (word == "conf") {
         if (world.ensemble.is_standalone(member)) return "serverId=0\n";
+        if (world.setup.has_old_zookeeper)
+            return fmt::format("serverId={}\ntickTime=2000\nsyncLimit=5\n", server.index + 1);
         if (server.has(Defect::own_ensemble))
             return fmt::format("serverId=9\nserver.9={}:2888:3888:participant\nversion=0",
                                server.host);
@@ -37,17 +39,20 @@ std::string answer_to_word(const World& world, const Member& member, std::string
                        : leads                              ? "leader"
                                                             : "follower";
     const int waiting = server.has(Defect::backlog) ? 500 : 0;
+    const auto* version = world.setup.has_old_zookeeper ? "3.4.12" : "3.8.0";
     if (word == "srvr")
-        return fmt::format("Zookeeper version: 3.8.0\nOutstanding: {}\nZxid: {:#x}\nMode: {}\n",
-                           waiting, member.zxid, mode);
-    auto text = fmt::format("zk_version\t3.8.0\nzk_server_state\t{}\nzk_outstanding_requests\t{}\n",
-                            mode, waiting);
-    text += fmt::format(
-        "zk_prep_processor_request_queued\t{0}\nzk_cnt_prep_processor_queue_time_ms\t{1}\n"
-        "zk_sync_processor_request_queued\t{1}\nzk_cnt_sync_processor_queue_time_ms\t{2}\n"
-        "zk_digest_mismatches_count\t{3}\nzk_cnt_updatelatency\t{4}\nzk_sum_updatelatency\t{5}\n",
-        member.requests, member.prepared, member.logged, member.digest_mismatches, member.updates,
-        member.latency.count());
+        return fmt::format("Zookeeper version: {}\nOutstanding: {}\nZxid: {:#x}\nMode: {}\n",
+                           version, waiting, member.zxid, mode);
+    auto text = fmt::format("zk_version\t{}\nzk_server_state\t{}\nzk_outstanding_requests\t{}\n",
+                            version, mode, waiting);
+    if (!world.setup.has_old_zookeeper)
+        text += fmt::format(
+            "zk_prep_processor_request_queued\t{0}\nzk_cnt_prep_processor_queue_time_ms\t{1}\n"
+            "zk_sync_processor_request_queued\t{1}\nzk_cnt_sync_processor_queue_time_ms\t{2}\n"
+            "zk_digest_mismatches_count\t{3}\nzk_cnt_updatelatency\t{4}\nzk_sum_updatelatency\t{5}"
+            "\n",
+            member.requests, member.prepared, member.logged, member.digest_mismatches,
+            member.updates, member.latency.count());
     if (leads && !world.ensemble.is_standalone(member))
         text += fmt::format("zk_synced_followers\t{}\n",
                             member.is_foreign() ? 0 : world.ensemble.followers());
@@ -95,7 +100,14 @@ bool answer_of_member(const World& world, const Server& server, std::string_view
 }
 
 Znodes znodes_below(const World& world, std::string_view path) {
-    if (path == "/zookeeper")
+    if (path == "/") return {{"druid", {}}};
+    if (path == "/druid/internal-discovery")
+        return {{"BROKER", {}},
+                {"COORDINATOR", {}},
+                {"HISTORICAL", {}},
+                {"OVERLORD", {}},
+                {"ROUTER", {}}};
+    if (path == "/zookeeper" && !world.setup.has_old_zookeeper)
         return {{"config", {world.setup.count(Kind::member) > 1 ? list_of_servers(world) : ""}}};
     Znodes nodes;
     const auto name = path.substr(path.rfind('/') + 1);

@@ -57,6 +57,9 @@ struct Setup {
     /// each Coordinator has both roles.
     ByKind<std::size_t> counts{{3, 2, 2, 0, 2, 1, 3, 1}};
     bool allows_only_srvr = false;
+    bool has_old_zookeeper =
+        false;                   ///< 3.4: it tells no list of servers, and no counters of queues
+    bool has_old_druid = false;  ///< 25: it does not list its duties
     /// Druid's session timeout. With a lock, the longest time until another master has it.
     milliseconds session_timeout = 30s;
     Store store = Store::postgresql;

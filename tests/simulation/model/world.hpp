@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 
 #include "simulation/model/capture.hpp"
 #include "simulation/model/druid.hpp"
@@ -74,7 +75,12 @@ class World {
         bool has_no_name_server = false;
         bool has_no_route_to_endpoint = false;
         int restarts = 0;
-        milliseconds clock_error{0};  ///< of its wall clock
+        milliseconds clock_error{0};          ///< of its wall clock
+        std::set<std::string> unknown_names;  ///< only the cluster's own name server has them
+        bool may_read_state = true;
+        bool may_read_config = true;
+        bool has_database_login = true;
+        std::string file;  ///< empty: the file that the set-up describes
     } agent;
     /// Is called when a process of Druid gets a request of an agent. If it returns true, the
     /// request keeps a thread of that process for ever.

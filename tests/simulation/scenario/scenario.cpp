@@ -81,6 +81,8 @@ std::vector<Key> keys_of(Scenario& scenario) {
                              key("cluster store", setup.store, store_words),
                              key("cluster session_timeout", setup.session_timeout),
                              key("cluster only_srvr", setup.allows_only_srvr, yes_no),
+                             key("cluster old_zookeeper", setup.has_old_zookeeper, yes_no),
+                             key("cluster old_druid", setup.has_old_druid, yes_no),
                              key("cluster shared_machines", setup.shares_machines, yes_no),
                              key("cluster kubernetes", setup.is_on_kubernetes, yes_no),
                              key("cluster management_proxy", setup.has_management_proxy, yes_no),

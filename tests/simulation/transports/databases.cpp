@@ -28,6 +28,8 @@ class SimulatedSession {
         const auto connection = co_await network_.connect(loop_, target.endpoint, deadline);
         if (!connection)
             co_return simulation::failure(connection.error().reason, "connect", target_);
+        if (!world().agent.has_database_login)
+            co_return simulation::failure(Reason::authentication, "connect", target_);
         connection_ = *connection;
         state = State::awaits_login;
         co_return co_await wait("connect", deadline);

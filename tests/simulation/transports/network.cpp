@@ -52,6 +52,8 @@ std::expected<net::Addresses, net::Resolver::NoAddress> Network::look_up(
     using NoAddress = net::Resolver::NoAddress;
     if (has_faults_ && world.agent.has_no_name_server)
         return std::unexpected(NoAddress{"Temporary failure in name resolution", true});
+    if (has_faults_ && world.agent.unknown_names.contains(name))
+        return std::unexpected(NoAddress{"Name or service not known"});
     if (name == "db") return net::Addresses{make_address(address_of_primary)};
     const auto named = std::ranges::find(world.servers, name, &Server::host);
     if (named != world.servers.end()) return net::Addresses{make_address((*named)->address)};

@@ -27,7 +27,9 @@ class ZooKeeperReconnector {
                                                  std::string path, bool watch, Monotonic deadline) {
         auto& network = self->network_;
         const bool has_ended = co_await network.wait(self->loop_, deadline, [&] {
-            return !self->member || network.is_served(self->connection_);
+            // A read waits for the first connection.
+            if (!self->member) return watch || self->connection_.server != nullptr;
+            return network.is_served(self->connection_);
         });
         if (!has_ended || !self->member)
             co_return simulation::failure(has_ended ? Reason::closed : Reason::timed_out,

@@ -1,31 +1,21 @@
-// What could not be checked. First what a person can change, with its remedy; then one line per
-// reason, however many invariants it keeps unknown.
+// What is not watched, with its remedy. And what could not be checked: one line per reason,
+// however many invariants it keeps unknown.
 
-import {byId, element, inWords, part, reconcile, setText} from "./elements.js";
+import {byId, element, part, reconcile, setText} from "./elements.js";
 import {TIERS} from "./names.js";
 
 const REASONS_SHOWN = 5;
 
-/** Questions that are refused for one reason, to several nodes maybe, with one remedy. */
-function drawRefused(cluster) {
-  const groups = new Map();
-  for (const each of cluster.refused_questions) {
-    const key = [each.question, each.reason, each.said, each.remedy].join(" ");
-    if (!groups.has(key)) groups.set(key, {...each, nodes: []});
-    groups.get(key).nodes.push(each.node);
-  }
-  const make = () => {
+/** A remedy has its keys and commands in backquotes. */
+function drawGaps(gaps) {
+  byId("not-watched").hidden = gaps.length === 0;
+  const make = ({remedy}) => {
     const item = element("li", "hatched");
-    item.append(element("b", "asked-of"), " ", element("span", "said"), element("p", "remedy"));
+    item.append(element("b"), element("p"));
+    item.lastChild.append(...remedy.split("`").map((text, i) => i % 2 ? element("code", "", text) : text));
     return item;
   };
-  reconcile(byId("refused"), [...groups], ([key]) => key, make, (item, [, group]) => {
-    setText(part(item, "asked-of"), `${group.nodes.join(", ")}: ${group.question}`);
-    const said = group.said ? `: ${group.said}` : "";
-    setText(part(item, "said"), `(${inWords(group.reason)}${said})`);
-    setText(part(item, "remedy"), group.remedy);
-  });
-  return groups.size;
+  reconcile(byId("gaps"), gaps, (gap) => gap.remedy, make, (item, gap) => setText(item.firstChild, gap.what));
 }
 
 export function drawUnchecked(cluster) {
@@ -36,8 +26,8 @@ export function drawUnchecked(cluster) {
     if (!reasons.has(reason)) reasons.set(reason, new Set());
     reasons.get(reason).add(`${each.name} of ${each.node || TIERS[each.tier] || each.tier}`);
   }
-  const refused = drawRefused(cluster);
-  byId("unchecked").hidden = reasons.size + refused === 0;
+  drawGaps(cluster.not_watched);
+  byId("unchecked").hidden = reasons.size === 0;
   const lines = [...reasons].sort((a, b) => b[1].size - a[1].size);
   // Until everything was asked once, most reasons are that a question is still open.
   const shownAtOnce = cluster.complete ? REASONS_SHOWN : 0;

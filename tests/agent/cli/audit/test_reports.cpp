@@ -43,7 +43,9 @@ TEST_CASE(
           "  FAILED   The time zone is UTC.\n"
           "           b1 runs elsewhere.\n"
           "             b1: CET\n"
-          "           Remedy: Start it with UTC.\n");
+          "           Remedy: Start it with UTC.\n"
+          "\n"
+          "The agent watches all that it can.\n");
 }
 
 TEST_CASE("the JSON has every requirement with its answer, evidence and remedy") {

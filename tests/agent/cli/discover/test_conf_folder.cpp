@@ -37,7 +37,7 @@ TEST_CASE("what can't be understood is named by its line, and not repeated") {
     const auto file =
         read_conf(folder.write("a.properties", "druid.zk.service.host=${env:ZK}")).value();
     CHECK(file.properties.zookeeper.empty());
-    CHECK(file.gaps.at(0).what.contains("druid.zk.service.host has a variable"));
+    CHECK(file.obstacles.at(0).what.contains("druid.zk.service.host has a variable"));
     CHECK(!read_conf(folder.write("a.properties", "druid.service=druid/broker")));
 }
 

@@ -33,6 +33,10 @@ Found whole() {
     return found;
 }
 
+std::string yaml_of(const Found& found, const char* name) {
+    return yaml_of(found, draft_of(found, name));
+}
+
 config::Config loaded(const std::string& text) {
     INFO(text);
     auto config = config::parse_config(text, "druidwatch.yml");
@@ -85,22 +89,53 @@ TEST_CASE("a Druid that uses Kubernetes for discovery has no section zookeeper")
     CHECK(!loaded(yaml_of(found, "druid")).clusters.at(0).zookeeper);
 }
 
-TEST_CASE("what was not found is a comment with its remedy, and the rest can be loaded") {
-    auto found = whole();
-    found.properties_from.reset();
-    found.gaps.push_back({"properties on m1:8081: not allowed", "grant it"});
-    const auto text = yaml_of(found, "druid");
-    CHECK(text.find("# Not found: properties on m1:8081: not allowed\n#   Remedy: grant it\n") !=
-          std::string::npos);
+TEST_CASE("a section that is left out only needs its comment signs removed") {
+    auto draft = draft_of(whole(), "druid");
+    draft.zookeeper.reset();
+    draft.metadata_store.reset();
+    draft.druid = druid_section(whole(), false);
+    draft.gaps = {{{"ZooKeeper"}, "Run `a. b`. Then wait.", "refused", {"zk1:2181"}}};
+    const auto text = yaml_of(whole(), draft);
+    CHECK(text.ends_with(
+        "#   - ZooKeeper (at zk1:2181: refused)\n#     Run `a. b`.\n#     Then wait.\n"));
     CHECK(!loaded(text).clusters.at(0).metadata_store);
+    CHECK(!loaded(text).clusters.at(0).zookeeper);
+
+    const auto edited =
+        loaded(std::regex_replace(text.substr(0, text.find("\n\n")), std::regex("\n#"), "\n"));
+    CHECK(edited.clusters.at(0).zookeeper->ensemble.size() == 3);
+    CHECK(!edited.clusters.at(0).metadata_store->password_file.empty());
 }
 
-TEST_CASE("a metadata store that is not a server is only a comment") {
+TEST_CASE("an address of a pod or a container may change") {
+    for (const std::string host : {"10.1.2.3", "[fd00::3]", "10-1-2-3.druid.pod.cluster.local",
+                                   "broker-5d8f7c9b4-x2x7k", "3f4e5a6b7c8d"})
+        CHECK(may_change("http://" + host + ":8082"));
+    for (const std::string host : {"127.0.0.1", "m1", "druid-brokers-0.druid.svc",
+                                   "druid-production-query", "ip-10-1-2-3.ec2.internal"})
+        CHECK(!may_change("http://" + host + ":8082"));
+}
+
+TEST_CASE("the Service with which the search began stands for the pods") {
+    auto found = whole();
+    found.properties_from->properties.discovery = "k8s";
+    found.processes = {announced("COORDINATOR", "10.1.2.3", 8081)};
+    found.first_roles = {"COORDINATOR"};
+    const auto section_from = [&](const char* url) {
+        found.first_url = url;
+        return with_lasting_addresses(druid_section(found, false).value(), found);
+    };
+    CHECK(section_from("http://10.96.0.7:8081").value().coordinators ==
+          std::vector<std::string>{"http://10.96.0.7:8081"});
+    CHECK(!section_from("http://10.1.2.3:8081"));
+}
+
+TEST_CASE("a metadata store that is not a server is left out") {
     auto found = whole();
     found.properties_from->properties.storage_type = "derby";
     found.properties_from->properties.connect_uri = "jdbc:derby://localhost:1527/druid";
     const auto text = yaml_of(found, "druid");
-    CHECK(text.find("derby") != std::string::npos);
+
     CHECK(!loaded(text).clusters.at(0).metadata_store);
 }
 
@@ -117,9 +152,10 @@ TEST_CASE("a comment says that members are missing") {
 TEST_CASE("text from the network can't end a comment or a value") {
     auto found = whole();
     found.base_path = "/dr\"uid\\\n#";
-    found.gaps.push_back({"one\nclusters: []", "two\r\n- x"});
     found.properties_from->node = "m1:8081\nrogue: true";
-    const auto config = loaded(yaml_of(found, "production"));
+    auto draft = draft_of(found, "production");
+    draft.gaps = {{{"one\nclusters: []"}, "two\r\n- x"}};
+    const auto config = loaded(yaml_of(found, draft));
     CHECK(config.clusters.at(0).zookeeper->base_path == "/dr\"uid\\?#");
 }
 
@@ -133,14 +169,14 @@ TEST_CASE("alerting and storage only need their comment signs removed") {
 TEST_CASE(
     "a first look leaves out a ZooKeeper only if it is out of reach while Druid has a leader") {
     auto found = whole();
-    CHECK(!config_of(found, "druid").value().clusters.at(0).metadata_store);
+    CHECK(!config_for_first_look(found, "druid").value().clusters.at(0).metadata_store);
     found.base_path.clear();
     found.reaches_zookeeper = true;
-    CHECK(config_of(found, "druid").value().clusters.at(0).zookeeper);
+    CHECK(config_for_first_look(found, "druid").value().clusters.at(0).zookeeper);
     found.reaches_zookeeper = false;
-    CHECK(!config_of(found, "druid").value().clusters.at(0).zookeeper);
+    CHECK(!config_for_first_look(found, "druid").value().clusters.at(0).zookeeper);
     found.processes.clear();
-    CHECK(config_of(found, "druid").value().clusters.at(0).zookeeper);
+    CHECK(config_for_first_look(found, "druid").value().clusters.at(0).zookeeper);
 }
 
 TEST_CASE("the name of a managed database suggests the key for its provider") {

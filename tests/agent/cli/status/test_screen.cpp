@@ -59,19 +59,19 @@ TEST_CASE("each missing answer is printed once, with every invariant that needs 
               "? conf is not whitelisted: add it to 4lw.commands.whitelist\n"
               "    not checked: zookeeper MemberForeign of zk2:2181, zookeeper LearnersOutOfSync "
               "of 2 nodes, zookeeper EnsembleSizeUnsafe\n"
-              "? zk2:2181 conf: not in the whitelist\n"
+              "? zk2:2181: not in the whitelist\n"
               "    remedy: whitelist conf\n"));
 }
 
-TEST_CASE("questions that fail for the same reason stand in one line") {
-    auto view = view_of(clusters_answer(), no_alerts());
-    view.clusters.at(0).refusals = {{"zk1:2181", "ruok", "no such host", "check the name"},
-                                    {"zk2:2181", "ruok", "no such host", "check the name"},
-                                    {"zk1:2181", "mntr", "no such host", "check the name"}};
-    CHECK(has(status_screen(view, plain),
-              "? zk1:2181 ruok, mntr: no such host\n"
-              "    remedy: check the name\n"
-              "? zk2:2181 ruok: no such host\n"));
+TEST_CASE("of the agent's list of gaps, only those that nodes show are printed") {
+    std::string clusters(clusters_answer());
+    clusters.insert(clusters.find(R"("refused_questions")"), R"("not_watched": [
+        {"what": "ZooKeeper", "nodes": ["zk1:2181"], "remedy": "check the name"},
+        {"what": "The load balancer", "nodes": [], "remedy": "add it"}],)");
+    const auto screen = status_screen(view_of(clusters, no_alerts()), plain);
+    CHECK(has(screen, "? ZooKeeper\n    remedy: check the name\n"));
+    CHECK(!has(screen, "The load balancer"));
+    CHECK(!has(screen, "whitelist conf"));
 }
 
 TEST_CASE("the last line names the agent and its configuration") {

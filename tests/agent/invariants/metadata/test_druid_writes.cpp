@@ -66,7 +66,8 @@ TEST_CASE("with the audit log in a file, a leader's answer proves nothing") {
     leader.store_read.record(scene.answer(cluster::StoreRead()));
     CHECK(analysis::access_of_leader(scene.view(), leader, scene.now()).access ==
           (has_table ? DatabaseAccess::works : DatabaseAccess::not_checked));
-    CHECK(invariants::metadata::unwatched_access(scene.view(), scene.now()).empty() == has_table);
+    CHECK(invariants::metadata::unwatched_access(scene.view(), scene.now()).has_value() !=
+          has_table);
 }
 
 TEST_CASE("the last read of a leader stays its cause while no newer read can be sent") {

@@ -186,7 +186,8 @@ TEST_CASE("without a usable answer of its own Patroni, a standby is unknown") {
 TEST_CASE("a standby is a spare only if repmgrd would promote it") {
     Store store;
     store.pass(1s);
-    CHECK(analysis::unwatched_failover(store.view()) == "the failover of the metadata store");
+    CHECK(analysis::unwatched_failover(store.view()).value().what ==
+          "the failover of the metadata store");
     store.pg1.database->repmgr_database = "repmgr";
     store.pass(1s);
     CHECK(store.spare() == 1);

@@ -2,7 +2,6 @@
 
 #include "exporters/web/api/documents.hpp"
 #include "exporters/web/api/node_json.hpp"
-#include "exporters/web/api/remedies.hpp"
 #include "support/catch.hpp"
 #include "support/story.hpp"
 
@@ -76,24 +75,9 @@ TEST_CASE("a question that is not allowed has a remedy") {
     REQUIRE(refused.size() == 1);
     CHECK(refused[0].at("node") == "zk1:2181");
     CHECK(refused[0].at("question") == "conf");
+    CHECK(cluster.at("not_watched").at(0).at("remedy") == refused[0].at("remedy"));
     CHECK_THAT(std::string(refused[0].at("remedy").as_string()),
                Catch::Contains("4lw.commands.whitelist"));
-}
-
-TEST_CASE("there is a remedy only if a person can change something") {
-    const std::string node = "n1:8081";
-    const auto remedy_of = [&](Tier tier, Reason reason) {
-        return remedy({{.tier = tier}, node}, reason);
-    };
-    CHECK(remedy_of(Tier::broker, Reason::refused).empty());
-    CHECK(remedy_of(Tier::broker, Reason::timed_out).empty());
-    for (const auto tier : {Tier::zookeeper, Tier::metadata, Tier::master, Tier::broker}) {
-        CHECK(!remedy_of(tier, Reason::not_allowed).empty());
-        CHECK(!remedy_of(tier, Reason::authentication).empty());
-        CHECK(!remedy_of(tier, Reason::tls).empty());
-    }
-    const cluster::CheckId latch{cluster::checks::announcements, cluster::whole_ensemble};
-    CHECK(remedy(latch, Reason::not_allowed).contains("digest"));
 }
 
 TEST_CASE("a node is in maintenance if a window covers all of it") {

@@ -1,0 +1,47 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace druidwatch::analysis {
+
+/// What a person can do so that the agent watches more. watch/gaps/remedies.cpp has the texts.
+enum class Remedy {
+    none,         ///< the gap ends by itself, or no setting closes it
+    in_evidence,  ///< the evidence of the gap says what to do
+    // In the agent's configuration.
+    add_zookeeper,
+    add_store,
+    add_druid,
+    list_standbys,
+    list_processes,
+    list_historicals,
+    list_balancers,
+    name_data_sources,
+    name_failover_manager,
+    allow_sample_queries,
+    // The agent's rights.
+    read_config,
+    read_data,
+    write_query_context,
+    grant_statistics,
+    grant_repmgr,
+    allow_commands,
+    // The settings and versions of the servers.
+    enable_sql,
+    audit_in_database,
+    use_http_runner,
+    upgrade_druid,
+    upgrade_zookeeper,
+};
+
+/// Something that the agent does not watch.
+struct Gap {
+    std::string what;  ///< follows "Not watched: "
+    Remedy remedy = Remedy::none;
+    std::string why{};
+};
+
+using Gaps = std::vector<Gap>;
+
+}  // namespace druidwatch::analysis

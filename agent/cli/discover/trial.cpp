@@ -1,0 +1,242 @@
+#include "cli/discover/trial.hpp"
+
+#include <fmt/format.h>
+
+#include "analysis/reported_processes.hpp"
+#include "cli/discover/yaml.hpp"
+#include "cli/first_view.hpp"
+#include "watch/gaps/remedies.hpp"
+#include "watch/local_agent.hpp"
+
+namespace druidwatch::cli::discovering {
+namespace {
+
+using analysis::Facts;
+using analysis::Remedy;
+
+/// Three timeouts in a row: a node, the list of processes, and a node of that list.
+constexpr milliseconds longest_trial = 7s;
+
+bool was_all_asked(const watch::Snapshot& snapshot) { return snapshot.clusters.front().complete; }
+
+/// The text of the first verdict that will become a critical alert; else empty.
+std::string coming_page(const watch::ClusterSnapshot& cluster) {
+    for (const auto& [row, verdicts] : cluster.evaluated) {
+        if (row->severity != invariants::Severity::critical) continue;
+        for (const auto& verdict : verdicts) {
+            if (verdict.state == invariants::State::violated || verdict.lacks_witness)
+                return verdict.text;
+        }
+    }
+    return {};
+}
+
+/// Why the process gives no answer; else nullptr. A process that only refuses the agent's login or
+/// CA stays in the file, because that never pages.
+const Failure* why_out_of_reach(const analysis::NodeStatus& status) {
+    return status.check == cluster::ProbeStatus::not_allowed ? nullptr : status.failure;
+}
+
+/// A section `druid` without discovery, which lists the processes that answer.
+config::Druid with_reached_processes(const Facts& facts) {
+    config::Druid druid{.discovery = config::Discovery::fixed};
+    const auto is_reached = [&](const auto& node) {
+        return why_out_of_reach(facts.status_of(node)) == nullptr;
+    };
+    const auto add_reached = [&](const auto& nodes, std::vector<std::string>& urls) {
+        for (const auto& node : nodes) {
+            if (is_reached(node)) urls.push_back(node.url);
+        }
+    };
+    add_reached(facts.druid().brokers, druid.brokers);
+    add_reached(facts.druid().routers, druid.routers);
+    add_reached(facts.druid().historicals, druid.historicals);
+    if (!std::ranges::all_of(facts.druid().masters, is_reached)) return druid;
+    for (const auto& master : facts.druid().masters) {
+        if (master.role(cluster::Role::coordinator)) druid.coordinators.push_back(master.url);
+        if (master.role(cluster::Role::overlord)) druid.overlords.push_back(master.url);
+    }
+    return druid;
+}
+
+/// Tries ZooKeeper and the metadata store first. Then it tries Druid, because the way to find the
+/// processes depends on ZooKeeper.
+class Trial {
+  public:
+    Trial(probes::Gates& gates, Found found, watch::Secrets secrets, std::string cluster_name)
+        : gates_(gates),
+          found_(std::move(found)),
+          secrets_(std::move(secrets)),
+          draft_(draft_of(found_, std::move(cluster_name))) {}
+
+    net::Task<TriedFile> run() {
+        draft_.druid.reset();
+        if (draft_.zookeeper || draft_.metadata_store) {
+            if (!co_await look(was_all_asked)) co_return without_file();
+            leave_out_members();
+            leave_out_store();
+        }
+        if (!co_await try_druid(druid_section(found_, draft_.zookeeper.has_value())))
+            co_return without_file();
+        const bool lacks_processes = note_processes_out_of_reach();
+        if (lacks_processes) {
+            if (!co_await try_druid(with_reached_processes(facts()))) co_return without_file();
+        }
+        add_gaps_of_agent();
+        if (!is_safe(lacks_processes)) co_return without_file();
+        co_return TriedFile{yaml_of(found_, draft_), draft_.gaps, remarks_};
+    }
+
+  private:
+    const watch::ClusterSnapshot& seen() const { return snapshot_->clusters.front(); }
+    Facts facts() const { return {seen().view, snapshot_->taken.mono}; }
+
+    /// Runs an agent with the draft. Fails if a name from the network is not valid, for example.
+    net::Task<bool> look(watch::LocalAgent::IsEnough is_enough) {
+        auto config = config_of(found_, draft_);
+        if (!config) {
+            for (const auto& error : config.error()) remarks_.push_back(to_string(error));
+            co_return false;
+        }
+        watch::LocalAgent agent(gates_, {*std::move(config), secrets_, watch::Purpose::check}, {});
+        snapshot_ = co_await agent.first_view(std::move(is_enough), longest_trial);
+        co_return true;
+    }
+
+    net::Task<bool> try_druid(std::optional<config::Druid> druid) {
+        draft_.druid = druid ? with_lasting_addresses(*std::move(druid), found_) : std::nullopt;
+        if (draft_.druid) co_return co_await look(nothing_is_unclear);
+        remarks_.emplace_back(
+            began_at_pod(found_)
+                ? "this address will change with the next pod: give the URL of the Routers' Service"
+                : "no process of Druid can be watched from here: give the URL of a Router");
+        co_return false;
+    }
+
+    /// `then` is the step that follows the remedy of the failure.
+    void note_gap(Tier tier, const std::string& node, const Failure& failure,
+                  std::string_view then) {
+        auto gap = watch::gap_of_node(tier, node, failure, draft_);
+        gap.remedy += fmt::format(" {}", then);
+        add_to(draft_.gaps, std::move(gap));
+    }
+
+    void leave_out_members() {
+        if (!draft_.zookeeper) return;
+        const auto known = facts();
+        std::erase_if(draft_.zookeeper->ensemble, [&](const Endpoint& member) {
+            const auto node = to_string(member);
+            const auto* failure = known.status_of(Tier::zookeeper, node).failure;
+            if (failure)
+                note_gap(Tier::zookeeper, node, *failure,
+                         "Then list each member in the section `zookeeper`.");
+            return failure != nullptr;
+        });
+        if (!draft_.zookeeper->ensemble.empty()) return;
+        draft_.zookeeper.reset();
+        replaced_.push_back(Remedy::add_zookeeper);
+    }
+
+    /// With only some of its nodes, the agent would miss the primary after a failover.
+    void leave_out_store() {
+        if (!draft_.metadata_store) return;
+        const auto known = facts();
+        bool has_failed = false;
+        for (const auto& node : known.store().nodes) {
+            const auto* failure = known.status_of(node).failure;
+            if (!failure) continue;
+            has_failed = true;
+            const auto login = failure->reason == Reason::authentication
+                                   ? ""
+                                   : watch::remedy_for_login(*draft_.metadata_store) + ' ';
+            note_gap(
+                Tier::metadata, node.node, *failure,
+                login + "The file has this section as a comment: remove the # before its lines.");
+        }
+        if (!has_failed) return;
+        draft_.metadata_store.reset();
+        replaced_.push_back(Remedy::add_store);
+    }
+
+    /// Returns whether there are any. Historicals don't count, because the agent leaves them out by
+    /// itself if none answers.
+    bool note_processes_out_of_reach() {
+        const auto known = facts();
+        bool has_failed = false;
+        for_each_process_kind(known.druid(), [&](const auto& nodes) {
+            for (const auto& node : nodes) {
+                const auto* failure = why_out_of_reach(known.status_of(node));
+                if (!failure || node.kind.tier == Tier::historical) continue;
+                has_failed = true;
+                note_gap(
+                    node.kind.tier, node.node, *failure,
+                    "Then run `discover` again, or list these processes in the section `druid`.");
+            }
+        });
+        return has_failed;
+    }
+
+    void add_gaps_of_agent() {
+        for (auto& gap : gaps_of(*snapshot_, seen())) {
+            const auto is_its = [&](Remedy remedy) {
+                return gap.remedy == watch::remedy_text(remedy, seen().view, draft_);
+            };
+            if (std::ranges::none_of(replaced_, is_its)) add_to(draft_.gaps, std::move(gap));
+        }
+    }
+
+    /// Whether each page of the draft would be about a real fault. Adds a remark for each doubt.
+    bool is_safe(bool lacks_processes) {
+        const auto& view = seen().view;
+        const auto now = snapshot_->taken.mono;
+        const auto page = coming_page(seen());
+        if (!page.empty()) remarks_.push_back("an agent on this host would page: " + page);
+        const bool has_list =
+            !found_.processes.empty() || analysis::reported_processes(view, now) != nullptr;
+        if (has_list && !lacks_processes) return true;
+        if (!has_list) {
+            remarks_.emplace_back(
+                "nothing lists Druid's processes, so they were not tried: close the gaps, and run "
+                "`discover` again with the URL of a Router");
+            // After a failover, the agent would not know the leader.
+            if (view.druid->has(cluster::Role::coordinator)) return false;
+        }
+        const bool lacks_leader = std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
+            return view.druid->has(role) && !view.druid->is_led(role, now);
+        });
+        if (lacks_leader)
+            remarks_.emplace_back("no leader answers this host: give the URL of a Router");
+        return page.empty() && !lacks_leader;
+    }
+
+    TriedFile without_file() const { return {.gaps = draft_.gaps, .remarks = remarks_}; }
+
+    probes::Gates& gates_;
+    Found found_;
+    watch::Secrets secrets_;
+    Draft draft_;
+    watch::SnapshotPtr snapshot_;  ///< of the last agent
+    /// The agent advises to add these sections. The draft already says why they were left out.
+    std::vector<Remedy> replaced_;
+    std::vector<std::string> remarks_;
+};
+
+}  // namespace
+
+net::Task<TriedFile> try_out(probes::Gates& gates, Found found, watch::Secrets secrets,
+                             std::string cluster_name) {
+    TriedFile tried;
+    if (!found.is_empty()) {
+        Trial trial(gates, found, std::move(secrets), std::move(cluster_name));
+        tried = co_await trial.run();
+    }
+    std::vector<std::string> of_search;
+    for (const auto& obstacle : found.obstacles) {
+        // The agent has sent its own requests, and the gaps tell which of them fail.
+        if (tried.text.empty() || !obstacle.is_failed_request) of_search.push_back(obstacle.text());
+    }
+    tried.remarks.insert(tried.remarks.begin(), of_search.begin(), of_search.end());
+    co_return tried;
+}
+
+}  // namespace druidwatch::cli::discovering
