@@ -89,7 +89,8 @@ struct Stream::Impl {
         if (reason == Reason::tls && tls) {
             const auto* handle = tls->stream.native_handle();
             const auto verified = SSL_get_verify_result(handle);
-            const auto cause = failure_of_tls(verified, error, tls->files, tls->host, handle);
+            const auto cause =
+                failure_of_tls(verified, error, tls->files, tls->host, name_of_server(handle));
             auto failed = failure(reason_of_verification(verified, tls->files), cause.answer);
             failed.lack = cause.lack;
             return failed;

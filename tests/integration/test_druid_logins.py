@@ -5,7 +5,6 @@ import subprocess
 import unittest
 
 import yaml
-
 from lab import ask, logins, ok_to_stop, wait
 from lab.agent import default_binary, password_file
 from lab.ingestion import API

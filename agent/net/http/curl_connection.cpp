@@ -78,6 +78,7 @@ void CurlConnection::set_callbacks() {
     set(
         CURLOPT_SSL_CTX_FUNCTION, +[](CURL*, void* context, void* data) {
             copy_certificates(self(data).tls_, static_cast<SSL_CTX*>(context));
+            keep_name_of_server(static_cast<SSL_CTX*>(context), self(data).name_of_server_);
             return CURLE_OK;
         });
     set(
@@ -281,7 +282,7 @@ Failure CurlConnection::failure_of(CURLcode code, const TlsFiles& files,
                 std::max(info(CURLINFO_SSL_VERIFYRESULT), info(CURLINFO_PROXY_SSL_VERIFYRESULT));
             auto failure = failure_of_tls(
                 chain > X509_V_ERR_UNSPECIFIED ? chain : X509_V_ERR_HOSTNAME_MISMATCH, {}, files,
-                files.server_name.empty() ? host : files.server_name);
+                files.server_name.empty() ? host : files.server_name, name_of_server_);
             failure.reason = reason_of_verification(info(CURLINFO_SSL_VERIFYRESULT), files);
             return failure;
         }

@@ -50,6 +50,7 @@ class CurlConnection final : public HttpConnection {
 
     std::shared_ptr<CurlMulti> multi_;
     TlsContext tls_;
+    std::string name_of_server_;  ///< in its certificate
     std::function<void(const Handshake&)> on_handshake_;
     CURLSH* cache_ = curl_share_init();  ///< keeps this connection apart from all others
     CURL* easy_ = curl_easy_init();

@@ -62,29 +62,12 @@ std::vector<CertificateDates> dates_of(const STACK_OF(X509) * chain) {
     return all;
 }
 
-/// The first DNS name in the server's certificate, or else its common name.
-std::string name_of_server(const SSL* tls) {
-    const auto* certificate = tls ? sk_X509_value(SSL_get_peer_cert_chain(tls), 0) : nullptr;
-    if (!certificate) return {};
-    const std::unique_ptr<GENERAL_NAMES, decltype(&GENERAL_NAMES_free)> names(
-        static_cast<GENERAL_NAMES*>(
-            X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)),
-        GENERAL_NAMES_free);
-    for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
-        const auto* name = sk_GENERAL_NAME_value(names.get(), i);
-        if (name->type != GEN_DNS) continue;
-        const auto* text = ASN1_STRING_get0_data(name->d.dNSName);
-        return excerpt(std::string(text, text + ASN1_STRING_length(name->d.dNSName)));
-    }
-    return common_name(certificate);
-}
-
 Failure lacking(Lack lack, std::string answer) {
     return {.reason = Reason::tls, .answer = std::move(answer), .lack = lack};
 }
 
 Failure of_verification(long result, const TlsFiles& files, const std::string& host,
-                        const SSL* tls) {
+                        const std::string& name) {
     auto text = std::string("the server's certificate: ") + X509_verify_cert_error_string(result);
     switch (result) {
         case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
@@ -98,7 +81,7 @@ Failure of_verification(long result, const TlsFiles& files, const std::string& h
         case X509_V_ERR_HOSTNAME_MISMATCH:
         case X509_V_ERR_IP_ADDRESS_MISMATCH:
             text += ": the certificate is not for " + host;
-            if (const auto name = name_of_server(tls); !name.empty()) text += ", but for " + name;
+            if (!name.empty()) text += ", but for " + name;
             return lacking(Lack::server_name, text);
         case X509_V_ERR_CERT_NOT_YET_VALID:
             return lacking(Lack::valid_time, text);
@@ -196,8 +179,8 @@ Reason reason_of_verification(long verified, const TlsFiles& files) {
 }
 
 Failure failure_of_tls(long verified, const error_code& error, const TlsFiles& files,
-                       const std::string& host, const SSL* tls) {
-    if (files.verify && verified != X509_V_OK) return of_verification(verified, files, host, tls);
+                       const std::string& host, const std::string& name) {
+    if (files.verify && verified != X509_V_OK) return of_verification(verified, files, host, name);
     const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
     const auto message = error.message();
     if (reason == SSL_R_WRONG_VERSION_NUMBER)
@@ -221,6 +204,31 @@ Failure failure_of_tls(long verified, const error_code& error, const TlsFiles& f
                   "the server requires a client certificate: set cert_file and key_file ({})",
                   message)
             : fmt::format("the server does not accept {} ({})", files.cert_file, message));
+}
+
+std::string name_of_server(const SSL* tls) {
+    const auto* certificate = sk_X509_value(SSL_get_peer_cert_chain(tls), 0);
+    if (!certificate) return {};
+    const std::unique_ptr<GENERAL_NAMES, decltype(&GENERAL_NAMES_free)> names(
+        static_cast<GENERAL_NAMES*>(
+            X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)),
+        GENERAL_NAMES_free);
+    for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
+        const auto* name = sk_GENERAL_NAME_value(names.get(), i);
+        if (name->type != GEN_DNS) continue;
+        const auto* text = ASN1_STRING_get0_data(name->d.dNSName);
+        return excerpt(std::string(text, text + ASN1_STRING_length(name->d.dNSName)));
+    }
+    return common_name(certificate);
+}
+
+void keep_name_of_server(SSL_CTX* context, std::string& into) {
+    SSL_CTX_set_ex_data(context, 0, &into);
+    SSL_CTX_set_info_callback(context, [](const SSL* tls, int event, int) {
+        if (event == SSL_CB_HANDSHAKE_DONE)
+            *static_cast<std::string*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(tls), 0)) =
+                name_of_server(tls);
+    });
 }
 
 }  // namespace druidwatch::net

@@ -48,8 +48,14 @@ Reason reason_of_verification(long verified, const TlsFiles& files);
 
 /// Says what failed in a TLS handshake or in the first read after it, and which file or name to
 /// check. With TLS 1.3 only that read tells that the server refused our certificate. `verified` is
-/// from SSL_get_verify_result. With `tls`, the text has the name in the server's certificate.
+/// from SSL_get_verify_result. `name` is from `name_of_server`.
 Failure failure_of_tls(long verified, const boost::system::error_code& error, const TlsFiles& files,
-                       const std::string& host, const ssl_st* tls = nullptr);
+                       const std::string& host, const std::string& name = {});
+
+/// The first DNS name in the server's certificate, or else its common name; empty without either.
+std::string name_of_server(const ssl_st* tls);
+/// Writes that name after each handshake with this context. libcurl drops a connection with a wrong
+/// name before its caller can look at the certificate.
+void keep_name_of_server(ssl_ctx_st* context, std::string& into);
 
 }  // namespace druidwatch::net
