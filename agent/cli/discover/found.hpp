@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/endpoint.hpp"
-#include "cluster/druid/process.hpp"
+#include "cluster/druid/properties.hpp"
 #include "cluster/zookeeper/zookeeper_answers.hpp"
 #include "config/config.hpp"
 
