@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <set>
 
 #include <fmt/format.h>
 #include <sys/resource.h>
@@ -18,7 +17,6 @@
 #include "cli/discover/yaml.hpp"
 #include "config/read_file.hpp"
 #include "exporters/web/access/access.hpp"
-#include "net/http/http.hpp"
 #include "net/mariadb/mariadb.hpp"
 
 namespace druidwatch::cli {
@@ -119,21 +117,6 @@ std::string agent_name(const Options& options) {
         return fmt::format("{}{}", to_string(*external), path_of_url(options.external_url));
     }
     return to_string(Endpoint{host_name(), options.listen.front().port});
-}
-
-std::size_t connections_of(const config::Config& config) {
-    std::size_t count = 0;
-    std::set<std::string_view> with_two;
-    for (const auto& cluster : config.clusters) {
-        if (cluster.zookeeper) count += 4 * cluster.zookeeper->ensemble.size();
-        if (cluster.metadata_store) count += cluster.metadata_store->nodes.size();
-        const auto& druid = cluster.druid;
-        if (!druid) continue;
-        count += druid->routers.size() + druid->historicals.size();
-        for (const auto* urls : {&druid->coordinators, &druid->overlords, &druid->brokers})
-            with_two.insert(urls->begin(), urls->end());
-    }
-    return count + with_two.size() + std::min(with_two.size(), net::HttpLimits{}.own_servers);
 }
 
 void block_hangup(bool so) {

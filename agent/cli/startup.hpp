@@ -39,9 +39,6 @@ std::size_t use_all_descriptors();
 /// port.
 std::string agent_name(const Options& options);
 
-/// About how many connections the agent keeps to the nodes in the file.
-std::size_t connections_of(const config::Config& config);
-
 /// While SIGHUP is blocked, it waits. By default it ends a program, and a script may send it before
 /// the agent is ready for a reload.
 void block_hangup(bool so);

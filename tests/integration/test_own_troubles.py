@@ -118,6 +118,10 @@ class OwnTroubles(unittest.TestCase):
         agent = self.watch({"druid": {"brokers": brokers}}, wrapper=["prlimit", "--nofile=100:100"]).start()
         wait.until(lambda: not agent.running, SOON, "it ends")
         self.assertRegex(agent.log_tail(), "too few file descriptors.* needed=344 limit=100")
+        (file := self.lab.root / "checked.yml").write_text(agent.configuration)
+        for limit, ending in ((100, "from 100 to 344, or the agent will not start"), (200, "from 200 to 344"), (344, "alertmanagers")):
+            command = ["prlimit", f"--nofile={limit}", agent.binary, "--config.check", f"--config.file={file}"]
+            self.assertRegex(subprocess.check_output(command, text=True), ending + "$")
 
     def test_a_hangup_during_the_start_is_a_reload(self):
         agent = self.watch({"druid": {"brokers": [f"http://127.0.0.1:{self.lab.port('closed')}"]}}).start()

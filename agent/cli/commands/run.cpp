@@ -7,6 +7,7 @@
 #include <openssl/ssl.h>
 
 #include "cli/commands/commands.hpp"
+#include "cli/config_check/descriptor_need.hpp"
 #include "cli/running_agent.hpp"
 #include "cli/terminal.hpp"
 #include "os/descriptors.hpp"
@@ -49,20 +50,18 @@ bool take_sockets(Options& options) {
     return !options.sockets.empty();
 }
 
-/// Returns false if the agent could not wait for all nodes at once. It must, if they all hang.
+/// Returns false if the agent must not start.
 bool check_descriptors(const config::Config& config, const os::Log& log) {
     const auto limit = os::descriptor_limit();
-    const auto connections = connections_of(config);
-    const auto needed = os::limit_for(connections);
-    const std::initializer_list<os::LogField> fields{{"needed", std::to_string(needed)},
+    const DescriptorNeed need(config);
+    const std::initializer_list<os::LogField> fields{{"needed", std::to_string(need.enough())},
                                                      {"limit", std::to_string(limit)}};
-    if (limit < connections) {
-        log.error("too few file descriptors to ask all nodes: raise LimitNOFILE", fields);
+    if (limit < need.least()) {
+        log.error(need.complaint(limit), fields);
         return false;
     }
-    if (limit < needed) {
-        log.warn("too few file descriptors to keep all connections open: raise LimitNOFILE",
-                 fields);
+    if (limit < need.enough()) {
+        log.warn(need.complaint(limit), fields);
     } else {
         log.info("file descriptors; each discovered process needs two more", fields);
     }

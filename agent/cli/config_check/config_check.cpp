@@ -12,8 +12,10 @@
 
 #include "cli/config_check/certificate_dates.hpp"
 #include "cli/config_check/config_mistakes.hpp"
+#include "cli/config_check/descriptor_need.hpp"
 #include "cli/config_check/packaged_service.hpp"
 #include "cli/config_check/unusable_matches.hpp"
+#include "cli/startup.hpp"
 #include "config/named_file.hpp"
 #include "config/yaml/nearest.hpp"
 #include "exporters/web/access/access.hpp"
@@ -152,6 +154,16 @@ std::vector<config::ConfigError> hidden_files(const std::string& path, const std
     return files_hidden_from_service(name, text, read_service_unit());
 }
 
+/// Only a warning, because the agent may run with another limit than this command.
+std::string warning_about_descriptors(const std::string& path, const config::Config& config) {
+    const auto limit =
+        is_for_service(path) ? read_service_unit().descriptors : use_all_descriptors();
+    const DescriptorNeed need(config);
+    if (!limit || *limit >= need.enough()) return {};
+    return fmt::format("  warning: {} from {} to {}{}\n", need.complaint(*limit), *limit,
+                       need.enough(), *limit < need.least() ? ", or the agent will not start" : "");
+}
+
 ConfigCheck check_clusters(const std::string& path) {
     const auto now = system_now().wall;
     if (path.empty()) {
@@ -184,6 +196,7 @@ ConfigCheck check_clusters(const std::string& path) {
           windows_that_are_over(*file, now), warnings}) {
         for (const auto& line : lines_of(some)) text += fmt::format("  warning: {}\n", line);
     }
+    text += warning_about_descriptors(path, file->config);
     return {true, std::move(text)};
 }
 

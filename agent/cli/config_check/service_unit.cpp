@@ -6,6 +6,7 @@
 #include <fstream>
 #include <set>
 
+#include "base/answer_text.hpp"
 #include "base/text.hpp"
 
 namespace druidwatch::cli {
@@ -79,7 +80,8 @@ ServiceUnit packaged_unit() {
             .hides_home = true,
             .hides_tmp = true,
             .protects_system = true,
-            .writable = {"/var/lib/druidwatch"}};
+            .writable = {"/var/lib/druidwatch"},
+            .descriptors = 65'536};
 }
 
 /// The files that change the unit, in the order in which systemd reads them.
@@ -137,6 +139,9 @@ void apply(const std::string& setting, const std::string& text, ServiceUnit& uni
         add_words(unit.writable, text);
     } else if (setting == "StateDirectory") {
         for (const auto& name : split_as_systemd(text)) unit.writable.push_back("/var/lib/" + name);
+    } else if (setting == "LimitNOFILE") {
+        unit.descriptors =
+            to_integer<std::size_t>(text.substr(text.find(':') + 1));  // 4096, or 1024:4096
     } else if (setting == "Environment") {
         if (text.empty()) unit.variables.clear();
         add_variables(text, unit.variables);

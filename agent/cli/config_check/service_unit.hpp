@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,7 @@ struct ServiceUnit {
     bool protects_system = false;      ///< ProtectSystem=strict: it writes only to `writable`
     std::vector<std::string> writable;
     std::map<std::string, std::string> variables;
+    std::optional<std::size_t> descriptors{};  ///< the hard limit of LimitNOFILE, if it is a number
 };
 
 /// Reads the packaged unit with what an administrator has changed: the files that `systemctl edit

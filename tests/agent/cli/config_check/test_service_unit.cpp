@@ -66,6 +66,9 @@ TEST_CASE("an administrator can change what the service may see and write") {
     CHECK(packaged.user == "druidwatch");
     CHECK(packaged.hides_home);
     CHECK(packaged.hides_tmp);
+    CHECK(packaged.descriptors == 65'536U);
+    CHECK(read("LimitNOFILE=1024:4096").descriptors == 4096U);
+    CHECK_FALSE(read("LimitNOFILE=infinity").descriptors);
     CHECK(packaged.protects_system);
     CHECK(packaged.writable == std::vector<std::string>{"/var/lib/druidwatch"});
 
