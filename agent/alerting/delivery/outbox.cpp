@@ -70,14 +70,17 @@ void Outbox::put(const Alert& alert, Entry& entry, Instant now) {
 std::vector<Outbox::Entry*> Outbox::next_batch(Monotonic now) const {
     std::vector<Entry*> chosen;
     Entry* refused = nullptr;
-    for (const auto& [place, entry] : queue_) {
-        if (entry->version == entry->tried) {
-            if (std::max(std::get<Monotonic>(place), retry_at_) > now + goes_along) break;
-            if (entry->sent_at + least_apart > now) continue;
+    for (const auto* entries : {&pages_, &queue_}) {
+        for (const auto& [place, entry] : *entries) {
+            if (chosen.size() == most_at_once_) break;
+            if (entries == &queue_ && pages_.contains(place)) continue;
+            if (entry->version == entry->tried) {
+                if (std::max(std::get<Monotonic>(place), retry_at_) > now + goes_along) break;
+                if (entry->sent_at + least_apart > now) continue;
+            }
+            if (!entry->refused) chosen.push_back(entry);
+            if (entry->refused && !refused) refused = entry;
         }
-        if (!entry->refused) chosen.push_back(entry);
-        if (entry->refused && !refused) refused = entry;
-        if (chosen.size() == most_at_once_) break;
     }
     if (chosen.empty() && refused) return {refused};
     return chosen;
@@ -133,11 +136,15 @@ Outbox::Place Outbox::place_of(const Entry& entry) {
 
 void Outbox::dequeue(const Entry& entry) {
     queue_.erase(place_of(entry));
+    pages_.erase(place_of(entry));
     if (entry.taken != entry.version) --(must_wait(entry) ? waiting_for_peers_ : waiting_);
 }
 
 void Outbox::enqueue(Entry& entry) {
     if (!must_wait(entry)) queue_.emplace(place_of(entry), &entry);
+    if (entry.taken != entry.version && entry.alert.state == AlertState::firing &&
+        entry.alert.severity == invariants::Severity::critical)
+        pages_.emplace(place_of(entry), &entry);
     if (entry.taken != entry.version) ++(must_wait(entry) ? waiting_for_peers_ : waiting_);
 }
 

@@ -65,9 +65,9 @@ class Outbox {
     void update(const std::string& cluster, std::span<const Alert> alerts,
                 const PeerAlerts& of_peers, Instant now, milliseconds resolve_delay = 0s);
 
-    /// The alerts to send now, at most `batch_limit`: first those that changed, the most urgent
-    /// first, then those that are due first. nullopt while the result of the last batch has
-    /// not been reported.
+    /// The alerts to send now, at most `batch_limit`: first the critical ones that Alertmanager has
+    /// not taken, then those that changed, the most urgent first, then those that are due first.
+    /// nullopt while the result of the last batch has not been reported.
     std::optional<std::vector<Alert>> next(Instant now);
 
     /// Tells the result of the last batch.
@@ -120,7 +120,9 @@ class Outbox {
     std::vector<Entry*> next_batch(Monotonic now) const;
 
     std::map<Key, Entry> entries_;
-    std::map<Place, Entry*> queue_;                ///< without the ends that wait for other agents
+    std::map<Place, Entry*> queue_;  ///< without the ends that wait for other agents
+    std::map<Place, Entry*>
+        pages_;  ///< those of `queue_` that are critical, fire, and were not taken
     std::deque<std::pair<Monotonic, Sent>> ends_;  ///< with the time to forget each
     std::size_t waiting_ = 0;
     std::size_t waiting_for_peers_ = 0;

@@ -521,4 +521,18 @@ TEST_CASE("an alert from before a restart is not sent before it is proved again"
     CHECK(scene.sent() == Names{"firing NoLeader"});
 }
 
+TEST_CASE("a critical alert whose request has failed goes before a flood of new warnings") {
+    Scene scene;
+    std::vector alerts{firing("NoLeader")};
+    scene.update(alerts);
+    scene.sent_and(Delivery::failed);
+    scene.pass(1s);
+    for (int i = 0; i < 1000; ++i)
+        alerts.emplace_back(firing(std::to_string(i))).severity = invariants::Severity::warning;
+    scene.update(alerts);
+    const auto sent = scene.sent();
+    CHECK(sent.size() == Outbox::batch_limit);
+    CHECK(std::ranges::count(sent, "firing NoLeader") == 1);
+}
+
 }  // namespace test_outbox
