@@ -28,6 +28,7 @@ Monotonic Cadence::first_after(Monotonic now) const {
 }
 
 void Cadence::begun(Monotonic now) {
+    if (now > on_grid_) missed_ += static_cast<std::uint32_t>((now - on_grid_) / interval());
     on_grid_ = first_after(now);
     wanted_by_ = Monotonic::max();
 }
@@ -37,6 +38,11 @@ void Cadence::finished(Monotonic now) {
     const auto next = first_after(now);
     missed_ += static_cast<std::uint32_t>((next - on_grid_) / interval());
     on_grid_ = next;
+}
+
+void Cadence::skip_rare_round(Monotonic last_begun) {
+    // Checks that are rarer still cost nearly nothing.
+    if (interval() >= 10s && interval() <= 1min) finished(last_begun + interval());
 }
 
 bool Cadence::set_fast(bool so, Monotonic now) {

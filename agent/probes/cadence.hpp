@@ -26,11 +26,14 @@ class Cadence {
 
     Monotonic due() const { return std::min(on_grid_, wanted_by_); }
 
+    milliseconds fast_interval() const { return intervals_.fast; }
+
     /// Call it when a round begins, whether the round was due or not.
     void begun(Monotonic now);
     void finished(Monotonic now);
-    /// If the next round is due before this time, it is missed.
-    void skip_round_before(Monotonic limit) { finished(std::min(limit, on_grid_ + 1ms)); }
+    /// Halves the rate of a check with a long interval. Its answer counts for three intervals, so
+    /// the node does not become unknown.
+    void skip_rare_round(Monotonic last_begun);
 
     /// The next round comes at this time at the latest, whatever the interval is.
     void due_by(Monotonic at) { wanted_by_ = std::min(wanted_by_, at); }

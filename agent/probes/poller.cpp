@@ -4,8 +4,14 @@ namespace druidwatch::probes {
 
 using cluster::Trigger;
 
-Poller::Poller(net::Loop& loop, Cadence cadence, Ask ask)
-    : loop_(loop), cadence_(cadence), ask_(std::move(ask)) {}
+constexpr milliseconds patience_without_suspicion = 2s;
+
+Poller::Poller(net::Loop& loop, Cadence cadence, Ask ask, net::JobGroup* group)
+    : loop_(loop),
+      next_round_(
+          loop.jobs(), [this] { begin_round(); }, group),
+      cadence_(cadence),
+      ask_(std::move(ask)) {}
 
 void Poller::start(std::weak_ptr<void> owner) {
     owner_ = std::move(owner);
@@ -15,31 +21,24 @@ void Poller::start(std::weak_ptr<void> owner) {
 
 void Poller::stop() {
     state_ = State::stopped;
-    next_round_.reset();
+    next_round_.cancel();
     round_.cancel();
 }
 
 void Poller::plan_next_round() {
     if (state_ != State::waiting) return;
-    if (is_due_now_ || cadence_.due() <= loop_.now().mono) {
-        begin_round_soon();
-    } else {
-        next_round_.emplace(loop_.wheel(), cadence_.due(), [this] { begin_round_soon(); });
-    }
+    if (is_due_now_) return next_round_.plan(std::min(cadence_.due(), loop_.now().mono), 0ms);
+    next_round_.plan(cadence_.due(), is_suspicious_ ? 0ms : patience_without_suspicion);
 }
 
-/// The round begins in the next turn of the loop, because the caller may be recording an answer.
-void Poller::begin_round_soon() {
+void Poller::begin_round() {
+    const auto owner = owner_.lock();
+    if (!owner) return;
     state_ = State::asking;
-    next_round_.reset();
-    loop_.post([this, owner = owner_] {
-        const auto alive = owner.lock();
-        if (!alive || state_ == State::stopped) return;
-        round_.detach();  // if the last round never waited, its task may be ending just now
-        round_ = loop_.start(run_round(alive));
-        // The round has run until its first wait, and may have stopped this poller.
-        if (state_ == State::stopped) round_.cancel();
-    });
+    round_.detach();  // if the last round never waited, its task may be ending just now
+    round_ = loop_.start(run_round(owner));
+    // The round has run until its first wait, and may have stopped this poller.
+    if (state_ == State::stopped) round_.cancel();
 }
 
 net::Task<void> Poller::run_round(std::shared_ptr<void> /*owner*/) {
@@ -50,9 +49,10 @@ net::Task<void> Poller::run_round(std::shared_ptr<void> /*owner*/) {
     if (state_ == State::stopped) co_return;
     round_.detach();
     cadence_.finished(loop_.now().mono);
-    // While answers are missing, an overloaded agent skips every second round of all frequent
-    // checks. Without spare time, it could never tell a silent node from its own delay.
-    if (loop_.wheel().delays().needs_spare_time()) cadence_.skip_round_before(round.began + 1s);
+    if (!is_suspicious_ && loop_.jobs().is_behind()) cadence_.skip_rare_round(round.began);
+    // Without fast polling, one failed request of a rare check would last for a whole hold.
+    if (!std::exchange(has_failed_, round.has_failed) && has_failed_ && loop_.is_overloaded())
+        cadence_.due_by(loop_.in(std::max(retry, cadence_.fast_interval())));
     if (round.missed) {
         cadence_.count_missed_round();
         cadence_.due_by(loop_.in(retry));
@@ -73,7 +73,9 @@ void Poller::ask_again_within(milliseconds pause) {
 }
 
 void Poller::set_fast(bool so) {
-    if (cadence_.set_fast(so, loop_.now().mono)) plan_next_round();
+    const bool was_suspicious = std::exchange(is_suspicious_, so);
+    if (cadence_.set_fast(so && !loop_.is_overloaded(), loop_.now().mono) || so != was_suspicious)
+        plan_next_round();
 }
 
 }  // namespace druidwatch::probes

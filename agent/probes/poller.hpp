@@ -2,7 +2,6 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
 
 #include "cluster/observation.hpp"
 #include "net/loop/loop.hpp"
@@ -16,6 +15,7 @@ struct Round {
     /// This process could not listen, so an answer may have come without being heard.
     bool missed = false;
     Monotonic began{};
+    bool has_failed = false;  ///< a failure was reported
 };
 
 /// Asks one question again and again: waits until it is due or `ask_now` is called, asks, and
@@ -29,7 +29,7 @@ class Poller {
     /// How soon to ask again if a round failed by chance, even if the interval is long.
     static constexpr milliseconds retry{1s};
 
-    Poller(net::Loop& loop, Cadence cadence, Ask ask);
+    Poller(net::Loop& loop, Cadence cadence, Ask ask, net::JobGroup* group = nullptr);
 
     /// `owner` has this poller and all that `ask` uses. A round keeps it alive.
     void start(std::weak_ptr<void> owner);
@@ -45,6 +45,8 @@ class Poller {
     /// long.
     void ask_again_within(milliseconds pause);
 
+    /// While the target is suspicious, its rounds come in the fast interval. An overloaded agent
+    /// keeps the normal interval instead, and runs these rounds before those of other clusters.
     void set_fast(bool so);
 
     /// Counts the rounds that could not start in time, and those whose `missed` is true.
@@ -54,16 +56,18 @@ class Poller {
     enum class State : std::uint8_t { stopped, waiting, asking };
 
     void plan_next_round();
-    void begin_round_soon();
+    void begin_round();
     net::Task<void> run_round(std::shared_ptr<void> owner);
 
     net::Loop& loop_;
     std::weak_ptr<void> owner_;
-    std::optional<net::Timer> next_round_;
+    net::Job next_round_;
     net::TaskHandle round_;
     Cadence cadence_;
     Ask ask_;
     State state_ = State::stopped;
+    bool is_suspicious_ = false;
+    bool has_failed_ = false;                            ///< the last round
     bool is_due_now_ = false;                            ///< somebody wants an answer now
     cluster::Trigger trigger_ = cluster::Trigger::poll;  ///< of the next round
 };

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "cluster/probe_status.hpp"
-
 namespace druidwatch::probes {
 namespace {
 
@@ -30,6 +28,7 @@ void Probe::stop() {
 }
 
 void Probe::set_fast(bool so) {
+    if (!so && !is_fast_) return;
     is_fast_ = so;
     for (auto& poller : pollers_) poller.set_fast(so);
 }
@@ -58,7 +57,7 @@ Poller& Probe::ask_every(config::PollInterval intervals, milliseconds phase, Pol
     auto& loop = context_.loop;
     const Cadence cadence(intervals, phase, std::max(loop.now().mono, context_.not_before),
                           context_.first_rounds_within);
-    auto& poller = pollers_.emplace_back(loop, cadence, std::move(ask));
+    auto& poller = pollers_.emplace_back(loop, cadence, std::move(ask), context_.rounds.get());
     poller.set_fast(is_fast_);
     if (started_ && !stopped_) poller.start(weak_from_this());
     return poller;
@@ -73,15 +72,13 @@ bool Probe::measure(std::string_view id, Round& round, Monotonic asked, Monotoni
     if (stopped_) return false;
     ProbeReport report{tier_, id, target_, ended - asked, {}};
     if (failure) {
-        const auto status = cluster::probe_status_of(failure->reason);
-        if (status == cluster::ProbeStatus::no_response || status == cluster::ProbeStatus::down)
-            loop().wheel().delays().note_missing_answer(ended);
         if (loop().may_have_missed(*failure, asked, ended)) {
             round.missed = true;
             if (failure->reason == Reason::local && context_.meter)
                 context_.meter({tier_, id, target_, {}, Reason::local, failure->answer});
             return false;
         }
+        round.has_failed = true;
         if (failure->attempted.empty()) failure->attempted = id;
         if (failure->target.empty()) failure->target = target_;
         report.failure = failure->reason;

@@ -45,6 +45,7 @@ struct ProbeContext {
     std::shared_ptr<const config::Poll> poll = std::make_shared<config::Poll>();
     Sink sink{};         ///< gets every answer
     std::string node{};  ///< the label of the target, if it is not the address that is asked
+    std::shared_ptr<net::JobGroup> rounds{};  ///< of all probes of the cluster
 };
 
 /// Asks one target its checks. Make it with `make_probe`. Use it only on the loop's thread,
@@ -114,7 +115,7 @@ class Probe : public std::enable_shared_from_this<Probe> {
     net::Loop& loop() const { return context_.loop; }
     LoginMemory& logins() const { return *context_.logins; }
     milliseconds timeout() const { return context_.timeout; }
-    Monotonic deadline() const { return context_.loop.in(context_.timeout); }
+    Monotonic deadline() const { return loop().in(loop().with_own_delay(timeout())); }
     bool stopped() const { return stopped_; }
 
   private:

@@ -60,7 +60,7 @@ void Agent::add(const config::Cluster& cluster, Instant starts, ClusterMonitor* 
                            ClusterMonitor::Dependencies{
                                loop_, http_, gates_, settings_, first_rounds_within(*settings_),
                                [this](const auto& report) { count(report); },
-                               [this](ClusterMonitor& due) { evaluate_soon(due); },
+                               std::bind_front(&Agent::take_evaluation, this),
                                listeners_.record ? &unrecorded_ : nullptr},
                            starts, before);
 }
@@ -70,55 +70,28 @@ void Agent::start() {
     set_peers();
     note_maintenance(loop_.now().wall);
     publish(true);
-    next_second_.emplace(loop_.wheel(), loop_.in(ClusterMonitor::renewal),
-                         [this] { work_every_second(); });
+    next_second_.plan(loop_.in(ClusterMonitor::renewal), net::Job::urgent);
 }
 
-/// Runs `work` in a later turn of the loop, unless this agent is gone then.
-void Agent::post(std::function<void()> work) {
-    loop_.post([lifetime = std::weak_ptr(lifetime_), work = std::move(work)] {
-        if (!lifetime.expired()) work();
-    });
+void Agent::take_evaluation(const ClusterMonitor& cluster, ChangeKind news) {
+    ++counters_.evaluations;
+    if (news == ChangeKind::alerts || loop_.jobs().is_behind()) distribute_alerts(cluster);
+    if (news != ChangeKind::nothing) {
+        publish_soon();
+    } else if (counters_.evaluations - evaluations_published_ >= published_after_evaluations &&
+               !loop_.is_overloaded()) {
+        publish(false);
+    }
 }
 
-/// Marks the cluster as due. Answers that arrive in the same turn of the loop are evaluated
-/// together.
-void Agent::evaluate_soon(ClusterMonitor& cluster) {
-    const bool is_new = due_.insert(&cluster).second;
-    if (!is_new || due_.size() > 1) return;
-    post([this] {
-        // Publishing concerns all clusters, so it costs more than an evaluation.
-        const auto news = evaluate_what_is_due();
-        if (news == ChangeKind::alerts) {
-            post([this] { publish_soon(); });  // the senders of alerts go first
-        } else if (news == ChangeKind::answers) {
-            publish_soon();
-        } else if (counters_.evaluations - evaluations_published_ >= published_after_evaluations) {
-            publish(false);
-        }
-    });
-}
-
+/// Publishing concerns all clusters, so it costs more than an evaluation. If the agent has no time
+/// for it, `work_every_second` publishes.
 void Agent::publish_soon() {
-    if (next_publication_) return;
-    const auto earliest = published_at_ + published_within;
+    if (next_publication_.is_planned()) return;
     // Whoever asks for a single round waits for its last answer.
-    if (settings_->is_awaited() || loop_.now().mono >= earliest) {
-        publish(true);
-    } else {
-        next_publication_.emplace(loop_.wheel(), earliest, [this] { publish(true); });
-    }
-}
-
-ChangeKind Agent::evaluate_what_is_due() {
-    auto news = ChangeKind::nothing;
-    for (auto* cluster : std::exchange(due_, {})) {
-        const auto its_news = cluster->evaluate();
-        ++counters_.evaluations;
-        if (its_news == ChangeKind::alerts) distribute_alerts(*cluster);
-        news = std::max(news, its_news);
-    }
-    return news;
+    if (settings_->is_awaited()) return next_publication_.plan(loop_.now().mono, 0ms);
+    // Not at once, because the senders of alerts go first.
+    next_publication_.plan(std::max(loop_.in(1ms), published_at_ + published_within), 1min);
 }
 
 void Agent::count(const probes::ProbeReport& report) {
@@ -142,24 +115,25 @@ std::vector<alerting::Alert> Agent::other_alerts() const {
 }
 
 void Agent::publish(bool changed) {
-    changed = changed || next_publication_;
-    next_publication_.reset();
+    changed = changed || next_publication_.is_planned();
+    next_publication_.cancel();
     published_at_ = loop_.now().mono;
     evaluations_published_ = counters_.evaluations;
-    auto snapshot = std::make_shared<Snapshot>(
-        Snapshot{.taken = loop_.now(),
-                 .started = started_,
-                 .agent = info_.agent,
-                 .version = info_.version,
-                 .external_url = info_.external_url,
-                 .config_file = info_.config_file,
-                 .other_alerts = other_alerts(),
-                 .maintenance = open_windows_,
-                 .counters = counters_,
-                 .config_status = config_status_,
-                 .peers = peers_.status(),
-                 .config = {settings_, &settings_->config},
-                 .other_certificates = loop_.certificates().of_others()});
+    auto snapshot =
+        std::make_shared<Snapshot>(Snapshot{.taken = loop_.now(),
+                                            .started = started_,
+                                            .agent = info_.agent,
+                                            .version = info_.version,
+                                            .external_url = info_.external_url,
+                                            .config_file = info_.config_file,
+                                            .other_alerts = other_alerts(),
+                                            .maintenance = open_windows_,
+                                            .counters = counters_,
+                                            .config_status = config_status_,
+                                            .peers = peers_.status(),
+                                            .config = {settings_, &settings_->config},
+                                            .other_certificates = loop_.certificates().of_others(),
+                                            .is_overloaded = is_overloaded_});
     snapshot->clusters.reserve(clusters_.size());
     for (auto& cluster : clusters_) {
         // A pause must be recorded before the time that follows it, or a replay lets the holds run.
@@ -204,9 +178,11 @@ void Agent::distribute_alerts() {
         return (alert.state == alerting::AlertState::pending || fires_without_proof(alert)) &&
                alert.key.tier != Tier::agent;
     };
+    // Then most clusters were not evaluated in the last second, and `take_evaluation` does this.
+    const bool is_behind = loop_.jobs().is_behind();
     bool an_alert_waits = false;
     for (const auto& cluster : clusters_) {
-        distribute_alerts(cluster);
+        if (!is_behind) distribute_alerts(cluster);
         an_alert_waits = an_alert_waits || std::ranges::any_of(cluster.snapshot()->alerts, waits);
     }
     peers_.set_hurried(an_alert_waits || (alertmanagers && alertmanagers->waits_for_peers()));
@@ -238,7 +214,7 @@ void Agent::take_peer_report(const std::string& peer, const PeerReport& report, 
             update.reach = report.clusters.at(cluster.name());
         if (report.proved.contains(cluster.name()))
             update.proved = report.proved.at(cluster.name());
-        if (cluster.known().apply(std::move(update), now).changed) evaluate_soon(cluster);
+        if (cluster.known().apply(std::move(update), now).changed) cluster.evaluate_soon();
     }
 }
 
@@ -330,27 +306,41 @@ std::vector<alerting::AlertInput> Agent::own_alert_inputs() const {
     return own;
 }
 
-/// It is posted, so that the answers that came before the timer are evaluated first.
+/// A backlog of some seconds is usual after a start, and at the beginning of a large outage.
+void Agent::note_overload(Instant now) {
+    constexpr auto advice =
+        "checks wait for CPU time: raise the agent's CPU limit, set longer intervals in "
+        "global.poll, or move clusters to another agent";
+    const auto backlog = loop_.jobs().last_backlog();
+    if (backlog > now.mono - 2s) {
+        if (!backlog_since_) backlog_since_ = now.mono;
+    } else if (backlog < now.mono - (is_overloaded_ ? 60s : 5s)) {
+        backlog_since_.reset();
+    }
+    const bool was_overloaded =
+        std::exchange(is_overloaded_, backlog_since_ && backlog > *backlog_since_ + 10s);
+    if (is_overloaded_) local_failure_ = {advice, now};
+    if (is_overloaded_ && !was_overloaded) loop_.log().warn(advice);
+    if (was_overloaded && !is_overloaded_) loop_.log().info("the agent has enough CPU time again");
+}
+
 void Agent::work_every_second() {
-    post([this] {
-        const auto now = loop_.now();
-        if (!loop_.start_waiting_work()) local_failure_ = {"it can't start a thread", now};
-        loop_.certificates().forget_old(now.mono);
-        const auto forgotten =
-            std::erase_if(alerts_of_removed_clusters_, [now](const alerting::Alert& alert) {
-                return now.wall - alert.resolved_at > alerting::Lifecycle::resolved_stays;
-            });
-        const bool other_windows = note_maintenance(now.wall);
-        const bool news =
-            own_alerts_.step(own_alert_inputs(), now) || other_windows || forgotten > 0;
-        note_sent_by_peers();
-        distribute_alerts();
-        publish(news);
-        update_webhooks();
-        if (listeners_.heartbeat && is_working()) listeners_.heartbeat->report_working();
-        next_second_.emplace(loop_.wheel(), loop_.in(ClusterMonitor::renewal),
-                             [this] { work_every_second(); });
-    });
+    const auto now = loop_.now();
+    note_overload(now);
+    if (!loop_.start_waiting_work()) local_failure_ = {"it can't start a thread", now};
+    loop_.certificates().forget_old(now.mono);
+    const auto forgotten =
+        std::erase_if(alerts_of_removed_clusters_, [now](const alerting::Alert& alert) {
+            return now.wall - alert.resolved_at > alerting::Lifecycle::resolved_stays;
+        });
+    const bool other_windows = note_maintenance(now.wall);
+    const bool news = own_alerts_.step(own_alert_inputs(), now) || other_windows || forgotten > 0;
+    note_sent_by_peers();
+    distribute_alerts();
+    publish(news);
+    update_webhooks();
+    if (listeners_.heartbeat && is_working()) listeners_.heartbeat->report_working();
+    next_second_.plan(loop_.in(ClusterMonitor::renewal), net::Job::urgent);
 }
 
 }  // namespace druidwatch::watch

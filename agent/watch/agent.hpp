@@ -2,7 +2,6 @@
 
 #include <list>
 #include <memory>
-#include <set>
 
 #include "alerting/agent_alerts.hpp"
 #include "alerting/delivery/alertmanager.hpp"
@@ -89,8 +88,8 @@ class Agent {
     void resolve_removed_alerts(const std::vector<alerting::Alert>& alerts);
     std::vector<alerting::AlertInput> own_alert_inputs() const;
     void take_peer_report(const std::string& peer, const PeerReport& report, Instant asked);
-    void evaluate_soon(ClusterMonitor& cluster);
-    ChangeKind evaluate_what_is_due();
+    void take_evaluation(const ClusterMonitor& cluster, ChangeKind news);
+    void note_overload(Instant now);
     void count(const probes::ProbeReport& report);
     void publish(bool changed);
     void publish_soon();
@@ -105,7 +104,6 @@ class Agent {
     bool note_maintenance(WallTime now);
     bool note_sent_by_peers();
     void work_every_second();
-    void post(std::function<void()> work);
 
     net::Loop& loop_;
     net::HttpClient& http_;
@@ -119,8 +117,7 @@ class Agent {
     Counters counters_;
     ConfigStatus config_status_;
     std::list<ClusterMonitor> clusters_;
-    InputEvents unrecorded_;         ///< since the last snapshot
-    std::set<ClusterMonitor*> due_;  ///< to be evaluated in this turn of the loop
+    InputEvents unrecorded_;  ///< since the last snapshot
     /// Resolved alerts of clusters that were removed.
     std::vector<alerting::Alert> alerts_of_removed_clusters_;
     alerting::Lifecycle own_alerts_;
@@ -130,16 +127,16 @@ class Agent {
     alerting::PeerAlerts sent_by_peers_;
     std::map<std::string, std::vector<alerting::RememberedAlert>> remembered_;  ///< by cluster
     std::optional<alerting::LocalFailure> local_failure_;
+    std::optional<Monotonic> backlog_since_;  ///< while checks wait for CPU time
+    bool is_overloaded_ = false;              ///< that has lasted, and the log has said so
     EventDetector event_detector_;
     PartRecorder part_recorder_;
     std::optional<Monotonic> last_answer_;
     Monotonic published_at_{};
     std::uint64_t evaluations_published_ = 0;
-    std::optional<net::Timer> next_publication_;
+    net::Job next_publication_{loop_.jobs(), [this] { publish(true); }};
     Peers peers_;
-    std::optional<net::Timer> next_second_;
-    std::shared_ptr<void> lifetime_ =
-        std::make_shared<bool>();  ///< tells posted work that it lives
+    net::Job next_second_{loop_.jobs(), [this] { work_every_second(); }};
 };
 
 }  // namespace druidwatch::watch

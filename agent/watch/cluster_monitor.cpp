@@ -14,6 +14,7 @@ namespace druidwatch::watch {
 namespace {
 
 constexpr milliseconds names_compared_every{100};
+constexpr milliseconds answers_collected_for{300};
 
 /// Where the agent connects to each server of the cluster, by the server's label.
 std::map<std::string, Endpoint> servers_of(const cluster::ClusterView& view,
@@ -62,7 +63,7 @@ ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shar
         known_->apply(*known_->view().servers, shared_.loop.now());
     if (config_.asks_kubernetes()) {
         kubernetes_ = probes::make_probe<probes::kubernetes::ApiProbe>(
-            setup_.context, shared_.http, config_, [this] { shared_.due(*this); });
+            setup_.context, shared_.http, config_, [this] { evaluate_soon(); });
     }
     if (config_.druid) {
         auto nodes = node_list(*known_->view().druid);
@@ -89,7 +90,8 @@ ProbeSetup ClusterMonitor::setup() {
                             },
                         .logins = shared_.settings->logins,
                         .poll = {shared_.settings, &shared_.settings->config.global.poll},
-                        .sink = [this](cluster::Answer answer) { take_answer(std::move(answer)); }},
+                        .sink = [this](cluster::Answer answer) { take_answer(std::move(answer)); },
+                        .rounds = std::make_shared<net::JobGroup>()},
             .http = shared_.http,
             .cluster = config_,
             .secrets = shared_.settings->secrets,
@@ -107,7 +109,8 @@ void ClusterMonitor::start() {
 
 void ClusterMonitor::stop() {
     missed_before_ = missed_rounds();
-    timer_.reset();
+    evaluation_.cancel();
+    next_deadline_.cancel();
     kubernetes_.reset();
     of_reported_endpoint_.clear();
     probes_.clear();
@@ -115,10 +118,9 @@ void ClusterMonitor::stop() {
 
 void ClusterMonitor::take_answer(cluster::Answer answer) {
     const auto effects = known_->apply(std::move(answer), shared_.loop.now());
-    if (effects.changed) {
-        has_new_answers_ = true;
-        shared_.due(*this);
-    }
+    has_new_answers_ |= effects.changed;
+    if (effects.changed || (next_deadline_.is_due() && shared_.loop.jobs().is_behind()))
+        evaluate_soon();
     if (effects.concerns_probes()) react_to(effects);
 }
 
@@ -137,7 +139,16 @@ void ClusterMonitor::react_to(const cluster::Effects& effects) {
     for (auto& one : of_reported_endpoint_) one.probe->start();
 }
 
-ChangeKind ClusterMonitor::evaluate() {
+void ClusterMonitor::evaluate_soon() {
+    if (evaluation_.is_planned()) return;
+    if (!shared_.loop.jobs().is_behind()) return evaluation_.plan(shared_.loop.now().mono, 0ms);
+    // In a large outage, an evaluation for each answer would leave no time for the checks.
+    evaluation_.plan(shared_.loop.in(answers_collected_for), net::Job::urgent);
+}
+
+void ClusterMonitor::evaluate() {
+    evaluation_.cancel();
+    next_deadline_.cancel();
     const bool were_compared = are_names_compared();
     look_for_nodes();
     compare_hosts();
@@ -160,8 +171,8 @@ ChangeKind ClusterMonitor::evaluate() {
     update_intervals();
     renew_snapshot();
     wait_for_deadline();
-    if (has_new_alerts) return ChangeKind::alerts;
-    return has_new_answers ? ChangeKind::answers : ChangeKind::nothing;
+    const auto of_answers = has_new_answers ? ChangeKind::answers : ChangeKind::nothing;
+    shared_.evaluated(*this, has_new_alerts ? ChangeKind::alerts : of_answers);
 }
 
 void ClusterMonitor::note_pause(Instant now) {
@@ -206,13 +217,15 @@ void ClusterMonitor::wait_for_deadline() {
     auto next = std::max(shared_.loop.now().mono, setup_.context.not_before) + pause;
     if (const auto evaluate_at = known_->next_deadline(evaluated_at_))
         next = std::min(next, *evaluate_at);
-    timer_.emplace(shared_.loop.wheel(), next, [this] { on_deadline(); });
+    // If the checks of the cluster wait for CPU time, its answers may be too old by now. Then the
+    // evaluation must not come before the next answers: see `take_answer`.
+    next_deadline_.plan(next, 10s);
 }
 
 void ClusterMonitor::on_deadline() {
     if (!are_names_compared() || look_at_certificates() ||
         known_->evaluate_again_at(evaluated_at_) <= shared_.loop.now().mono) {
-        shared_.due(*this);
+        evaluate();
         return;
     }
     look_for_nodes();
@@ -401,14 +414,11 @@ void ClusterMonitor::learn_addresses() {
 /// Asks suspicious tiers in their short interval, and all others in their usual one.
 void ClusterMonitor::update_intervals() {
     const auto now = shared_.loop.now().mono;
-    // After a start, thousands of nodes are suspicious. If the agent then asked even more, it would
-    // miss most answers, and that is suspicious again.
-    const bool keeps_up = !shared_.loop.wheel().delays().is_overloaded();
     std::map<Tier, bool> is_fast;
     for (const auto* probes : {&probes_, &of_reported_endpoint_}) {
         for (const auto& one : *probes) {
             const auto [tier, is_new] = is_fast.try_emplace(one.tier);
-            if (is_new) tier->second = keeps_up && known_->polls_fast(one.tier, now);
+            if (is_new) tier->second = known_->polls_fast(one.tier, now);
             one.probe->set_fast(tier->second);
         }
     }

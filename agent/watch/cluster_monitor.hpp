@@ -35,9 +35,8 @@ class ClusterMonitor {
         /// Over how much time the first questions after a start are spread.
         milliseconds first_rounds_within;
         std::function<void(const probes::ProbeReport&)> count;
-        /// Called when an answer means something new or a deadline has come. `evaluate` must then
-        /// be called in this turn of the loop.
-        std::function<void(ClusterMonitor&)> due;
+        /// Called after each evaluation.
+        std::function<void(const ClusterMonitor&, ChangeKind)> evaluated;
         InputEvents* recorded;  ///< gets every input; nullptr if nothing is recorded
     };
 
@@ -59,7 +58,9 @@ class ClusterMonitor {
     void stop();
 
     /// Evaluates what is known now.
-    ChangeKind evaluate();
+    void evaluate();
+    /// Call it after a new input. The inputs of one turn of the loop are evaluated together.
+    void evaluate_soon();
     /// If the agent had no CPU time since the last call, leaves that time out of the holds.
     void note_pause(Instant now);
 
@@ -110,7 +111,8 @@ class ClusterMonitor {
     bool has_new_answers_ = false;  ///< since then, an answer has come that means something new
     std::shared_ptr<const ClusterSnapshot> snapshot_;
     Monotonic renewed_at_{};
-    std::optional<net::Timer> timer_;
+    net::Job evaluation_{shared_.loop.jobs(), [this] { evaluate(); }};
+    net::Job next_deadline_{shared_.loop.jobs(), [this] { on_deadline(); }};
     std::uint64_t missed_before_ = 0;  ///< missed rounds of probes that were removed
 };
 

@@ -65,8 +65,12 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
             druid_caller(cluster, settings,
                          is_probe ? probes::Sender::on_demand : probes::Sender::poll, has_quorum),
         .is_led =
-            [known, &loop](cluster::Role role) {
-                return known->view().druid->is_led(role, loop.now().mono);
+            [known](cluster::Role role) {
+                return std::ranges::any_of(known->view().druid->masters, [&](const auto& master) {
+                    const auto* newest =
+                        master.role(role) ? master.role(role)->leads.newest() : nullptr;
+                    return newest && newest->answer.value_or(false);
+                });
             },
         .is_any_missing = [known,
                            &loop] { return is_any_missing(*known->view().druid, loop.now().mono); },

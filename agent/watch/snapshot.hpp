@@ -141,6 +141,7 @@ struct Snapshot {
     std::vector<PeerStatus> peers{};
     std::shared_ptr<const config::Config> config{};  ///< the configuration in use
     Certificates other_certificates{};               ///< of servers outside of the clusters
+    bool is_overloaded = false;  ///< checks have waited for CPU time for a while
 
     /// All alerts, worst first. Too slow for the loop during a large outage.
     std::vector<std::reference_wrapper<const alerting::Alert>> alerts() const;

@@ -9,7 +9,7 @@ endforeach()
 # These sources and transports/ take the place of the library druidwatch_net. If the linker finds
 # a symbol twice, the agent needs one more function of that library: add it here or there.
 set(net http/http_request http/proxy idle_close_detector reason_of resolver rows
-        loop/concurrency_limit loop/loop loop/timer_delays loop/timer_wheel loop/waiter
+        loop/concurrency_limit loop/job_queue loop/loop loop/timer_delays loop/timer_wheel loop/waiter
         tls/certificate_log tls/system_authorities tls/tls_certificate tls/tls_client tls/tls_contexts tls/tls_hello
         zookeeper/zookeeper_code)
 list(TRANSFORM net REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/net/\\0.cpp")

@@ -13,11 +13,19 @@ namespace {
 struct Transfer {
     CURLM* multi;
     CURL* easy;
-    CURLcode code = CURLE_OPERATION_TIMEDOUT;
+    std::optional<CURLcode> code{};  ///< once it has ended
     Waiter ended{};
 
     ~Transfer() { curl_multi_remove_handle(multi, easy); }
 };
+
+curl_off_t bytes_moved(CURL* easy) {
+    curl_off_t sent = 0;
+    curl_off_t received = 0;
+    curl_easy_getinfo(easy, CURLINFO_SIZE_UPLOAD_T, &sent);
+    curl_easy_getinfo(easy, CURLINFO_SIZE_DOWNLOAD_T, &received);
+    return sent + received;
+}
 
 }  // namespace
 
@@ -43,10 +51,21 @@ Task<CURLcode> CurlMulti::perform(CURL* easy, Monotonic deadline) {
     Transfer transfer{multi_, easy};
     curl_easy_setopt(easy, CURLOPT_PRIVATE, &transfer);
     if (curl_multi_add_handle(multi_, easy) != CURLM_OK) co_return CURLE_OUT_OF_MEMORY;
-    const Timer late(loop_.wheel(), deadline, [&transfer] { transfer.ended.wake(); });
+    auto waits_since = loop_.now().mono;
     act(CURL_SOCKET_TIMEOUT, 0);
-    co_await transfer.ended.wait();
-    co_return transfer.code;
+    // While its bytes move, a transfer gets back the time in which this process was late.
+    for (curl_off_t moved = 0;;) {
+        const Timer late(loop_.wheel(), deadline, [&transfer] { transfer.ended.wake(); });
+        co_await transfer.ended.wait();
+        if (transfer.code || bytes_moved(easy) == moved) break;
+        moved = bytes_moved(easy);
+        const auto now = loop_.now().mono;
+        const auto lost =
+            loop_.wheel().delays().late_time(std::exchange(waits_since, now), deadline);
+        if (lost <= TimerDelays::tolerance) break;
+        deadline = now + lost;
+    }
+    co_return transfer.code.value_or(CURLE_OPERATION_TIMEDOUT);
 }
 
 std::weak_ptr<CurlMulti::Socket> CurlMulti::adopt(int descriptor, CURL* easy) {

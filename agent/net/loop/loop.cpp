@@ -77,6 +77,21 @@ TaskHandle Loop::start(Task<void> task) { return TaskHandle(launch(std::move(tas
 
 void Loop::post(std::move_only_function<void()> work) { asio::post(context_, std::move(work)); }
 
+bool Loop::may_have_missed(const Failure& failure, Monotonic asked, Monotonic ended) const {
+    if (failure.reason == Reason::local) return true;
+    // A server closes the connection of a client that pauses during its login or its request.
+    const bool was_dropped = is_disconnect(failure.reason) && ended - asked > 1s;
+    const bool had_no_answer =
+        failure.reason == Reason::timed_out || failure.reason == Reason::unreachable;
+    return (had_no_answer || was_dropped) && wheel_.delays().could_not_listen(asked, ended);
+}
+
+milliseconds Loop::with_own_delay(milliseconds for_server) const {
+    if (!wheel_.delays().is_overloaded()) return for_server;
+    const auto lately = wheel_.delays().delay_of_request(in(-2s), now().mono);
+    return for_server + std::chrono::ceil<milliseconds>(lately);
+}
+
 std::shared_ptr<TaskHandle::Running> Loop::launch(Task<void> task) {
     auto running = std::make_shared<TaskHandle::Running>();
     const auto entry = tasks_.insert(tasks_.end(), running);

@@ -10,6 +10,7 @@
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "net/loop/background.hpp"
+#include "net/loop/job_queue.hpp"
 #include "net/loop/task.hpp"
 #include "net/loop/timer_wheel.hpp"
 #include "net/resolver.hpp"
@@ -78,18 +79,20 @@ class Loop {
 
     /// Whether a question failed because of this process: it lacked a resource, or had no time to
     /// listen for the answer.
-    bool may_have_missed(const Failure& failure, Monotonic asked, Monotonic ended) const {
-        if (failure.reason == Reason::local) return true;
-        const bool had_no_answer =
-            failure.reason == Reason::timed_out || failure.reason == Reason::unreachable;
-        return had_no_answer && wheel_.delays().could_not_listen(asked, ended);
-    }
+    bool may_have_missed(const Failure& failure, Monotonic asked, Monotonic ended) const;
+
+    /// Whether this process has been short of CPU time in the last seconds.
+    bool is_overloaded() const { return wheel_.delays().is_overloaded() || jobs_.is_behind(); }
+
+    /// The timeout that leaves a server the time `for_server`, although this process is slow.
+    milliseconds with_own_delay(milliseconds for_server) const;
 
     Instant now() const { return clock_(); }
     Monotonic in(milliseconds from_now) const { return clock_().mono + from_now; }
 
     boost::asio::io_context& context() { return context_; }
     TimerWheel& wheel() { return wheel_; }
+    JobQueue& jobs() { return jobs_; }
     Resolver& resolver() { return resolver_; }
     Background& background() { return background_; }
     TlsContexts& tls_contexts() { return tls_contexts_; }
@@ -107,6 +110,7 @@ class Loop {
     os::Log log_;
     boost::asio::io_context context_;
     TimerWheel wheel_;
+    JobQueue jobs_{context_, wheel_};
     Background background_;
     /// If the name server is down, each look-up blocks its thread for seconds. Other work must not
     /// wait for these threads.

@@ -22,25 +22,26 @@ class TimerDelays {
     /// Says that the timer has run.
     void ran(Monotonic now);
 
+    /// Adds a delay that no timer has shown. `to` is now.
+    void add(Monotonic from, Monotonic to);
+
     /// How long a timer was late between `from` and `to`. Delays below `shortest` do not count.
     std::chrono::nanoseconds late_time(Monotonic from, Monotonic to,
                                        milliseconds shortest = 0ms) const;
 
-    /// Whether a timer was late for more than half of this time. Then an answer may have come
-    /// without being read.
+    /// By how much this process may have slowed down a request between `from` and `to`. A server
+    /// waits for its client only a few times, so only the longest delays count. Otherwise no
+    /// timeout would ever count under a CPU limit, which stops the process ten times a second.
+    std::chrono::nanoseconds delay_of_request(Monotonic from, Monotonic to) const;
+
+    /// Whether this process may have caused more than half of the time that a request took.
     bool could_not_listen(Monotonic from, Monotonic to) const {
-        return 2 * late_time(from, to) > to - from;
+        return 2 * delay_of_request(from, to) > to - from;
     }
 
     /// Whether this process has too much to do: timers were late for a fifth of the last 10 s.
     /// As of the last timer, because each round asks this.
     bool is_overloaded() const { return is_overloaded_; }
-
-    /// Says that a node has not answered.
-    void note_missing_answer(Monotonic now) { answer_missed_at_ = now; }
-    /// Whether this process is overloaded while answers are missing. As long as all nodes answer,
-    /// being late does no harm.
-    bool needs_spare_time() const { return needs_spare_time_; }
 
   private:
     struct Delay {
@@ -48,11 +49,13 @@ class TimerDelays {
         Monotonic to;
     };
 
-    std::deque<Delay> delays_;
+    /// Calls `visit` with the part of each delay that is between `from` and `to`.
+    void for_each_delay(Monotonic from, Monotonic to, milliseconds shortest, auto visit) const;
+
+    std::deque<Delay> delays_;  ///< oldest first; they don't overlap
     std::optional<Monotonic> due_;
-    std::optional<Monotonic> answer_missed_at_;
+
     bool is_overloaded_ = false;
-    bool needs_spare_time_ = false;
 };
 
 }  // namespace druidwatch::net

@@ -12,6 +12,7 @@ class SamplePlan;
 struct Dependencies {
     Gates& gates;
     Caller caller;
+    /// By the newest answers, even if they are old because the agent is late.
     std::function<bool(cluster::Role)> is_led{};
     std::function<bool()> is_any_missing{};  ///< a process of Druid has stopped answering lately
     /// The check about the data that this master should get now; else nullptr.

@@ -30,9 +30,11 @@ void MasterProbe::add_role(const cluster::Master& master) {
 
 net::Task<void> MasterProbe::ask_leads(RoleState& state, Round& round) {
     auto seen = observe(*co_await send(state.leads), state.leads.parse);
+    // A timeout that is the agent's own fault must not end the leader's term.
+    if (!measure(state.leads.id, round, seen)) co_return;
     notice_restart(seen.answer);
     record_is_leader(state, seen.answer);
-    report(state.leads, round, std::move(seen));
+    emit({state.leads, target(), std::move(seen)});
     reconnect_if_leader_is_missing(state.role);
 }
 

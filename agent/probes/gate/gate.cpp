@@ -94,7 +94,7 @@ net::HttpRequest Gate::request_for(const Caller& caller, const CheckRequest& wha
                                    SendOptions options) {
     const bool is_poll = caller.sender == Sender::poll;
     net::HttpRequest request{.url = concatenate(url_, what.sql.empty() ? what.path : sql_path),
-                             .deadline = options.timeout,
+                             .deadline = gates_.loop().with_own_delay(options.timeout),
                              .max_body = what.max_body,
                              .new_connection = options.new_connection || !is_poll,
                              .credentials = caller.credentials,

@@ -42,7 +42,7 @@ void HandshakeProbe::ask_all_soon() {
 }
 
 net::Task<void> HandshakeProbe::ask(Asked& asked, Round& round) {
-    const auto until = loop().in(std::min(timeout(), max_wait));
+    const auto until = loop().in(loop().with_own_delay(std::min(timeout(), max_wait)));
     cluster::Observation<cluster::NewSession> seen{.asked = loop().now()};
     auto session = co_await Session::open(loop(), asked.member, new_session_timeout, until);
     Result<void> committed;

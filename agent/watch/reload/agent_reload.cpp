@@ -16,8 +16,7 @@ void Agent::use_settings(SettingsPtr next, alerting::Heartbeat* heartbeat) {
     replace_clusters(plan);
     if (!note_maintenance(loop_.now().wall)) pass_windows_to_clusters();
     own_alerts_.step(own_alert_inputs(), loop_.now());
-    for (auto& cluster : clusters_) due_.insert(&cluster);
-    evaluate_what_is_due();
+    for (auto& cluster : clusters_) cluster.evaluate();
     distribute_alerts();
     publish(true);
 }
@@ -78,7 +77,6 @@ void Agent::replace_clusters(const ReloadPlan& plan) {
 
 void Agent::retire(std::list<ClusterMonitor> clusters) {
     for (auto& cluster : clusters) {
-        due_.erase(&cluster);
         const bool goes_on = std::ranges::any_of(
             clusters_, [&](const auto& one) { return one.name() == cluster.name(); });
         // The counter of all clusters never goes down.

@@ -161,4 +161,27 @@ TEST_CASE("localhost is asked at its second address if no process listens at the
     });
 }
 
+TEST_CASE("a delivery that makes progress gets back the time in which the agent did not run") {
+    milliseconds paused{0};
+    Loop loop([&] { return system_now() + paused; });
+    const bool is_answered = GENERATE(true, false);
+    const ScriptedServer server(loop, [&](auto& socket, int) -> Task<void> {
+        co_await hear(socket, "[alerts]");
+        const Timer of_a_check(loop.wheel(), loop.in(0ms), [] {});
+        paused = 1min;
+        co_await loop.wheel().sleep_until(loop.in(20ms));
+        if (is_answered) co_await say(socket, answer("{}"));
+        co_await hear(socket, "never");
+    });
+    HttpClient client(loop);
+    const HttpRequest request{.method = "POST",
+                              .url = server.url("/"),
+                              .body = "[alerts]",
+                              .deadline = is_answered ? 10s : 300ms};
+    run(loop, [&]() -> Task<void> {
+        const auto response = co_await client.send(request);
+        CHECK(response.has_value() == is_answered);
+    });
+}
+
 }  // namespace test_http_failures

@@ -145,4 +145,18 @@ TEST_CASE("members whose phases differ are asked one after the other") {
     CHECK(due == std::vector{at(66s), at(62s), at(64s)});
 }
 
+TEST_CASE("rounds are missed while an earlier round waits for CPU time, and rare ones give way") {
+    Cadence cadence(intervals, 0ms, at(100s));
+    cadence.begun(at(100s));
+    cadence.begun(at(135s));
+    CHECK(cadence.missed_rounds() == 2);
+    cadence.skip_rare_round(at(135s));
+    CHECK(cadence.due() == at(150s));
+
+    Cadence frequent({.interval = 1s, .fast = 1s}, 0ms, at(100s));
+    frequent.begun(at(100'500ms));
+    frequent.skip_rare_round(at(100'500ms));
+    CHECK(frequent.due() == at(101s));
+}
+
 }  // namespace test_cadence

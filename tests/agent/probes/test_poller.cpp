@@ -19,6 +19,7 @@ struct Stage {
     net::Task<void> ask(Round& round) {
         rounds.push_back(round.trigger);
         round.missed = std::exchange(next_is_missed, false);
+        round.has_failed = fails;
         begun.wake();
         if (held) co_await released.wait();
     }
@@ -32,6 +33,7 @@ struct Stage {
     net::Waiter begun;
     net::Waiter released;
     bool held = false;
+    bool fails = false;
     bool next_is_missed = false;
     std::shared_ptr<int> owner = std::make_shared<int>();
     Poller poller;
@@ -154,6 +156,20 @@ TEST_CASE("rounds that were due during a slow answer are missed, and not repeate
         co_await stage.until_rounds(2);
     });
     CHECK(stage.poller.missed_rounds() >= 8);
+    CHECK(stage.rounds.size() == 2);
+}
+
+TEST_CASE("an overloaded agent does not poll fast, but repeats a first failure soon") {
+    Stage stage({.interval = 24h * 365, .fast = 10ms});
+    stage.fails = true;
+    stage.loop.wheel().delays().due(stage.loop.in(-5s));
+    stage.loop.wheel().delays().ran(stage.loop.now().mono);
+    net::run(stage.loop, [&]() -> net::Task<void> {
+        stage.poller.set_fast(true);
+        stage.poller.start(stage.owner);
+        co_await stage.until_rounds(2);
+        co_await stage.loop.wheel().sleep_until(stage.loop.in(100ms));
+    });
     CHECK(stage.rounds.size() == 2);
 }
 

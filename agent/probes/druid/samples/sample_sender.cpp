@@ -22,7 +22,8 @@ net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
     using enum cluster::DataQuery::Outcome;
     // A Broker waits 10 s for a connection, whatever the query's timeout is (NettyHttpClient.java).
     constexpr auto timeout = 12s;
-    const auto began = dependencies_.gates.loop().now();
+    const auto& loop = dependencies_.gates.loop();
+    const auto began = loop.now();
     Observation<SampleRound> seen{.asked = began, .answered = began, .answer = SampleRound()};
     for (auto& query : queries) {
         const auto body = query.body();
@@ -44,7 +45,10 @@ net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
         if (went->asked.mono >= began.mono) unanswered_ = std::move(query);
         const auto& failure = went->response.error();
         const bool hangs = failure.reason == Reason::timed_out;
-        if ((hangs || is_disconnect(failure.reason)) && !unanswered_.samples.empty() && answers()) {
+        const bool is_own_fault =
+            loop.may_have_missed(failure, seen.asked.mono, seen.answered.mono);
+        if ((hangs || is_disconnect(failure.reason)) && !is_own_fault &&
+            !unanswered_.samples.empty() && answers()) {
             results.push_back(
                 unanswered_.with_outcome({hangs ? times_out : fails,
                                           hangs ? "no answer in time" : "the answer breaks off"}));

@@ -103,16 +103,30 @@ TEST_CASE("an alarm for a time that has passed is due now, and not late") {
     });
 }
 
-TEST_CASE("some busy seconds cost rounds only after a missed answer") {
+TEST_CASE("under a CPU limit, a request waits only for some of the many short stops") {
     TimerDelays delays;
-    delays.due(start);
-    delays.ran(start + 3s);
-    CHECK_FALSE(delays.needs_spare_time());
-    delays.note_missing_answer(start + 3s);
-    delays.ran(start + 7s);
-    CHECK(delays.needs_spare_time());
-    delays.ran(start + 20s);
-    CHECK_FALSE(delays.needs_spare_time());
+    for (auto at = start; at < start + 2s; at += 100ms) delays.add(at + 5ms, at + 100ms);
+    CHECK(delays.late_time(start, start + 2s) == 1900ms);
+    CHECK(delays.delay_of_request(start, start + 2s) == 760ms);
+    CHECK_FALSE(delays.could_not_listen(start, start + 2s));
+
+    SECTION("unless the loop never got to read all answers between them") {
+        delays.add(start + 50ms, start + 2s);
+        CHECK(delays.late_time(start, start + 2s) == 1995ms);
+        CHECK(delays.could_not_listen(start, start + 2s));
+    }
+}
+
+TEST_CASE("an overloaded loop gives a server its whole time, and a dropped client blames itself") {
+    Loop loop([] { return Instant{start + 3s, {}}; });
+    const Failure dropped{.reason = Reason::closed};
+    CHECK(loop.with_own_delay(2s) == 2s);
+    CHECK_FALSE(loop.may_have_missed(dropped, start, start + 3s));
+    loop.wheel().delays().due(start);
+    loop.wheel().delays().ran(start + 2500ms);
+    CHECK(loop.with_own_delay(2s) == 3500ms);
+    CHECK(loop.may_have_missed(dropped, start, start + 3s));
+    CHECK_FALSE(loop.may_have_missed(dropped, start, start + 100ms));
 }
 
 }  // namespace test_timer_delays

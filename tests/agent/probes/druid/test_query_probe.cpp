@@ -97,4 +97,25 @@ TEST_CASE("only a fault of Druid fails the query of a data source") {
         CHECK(parse_data_query(status, "").outcome == Outcome::not_allowed);
 }
 
+TEST_CASE("a sample query that times out while the agent does not run is no failed query") {
+    milliseconds paused{0};
+    net::Loop loop([&] { return system_now() + paused; });
+    Gates gates(loop);
+    const net::ScriptedServer broker(loop, [&](auto& socket, int) -> net::Task<void> {
+        co_await net::hear(socket, "POST");
+        const net::Timer of_a_check(loop.wheel(), loop.in(0ms), [] {});
+        paused = 20s;
+        co_await net::hear(socket, "never");
+    });
+    Dependencies dependencies{.gates = gates, .caller = {.sender = Sender::poll}};
+    const auto gate = gates.of(broker.url(""));
+    SampleSender sender(dependencies, *gate);
+    const std::vector<SampleRequest> queries{{.samples = {{.data_source = "events"}}}};
+    net::run(loop, [&]() -> net::Task<void> {
+        const auto seen = (co_await sender.send(queries, [] { return true; })).value();
+        REQUIRE_FALSE(seen.answer);
+        CHECK(loop.may_have_missed(seen.answer.error(), seen.asked.mono, seen.answered.mono));
+    });
+}
+
 }  // namespace test_query_probe
