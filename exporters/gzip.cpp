@@ -76,7 +76,23 @@ std::string Gzip::finish() && {
     return std::move(packed_);
 }
 
+std::string gunzip(std::string_view packed, std::size_t size) {
+    std::string text(size, '\0');
+    const auto stream = std::make_unique_for_overwrite<inflate_state>();
+    isal_inflate_init(stream.get());
+    stream->crc_flag = ISAL_GZIP;
+    stream->next_in = reinterpret_cast<std::uint8_t*>(const_cast<char*>(packed.data()));
+    stream->avail_in = static_cast<std::uint32_t>(packed.size());
+    stream->next_out = reinterpret_cast<std::uint8_t*>(text.data());
+    stream->avail_out = static_cast<std::uint32_t>(size);
+    if (isal_inflate_stateless(stream.get()) != ISAL_DECOMP_OK)
+        throw std::logic_error("ISA-L can't unpack its own result");
+    return text;
+}
+
 #else
+
+constexpr int with_gzip_header = 16;
 
 struct Gzip::State {
     ~State() { deflateEnd(&stream); }
@@ -88,7 +104,6 @@ struct Gzip::State {
 
 Gzip::Gzip(std::size_t expected_bytes) : state_(std::make_unique<State>()) {
     packed_.reserve(expected_bytes);
-    constexpr int with_gzip_header = 16;
     constexpr int level = 2;  // about the size that ISA-L gives
     if (deflateInit2(&state_->stream, level, Z_DEFLATED, MAX_WBITS + with_gzip_header,
                      MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY) != Z_OK)
@@ -111,6 +126,20 @@ std::string Gzip::finish() && {
     state_->flush = Z_FINISH;
     add("");
     return std::move(packed_);
+}
+
+std::string gunzip(std::string_view packed, std::size_t size) {
+    std::string text(size, '\0');
+    z_stream stream{};
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(packed.data()));
+    stream.avail_in = static_cast<uInt>(packed.size());
+    stream.next_out = reinterpret_cast<Bytef*>(text.data());
+    stream.avail_out = static_cast<uInt>(size);
+    if (inflateInit2(&stream, MAX_WBITS + with_gzip_header) != Z_OK) throw std::bad_alloc();
+    const int status = inflate(&stream, Z_FINISH);
+    inflateEnd(&stream);
+    if (status != Z_STREAM_END) throw std::logic_error("zlib can't unpack its own result");
+    return text;
 }
 
 #endif

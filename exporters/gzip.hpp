@@ -30,5 +30,7 @@ class Gzip {
 };
 
 std::string gzip(std::string_view text);
+/// Unpacks a result of `gzip`. `size` is the length of its text.
+std::string gunzip(std::string_view packed, std::size_t size);
 
 }  // namespace druidwatch::exporters

@@ -23,7 +23,7 @@ class ProbeRunner;
 class RecordingLookup;
 class ReloadRequests;
 class StopAdviser;
-class TextCache;
+struct MetricsCache;
 
 /// The parts of an HTTP request that routes need. No request has a body.
 struct Request {
@@ -71,7 +71,7 @@ struct Context {
     /// Reads the configuration again; nullptr: that is not possible.
     const ReloadRequests* reload = nullptr;
     StopAdviser* adviser = nullptr;
-    TextCache* metrics_cache = nullptr;
+    MetricsCache* metrics_cache = nullptr;
 
     /// Whether the snapshot is so old that the agent must have stopped watching. Then /-/healthy
     /// answers 503, and /metrics tells only about the agent itself.

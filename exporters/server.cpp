@@ -234,7 +234,7 @@ class WebServer::Impl {
     }
 
     WebSettings settings_;
-    mutable TextCache metrics_cache_;
+    mutable MetricsCache metrics_cache_;
     std::string prefix_;
     watch::SnapshotBoard& board_;
     Clock clock_;

@@ -25,6 +25,8 @@ class OwnLabels {
     /// Only the clusters that have labels of their own.
     const auto& by_cluster() const { return by_cluster_; }
 
+    bool operator==(const OwnLabels&) const = default;
+
   private:
     Labels external_;
     std::map<std::string, Labels, std::less<>> by_cluster_;

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include <fmt/format.h>
 #include <prometheus/metric_family.h>
 
 #include "config/own_labels.hpp"
@@ -40,8 +41,9 @@ struct Family {
 /// Takes a part of a text. The part ends with a whole line.
 using TakeLines = std::function<void(std::string_view)>;
 
-/// Collects the series of one family, and lets prometheus-cpp write them. It passes them on in
-/// parts and uses their objects again, so memory does not grow with the number of series.
+/// Collects the series of one family. prometheus-cpp writes their lines, and this class fills in
+/// the values, so that a `TextCache` can keep the lines. It passes the text on in parts, so memory
+/// does not grow with the number of series.
 class Samples {
   public:
     /// All arguments must outlive this object.
@@ -71,15 +73,21 @@ class Samples {
     }
 
   private:
-    prometheus::ClientMetric& next_series(std::span<const std::string_view> values);
-    void add_value(std::span<const std::string_view> values, double value);
+    void add_series(std::span<const std::string_view> values, std::span<const double> bounds = {});
+    std::vector<prometheus::ClientMetric::Label> labels_of(std::size_t series) const;
+    /// The lines of this part, with 0 for each value.
+    std::string write_lines() const;
 
     const Family& declared_;
     const config::OwnLabels& own_;
     const TakeLines& take_;
     TextCache* cache_;
-    std::vector<prometheus::MetricFamily> part_{1};
-    std::size_t count_ = 0;  ///< of the series in this part
+    // The series of this part.
+    fmt::memory_buffer label_values_;              ///< one after the other
+    std::vector<std::size_t> label_starts_{0};     ///< in `label_values_`, and its end
+    std::vector<std::span<const double>> bounds_;  ///< by series; empty ones except for histograms
+    std::vector<double> numbers_;                  ///< by line
+    std::size_t hash_ = 0;                         ///< of all but the numbers
     bool is_first_part_ = true;
 };
 

@@ -29,6 +29,7 @@ void write_families(const Scrape& scrape, IsWanted is_wanted, const TakeLines& t
     static const auto all = families_by_name();
     const auto& config = scrape.snapshot.config;
     const auto own = config ? config::OwnLabels(*config) : config::OwnLabels();
+    if (cache) cache->begin_scrape(own);
     for (const auto& [about, family] : all) {
         if (!is_wanted(about, *family)) continue;
         Samples samples(*family, own, take, cache);
@@ -61,7 +62,6 @@ void write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
     scrape.usage = usage;
     write_families(
         scrape, [](About about, const Family&) { return about != About::probe; }, take, cache);
-    if (cache) cache->end_scrape();
 }
 
 std::string write_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage) {

@@ -9,6 +9,7 @@
 #include "exporters/prometheus/probe/probe_request.hpp"
 #include "exporters/prometheus/probe/probe_runner.hpp"
 #include "exporters/prometheus/service_discovery.hpp"
+#include "exporters/prometheus/text_cache.hpp"
 #include "exporters/rows/node_rows.hpp"
 
 namespace druidwatch::exporters {
@@ -75,18 +76,29 @@ boost::asio::awaitable<Response> probed(ProbeRunner& runner, ProbeRequest reques
 
 /// Compresses the metrics while they are written. As one text, they would need several MB for each
 /// thousand nodes.
-Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
-                            TextCache* cache) {
+std::string compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
+                               TextCache* cache) {
     constexpr std::size_t usual_bytes_of_a_cluster = 12 * 1024;
     Gzip packer(snapshot.clusters.size() * usual_bytes_of_a_cluster);
     const auto pack = [&](std::string_view lines) {
         packer.add(is_utf8(lines) ? lines : as_utf8(std::string(lines)));
     };
     write_metrics(snapshot, usage, pack, cache);
-    return {.content_type = type_of_metrics,
-            .body = std::move(packer).finish(),
-            .headers = {{"Vary", "Accept-Encoding"}, {"Content-Encoding", "gzip"}},
-            .is_binary = true};
+    return std::move(packer).finish();
+}
+
+/// A CPU limit counts all threads, so a scrape takes its time from the checks. An overloaded agent
+/// therefore repeats its answer for a while. No answer at all would raise AgentDown.
+std::string new_or_last_metrics(const watch::Snapshot& snapshot, const ProcessUsage& usage,
+                                MetricsCache& cache) {
+    constexpr milliseconds repeated_for = 20s;
+    if (snapshot.is_overloaded && !cache.last_answer.empty() &&
+        snapshot.taken.mono - cache.last_answer_as_of < repeated_for)
+        return cache.last_answer;
+    auto answer = compressed_metrics(snapshot, usage, &cache.lines);
+    cache.last_answer = snapshot.is_overloaded ? answer : "";
+    cache.last_answer_as_of = snapshot.taken.mono;
+    return answer;
 }
 
 }  // namespace
@@ -94,7 +106,12 @@ Response compressed_metrics(const watch::Snapshot& snapshot, const ProcessUsage&
 Response metrics(const Request& request, const Context& context, std::string_view) {
     const auto usage = context.usage();
     if (context.snapshot && !context.is_too_old() && accepts_gzip(request.accept_encoding)) {
-        return compressed_metrics(*context.snapshot, usage, context.metrics_cache);
+        return {.content_type = type_of_metrics,
+                .body = context.metrics_cache
+                            ? new_or_last_metrics(*context.snapshot, usage, *context.metrics_cache)
+                            : compressed_metrics(*context.snapshot, usage, nullptr),
+                .headers = {{"Vary", "Accept-Encoding"}, {"Content-Encoding", "gzip"}},
+                .is_binary = true};
     }
     auto text = !context.snapshot      ? write_process_metrics(usage)
                 : context.is_too_old() ? write_agent_metrics(*context.snapshot, usage)

@@ -1,5 +1,6 @@
 #include <boost/json/parse.hpp>
 
+#include "exporters/prometheus/text_cache.hpp"
 #include "exporters/routes.hpp"
 #include "exporters/web/handlers.hpp"
 #include "support/catch.hpp"
@@ -219,6 +220,25 @@ TEST_CASE("the page loads its own modules, and nothing from other hosts") {
     CHECK(get("/modules/time.js").content_type.starts_with("text/javascript"));
     CHECK(get("/modules/none.js").status == 404);
     CHECK_THAT(header(get("/"), "Content-Security-Policy"), Contains("default-src 'none'"));
+}
+
+TEST_CASE("only an overloaded agent repeats its metrics, and for less than 20 s") {
+    auto story = test::story("healthy");
+    MetricsCache cache;
+    const auto scrape = [&](seconds at, bool is_overloaded) {
+        auto snapshot = story.until(at).snapshot();
+        snapshot.is_overloaded = is_overloaded;
+        auto context = of(std::move(snapshot));
+        context.metrics_cache = &cache;
+        return std::hash<std::string>()(
+            respond({.method = "GET", .target = "/metrics", .accept_encoding = "gzip"}, context)
+                .body);
+    };
+    const auto first = scrape(1s, true);
+    CHECK(scrape(16s, true) == first);
+    const auto second = scrape(22s, true);
+    CHECK(second != first);
+    CHECK(scrape(25s, false) != second);
 }
 
 }  // namespace test_routes

@@ -272,15 +272,37 @@ TEST_CASE("the cache changes no scrape while a fault begins") {
     }
 }
 
-TEST_CASE("the cache keeps unchanged series, until a scrape does not have them") {
+TEST_CASE("the cache keeps lines, until a scrape does not have them or the labels change") {
     TextCache cache;
     int written = 0;
+    const auto scrape = [&](std::size_t key, const config::OwnLabels& labels = {}) {
+        cache.begin_scrape(labels);
+        return cache.text_of(key, [&] { return std::to_string(++written); });
+    };
     std::string texts;
-    for (const auto* name : {"a", "a", "a", "a", "b", "a"}) {
-        texts += cache.text_of({.name = name}, [&] { return std::to_string(++written); });
-        cache.end_scrape();
-    }
-    CHECK(texts == "122234");
+    for (const auto key : {7U, 7U, 7U, 8U, 7U}) texts += scrape(key);
+    texts += scrape(7, config::OwnLabels({.alerting = {.external_labels = {{"team", "all"}}}}));
+    CHECK(texts == "111234");
+}
+
+TEST_CASE("each number of a histogram is in its line") {
+    const Family declared{.name = "took", .kind = Kind::histogram};
+    constexpr std::array bounds{1.0, 2.0};
+    watch::Histogram histogram{.bounds = bounds};
+    for (const auto value : {0.5, 1.5, 7.25}) histogram.observe(value);
+    std::string text;
+    const TakeLines take = [&](std::string_view lines) { text += lines; };
+    const config::OwnLabels none;
+    Samples samples(declared, none, take);
+    samples.add({}, histogram);
+    samples.flush();
+    CHECK(text == R"(# TYPE took histogram
+took_count 3
+took_sum 9.25
+took_bucket{le="1"} 1
+took_bucket{le="2"} 2
+took_bucket{le="+Inf"} 3
+)");
 }
 
 }  // namespace test_metrics
