@@ -133,7 +133,7 @@ void Agent::publish(bool changed) {
                                             .peers = peers_.status(),
                                             .config = {settings_, &settings_->config},
                                             .other_certificates = loop_.certificates().of_others(),
-                                            .is_overloaded = is_overloaded_});
+                                            .is_overloaded = overload_.has_lasted()});
     snapshot->clusters.reserve(clusters_.size());
     for (auto& cluster : clusters_) {
         // A pause must be recorded before the time that follows it, or a replay lets the holds run.
@@ -306,22 +306,19 @@ std::vector<alerting::AlertInput> Agent::own_alert_inputs() const {
     return own;
 }
 
-/// A backlog of some seconds is usual after a start, and at the beginning of a large outage.
 void Agent::note_overload(Instant now) {
     constexpr auto advice =
         "checks wait for CPU time: raise the agent's CPU limit, set longer intervals in "
         "global.poll, or move clusters to another agent";
-    const auto backlog = loop_.jobs().last_backlog();
-    if (backlog > now.mono - 2s) {
-        if (!backlog_since_) backlog_since_ = now.mono;
-    } else if (backlog < now.mono - (is_overloaded_ ? 60s : 5s)) {
-        backlog_since_.reset();
-    }
-    const bool was_overloaded =
-        std::exchange(is_overloaded_, backlog_since_ && backlog > *backlog_since_ + 10s);
-    if (is_overloaded_) local_failure_ = {advice, now};
-    if (is_overloaded_ && !was_overloaded) loop_.log().warn(advice);
-    if (was_overloaded && !is_overloaded_) loop_.log().info("the agent has enough CPU time again");
+    const auto lately = now.mono - 2s;
+    const bool was_overloaded = overload_.has_lasted();
+    overload_.note(loop_.jobs().last_backlog() > lately ||
+                       loop_.wheel().delays().could_not_listen(lately, now.mono),
+                   now.mono);
+    const bool is_overloaded = overload_.has_lasted();
+    if (is_overloaded) local_failure_ = {advice, now};
+    if (is_overloaded && !was_overloaded) loop_.log().warn(advice);
+    if (was_overloaded && !is_overloaded) loop_.log().info("the agent has enough CPU time again");
 }
 
 void Agent::work_every_second() {

@@ -14,6 +14,7 @@
 #include "probes/probe.hpp"
 #include "watch/cluster_monitor.hpp"
 #include "watch/event_detector.hpp"
+#include "watch/overload.hpp"
 #include "watch/part_recorder.hpp"
 #include "watch/peers/peers.hpp"
 #include "watch/reload/reload_plan.hpp"
@@ -127,8 +128,7 @@ class Agent {
     alerting::PeerAlerts sent_by_peers_;
     std::map<std::string, std::vector<alerting::RememberedAlert>> remembered_;  ///< by cluster
     std::optional<alerting::LocalFailure> local_failure_;
-    std::optional<Monotonic> backlog_since_;  ///< while checks wait for CPU time
-    bool is_overloaded_ = false;              ///< that has lasted, and the log has said so
+    Overload overload_;
     EventDetector event_detector_;
     PartRecorder part_recorder_;
     std::optional<Monotonic> last_answer_;

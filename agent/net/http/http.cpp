@@ -20,7 +20,6 @@
 namespace druidwatch::net {
 namespace {
 
-constexpr std::size_t kept_per_origin = 3;
 // Firewalls and load balancers forget an idle connection without telling anybody. Azure's load
 // balancer does so after 4 minutes. A request on such a connection would only time out.
 constexpr milliseconds longest_idle = 2min;
@@ -82,10 +81,10 @@ struct Origin {
         return connection;
     }
 
-    void give_back(Kept kept) {
+    void give_back(Kept kept, std::size_t most_kept) {
         if (!kept.connection->is_usable()) return kept.connection->close();
         // The oldest one may lead to an address that the name does not have any more.
-        if (idle.size() == kept_per_origin) {
+        while (idle.size() >= most_kept) {
             idle.front().connection->close();
             idle.erase(idle.begin());
         }
@@ -207,8 +206,16 @@ class HttpClient::Impl {
     /// Returns nullptr if the URL is not http or https.
     std::shared_ptr<Origin> origin(const HttpRequest& request);
 
+    /// Requests that overlap leave several idle connections. With thousands of servers, these would
+    /// take the file descriptors that the requests to hanging servers need.
+    std::size_t kept_per_origin() const {
+        const auto servers = (shared_pool_ ? *shared_pool_ : *this).servers_.size();
+        return std::clamp<std::size_t>(descriptor_limit_ / (2 * servers + 1), 1, 3);
+    }
+
     Loop& loop_;
     HttpLimits limits_;
+    std::size_t descriptor_limit_ = os::descriptor_limit();
     HttpLogins logins_{loop_};
     std::shared_ptr<CurlMulti> curl_;  ///< made for the first use
     std::shared_ptr<Impl> shared_pool_;
@@ -332,7 +339,8 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::ask(PendingRequest& pending,
         (!is_reused && !os::may_use(connection->descriptor(), limits_.kept_as))) {
         connection->close();
     } else {
-        origin->give_back({address, std::move(connection), response->answered.mono});
+        origin->give_back({address, std::move(connection), response->answered.mono},
+                          kept_per_origin());
     }
     co_return Attempt{std::move(response), is_reused};
 }
