@@ -10,7 +10,8 @@ using cluster::ProbeStatus;
 
 NewestResults find_newest_results(const ClusterView& view, Monotonic now) {
     NewestResults results;
-    results.reserve(16);  // enough for most clusters
+    results.reserve(16);        // enough for most clusters
+    auto last = results.end();  // the checks of a node come one after the other
     for_each_history(view, [&](const cluster::CheckId& asked, const auto& history) {
         const auto* newest = history.newest();
         // The ensemble is no node: latches are read through members, which are asked themselves.
@@ -25,7 +26,9 @@ NewestResults find_newest_results(const ClusterView& view, Monotonic now) {
             at = {};
             if (reached != ProbeStatus::no_response) reached = ProbeStatus::unknown;
         }
-        auto& result = results[asked.node];
+        if (last == results.end() || last->first != asked.node)
+            last = results.try_emplace(asked.node).first;
+        auto& result = last->second;
         if (at < result.at) return;
         result = {.reach = reached,
                   .at = at,

@@ -41,6 +41,7 @@ void Cadence::finished(Monotonic now) {
 }
 
 void Cadence::skip_rare_round(Monotonic last_begun) {
+    if (wanted_by_ < on_grid_) return;
     // Checks that are rarer still cost nearly nothing.
     if (interval() >= 10s && interval() <= 1min) finished(last_begun + interval());
 }

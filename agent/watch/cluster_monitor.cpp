@@ -141,7 +141,8 @@ void ClusterMonitor::react_to(const cluster::Effects& effects) {
 
 void ClusterMonitor::evaluate_soon() {
     if (evaluation_.is_planned()) return;
-    if (!shared_.loop.jobs().is_behind()) return evaluation_.plan(shared_.loop.now().mono, 0ms);
+    if (!shared_.loop.jobs().is_behind())
+        return evaluation_.plan(std::max(shared_.loop.now().mono, next_evaluation_from_), 0ms);
     // In a large outage, an evaluation for each answer would leave no time for the checks.
     evaluation_.plan(shared_.loop.in(answers_collected_for), net::Job::urgent);
 }
@@ -171,8 +172,18 @@ void ClusterMonitor::evaluate() {
     update_intervals();
     renew_snapshot();
     wait_for_deadline();
+    limit_evaluations(now.mono);
     const auto of_answers = has_new_answers ? ChangeKind::answers : ChangeKind::nothing;
     shared_.evaluated(*this, has_new_alerts ? ChangeKind::alerts : of_answers);
+}
+
+/// A cluster of a thousand nodes needs some milliseconds for an evaluation, and has thousands of
+/// new answers after a start. So evaluations get a tenth of the time, apart from the first few.
+void ClusterMonitor::limit_evaluations(Monotonic last_began) {
+    const auto now = shared_.loop.now().mono;
+    // A longer time was probably a pause of the agent.
+    const auto took = std::min<Monotonic::duration>(now - last_began, 50ms);
+    next_evaluation_from_ = std::clamp(next_evaluation_from_, now - 500ms, now) + 10 * took;
 }
 
 void ClusterMonitor::note_pause(Instant now) {

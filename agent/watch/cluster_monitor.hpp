@@ -64,7 +64,8 @@ class ClusterMonitor {
     /// If the agent had no CPU time since the last call, leaves that time out of the holds.
     void note_pause(Instant now);
 
-    /// As it was last evaluated. Its times are at most `renewal` old.
+    /// As it was last evaluated. Its times are at most `renewal` old, unless the agent is
+    /// overloaded.
     std::shared_ptr<const ClusterSnapshot> snapshot() const { return snapshot_; }
     void renew_snapshot();
 
@@ -80,6 +81,7 @@ class ClusterMonitor {
     void replace_probes(const std::function<bool(const TierProbe&)>& is_old, Input input);
     bool are_names_compared() const;
     void update_intervals();
+    void limit_evaluations(Monotonic last_began);
     void wait_for_deadline();
     void on_deadline();
     std::uint64_t missed_rounds() const;
@@ -104,6 +106,7 @@ class ClusterMonitor {
     /// The last list of processes, until all of its names have been compared with the nodes.
     std::optional<cluster::Observation<cluster::Announcements>> half_compared_;
     Monotonic evaluated_at_;
+    Monotonic next_evaluation_from_{};
     Monotonic pauses_noted_until_;
     Monotonic hosts_compared_at_{};
     std::optional<std::uint64_t>
