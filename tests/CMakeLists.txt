@@ -167,6 +167,15 @@ endforeach()
 set_tests_properties(integration_replay PROPERTIES LABELS cluster)
 set_tests_properties(integration_demo_alertmanager PROPERTIES LABELS checks)
 
+# An agent with too little CPU time must page for what dies or hangs, and for nothing else.
+foreach(scene IN ITEMS "many;--masters=3000" "hang;--masters=3000;--hang" "usual;--usual;--hang;--cores=0.01")
+  list(POP_FRONT scene name)
+  add_test(NAME extended_short_of_cpu_${name} CONFIGURATIONS Extended
+           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/bench/short_of_cpu.py --seconds=90 ${scene})
+  set_tests_properties(extended_short_of_cpu_${name} PROPERTIES LABELS extended RUN_SERIAL ON
+    ENVIRONMENT "DRUIDWATCH_BINARY=$<TARGET_FILE:druidwatch>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/lab")
+endforeach()
+
 # The one benchmark whose figure is a promise; of another build than the shipped one it says nothing.
 # It runs alone. Beside three other tests, a poll cost 1.7 times as much as one of pgbench.
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT DRUIDWATCH_SANITIZE)

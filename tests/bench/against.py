@@ -12,7 +12,7 @@ import statistics
 import subprocess
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
@@ -27,6 +27,7 @@ from lab.agent import REPOSITORY, Agent, default_binary, password_file
 from lab.haproxy import Balancer
 from lab.place import Lab
 from lab.replication import Replication
+from lab.server import Server
 from lab.standin_druid import StandInDruid
 from lab.usage import anonymous_bytes, cpu_by_thread, cpu_seconds
 from lab.webhook import Webhook
@@ -43,6 +44,7 @@ class Scene:
     """Running servers: the section `clusters` for them, and how to kill some nodes."""
     clusters: list[dict[str, Any]]
     victims: dict[str, Callable[[], object]]
+    zookeeper: Sequence[Server] = ()
 
 
 def healthy_masters(lab: Lab, size: int) -> Scene:
@@ -56,7 +58,7 @@ def scene_of(druid: WideCluster, /, **sections: object) -> Scene:
     victims = druid.nodes["broker"][1:][:KILLS]
     cluster = druid.described() | sections
     cluster["druid"]["brokers"] = [f"http://{node}" for node in victims]  # 11430b2 misses the death of these Brokers if it discovers them
-    return Scene([cluster], {node: functools.partial(druid.kill, [node]) for node in victims})
+    return Scene([cluster], {node: functools.partial(druid.kill, [node]) for node in victims}, druid.ensemble.members)
 
 
 def wide_cluster(lab: Lab) -> Scene:
