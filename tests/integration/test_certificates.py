@@ -53,12 +53,13 @@ class Certificates(unittest.TestCase):
         self.assertIn(f"the certificate of {name} ends at", self.agent.await_alert(ALERT, 20)["description"])
         before = logins()
         renew()
-        self.set_clock(55)
         wait.stays(lambda: self.days_left() == {name: 7}, 6, "the session is kept", poll=1)
+        self.assertEqual(logins(), before)
         self.set_clock(61)
         self.agent.await_quiet(20, alert=ALERT)
         wait.stays(lambda: self.days_left() == {name: 1}, 5, "the new certificate is known", poll=1)
-        self.assertEqual(logins(), before + 1)
+        # The check of new sessions logs in every 45 s, from 30 s after the start. It may come at the jump, and once more.
+        self.assertIn(logins() - before, (1, 2, 3))
         self.assertEqual(self.agent.alerts(severity="critical"), [])
 
     def test_postgresql(self):
