@@ -4,6 +4,7 @@ namespace druidwatch::probes {
 
 using cluster::Trigger;
 
+/// While checks wait for CPU time, a suspicious cluster gets its turn this much sooner.
 constexpr milliseconds patience_without_suspicion = 2s;
 
 Poller::Poller(net::Loop& loop, Cadence cadence, Ask ask, net::JobGroup* group)

@@ -178,7 +178,8 @@ void Agent::distribute_alerts() {
         return (alert.state == alerting::AlertState::pending || fires_without_proof(alert)) &&
                alert.key.tier != Tier::agent;
     };
-    // Then most clusters were not evaluated in the last second, and `take_evaluation` does this.
+    // While checks wait for CPU time, few clusters change in a second. `take_evaluation` then
+    // passes on their alerts.
     const bool is_behind = loop_.jobs().is_behind();
     bool an_alert_waits = false;
     for (const auto& cluster : clusters_) {
