@@ -125,11 +125,17 @@ class Results(unittest.TestCase):
 
     def test_the_manual_joins_equal_rows_and_shows_each_mistake(self):
         results = {"router-to-brokers-refused": seen(90, (PAGE, 9, END)), "router-to-brokers-dropped": seen(90, (PAGE, 20, END)),
-                   "router-to-brokers-intermittent": seen(30), "harmless-errors": seen(1, (WARNING, 5, END))}
+                   "router-to-brokers-intermittent": seen(30), "harmless-errors": seen(1, (WARNING, 5, END)), "harmless-pauses": seen(0)}
         self.assertEqual(manual.table((CASES[name], one) for name, one in results.items()).splitlines()[2:], [
             "| Router → Brokers (refused, dropped) | queries | critical P | 9–20 s |",
             "| Router → Brokers (intermittent) | some queries | **missed**: no alert |  |",
             "| harmless: errors | nothing | **wrong**: warning W | 5 s |"])
+
+    def test_the_summary_counts_each_fault_once(self):
+        results = [seen(90, (PAGE, 9, END)), seen(90, (WARNING, 5, END), (PAGE, 20, END)), seen(90, (WARNING, 70, END)), seen(30), seen(0)]
+        self.assertEqual(manual.summary(results).splitlines()[2:], [
+            "| most queries or writes | 3 | 2 | 1 | 0 | 20 s, 70 s |", "| some queries or writes | 1 | 0 | 0 | 1 |  |",
+            "| only new rows | 0 | 0 | 0 | 0 |  |", "| nothing | 1 | 0 | 0 | 1 |  |"])
 
     def test_each_fault_names_known_groups(self):
         self.assertLessEqual({group for case in CASES.values() for group in case.groups}, set(GROUPS))

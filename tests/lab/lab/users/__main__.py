@@ -108,7 +108,7 @@ def prepare(cases: list[Case]) -> None:
 
 def print_for_manual(cases: list[Case], results: Path) -> int:
     played = {case.name: (case, seen) for case in cases if (seen := stored(case, results))}
-    print(manual.table(played.values()))
+    print(manual.summary(seen for _, seen in played.values()), manual.table(played.values()), sep="\n\n")
     if missing := [case.name for case in cases if case.name not in played]:
         print(f"\nWithout a result: {', '.join(missing)}.")
     return 1 if missing else 0
@@ -120,7 +120,7 @@ def main() -> int:
     parser.add_argument("--results", type=Path, default=REPOSITORY / "build/users/by-hand", metavar="FOLDER")
     parser.add_argument("--hold", type=float, default=trial.LONGEST_HOLD_SECONDS, metavar="SECONDS", help="end each fault by then")
     parser.add_argument("--table", action="store_true", help="cause no fault; list the faults, and judge their stored results again")
-    parser.add_argument("--manual", action="store_true", help="cause no fault; print the stored results as docs/health.md has them")
+    parser.add_argument("--manual", action="store_true", help="cause no fault; print the stored results as the manual has them")
     parser.add_argument("--jobs", type=int, default=1, metavar="N", help="run so many clusters side by side; each needs 2.5 GB")
     options = parser.parse_args()
     if options.jobs < 1:

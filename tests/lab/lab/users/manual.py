@@ -1,13 +1,17 @@
-"""Makes the short table of the results for docs/health.md."""
+"""Makes the tables of the results for README.md and docs/health.md."""
 from collections import defaultdict
 from collections.abc import Iterable
+from statistics import median
 
 from .cases import Case
 from .judge import MAY_WARN, MUST_PAGE, judge
 from .observation import Observation
-from .table import first_alert
+from .table import first_alert, row_of
 
 HEAD = "| fault | what failed for the user | what druidwatch said | after |\n| --- | --- | --- | --- |"
+SUMMARY_HEAD = ("| what failed for the user | faults | critical alert | only a warning | no alert | alert after: median, longest |\n"
+                "| --- | --- | --- | --- | --- | --- |")
+HARMS = MOST, SOME, ROWS, NOTHING = "most queries or writes", "some queries or writes", "only new rows", "nothing"
 WAYS = ("refused", "dropped", "intermittent")
 KINDS = {"queries": "queries", "writes": "writes", "rows": "new rows"}  # by the first word of a service's name
 WORDS = {"to": "→", "percent": "%", "zookeeper": "ZooKeeper", "balancer": "load balancer", "endpoint": "database endpoint",
@@ -15,13 +19,29 @@ WORDS = {"to": "→", "percent": "%", "zookeeper": "ZooKeeper", "balancer": "loa
          **{word: word.title() for word in ("broker", "brokers", "historical", "historicals", "router", "kafka")}}
 
 
+def summary(results: Iterable[Observation]) -> str:
+    """Counts the faults by the worst thing that the user saw."""
+    alerts = defaultdict(list)
+    for seen in results:
+        alerts[_harm(seen)].append(first_alert(seen))
+    lines = [SUMMARY_HEAD]
+    for harm in HARMS:
+        told = [first for first in alerts[harm] if first]
+        faults, pages, times = len(alerts[harm]), sum(alert.is_page for _, alert in told), [at for at, _ in told]
+        after = f"{median(times):.0f} s, {max(times):.0f} s" if times else ""
+        lines.append(f"| {harm} | {faults} | {pages} | {len(told) - pages} | {faults - len(told)} | {after} |")
+    return "\n".join(lines)
+
+
 def table(results: Iterable[tuple[Case, Observation]]) -> str:
-    """The ways to break one connection share a row, if they have the same result."""
+    """Lists the faults that the user noticed, and each mistake. The ways to break one connection share a row if their results agree."""
     rows: dict[tuple[str, str, str], dict[str, float | None]] = defaultdict(dict)
     for case, seen in results:
         words = case.name.split("-")
         way = words.pop() if words[-1] in WAYS else ""
         said, at = _agent_said(case, seen)
+        if _harm(seen) == NOTHING and row_of(case, seen).has_passed:
+            continue
         rows[" ".join(WORDS.get(word, word) for word in words), _user_saw(seen), said][way] = at
     return "\n".join([HEAD, *(f"| {fault}{_ways(list(times))} | {saw} | {said} | {_span(times.values())} |"
                               for (fault, saw, said), times in rows.items())])
@@ -38,10 +58,21 @@ def _span(times: Iterable[float | None]) -> str:
     return f"{seconds[0]} s" if len(seconds) == 1 else f"{seconds[0]}–{seconds[-1]} s"
 
 
+def _failed_shares(seen: Observation) -> dict[str, float]:
+    return {kind: max((one.failed_share(0, seen.held) for one in seen.services if one.name.startswith(word)), default=0)
+            for word, kind in KINDS.items()}
+
+
+def _harm(seen: Observation) -> str:
+    shares = _failed_shares(seen)
+    if (of_requests := max(shares["queries"], shares["writes"])) >= MAY_WARN:
+        return MOST if of_requests >= MUST_PAGE else SOME
+    return ROWS if shares["new rows"] >= MAY_WARN else NOTHING
+
+
 def _user_saw(seen: Observation) -> str:
-    shares = {kind: max((one.failed_share(0, seen.held) for one in seen.services if one.name.startswith(word)), default=0)
-              for word, kind in KINDS.items()}
-    return ", ".join(kind if share >= MUST_PAGE else f"some {kind}" for kind, share in shares.items() if share >= MAY_WARN) or "nothing"
+    return ", ".join(kind if share >= MUST_PAGE else f"some {kind}"
+                     for kind, share in _failed_shares(seen).items() if share >= MAY_WARN) or NOTHING
 
 
 def _agent_said(case: Case, seen: Observation) -> tuple[str, float | None]:
