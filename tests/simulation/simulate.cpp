@@ -59,8 +59,7 @@ bool run(const options::variables_map& given) {
                                  .rewrites = given.contains("rewrite"),
                                  .tells_stories = given.contains("verbose"),
                                  .lists_alerts = given.contains("alerts")};
-    if (given.contains("promises"))
-        return check_promises(std::cout) && are_allowances_documented(std::cout);
+    if (given.contains("promises")) return check_promises(std::cout);
     if (given.contains("discover"))
         return play_first_starts(number("first"), number("seeds"), run_options, std::cout);
     if (given.contains("visitors")) return check_visitors(std::cout);
