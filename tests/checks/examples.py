@@ -64,7 +64,7 @@ def examples(build: Path) -> dict[str, str]:
         "version": re.split(r"(?<=\d\.\d\.\d)", output_of(program, "version"))[0] + " ...\n",  # the rest depends on the build
     }
     texts = {"slack": printed["slack"] + "\n", "alert": json.dumps(printed["alert"], indent=2) + "\n",
-             "incident": "$ druidwatch report production-20261124T000010Z\n" + printed["incident"][:-1]}
+             "incident": "$ druidwatch report production-20261124T000100Z\n" + printed["incident"][:-1]}
     for command, output in outputs.items():
         name = command.split()[0]
         texts[name] = texts.get(name, "") + f"$ druidwatch {command}\n{output}"

@@ -45,21 +45,13 @@ std::string drill() {
     return drill_text(drill.report());
 }
 
-/// Both Brokers are killed, and are back after 40 s.
-struct BrokerOutage {
+/// A second Overlord leads for 20 s.
+struct TwoLeaders {
     std::string first_message;
     incidents::Report report;
 
-    BrokerOutage() {
-        test::Story story([](test::Scene& scene, seconds at) {
-            scene.all_is_well();
-            if (at < 10s || at >= 50s) return;
-            scene.fails_balancer(Reason::unavailable)
-                .fails_query_through("lb", Reason::unavailable)
-                .fails_query_through("r1", Reason::unavailable);
-            for (const auto* broker : {"b1", "b2"})
-                scene.fails_broker(broker, Reason::refused).fails_query(broker, Reason::refused);
-        });
+    TwoLeaders() {
+        auto story = test::story("two-leaders-repaired");
         constexpr auto slack = config::WebhookFormat::slack;
         const auto from = story.until(0s).snapshot().taken.wall;
         watch::EventDetector alerts;
@@ -68,7 +60,7 @@ struct BrokerOutage {
             {from, from + 1h, incidents::ReportQuery::Content::timeline});
         alerting::WebhookOutbox outbox;
         outbox.configure(alerting::outbox_settings({.settings = {.format = slack}}, links()));
-        for (auto at = 1s; at < 90s; ++at) {
+        for (auto at = 1s; at < 7min; ++at) {
             const auto seen = story.until(at).snapshot();
             for (const auto& event : alerts.new_events(seen)) builder.take(event);
             for (const auto& event : parts.new_events(seen)) builder.take(event);
@@ -129,7 +121,7 @@ boost::json::value ok_to_stop(std::string_view node) {
 int main() {
     const auto outage = test::story("two-leaders").until(74s).snapshot();
     const alerting::Alert alert = outage.alerts().front();
-    const auto [first_message, report] = BrokerOutage();
+    const auto [first_message, report] = TwoLeaders();
     constexpr auto text = cli::OutputFormat::text;
     const boost::json::object examples{
         {"check", cli::nagios_result(outage).text},
@@ -139,7 +131,7 @@ int main() {
          availability_text(availability_json(report), text) +
              incident_list_text(boost::json::parse(incidents_document(report)).as_object(), text)},
         {"incident",
-         incident_text(incident_json(report, "production-20261124T000010Z").value(), text)},
+         incident_text(incident_json(report, "production-20261124T000100Z").value(), text)},
         {"alert", alert_object(alert, links(), outage.taken.wall)},
         {"drill", drill()},
         {"audit", audit()},

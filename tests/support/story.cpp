@@ -24,10 +24,11 @@ void nothing_new(Scene& scene, seconds at) {
         {.asked = scene.instant() + -1ms, .answered = scene.instant(), .answer = true});
 }
 
+/// As in Druid 33: m2 has lost its entry in the latch, and leads all the same.
 void two_overlords(Scene& scene, seconds at) {
     nothing_new(scene, at);
     if (at < story_breaks) return;
-    scene.leads("m1", Role::overlord);
+    scene.shows_latch(Role::overlord, {"m1"}).leads("m1", Role::overlord);
     scene.at(at + 200ms).leads("m2", Role::overlord);
     scene.at(at + 400ms).leads("m1", Role::overlord);
     scene.answers_as_leader("m2", Role::overlord, {cluster::LeaderRequest::Status::answered, {}});
