@@ -119,7 +119,8 @@ std::string why_copies_are_unclear(const DataState& data,
     for (const auto& [broker, usable] : brokers) {
         if (!usable.unreadable_setting.empty())
             return fmt::format(
-                "druidwatch does not understand {} of Broker {}, so it does not know which copies "
+                "druidwatch does not understand {} of Broker {}, so it does not know which "
+                "replicas "
                 "this Broker uses.",
                 usable.unreadable_setting, broker);
         const auto is_selected = [&](int priority) {
@@ -130,7 +131,7 @@ std::string why_copies_are_unclear(const DataState& data,
                 !std::ranges::all_of(priorities, is_selected))
                 return fmt::format(
                     "Broker {} uses only some Historicals of the tier {}, because their priorities "
-                    "differ. Druid may put all copies of a segment on the others.",
+                    "differ. Druid may put all replicas of a segment on the others.",
                     broker, tier);
         }
     }

@@ -192,7 +192,7 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
     const auto absent = absent_servers(stop, servers);
     const auto remedy =
         absent.empty()
-            ? "Wait until the Coordinator has loaded the missing copies."
+            ? "Wait until the Coordinator has loaded the missing replicas."
             : fmt::format("The Brokers must use the segments of {} first. Start what is down.",
                           enumerate_some(absent));
     for (const auto& [fate, counts] : fates_of(stop, servers, usable)) {
@@ -201,12 +201,12 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
             case Fate::stays:
                 break;
             case Fate::last_copy_stays:
-                stop.note(fmt::format("Then one copy is left of {}{}.", describe_counts(counts),
+                stop.note(fmt::format("Then one replica is left of {}{}.", describe_counts(counts),
                                       for_whom));
                 break;
             case Fate::single_copy:
-                stop.object({Outcome::no, lost + ": the rules want only one copy.", less_data,
-                             "Give them two copies, or move them away with decommissioningNodes.",
+                stop.object({Outcome::no, lost + ": the rules want only one replica.", less_data,
+                             "Give them two replicas, or move them away with decommissioningNodes.",
                              Risk::single_copy, true});
                 if (!absent.empty())
                     stop.object(
@@ -214,7 +214,7 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
                 break;
             case Fate::all_copies_stop:
                 stop.object({Outcome::no,
-                             lost + ": all copies are on these nodes.",
+                             lost + ": all replicas are on these nodes.",
                              less_data,
                              "Stop fewer nodes at a time.",
                              {},
@@ -225,18 +225,17 @@ void judge_fates(Stop& stop, const std::vector<Standing>& servers,
                     stop.lose_tier(lost + ": no Historical would be left.", less_data,
                                    servers.size(), false);
                 } else {
-                    stop.object({Outcome::not_now, lost + ": no other copy is in use now.",
+                    stop.object({Outcome::not_now, lost + ": no other replica is in use now.",
                                  less_data, remedy});
                 }
                 break;
             case Fate::copy_silent:
-                stop.object(
-                    {Outcome::unknown,
-                     fmt::format(
-                         "The other copies of {} are on Historicals that do not answer the agent.",
-                         describe_counts(counts)),
-                     {},
-                     remedy});
+                stop.object({Outcome::unknown,
+                             fmt::format("The other replicas of {} are on Historicals that do not "
+                                         "answer the agent.",
+                                         describe_counts(counts)),
+                             {},
+                             remedy});
                 break;
         }
     }
@@ -276,9 +275,9 @@ void judge_removal(Stop& stop, const std::vector<Standing>& servers) {
              room.servers < room.wanted
                  ? fmt::format("The rules need {} of the Historicals in {}, and {} would be left.",
                                room.wanted, tier, room.servers)
-                 : fmt::format("The other Historicals in {} lack {} bytes for the copies.", tier,
+                 : fmt::format("The other Historicals in {} lack {} bytes for the replicas.", tier,
                                -room.free_bytes),
-             "Segments would stay with too few copies.",
+             "Segments would stay with too few replicas.",
              "Add a Historical first, or change the rules."});
     }
 }
@@ -296,7 +295,7 @@ void judge_historicals(Stop& stop) {
     if (!stop.details.segments) {
         if (invariants::data::data_headroom(stop.before) >=
             std::ranges::count(stop.nodes, Kind::historical, &Node::kind))
-            return stop.note("By the Coordinator's last count, every segment has another copy.");
+            return stop.note("By the Coordinator's last count, every segment has another replica.");
         return stop.object({Outcome::unknown,
                             "Only the lists of segments can tell.",
                             {},

@@ -22,9 +22,9 @@ using cluster::Role;
 using invariants::State;
 
 std::string impact_without(Role role) {
-    return std::string(by_role(role,
-                               "New segments would not be loaded, and lost copies not be replaced.",
-                               "No task could start, and ingestion would stop."));
+    return std::string(
+        by_role(role, "New segments would not be loaded, and lost replicas not be replaced.",
+                "No task could start, and ingestion would stop."));
 }
 
 /// The next entry in the latch may be of a process that has died. Nobody leads until its session

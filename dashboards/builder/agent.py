@@ -80,7 +80,7 @@ def questions() -> Section:
         Lines(title="Questions without answer", description="By reason. refused: the node is "
               "down. not_allowed: the node answers, but not this question.",
               queries=(Query(f"{failed} > 0", "{{reason}}"),), unit=Unit.PER_SECOND, stacked=True),
-        trend("How long answers take, by tier", "99 of 100 answers took no longer than this.",
+        trend("How long answers take, by kind of node", "99 of 100 answers took no longer than this.",
               slowest("0.99", "tier"), "{{tier}}", Unit.SECONDS),
         trend("How long answers take, by question", "The median.",
               slowest("0.5", "tier", "question"), "{{tier}} {{question}}", Unit.SECONDS),

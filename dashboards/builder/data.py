@@ -12,18 +12,18 @@ def data() -> Section:
     counted = over("max", of_cluster("druid_ha_segments_counted_timestamp_seconds"), "druid_cluster")
     used, capacity = (over("max", of_cluster(f"druid_ha_tier_{name}_bytes"), "druid_tier") for name in ("used", "capacity"))
     return Section("Segments and Historicals", (
-        panel("Loaded segments", "Share of the used segments that a server has. Rules without copies lower it, too.",
+        panel("Loaded segments", "Share of the used segments that a server has. Rules without replicas lower it, too.",
               "min", "druid_ha_segments_loaded_ratio", "datasource", Unit.RATIO),
         panel("Unavailable segments", "Queries return less data, without an error. A gap: the Coordinator's duties have not run yet.",
               "max", "druid_ha_segments_unavailable", "datasource"),
-        panel("Missing copies", "Of available segments. If the number does not fall, SegmentsUnderReplicated fires.",
+        panel("Missing replicas", "Of available segments. If the number does not fall, SegmentsUnderReplicated fires.",
               "max", "druid_ha_segment_copies_missing", "datasource"),
         panel("Historicals that serve", "By Druid's tier.", "min", "druid_ha_historicals_serving", "druid_tier"),
-        panel("Historicals that may fail", "Before a segment has no copy. It is 0 if a rule wants one copy, and -1 after a loss.",
+        panel("Historicals that may fail", "Before a segment has no replica. It is 0 if a rule wants one replica, and -1 after a loss.",
               "min", "druid_ha_data_headroom", "druid_tier"),
         trend("Age of the last count", "The agent asks for a count when a Historical leaves. Otherwise it waits longer if the cluster has "
               "more segments.", f"time() - {counted}", "age", Unit.SECONDS, width=8, height=7),
         trend("How full each tier is", "At 90 %, TierFull fires.", f"{used} / {capacity}", "{{druid_tier}}", Unit.RATIO, height=7),
-        trend("Room that is lacking to heal", "For the copies of the largest Historical of a tier. Above 0, NoRoomToHeal fires.",
+        trend("Room that is lacking to heal", "For the replicas of the largest Historical of a tier. Above 0, NoRoomToHeal fires.",
               over("max", of_cluster("druid_ha_tier_lacking_bytes"), "druid_tier"), "{{druid_tier}}", Unit.BYTES, height=7),
     ))

@@ -10,7 +10,7 @@ from .states import (NO_FAILOVER, NONE_IS_BETTER, NONE_IS_GOOD, PARTS, PLAIN, ST
 
 ZOOKEEPER, METADATA, TIERS, AGENTS = (
     to("druidwatch-zookeeper", "ZooKeeper"), to("druidwatch-metadata", "Metadata store"),
-    to("druidwatch-tiers", "Druid's tiers"), to("druidwatch-agent", "The agent itself"))
+    to("druidwatch-tiers", "Druid's processes"), to("druidwatch-agent", "The agent itself"))
 ALERTS = Link("Alerts, with evidence", CLUSTER_PAGE)
 
 EVENTS = "!~FailedOver|SinglePoint|Watchdog"  # they report something, but nothing is broken
@@ -53,10 +53,10 @@ def answers() -> Section:
              states=STANDS),
         Stat(title="Can it lose another node?",
              description="How many more nodes may fail in the worst case before the cluster stops: "
-                         "the lowest number of all tiers. Unknown while it is unknown for one tier.",
+                         "the lowest number of all kinds of node. Unknown while it is unknown for one kind.",
              queries=(Query(lowest, "{{druid_cluster}}"),), unit=Unit.NUMBER, width=4,
              states=(*HEADROOM, State(0, "no", Color.ORANGE)), steps=SURVIVES),
-        headroom(SERVING, 16, "Failures that each tier survives", (ZOOKEEPER, METADATA, TIERS)),
+        headroom(SERVING, 16, "Spare nodes", (ZOOKEEPER, METADATA, TIERS)),
         firing("Critical alerts", "critical", "Alerts that need a person now, or are only kept open after their fault."),
         firing("Warnings", "warning", "Alerts that fire and can wait until the next working day."),
         firing("About to fire", "~critical|warning",
@@ -103,18 +103,18 @@ def now() -> Section:
               # A table also has no data while Prometheus is down. So the query itself says that all invariants hold.
               queries=(Query(f"{runbooks} or on () vector(0)"),), unit=Unit.NUMBER,
               columns=(Column("Value #A", "State", states=(State(0, "all hold", Color.GREEN), *TROUBLES), width=90),
-                       Column("tier", "Tier", width=110),
+                       Column("tier", "Kind", width=110),
                        Column("invariant", "Invariant", link=page), Column("node", "Node", silent="–"),
                        Column("runbook", "Runbook", hidden=True)),
               sort="State"),
         Table(title="Who leads",
-              description="Nodes that say that they lead their tier. In the metadata store: nodes "
-                          "that take writes. Two rows of one tier are two leaders.",
+              description="Nodes that say that they lead. In the metadata store: nodes "
+                          "that take writes. Two rows of one kind are two leaders.",
               queries=(Query(leads), Query(f"1000 * {since}")), unit=Unit.NUMBER,
               silent="no leader is known",
-              columns=(Column("tier", "Tier", width=130), Column("node", "Node"),
+              columns=(Column("tier", "Kind", width=130), Column("node", "Node"),
                        Column("Value #B", "Leads since", Unit.SINCE, silent="–")),
-              sort="Tier"),
+              sort="Kind"),
     ))
 
 
@@ -132,7 +132,7 @@ def course() -> Section:
         Lines(title="Alerts that fire", description="Alerts of the agent, by severity.",
               queries=(Query(alerts, "{{severity}}"),), unit=Unit.NUMBER, decimals=0,
               colors=(("critical", Color.RED), ("warning", Color.ORANGE), ("info", Color.BLUE))),
-        Timeline(title="Failures that each tier survived",
+        Timeline(title="Spare nodes over time",
                  description="How many more nodes could fail at that time. A gap: no agent "
                              "answered.",
                  queries=(Query(each_tier("min", "druid_ha_headroom", SERVING), "{{tier}}"),),

@@ -22,7 +22,7 @@ def headroom(tiers: str, width: int, title: str = "Failures it survives",
              links: tuple[Link, ...] = ()) -> Stat:
     return Stat(
         title=title,
-        description="How many more nodes may fail in the worst case before the tier stops. At 0 the "
+        description="How many more nodes may fail in the worst case without an outage. At 0 the "
                     "next failure may stop it. If two agents differ, the lower number is shown.",
         queries=(Query(each_tier("min", "druid_ha_headroom", tiers), "{{tier}}"),),
         unit=Unit.NUMBER, width=width, states=HEADROOM, steps=SURVIVES, links=links, named=True)
@@ -34,7 +34,7 @@ def verdicts(tiers: str, height: int, width: int = 24) -> Timeline:
         + of_cluster("druid_ha_invariant", tier=tiers, state=state.word) for state in VERDICTS)
     return Timeline(
         title="Invariants",
-        description="Every invariant of these tiers. Unknown: it could not be checked, so it may "
+        description="Every invariant of these nodes. Unknown: it could not be checked, so it may "
                     "hold or not. An alert fires when a violation has lasted for its hold.",
         queries=(Query(over("max", states, "tier", "invariant", "node"),
                        of_tiers(tiers, "{{invariant}} {{node}}")),),

@@ -52,8 +52,8 @@ def nodes() -> Section:
                  states=NODE_STATES, width=16, height=10),
         Table(title="Nodes", description="When each node last answered, and whether it is announced "
               "in ZooKeeper.", queries=(Query(f"1000 * {quiet}"), Query(announced)),
-              unit=Unit.NUMBER, width=8, height=10, sort="Tier",
-              columns=(Column("tier", "Tier", width=100), Column("node", "Node"),
+              unit=Unit.NUMBER, width=8, height=10, sort="Kind",
+              columns=(Column("tier", "Kind", width=100), Column("node", "Node"),
                        Column("Value #A", "Last answer", Unit.SINCE),
                        Column("Value #B", "Announced", states=YES, width=95))),
         trend("Time until the first certificate ends", "Of the cluster's servers, and of the agent as their client. Empty without TLS.",
@@ -86,12 +86,12 @@ def roles() -> Section:
         Table(title="Leader that each master names",
               description="What each master answers to /leader. If they differ, LeadersDisagree "
               "fires.", queries=(Query(named),), unit=Unit.NUMBER, height=6,
-              sort="Tier",
-              columns=(Column("tier", "Tier", width=110), Column("node", "Master"),
+              sort="Kind",
+              columns=(Column("tier", "Kind", width=110), Column("node", "Master"),
                        Column("leader", "Names"))),
         Table(title="Leading since", description="Since when the leader has said without a break that it leads.",
-              queries=(Query(f"1000 * {since}"),), unit=Unit.NUMBER, sort="Tier", height=6,
-              columns=(Column("tier", "Tier", width=110), Column("node", "Leader"),
+              queries=(Query(f"1000 * {since}"),), unit=Unit.NUMBER, sort="Kind", height=6,
+              columns=(Column("tier", "Kind", width=110), Column("node", "Leader"),
                        Column("Value #A", "Since", Unit.SINCE))),
         duties(),
         trend("Candidates in the latch", "Masters in the latch of each role. The leader is one of them.",
@@ -149,6 +149,6 @@ def addresses() -> Table:
 
 
 TIERS = Dashboard(
-    "druidwatch-tiers", "Druid HA: Druid's tiers",
+    "druidwatch-tiers", "Druid HA: Druid's processes",
     "Coordinators and Overlords, the data, ingestion, Brokers, the load balancer and Routers.",
     (state(), nodes(), roles(), data(), ingestion(), front(), Section("Verdicts", (verdicts(f"{DRUID}|master", 34),))))

@@ -78,7 +78,7 @@ class RealCluster(unittest.TestCase):
         data.ingest("single")
         data.await_whole()
         holder = data.holder_of_only_copies().address
-        self.check(NO, "of single would be unavailable: the rules want only one copy", holder)
+        self.check(NO, "of single would be unavailable: the rules want only one replica", holder)
         self.check(YES, "Accepted", holder, "--accept=single-copy")
         data.set_copies("single", 2)
         wait.for_server(lambda: len({one["currSize"] for one in data.get("servers?simple") if one["type"] == "historical"}) == 1,

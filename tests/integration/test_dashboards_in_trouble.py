@@ -70,7 +70,7 @@ class InTrouble(unittest.TestCase):
         story = "silent-zookeeper"
         self.assertEqual(self.one("Is it healthy?", story), ("no", "red"))
         self.assertEqual(self.one("Can it lose another node?", story), UNKNOWN)
-        self.assertEqual(self.tiles("overview", "Failures that each tier survives", story)["zookeeper"], UNKNOWN)
+        self.assertEqual(self.tiles("overview", "Spare nodes", story)["zookeeper"], UNKNOWN)
         self.assertEqual(self.one("Critical alerts", story)[1], "red")
         for title in ("Failures it survives", "Leaders", "Voters that serve"):
             self.assertEqual(self.one(title, story, "zookeeper"), UNKNOWN, title)
@@ -79,7 +79,7 @@ class InTrouble(unittest.TestCase):
         story = "silent-broker"
         self.assertEqual(self.one("Critical alerts", story), ("0", "green"))
         self.assertEqual(self.one("Is it healthy?", story), UNKNOWN)
-        survives = self.tiles("overview", "Failures that each tier survives", story)
+        survives = self.tiles("overview", "Spare nodes", story)
         self.assertEqual({tier for tier, said in survives.items() if said == UNKNOWN}, {"broker"})
         self.assertEqual(set(survives), {"zookeeper", "metadata", "coordinator", "overlord", "broker", "balancer"})
 

@@ -26,7 +26,7 @@ class OkToStop(unittest.TestCase):
     def test_nodes_are_judged_together(self):
         first, second, third, _ = self.nodes
         for source in (self.by_url, self.by_file):
-            self.assertIn("one copy is left of 20 segments of events", expect(YES, source, first, third, self.druid.brokers[0]))
+            self.assertIn("one replica is left of 20 segments of events", expect(YES, source, first, third, self.druid.brokers[0]))
         self.assertIn("5 segments of events would be unavailable", expect(NO, self.by_url, first, second))
         self.assertIn("No Broker would be left", expect(NO, self.by_url, *self.druid.brokers))
 

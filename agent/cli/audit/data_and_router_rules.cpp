@@ -93,7 +93,7 @@ Outcome segments_have_copies(const AuditInput& input) {
             tiers.push_back(fmt::format("{} of {} in {}", *tier.headroom, tier.serving, tier.name));
     }
     return by_catalog(input, {{Tier::historical, "SegmentsUnderReplicated"}},
-                      kept(tiers.empty() ? "No available segment lacks a copy."
+                      kept(tiers.empty() ? "No available segment lacks a replica."
                                          : fmt::format("Historicals that may fail: {}.",
                                                        analysis::enumerate(tiers)),
                            {}));

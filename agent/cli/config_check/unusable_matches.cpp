@@ -83,10 +83,10 @@ std::optional<config::Complaint> why_no_alert_has_all(
         severities.insert(possible.begin(), possible.end());
         if (may_be("severity", possible) && (alert.of_a_node || !match.contains("node"))) return {};
     }
-    std::string remedy = "remove `node`: these alerts are about a whole tier";
+    std::string remedy = "remove `node`: these alerts are not about one node";
     if (!may_be("tier", tiers)) {
-        remedy =
-            fmt::format("the tier of {} is {}", match.at("alertname"), fmt::join(tiers, " or "));
+        remedy = fmt::format("the label `tier` of {} is {}", match.at("alertname"),
+                             fmt::join(tiers, " or "));
     } else if (!may_be("severity", severities)) {
         remedy = fmt::format("the severity of these alerts is {}", fmt::join(severities, " or "));
     }
@@ -271,7 +271,7 @@ std::vector<config::ConfigError> idle_matches(const config::ConfigFile& file, Wa
                 {file.name,
                  written.place.line,
                  written.place.column,
-                 fmt::format("this matches nothing yet: no such cluster has the tier {}",
+                 fmt::format("this matches nothing yet: no such cluster has `tier: {}`",
                              fmt::join(tiers, " or ")),
                  {}});
         } else if (const auto* node = written.find("node"); node && tiers != Known{"agent"}) {

@@ -14,7 +14,7 @@ struct TriedFile {
 };
 
 /// Runs an agent with what was found, and leaves out what does not answer that agent. Druid's
-/// addresses may only work inside of its own network, and the agent pages if a whole component is
+/// addresses may only work inside of its own network, and the agent pages if a whole part is
 /// silent. So an address that nobody has tried could page for a healthy cluster.
 net::Task<TriedFile> try_out(probes::Gates& gates, Found found, watch::Secrets secrets,
                              std::string cluster_name);

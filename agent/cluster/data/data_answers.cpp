@@ -209,7 +209,7 @@ std::string describe(const UnavailableSegments& unavailable) {
 std::string describe(const MissingCopies& missing) {
     std::int64_t sum = 0;
     for (const auto& [tier, counts] : missing.copies) sum += sum_of(counts);
-    return fmt::format("missing copies: {}", sum);
+    return fmt::format("missing replicas: {}", sum);
 }
 
 std::string describe(const Rules& rules) {

@@ -113,7 +113,7 @@ Verdicts no_room_to_heal(const cluster::ClusterView& view, Monotonic now) {
     return judge_tiers(view, now, [](const std::string& tier, const TierRoom& room) {
         return room.lacking == 0
                    ? ""
-                   : fmt::format("{} If {} is lost, the others lack {} for its copies.",
+                   : fmt::format("{} If {} is lost, the others lack {} for its replicas.",
                                  how_full(tier, room), room.largest, describe_bytes(room.lacking));
     });
 }
@@ -130,7 +130,7 @@ Verdicts coordination_paused(const cluster::ClusterView& view, Monotonic) {
     if (!seen->answer->is_paused) return {holds()};
     return {
         violated("pauseCoordination is on. The Coordinator loads no new segments, and replaces no "
-                 "lost copies.",
+                 "lost replicas.",
                  {said(master.node, *seen, "pauseCoordination: true")})};
 }
 

@@ -169,7 +169,7 @@ Verdict lost_for_limited_brokers(const ClusterView& view, Monotonic now) {
         sources.insert(gap.source);
         servers.merge(gap.servers);
     }
-    const auto what = fmt::format("copy in the tiers that Broker {} uses", gaps.front().broker);
+    const auto what = fmt::format("replica in the tiers that Broker {} uses", gaps.front().broker);
     const auto names = enumerate_some({sources.begin(), sources.end()});
     if (!is_proved)
         return unknown(
@@ -284,7 +284,7 @@ Verdict segments_lost(const Facts& facts) {
         return names.empty() ? ""
                              : fmt::format(
                                    "Druid still lists {}, but the agent gets no answer. Segments "
-                                   "of {} may have no other copy, and queries for them fail.",
+                                   "of {} may have no other replica, and queries for them fail.",
                                    name_servers(view, servers), enumerate_some(names));
     };
     const auto failing = failing_servers(facts, failover_budget(view));
@@ -367,16 +367,17 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
             stalled.push_back(fmt::format("{} ({} missing)", name, *source.missing_copies));
     }
     if (stalled.empty())
-        return is_known ? holds() : waits_for_run("all segments have their copies", view, now);
+        return is_known ? holds() : waits_for_run("all segments have their replicas", view, now);
     absent.merge(data.absent_since({}));
     const auto lacks_copies = [](const DataSource& one) { return one.missing_copies > 0; };
-    auto verdict = violated(fmt::format("Segments of {} have fewer copies than the rules want, and "
-                                        "these copies are not loaded.{}{}",
-                                        enumerate_some(stalled), full_tiers_of(data, lacks_copies),
-                                        absent.empty() ? idle_servers(view, now, lacks_copies)
-                                                       : fmt::format(" Copies were on {}.",
-                                                                     name_servers(view, absent))),
-                            evidence_of_counts(view, now));
+    auto verdict = violated(
+        fmt::format("Segments of {} have fewer replicas than the rules want, and "
+                    "these replicas are not loaded.{}{}",
+                    enumerate_some(stalled), full_tiers_of(data, lacks_copies),
+                    absent.empty()
+                        ? idle_servers(view, now, lacks_copies)
+                        : fmt::format(" Replicas were on {}.", name_servers(view, absent))),
+        evidence_of_counts(view, now));
     if (absent.empty()) verdict.hold = unloaded_copies_hold;
     return verdict;
 }

@@ -255,7 +255,7 @@ Verdicts errant_transactions(const MetadataView& view, Monotonic now) {
         if (!errant) return no_primary_to_compare(node);
         if (errant->own.empty() || node.led_before) return holds();
         return violated(
-            fmt::format("Replica {} has written transactions itself, and the primary does not have "
+            fmt::format("Standby {} has written transactions itself, and the primary does not have "
                         "them: {}.",
                         node.node, errant->own),
             beside_the_primary(view, node, fmt::format("wrote {} itself", errant->own), now));

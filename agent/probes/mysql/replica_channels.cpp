@@ -84,7 +84,7 @@ Result<std::vector<ReplicaChannel>> parse_replicas(const net::Rows& rows) {
     std::vector<ReplicaChannel> channels;
     for (std::size_t row = 0; row < rows.size(); ++row) {
         auto channel = channel_of(Row(rows, row));
-        if (!channel) return std::unexpected(unreadable("a replica without its threads"));
+        if (!channel) return std::unexpected(unreadable("a standby without its threads"));
         if (!channel->channel.name.starts_with("group_replication_")) {
             channels.push_back(std::move(*channel));
         }

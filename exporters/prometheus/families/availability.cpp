@@ -131,10 +131,11 @@ Subject availability_metrics() {
                 {.name = "druid_ha_headroom",
                  .unit = "nodes",
                  .labels = of_tier,
-                 .help = "How many more nodes of a tier may fail in the worst case before the tier "
-                         "stops. Negative if it has stopped. Tier cluster has the lowest number of "
-                         "all tiers.",
-                 .absent = "while it is not known; for tier cluster, while one tier is not known",
+                 .help = "How many more nodes of one kind may fail in the worst case without an "
+                         "outage. Negative in an outage. The `tier` cluster has the lowest number "
+                         "of all kinds.",
+                 .absent =
+                     "while it is not known; for the `tier` cluster, while one kind is not known",
                  .sample = each_cluster(headroom)},
                 {.name = "druid_ha_alerts",
                  .unit = "alerts",

@@ -61,20 +61,20 @@ Subject data_metrics() {
                  .unit = "ratio",
                  .labels = of_source,
                  .help = "Share of the used segments that a server has loaded. Rules without "
-                         "copies lower it, too.",
+                         "replicas lower it, too.",
                  .absent = stale,
                  .sample = per_data_source(
                      [](const DataSource& source) { return source.percent / 100; })},
                 {.name = "druid_ha_segments_unavailable",
                  .unit = "segments",
                  .labels = of_source,
-                 .help = "Segments that should have a copy and have none.",
+                 .help = "Segments that should have a replica and have none.",
                  .absent = before_run,
                  .sample = per_data_source(&DataSource::unavailable)},
                 {.name = "druid_ha_segment_copies_missing",
                  .unit = "copies",
                  .labels = of_source,
-                 .help = "Missing copies of available segments. Tiers that never had enough "
+                 .help = "Missing replicas of available segments. Tiers that never had enough "
                          "Historicals do not count.",
                  .absent = before_run,
                  .sample = per_data_source(&DataSource::missing_copies)},
@@ -95,7 +95,7 @@ Subject data_metrics() {
                  .unit = "nodes",
                  .labels = of_druid_tier,
                  .help = "How many Historicals of a tier of Druid may fail before a segment has no "
-                         "copy. Negative if segments were lost.",
+                         "replica. Negative if segments were lost.",
                  .absent = "while it is not known, or if no rule uses the tier",
                  .sample = per_data_tier(&DataTier::headroom)},
                 {.name = "druid_ha_tier_used_bytes",
@@ -115,7 +115,8 @@ Subject data_metrics() {
                 {.name = "druid_ha_tier_lacking_bytes",
                  .unit = "bytes",
                  .labels = of_druid_tier,
-                 .help = "Room that the other Historicals lack for the copies of the largest one.",
+                 .help =
+                     "Room that the other Historicals lack for the replicas of the largest one.",
                  .absent = stale,
                  .sample = per_tier_room(&TierRoom::lacking)},
             },

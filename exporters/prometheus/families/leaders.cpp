@@ -68,7 +68,7 @@ Subject leader_metrics() {
                 {.name = "druid_ha_leader",
                  .unit = "0 or 1",
                  .labels = of_node_in_tier,
-                 .help = "Whether a node says that it leads its tier (zookeeper, coordinator, "
+                 .help = "Whether a node says that it leads (zookeeper, coordinator, "
                          "overlord) or is writable (metadata).",
                  .absent = "while it does not report it",
                  .sample = per_node([](Tier tier, const NodeRow& row) {
@@ -77,7 +77,7 @@ Subject leader_metrics() {
                 {.name = "druid_ha_leaders",
                  .unit = "nodes",
                  .labels = of_tier,
-                 .help = "How many nodes of a tier say that they lead it.",
+                 .help = "How many nodes of one kind say that they lead.",
                  .absent = "while a node that may be alive does not report it",
                  .sample = each_cluster(count_leaders)},
                 {.name = "druid_ha_leader_since_timestamp_seconds",

@@ -79,7 +79,7 @@ Subject replication_metrics() {
                 {.name = "druid_ha_replication_lag_transactions",
                  .unit = "transactions",
                  .labels = of_node,
-                 .help = "How many transactions of the primary a replica has not executed.",
+                 .help = "How many transactions of the primary a standby has not executed.",
                  .absent = "while it is not known, and for PostgreSQL, which does not count its "
                            "log in transactions",
                  .sample = per_database([](const DatabaseNode& node, const DatabaseState&) {

@@ -26,7 +26,7 @@ Subject single_probe_metrics() {
             },
         .introduction =
             "In the answer of `/probe?target=HOST:PORT&module=MODULE`, beside what "
-            "the target's tier tells of it above.",
+            "the target's kind tells of it above.",
     };
 }
 

@@ -30,7 +30,7 @@ const std::string broker = "b1:8082";
 
 }  // namespace
 
-TEST_CASE("each setting that limits a Broker leaves only the hot copy") {
+TEST_CASE("each setting that limits a Broker leaves only the hot replica") {
     const auto usable = usable_with(
         GENERATE(boost::json::object{{"druid.broker.segment.watchedTiers", R"(["hot"])"}},
                  boost::json::object{{"druid.broker.segment.ignoredTiers", R"(["cold"])"}},
@@ -58,7 +58,7 @@ TEST_CASE("a selector that only prefers some Historicals is no limit") {
         CHECK(!usable_with({{"druid.broker.select.tier", selector}}).is_limited());
 }
 
-TEST_CASE("a setting that is not understood makes the copies unclear") {
+TEST_CASE("a setting that is not understood makes the replicas unclear") {
     const auto [key, value] = GENERATE(table<const char*, const char*>(
         {{"druid.broker.segment.watchedTiers", R"(["${env:TIER}"])"},
          {"druid.broker.segment.ignoredTiers", "cold"},
@@ -68,7 +68,7 @@ TEST_CASE("a setting that is not understood makes the copies unclear") {
     CHECK(analysis::why_copies_are_unclear(two_tiers(), {{broker, usable}}).contains(key));
 }
 
-TEST_CASE("a selector that takes only a part of a tier makes the copies unclear") {
+TEST_CASE("a selector that takes only a part of a tier makes the replicas unclear") {
     const UsableCopies usable{.priorities = {1}};
     CHECK(analysis::why_copies_are_unclear(two_tiers(5), {{broker, usable}}).contains("tier hot"));
 }

@@ -7,7 +7,7 @@ using namespace druidwatch;
 using namespace test;
 using invariants::State;
 
-TEST_CASE("a tier needs room for new segments, and for the copies of its largest Historical") {
+TEST_CASE("a tier needs room for new segments, and for the replicas of its largest Historical") {
     auto scene = healthy();
     auto& data = scene.view().druid->data.edit();
     data.sources["events"].rules = {{.is_forever = true, .copies = {{"hot", 2}}}};
@@ -18,8 +18,8 @@ TEST_CASE("a tier needs room for new segments, and for the copies of its largest
     };
     CHECK(state(scene, Tier::historical, "TierFull") == State::holds);
     CHECK(judged(scene, Tier::historical, "NoRoomToHeal").text ==
-          "The tier hot is 70 % full. If a is lost, the others lack 1 kB for its copies.");
-    SECTION("two Historicals with two copies have nothing to heal") {
+          "The tier hot is 70 % full. If a is lost, the others lack 1 kB for its replicas.");
+    SECTION("two Historicals with two replicas have nothing to heal") {
         data.servers.erase("c");
         CHECK(heals());
         data.servers["a"].bytes = data.servers["b"].bytes = 9000;

@@ -165,7 +165,7 @@ TEST_CASE("a fault that does not end by itself gets its repair as advice") {
 TEST_CASE("what looks like a spare does not always count") {
     Seen seen(small_model());
     auto& segments = seen.details.segments.edit();
-    SECTION("a copy that is to be dropped") {
+    SECTION("a replica that is to be dropped") {
         segments.lasting.clear();
         segments.index(seen.details.servers, {{"h2:1", {0}}});
         CHECK(seen.ask("host=h1&accept=single-copy").outcome() == Outcome::not_now);
@@ -285,7 +285,7 @@ TEST_CASE("a drain") {
     }
 }
 
-TEST_CASE("a plan has Druid's order, zone by zone, leaders last, and no two copies in one step") {
+TEST_CASE("a plan has Druid's order, zone by zone, leaders last, and no two replicas in one step") {
     auto model = small_model();
     model.tiers.erase("h");
     model.add("h", 6);

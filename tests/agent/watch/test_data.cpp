@@ -29,7 +29,7 @@ void ingest(DataCluster& druid, const std::set<std::string>& servers) {
 
 }  // namespace
 
-TEST_CASE("the loss of the only copy pages within 30 s, also with stale numbers") {
+TEST_CASE("the loss of the only replica pages within 30 s, also with stale numbers") {
     const auto how = GENERATE(as<std::string>(), "kill", "freeze", "stop");
     const auto when = GENERATE(as<std::string>(), "calm", "paused", "elected");
     CAPTURE(how, when);
@@ -171,7 +171,7 @@ TEST_CASE("too few servers for the rule warn only if there were enough") {
     CHECK(two.headroom() == 0);
 }
 
-TEST_CASE("with missing copies, the headroom of three is unknown, and a loss pages") {
+TEST_CASE("with missing replicas, the headroom of three is unknown, and a loss pages") {
     const int copies = GENERATE(2, 3);
     DataCluster druid(copies);
     druid.pass(1min);
@@ -186,7 +186,7 @@ TEST_CASE("with missing copies, the headroom of three is unknown, and a loss pag
     CHECK(druid.fired == Alerts{lost});
 }
 
-TEST_CASE("a dead Historical that Druid still lists has no copies") {
+TEST_CASE("a dead Historical that Druid still lists has no replicas") {
     const int copies = GENERATE(1, 2);
     const auto how = GENERATE(Reason::timed_out, Reason::refused);
     DataCluster druid(copies);
@@ -211,7 +211,7 @@ TEST_CASE("a new server without broadcast segments is no fault") {
     CHECK(druid.fired.empty());
 }
 
-TEST_CASE("the counted copies stay known while a new leader reads its rules") {
+TEST_CASE("the counted replicas stay known while a new leader reads its rules") {
     DataCluster druid(2);
     druid.pass(3min);
     druid.elect();
@@ -237,7 +237,7 @@ TEST_CASE("a decommissioning server may go when it is empty, and not before") {
     CHECK(druid.fired == (is_drained ? Alerts{} : Alerts{lost}));
 }
 
-TEST_CASE("a copy on a clone does not count") {
+TEST_CASE("a replica on a clone does not count") {
     DataCluster druid(2, 2);
     druid.config.clones = {"h1:8083"};
     druid.pass(1min);
@@ -247,7 +247,7 @@ TEST_CASE("a copy on a clone does not count") {
     CHECK(druid.firing().contains(lost));
 }
 
-TEST_CASE("the copies in several tiers add up") {
+TEST_CASE("the replicas in several tiers add up") {
     const cluster::ByDruidTier<cluster::TierSize> tiers{{"hot", {2, 1}}, {"cold", {5, 0}}};
     CHECK(copies_left(load({{"hot", 2}, {"cold", 1}}), tiers) == 2);
     CHECK(copies_left(load({{"cold", 1}}), tiers) == 1);
@@ -355,7 +355,7 @@ TEST_CASE("a smaller loss right after another one pages, too") {
     CHECK(druid.firing()[lost].contains("h1:8083"));
 }
 
-TEST_CASE("a loss pages also if the last count showed more copies") {
+TEST_CASE("a loss pages also if the last count showed more replicas") {
     DataCluster druid(2);
     druid.pass(70s);
     druid.segments.push_back({{"h0:8083"}});
@@ -406,7 +406,7 @@ TEST_CASE("a loss pages again if its Historical is back for only a few requests"
     CHECK(druid.firing().contains(lost));
 }
 
-TEST_CASE("a Historical that gets the only copies back and leaves at once pages again") {
+TEST_CASE("a Historical that gets the only replicas back and leaves at once pages again") {
     DataCluster druid(1);
     druid.pass(1min);
     druid.crash(0, GENERATE(Reason::timed_out, Reason::refused));
@@ -470,7 +470,7 @@ TEST_CASE("the end of a loss changes no share that was measured") {
     CHECK(data.sources["events"].percent == 50);
 }
 
-TEST_CASE("each tier of an alias has all copies of the alias") {
+TEST_CASE("each tier of an alias has all replicas of the alias") {
     DataCluster druid(4, 4);
     druid.servers["h2:8083"].tier = druid.servers["h3:8083"].tier = "warm";
     druid.rules = {load({{"hot", 2}, {"warm", 2}})};

@@ -81,7 +81,7 @@ def start_cluster():
                            agent_port=DRUIDWATCH if is_free(DRUIDWATCH) else None)
     with cluster.lab.alone():
         cluster.start().await_ready()
-        print("ingesting `single` with one copy of each segment, `double` with two, and the stream `clicks`")
+        print("ingesting `single` with one replica of each segment, `double` with two, and the stream `clicks`")
         cluster.ingestion.read(STREAM)
         cluster.data.load()
         cluster.ingestion.await_rows(STREAM)

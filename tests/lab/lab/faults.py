@@ -108,7 +108,7 @@ def _holder_of_only_copies(cluster):
     return holder
 
 
-@fault("historical", "A Historical with the only copy of some segments is killed, and deep storage is away: queries count less.",
+@fault("historical", "A Historical with the only replica of some segments is killed, and deep storage is away: queries count less.",
        "SegmentsUnavailable", "historical")
 def historical(cluster):
     return kill(_holder_of_only_copies(cluster))

@@ -114,13 +114,13 @@ TEST_CASE("an override that can match no alert is an error") {
                match + "}}]}\n";
     };
     CHECK(Written(with_override("tier: broker")).unusable() ==
-          Lines{"druidwatch.yml:2:72: no alert has all of these labels: the tier of "
+          Lines{"druidwatch.yml:2:72: no alert has all of these labels: the label `tier` of "
                 "DruidHaReplicationLag is metadata"});
     CHECK(Written(with_override("druid_cluster: b")).unusable().size() == 1);
     const Written idle(with_override("druid_cluster: a, tier: metadata"));
     CHECK(idle.unusable().empty());
     CHECK(idle.mistakes() == Lines{"druidwatch.yml:2:72: this matches nothing yet: no such cluster "
-                                   "has the tier metadata"});
+                                   "has `tier: metadata`"});
 }
 
 TEST_CASE("an override before a more general one is a warning, because it has no effect") {
