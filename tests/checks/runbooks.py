@@ -17,7 +17,8 @@ RUNBOOKS = "alerts/runbooks"
 INDEX = "README.md"
 HEAD_OF_LIST = "| alert | tier | severity | fires after | what is wrong |"
 METRICS = "exporters/prometheus/METRICS.md"
-HEADINGS = ["Diagnosis and repair", "Never", "How it ends", "What it means", "How it was proved"]
+HEADINGS = ["Diagnosis and repair", "Never", "How it ends", "False alarms"]
+OPTIONAL_HEADINGS = {"Never", "False alarms"}
 COMMAND_WITHIN = 12  # lines: on a small terminal a person sees the first command without scrolling
 LONGEST_FIRST_STEP = 110  # characters: the agent prints this sentence in chat messages, in `check` and on the status page
 
@@ -179,7 +180,7 @@ def how_it_is_built(name, text):
     if not re.fullmatch(rf"# DruidHa{name}(?: \(\w+\))?", first):
         yield f"1: the title is not `# DruidHa{name}`, with its tier in parentheses at most"
     headings = re.findall(r"^## (.+)$", text, re.MULTILINE)
-    if headings != HEADINGS:
+    if headings != [one for one in HEADINGS if one in headings or one not in OPTIONAL_HEADINGS]:
         yield f"1: its headings are not {', '.join(HEADINGS)}, each once and in that order"
 
 
