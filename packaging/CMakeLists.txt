@@ -18,7 +18,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/dashboards/provisioning/
         DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/druidwatch/provisioning FILES_MATCHING PATTERN "*.yml")
 install(DIRECTORY kubernetes DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/druidwatch)
 # The documents lie to each other as they do here, so that their links lead on.
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${doc} FILES_MATCHING PATTERN "*.md" PATTERN "*.svg" PATTERN dashboards EXCLUDE)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${doc} FILES_MATCHING PATTERN "*.md" PATTERN "*.svg")
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/ARCHITECTURE.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md
               ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md ${PROJECT_SOURCE_DIR}/SECURITY.md deb/copyright DESTINATION ${doc})
 install(FILES ${PROJECT_SOURCE_DIR}/exporters/prometheus/METRICS.md DESTINATION ${doc}/exporters/prometheus)

@@ -1,9 +1,5 @@
-"""Every query of every dashboard must return data. A real Prometheus scrapes a real agent for this, during failovers of a real cluster.
-
-With DRUIDWATCH_PICTURES=docs/dashboards, this also draws the pictures of the documentation from the data.
-"""
+"""Every query of every dashboard must return data. A real Prometheus scrapes a real agent for this, during failovers of a real cluster."""
 import math
-import os
 import sys
 import time
 import unittest
@@ -129,13 +125,6 @@ class Dashboards(unittest.TestCase):
                 if not self.brings_data(question) and not excused:
                     empty.append(str(question))
         self.assertFalse(empty, f"{len(empty)} queries bring nothing")
-
-    def test_pictures(self):
-        folder = os.environ.get("DRUIDWATCH_PICTURES")
-        if not folder:
-            self.skipTest("no pictures are asked for")
-        from picture import draw  # imported here, because only this needs a browser
-        draw(self.prometheus, Path(folder), CLUSTER, self.began, self.ended)
 
 
 if __name__ == "__main__":

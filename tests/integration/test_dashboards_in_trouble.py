@@ -1,16 +1,11 @@
 """What the dashboards show while something is wrong or unknown. Programs play stories of clusters, and a real Prometheus scrapes them
-and evaluates the queries.
-
-With DRUIDWATCH_PICTURES=FOLDER, this also draws the dashboards of each story there.
-"""
-import os
+and evaluates the queries."""
 import sys
-import time
 import unittest
 from pathlib import Path
 
 from lab.prometheus import Prometheus
-from stage import Lab, ask, wait
+from stage import Lab, ask
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "browser"))
@@ -49,7 +44,6 @@ class InTrouble(unittest.TestCase):
         cls.prometheus = Prometheus(lab, configuration=configuration(ports)).start().await_ready()
         cls.seen = Tiles(cls.prometheus)
         cls.documents = cls.seen.documents
-        cls.began = time.time()
         cls.prometheus.await_value(f"count(count_over_time(druidwatch_build_info[1m]) >= 3) == {len(cls.pages)}")
         cls.pages[GONE].stop()
         cls.prometheus.await_value(f'up{{job="{GONE}"}} == 0')
@@ -117,15 +111,6 @@ class InTrouble(unittest.TestCase):
         address = {job: page.url.removeprefix("http://").rstrip("/") for job, page in self.pages.items()}
         self.assertEqual(up, {address[job]: ("down", "red") if job == GONE else ("up", "green") for job in address})
         self.assertEqual(set(self.tiles("agent", "Started", ".+")), set(address.values()) - {address[GONE]})
-
-    def test_pictures(self):
-        folder = os.environ.get("DRUIDWATCH_PICTURES")
-        if not folder:
-            self.skipTest("no pictures are asked for")
-        from picture import draw  # imported here, because only this needs a browser
-        wait.let_pass(20)  # so that the graphs have some data
-        for job in (*STORIES, NOBODY):
-            draw(self.prometheus, Path(folder) / job, CLUSTER, self.began, time.time(), job=job)
 
 
 if __name__ == "__main__":
