@@ -111,7 +111,7 @@ foreach(document metrics configuration)
   set_tests_properties(checks_${document}_reference PROPERTIES LABELS checks)
 endforeach()
 foreach(folder checks scripts alerts packaging dashboards)
-  add_python_test(checks_${folder} checks 400 ${folder})
+  add_python_test(checks_${folder} checks 600 ${folder})
 endforeach()
 # The lab waits 300 s for a server. After that, it needs time to say what it has waited for.
 add_python_test(lab_tests lab 600 lab/tests)

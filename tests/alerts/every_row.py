@@ -22,6 +22,10 @@ zookeeper    RequestsBacklogged †     warning
 zookeeper    SessionUnusable †        critical
 zookeeper    HostDown †               warning
 zookeeper    MemberRemoved †          warning
+zookeeper    FailsOften †             warning
+zookeeper    NewConnectionsFail †     warning
+zookeeper    LogStalled †             warning
+zookeeper    DataDiffers †            warning
 metadata     NoPrimary                critical
 metadata     SplitBrain               critical
 metadata     NodeDown †               warning
@@ -38,12 +42,20 @@ metadata     FailedOver               info
 metadata     ManagerStoreLost         critical
 metadata     HostDown †               warning
 metadata     ErrantTransactions †     warning
+metadata     FailsOften †             warning
+metadata     WritesBlocked            critical
+metadata     RightsMissing            critical
+metadata     LeaderWithoutDatabase    critical
+metadata     ConnectionLimitReached   warning
+metadata     NewConnectionsFail †     warning
 master       NoneServing              critical
 master       NodeDown †               warning
 master       ConfigurationDiverges    critical
 master       HostDown †               warning
 master       NoneFound                warning
 master       HostIsLocalhost          warning
+master       FailsOften †             warning
+master       StandbyWithoutDatabase † warning
 role         NoLeader                 critical
 role         MultipleLeaders          critical
 role         LeaderUnhealthy †        critical
@@ -74,6 +86,10 @@ historical   HostDown †               warning
 historical   NodeDown †               warning
 historical   TierFull                 warning
 historical   NoRoomToHeal             warning
+historical   FailsOften †             warning
+historical   NotAnnounced †           warning
+historical   SegmentsUnreadable †     warning
+historical   QueriesTimeOut †         warning
 broker       NoneServing              critical
 broker       NoRedundancy             warning
 broker       NodeDown †               warning
@@ -83,6 +99,10 @@ broker       ViewDiverges †           warning
 broker       HostDown †               warning
 broker       DataSourceDown           critical
 broker       DataSourceFails †        warning
+broker       DataQueriesFail          critical
+broker       FailsOften †             warning
+broker       DataServersUnreachable † warning
+broker       NotAnnounced †           warning
 balancer     Down †                   critical
 balancer     RoutesToDead †           warning
 balancer     Skewed †                 warning
@@ -94,8 +114,10 @@ router       NoneServing              critical
 router       HostDown †               warning
 router       NoBrokerRoute †          warning
 router       DataSourceFails †        warning
+router       FailsOften †             warning
 agent        TargetUnknown †          warning
 agent        AddressOfOthers †        info
+agent        VerdictUnknown           warning
 """
 
 ROLES = ("coordinator", "overlord")
@@ -107,12 +129,20 @@ CLUSTER, NODE = "production", "n1:1"
 EXTERNAL_URL = "http://watch1:19105"
 
 
+def program(name):
+    """A program that is built for the tests. They all lie in one folder."""
+    return Path(os.environ.get("PAGE_SERVER") or ROOT / "build" / "release" / "tests" / "page_server").with_name(name)
+
+
+def catalog():
+    printed = subprocess.run([program("print_catalog")], check=True, capture_output=True, text=True).stdout
+    return [json.loads(line) for line in printed.splitlines()]
+
+
 def rows():
     """Every invariant of the catalog: (tier, name, severity, seconds, of_a_node). `seconds` is the `for` of its rule, which is the
     longest hold of the invariant."""
-    page_server = Path(os.environ.get("PAGE_SERVER") or ROOT / "build" / "release" / "tests" / "page_server")
-    printed = subprocess.run([page_server.with_name("print_catalog")], check=True, capture_output=True, text=True).stdout
-    for row in map(json.loads, printed.splitlines()):
+    for row in catalog():
         if "name" in row:
             yield row["tier"], row["name"], row["severity"], row["longest_hold"], row["of_a_node"]
 

@@ -2,12 +2,14 @@
 are the product's own: python3 runbooks.py [--write] [PROGRAM].
 
 PROGRAM is print_catalog of some build; without it, that of build/dev. --write writes the list of alerts in alerts/runbooks/README.md.
+It keeps the column "fires after": you write that, and tests/alerts/test_alert_times.py checks it.
 """
 import json
 import re
 import subprocess
 import sys
 import textwrap
+from os.path import commonprefix
 from pathlib import Path
 from typing import NamedTuple
 
@@ -71,34 +73,25 @@ TOLD = re.compile(r"\b(?P<number>\d+) (?P<unit>ms|s|min|h)\b(?: \(`poll\.(?P<key
 ALERT = re.compile(r"\bDruidHa(?P<row>[A-Z]\w*)")
 METRIC = re.compile(r"\b(?:druid_ha|druidwatch)_\w+")
 LINK = re.compile(r"\]\((?P<to>[^)\s#]+)(?:#[^)\s]*)?\)")
+LISTED = re.compile(r"^\| (?P<link>\[\S+) \|[^|]+\| (?P<severity>\w+) \| (?P<time>[^|]+) \|", re.MULTILINE)
 DESCRIBED = re.compile(r"^\| `(?P<name>\w+)` \| (?P<type>\w+) \|", re.MULTILINE)
 
 
 class Row(NamedTuple):
-    """What the catalog says about one alert. Both roles of a master share their alerts."""
+    """What the catalog says about the alerts of one runbook."""
 
-    tiers: tuple[str, ...]
-    severity: str
-    holds: tuple[int, int]  # the shortest and the longest, in seconds
-    lasts: tuple[int, ...]  # for how many seconds it fires after the end of the fault
-    summary: str
+    summaries: dict[str, dict[str, str]]  # by severity, and then by tier
+    lasts: set[int]  # for how many seconds they fire after the end of the fault
 
 
 def catalog(program):
     """Every alert by (folder, name) of its runbook."""
     printed = subprocess.run([program], check=True, capture_output=True, text=True).stdout
     rows = {}
-    for line in printed.splitlines():
-        told = json.loads(line)
-        page = tuple(told["runbook"].split("/"))
-        tiers = (*rows[page].tiers, told["tier"]) if page in rows else (told["tier"],)
-        summary = told["summary"]
-        if len(tiers) > 1:
-            summary = re.sub(r"\b(Coordinator|Overlord)(s?)\b", r"Coordinator\2 or Overlord\2", summary)
-            summary = re.sub(r"^A .+ (?=fails again)", "A node ", summary)
-            summary = re.sub(r"^A \w+ (?=runs, but is not announced)", "A Broker or Historical ", summary)
-        holds = (told.get("shortest_hold", told["hold"]), told.get("longest_hold", told["hold"]))
-        rows[page] = Row(tiers, told["severity"], holds, tuple(told["lasts"]), summary)
+    for told in map(json.loads, printed.splitlines()):
+        row = rows.setdefault(tuple(told["runbook"].split("/")), Row({}, set()))
+        row.summaries.setdefault(told["severity"], {})[told["tier"]] = told["summary"].removesuffix(".")
+        row.lasts.update(told["lasts"])
     return rows
 
 
@@ -124,23 +117,31 @@ def intervals(root):
 
 
 def in_words(length):
-    """The seconds as the index has them: 10 s, 5 min, 1 h, at once."""
+    """The seconds as runbooks have them: 10 s, 5 min, 1 h, at once."""
     for unit in ("h", "min", "s"):
         if length and length % SECONDS[unit] == 0:
             return f"{length // SECONDS[unit]} {unit}"
     return "at once"
 
 
-def range_in_words(shortest, longest):
-    if shortest == longest:
-        return in_words(longest)
-    return f"{in_words(shortest) if shortest else 0} to {in_words(longest)}"
+def one_summary(summaries):
+    """One sentence for several tiers: "No Coordinator leads" and "No Overlord leads" give "No Coordinator or Overlord leads"."""
+    sentences = [summary.split() for summary in dict.fromkeys(summaries)]
+    if len(sentences) == 1:
+        return " ".join(sentences[0])
+    start = commonprefix(sentences)
+    end = commonprefix([words[::-1] for words in sentences])[::-1]
+    *others, last = (" ".join(words[len(start):len(words) - len(end)]) for words in sentences)
+    return " ".join([*start, ", ".join(others), "or", last, *end])
 
 
-def list_of_alerts(rows):
-    """The lines of the index, in the order of the catalog."""
-    return [f"| [DruidHa{name}]({folder}/{name}.md) | {', '.join(row.tiers)} | {row.severity} | {range_in_words(*row.holds)} | "
-            f"{row.summary.removesuffix('.')} |" for (folder, name), row in rows.items()]
+def list_of_alerts(rows, index):
+    """A line for each runbook and severity, in the order of the catalog, with the time that the index has for it."""
+    times = {(found["link"], found["severity"]): found["time"] for found in LISTED.finditer(index)}
+    for (folder, name), row in rows.items():
+        link = f"[DruidHa{name}]({folder}/{name}.md)"
+        for severity, by_tier in row.summaries.items():
+            yield f"| {link} | {', '.join(by_tier)} | {severity} | {times.get((link, severity), '?')} | {one_summary(by_tier.values())} |"
 
 
 def with_list(index, rows):
@@ -148,7 +149,7 @@ def with_list(index, rows):
     lines = index.splitlines()
     head = lines.index(HEAD_OF_LIST) + 2
     end = next((number for number, line in enumerate(lines[head:], head) if not line.startswith("|")), len(lines))
-    return "\n".join([*lines[:head], *list_of_alerts(rows), *lines[end:]]) + "\n"
+    return "\n".join([*lines[:head], *list_of_alerts(rows, index), *lines[end:]]) + "\n"
 
 
 def metrics(root):

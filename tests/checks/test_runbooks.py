@@ -83,12 +83,15 @@ The end.
         self.assertEqual(self.objections(), [])
         self.assertEqual(self.main(), 0)
 
-    def test_an_alert_with_several_holds_is_listed_with_their_range(self):
-        self.replace(self.program, '"hold":3,', '"hold":3,"shortest_hold":0,')
-        self.replace(self.program, '"hold":10,', '"hold":10,"longest_hold":60,')
+    def test_each_severity_of_an_alert_has_its_own_row_and_a_new_row_has_no_time(self):
+        self.replace(self.program, '"info"', '"critical"')
         self.main("--write")
-        self.assertIn("| critical | 0 to 3 s |", self.index.read_text())
-        self.assertIn("| warning | 10 s to 1 min |", self.index.read_text())
+        self.assertIn("| coordinator | critical | ? | Two Coordinators lead |", self.index.read_text())
+        self.assertIn("| overlord | info | at once | Two Overlords lead |", self.index.read_text())
+
+    def test_a_shared_row_names_each_kind_of_node(self):
+        summaries = [f"It fails through a {node}" for node in ("Broker", "load balancer", "Router")]
+        self.assertEqual(runbooks.one_summary(summaries), "It fails through a Broker, load balancer or Router")
 
     def test_a_row_without_a_runbook(self):
         self.down.rename(self.root / "elsewhere.md")
@@ -121,11 +124,14 @@ The end.
         self.replace(self.lost, "druid_ha_failover_duration_seconds_bucket", "druid_ha_headroom_bucket")
         self.assert_objects("no metric is called druid_ha_headroom_bucket")
 
-    def test_a_heading_that_is_missing_or_out_of_order(self):
-        self.replace(self.lost, "## Never\n", "")
-        self.assert_objects("QuorumLost.md:1: its headings are not Diagnosis and repair, Never")
-        self.replace(self.lost, "## How it ends\n", "## How it ends\n\n## Never\n")
-        self.assert_objects("QuorumLost.md:1: its headings are not Diagnosis and repair, Never")
+    def test_a_heading_that_is_missing_unknown_or_out_of_order(self):
+        for wrong in ("", "## How it ends\n\n## More\n"):
+            self.assert_change_objects("## How it ends\n", wrong, "QuorumLost.md:1: its headings are not")
+        self.assert_change_objects("## Never\n\n## How it ends", "## How it ends\n\n## Never", "its headings are not")
+
+    def test_two_headings_are_optional(self):
+        for heading in ("Never", "False alarms"):
+            self.assert_change_objects(f"## {heading}\n", "")
 
     def test_another_alerts_title(self):
         self.replace(self.lost, "# DruidHaQuorumLost", "# DruidHaMemberDown")
@@ -137,9 +143,8 @@ The end.
 
     def test_the_index_has_the_list_of_the_catalog(self):
         right = self.index.read_text()
-        self.replace(self.index, "| 10 s |", "| 1 min |")
-        self.assert_objects("write it with runbooks.py --write: | [DruidHaMemberDown](zookeeper/MemberDown.md) | zookeeper | warning | 1 min",
-                            "write it with runbooks.py --write: | [DruidHaMemberDown](zookeeper/MemberDown.md) | zookeeper | warning | 10 s")
+        self.replace(self.index, "A member is down", "A member is up")
+        self.assert_objects("| 10 s | A member is down", "write it with runbooks.py --write: | [DruidHaMemberDown]")
         self.assertEqual(self.main("--write"), 0)
         self.assertEqual(self.index.read_text(), right)
 
@@ -194,7 +199,7 @@ The end.
         self.assert_steps_object(step(2, ASK, RESTART).replace("sh stops", "sh changes"), "```sh stops")
 
     def test_marks_name_what_the_runbook_has(self):
-        end = "## How it was proved\n\n"
+        end = "## False alarms\n\n"
         self.assert_change_objects(end, end + "<!-- culprit=zk1 repair=1 -->\n")
         self.assert_change_objects(end, end + "<!-- culprit=zk2 repair=2 -->\n", "no step 2", "marked name zk2")
         self.assert_change_objects(end, end + "<!-- guilty=zk1 -->\n", "another form")
