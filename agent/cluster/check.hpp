@@ -76,8 +76,10 @@ enum class Signal : std::uint8_t {
 /// All of a check that does not depend on the type of its answer.
 struct CheckInfo {
     Tier tier;
-    std::string_view id;     ///< public: the label `question` of metrics
-    std::string_view title;  ///< public: on the page, in the API and in recordings
+    std::string_view id;  ///< public: the label `question` of metrics
+    /// Public: on the page and in the API. Never change it: a replay finds the check by its title,
+    /// and skips the answers of a title that it does not know.
+    std::string_view title;
     config::PollInterval config::Poll::* interval;
     CheckRequest request{.cost = Cost::from_memory};  ///< empty if the check does not use HTTP
     /// The node answers it from memory, so it shows whether the node runs.

@@ -262,8 +262,7 @@ inline constexpr Check<Master, UnavailableSegments> unavailable_segments{
 
 /// Never add `computeUsingClusterView`: then a tier without servers lacks no copies.
 inline constexpr Check<Master, MissingCopies> missing_copies{
-    count_of_segments("loadstatus_full", "missing replicas",
-                      "/druid/coordinator/v1/loadstatus?full"),
+    count_of_segments("loadstatus_full", "missing copies", "/druid/coordinator/v1/loadstatus?full"),
     stored_in<&Master::missing_copies>, parse_missing_copies};
 
 inline constexpr Check<Master, bool> autoscaling{
