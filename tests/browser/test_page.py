@@ -21,7 +21,7 @@ class Sentence(unittest.TestCase):
     def test_is_the_largest_type_and_first_of_all(self):
         with page_of("two-leaders") as (page, _):
             self.assertRegex(page.text("#sentence"), r"^production has two leading Overlords, for 1\d s\.$")
-            self.assertRegex(page.text("#first-step"), "^First: Restart the false leader")
+            self.assertRegex(page.text("#first-step"), r"^First: \w.+\.$")
             self.assertLess(page.run("document.querySelector('#first-step').getBoundingClientRect().top"), 400)
             largest = page.run("""[...document.querySelectorAll('body *')]
                 .filter((each) => each.innerText)

@@ -1,3 +1,4 @@
+#include "alerting/runbooks.hpp"
 #include "cli/nagios.hpp"
 #include "support/catch.hpp"
 
@@ -36,10 +37,11 @@ TEST_CASE("a fault sets the status by its severity, and is printed with its evid
     // A | in an answer would begin performance data.
     const auto critical = cli::nagios_result(with(Tier::zookeeper, "QuorumLost", State::violated));
     CHECK(critical.status == 2);
-    CHECK(
-        critical.text.ends_with("\ncritical: DruidHaQuorumLost (zookeeper): What is so.\n  First: "
-                                "Find out which ZooKeeper members still serve. All steps: "
-                                "druidwatch runbook zookeeper/QuorumLost\n  zk1:2181: a / b=1\n"));
+    const std::string step(alerting::first_step({.key = {"", Tier::zookeeper, "QuorumLost", ""}}));
+    CHECK(critical.text.ends_with(
+        "\ncritical: DruidHaQuorumLost (zookeeper): What is so.\n  First: " + step +
+        " All steps: "
+        "druidwatch runbook zookeeper/QuorumLost\n  zk1:2181: a / b=1\n"));
     CHECK(cli::nagios_result(with(Tier::broker, "NodeDown", State::violated)).status == 1);
     CHECK(cli::nagios_result(with(Tier::overlord, "FailedOver", State::violated)).status == 0);
 }

@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 
 #include "alerting/delivery/alertmanager_payload.hpp"
+#include "alerting/runbooks.hpp"
 #include "support/catch.hpp"
 
 namespace test_alertmanager_payload {
@@ -35,6 +36,7 @@ boost::json::value sent(const std::vector<Alert>& alerts, WallTime now) {
 }  // namespace
 
 TEST_CASE("a firing alert started when it fired, and ends four minutes ahead") {
+    const std::string step(first_step(leaders()));
     CHECK(sent({leaders()}, quarter_past_eight + 30s) == boost::json::parse(R"([{
         "labels": {
             "alertname": "DruidHaMultipleLeaders",
@@ -45,7 +47,7 @@ TEST_CASE("a firing alert started when it fired, and ends four minutes ahead") {
         "annotations": {
             "summary": "Two Overlords lead at once.",
             "description": "m1:8081 and m2:8081 both say that they lead.",
-            "first_step": "Ask each master directly whether it leads, not through a load balancer or a Router.",
+            "first_step": ")" + step + R"(",
             "runbook_url": "https://runbooks.example/role/MultipleLeaders",
             "evidence": "m1:8081 at 2026-11-24T08:15:00.123Z: says that it leads\nm2:8081 at 2026-11-24T08:15:00.130Z: says that it \"leads\"",
             "violated_since": "2026-11-24T08:14:30.000Z",

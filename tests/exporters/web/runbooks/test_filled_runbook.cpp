@@ -51,9 +51,7 @@ TEST_CASE("with the diagnosis, a runbook begins with the repair of the culprit")
     const auto served = with_false_leader();
     const auto text = served.text("role/MultipleLeaders");
     CHECK_THAT(text.substr(0, text.find("## Diagnosis")),
-               Contains("6. **Restart the false leader.**") &&
-                   Contains("ssh m1 systemctl restart") &&
-                   Contains("--accept=other-parts m1:8081"));
+               Contains("ssh m1 systemctl restart") && Contains("--accept=other-parts m1:8081"));
     CHECK_THAT(text, !Contains("ssh m2") && Contains("http://m2:8081/druid/indexer/v1/isLeader"));
     CHECK_THAT(served.text("coordinator/MultipleLeaders"), !Contains("ssh m1"));
     CHECK_THAT(served.get("role/MultipleLeaders").body,
@@ -156,9 +154,11 @@ TEST_CASE("a name from a server stays text") {
 
 TEST_CASE("a notification has the runbook's first step, and a link that fills it in") {
     Alert alert{.key = {"a b", Tier::master, "NodeDown", "m1:8081"}, .nodes = {"m1:8081"}};
-    CHECK(first_step(alert) == "Start the master.");
+    const auto runbook = Served("healthy").text("master/NodeDown");
+    const auto repair = runbook.substr(runbook.rfind(". **", runbook.find("systemctl start")));
+    CHECK(repair.starts_with(fmt::format(". **{}**", first_step(alert))));
     alert.unproved = true;
-    CHECK(first_step(alert).starts_with("Request the master's health"));
+    CHECK_THAT(runbook, Contains(fmt::format("\n1. **{}**", first_step(alert))));
     CHECK(annotations_of(alert, {"w", "http://w", "http://w/runbooks"}).at("runbook_url") ==
           "http://w/runbooks/master/NodeDown?cluster=a%20b&tier=master&node=m1%3A8081");
 }

@@ -27,7 +27,7 @@ TEST_CASE("the link of every alert leads to its runbook") {
         const auto response = get(path);
         CHECK(response.status == 200);
         CHECK(response.content_type == "text/html; charset=utf-8");
-        CHECK_THAT(response.body, Contains("<h2 id=\"never\">\nNever\n</h2>"));
+        CHECK_THAT(response.body, Contains("<h2 id=\"diagnosis-and-repair\">"));
     }
 }
 
