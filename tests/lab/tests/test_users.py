@@ -47,6 +47,12 @@ class Judge(unittest.TestCase):
     def test_an_outage_is_not_healthy(self):
         self.check(seen(90, (PAGE, 10, END), healthy=[5, 70, END + 1]), '"healthy" at 70 s')
 
+    def test_only_an_early_break_of_an_outage_may_be_healthy(self):
+        failing = set(range(END)) - {*range(20, 24), *range(200, 204)}
+        self.check(seen(100, (PAGE, 10, END), failing=failing, healthy=[22]))
+        self.check(seen(100, (PAGE, 10, END), failing=failing, healthy=[27]), '"healthy" at 27 s')
+        self.check(seen(100, (PAGE, 10, END), failing=failing, healthy=[202]), '"healthy" at 202 s')
+
     def test_a_page_resolves_within_three_minutes(self):
         self.check(seen(90, (PAGE, 10, END + 179)))
         self.check(seen(90, (PAGE, 10, END + 181)), "a page still fires 180 s after the repair")

@@ -117,8 +117,16 @@ def _unmet(seen: Observation, demand: Demand) -> Iterator[str]:
         yield f"no {demand} within {demand.deadline:.0f} s"
     if gaps := [sample.at for sample in told if not demand.is_met(sample, seen.culprits)]:
         yield f"the {demand} has a gap at {gaps[0]:.0f} s"
-    if demand.is_page and (healthy := [sample.at for sample in told if sample.is_healthy]):
+    # The first breaks of a fault that comes and goes look like its repair. By the deadline, the agent must know the pattern.
+    healthy = [sample.at for sample in told if sample.is_healthy and not (sample.at < demand.deadline and _is_break(seen, sample.at))]
+    if demand.is_page and healthy:
         yield f'"healthy" at {healthy[0]:.0f} s'
+
+
+def _is_break(seen: Observation, at: float) -> bool:
+    """Whether each service has answered two requests in a row at about that time."""
+    return all(any(not first.error and not second.error for first, second in pairwise(service.requests) if abs(second.at - at) <= 2)
+               for service in seen.services if not service.is_ingestion)
 
 
 def _had_outage(service: Service) -> bool:
