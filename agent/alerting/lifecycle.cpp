@@ -201,7 +201,10 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     alert.happened_at.reset();
     if (input.looks_back > 0ms && input.since) alert.happened_at = input.since->wall;
     entry.evidence_until = input.since.value_or(now).mono + input.looks_back;
-    const auto proved_for = entry.violated_for - unconfirmed_time(input, now.mono);
+    // A violation with another kind of proof does not confirm the earlier one.
+    if (!input.last_proof) entry.violated_for -= std::min(entry.unconfirmed, entry.violated_for);
+    entry.unconfirmed = unconfirmed_time(input, now.mono);
+    const auto proved_for = entry.violated_for - entry.unconfirmed;
     const bool is_disputed = input.peers.state == State::holds || entry.stays_disputed;
     entry.stays_disputed |= is_disputed && input.if_disputed.stays && proved_for >= input.hold;
     entry.hold = is_disputed ? std::max(input.hold, input.if_disputed.hold) : input.hold;

@@ -109,6 +109,7 @@ class Lifecycle {
         Alert alert;
         milliseconds hold{0};
         Monotonic::duration violated_for{0};
+        Monotonic::duration unconfirmed{0};  ///< the end of that time, which no answer proves yet
         Monotonic last_step;
         bool evaluated = false;  ///< in the current step
         bool was_violated = false;

@@ -49,6 +49,16 @@ TEST_CASE("an alert fires when its hold is over, and the lifecycle knows when th
     CHECK(watched.alert() == AlertState::firing);
 }
 
+TEST_CASE("a violation with another kind of proof does not confirm the time of an old answer") {
+    Watched watched;
+    watched.is(State::violated, 0s);
+    watched.input.last_proof = watched.now().mono;
+    CHECK(!watched.is(State::violated, 12s));  // that answer proves only 4 s
+    watched.input.last_proof.reset();
+    CHECK(!watched.is(State::violated, 13s));
+    CHECK(watched.is(State::violated, 18s));
+}
+
 TEST_CASE("an alert that is only kept open blames nobody, and a new fault has a new beginning") {
     Watched watched;
     watched.input.keep_firing = 5min;
