@@ -10,6 +10,15 @@ namespace {
 
 using invariants::Severity;
 
+/// An alert may fire without its fault: after a restart of the agent, or while it is kept open.
+/// Such an alert must not hide a new fault.
+AlertState state_as_cause(const Alert& cause, const Alert& alert) {
+    if (cause.unproved) return AlertState::pending;
+    const bool was_over = cause.over && !cause.over->may_return &&
+                          cause.over->since + AlertSelector::recovery < alert.firing_since;
+    return was_over ? AlertState::resolved : cause.state;
+}
+
 /// Finds the alerts that may have caused another one.
 class Causes {
   public:
@@ -27,7 +36,8 @@ class Causes {
                    const bool needs_same_node =
                        invariants::on_the_same_node(*row, *invariants::find(id));
                    return std::ranges::any_of(by_row_[id], [&](const Alert* cause) {
-                       return cause->state == state && cause->severity <= alert.severity &&
+                       return state_as_cause(*cause, alert) == state &&
+                              cause->severity <= alert.severity &&
                               (!needs_same_node || cause->key.node == alert.key.node);
                    });
                });

@@ -59,9 +59,16 @@ TEST_CASE_METHOD(Outage, "a webhook gets the cause once, and its end") {
 
 TEST_CASE_METHOD(Outage, "a cause that pages nobody hides no critical alert") {
     SECTION("it never fires") { cause.state = AlertState::pending; }
+    SECTION("it is from before a restart") { cause.unproved = true; }
     SECTION("it is in maintenance") { cause.in_maintenance = true; }
     SECTION("it is below the least severity") { cause.severity = Severity::info; }
     CHECK(during(1min) == "+NoLeader;");
+}
+
+TEST_CASE_METHOD(Outage, "a cause that is only kept open hides no later fault") {
+    const bool is_later = GENERATE(true, false);
+    cause.over = {.since = consequence.firing_since - (is_later ? 60s : 10s)};
+    CHECK(during(1min).contains("+NoLeader") == is_later);
 }
 
 TEST_CASE_METHOD(Outage, "a warning stands for no critical alert") {
