@@ -88,6 +88,9 @@ struct AnswerRecorder {
         effects.suspect.reset();
         if (seen.answer && seen.answered.mono - seen.asked.mono > 1s)
             node.was_busy_at = seen.answered.mono;
+        if (seen.answer && std::ranges::count(seen.answer->queries, SampleQuery::Outcome::answered,
+                                              &SampleQuery::outcome) > 0)
+            node.read_segment_at = seen.asked.mono;
         return node.sample_queries.record(seen);
     }
 

@@ -32,10 +32,8 @@ Target::State state_of_server(const Facts& facts, const std::string& server,
     const auto* failed = failed_direct_query(*node, facts.now);
     if (failed && failed->outcome == SampleQuery::Outcome::fails) return fails;
     // `check` sends the direct query once, at about the same time.
-    const auto* round = node->sample_queries.current(
-        facts.now, Epoch(path.since.mono - (path.has_timed_out() ? 0s : 2s)));
-    if (!round || std::ranges::count(round->queries, SampleQuery::Outcome::answered,
-                                     &SampleQuery::outcome) == 0)
+    const auto since = path.since.mono - (path.has_timed_out() ? 0s : 2s);
+    if (failed || !node->sample_queries.current(facts.now) || node->read_segment_at < since)
         return without_answer;
     return path.has_timed_out() && node->was_busy_at > facts.now - 1min ? busy : works;
 }
@@ -61,7 +59,7 @@ Epoch since_suspects_changed(const Facts& facts, const FailedPath& path) {
 DataFault fault_of(const Facts& facts, const Broker& broker, const FailedPath& failed,
                    Epoch epoch) {
     const auto& query = *failed.last.answer;
-    const bool has_one_suspect = failed.suspects.size() == 1 && !failed.is_error_of_broker() &&
+    const bool has_one_suspect = failed.suspects.size() == 1 && !failed.is_error_of_broker &&
                                  broker.failed_paths.all.size() == 1;
     Path path{.source_reaches_others =
                   broker.failed_paths.passed_at > failed.since.mono || has_one_suspect};

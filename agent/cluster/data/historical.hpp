@@ -17,6 +17,9 @@ struct Historical : Process {
     ObservationHistory<SegmentStorage> storage{};
     ObservationHistory<SampleRound> sample_queries{};
     std::optional<Monotonic> was_busy_at{};  ///< when such a query last took more than a second
+    /// When the last of these queries was sent that found its segment. Segments move, and even a
+    /// busy Historical says at once that it lacks a segment.
+    std::optional<Monotonic> read_segment_at{};
     Boxed<PeerObservation> peer_observation{};
 
     const PeerObservation* reached_by(Monotonic now) const {

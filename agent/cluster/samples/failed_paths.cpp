@@ -35,7 +35,7 @@ void FailedPaths::add_success(const SampleQuery& query, Monotonic at) {
     if (query.outcome == DataQuery::Outcome::answered) passed_at = at;
     for (auto& path : all) {
         const auto cleared = in_both(path.suspects, query.servers);
-        if (path.is_error_of_broker()) {
+        if (path.is_error_of_broker) {
             path.weight = 0;  // the windows of SELECT 1 show a Broker that fails at random
         } else if (cleared == path.suspects) {
             --path.weight;
@@ -61,6 +61,7 @@ void FailedPaths::add_failure(const Observation<SampleQuery>& seen) {
     path->last = seen;
     path->weight = std::min(path->weight + 1, FailedPath::most_weight);
     if (path->has_timed_out()) path->timed_out_at = seen.answered.mono;
+    if (path->has_timed_out() || !query.host.empty()) path->is_error_of_broker = false;
 }
 
 }  // namespace druidwatch::cluster

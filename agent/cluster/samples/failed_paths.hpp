@@ -17,12 +17,13 @@ struct FailedPath {
     /// does not clear a server that fails most queries.
     int weight = 0;
     bool is_confirmed = false;  ///< by a second failure
+    /// No failure was a timeout or has named a data server. Such errors come from the Broker's own
+    /// code.
+    bool is_error_of_broker = true;
 
     static constexpr int most_weight = 3;
 
     bool has_timed_out() const { return last.answer->outcome == DataQuery::Outcome::times_out; }
-    /// An error without a data server comes from the Broker's own code.
-    bool is_error_of_broker() const { return !has_timed_out() && last.answer->host.empty(); }
 };
 
 /// Remembers the data servers for which one Broker fails sample queries. Pairs that work are not
