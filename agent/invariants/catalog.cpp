@@ -687,6 +687,7 @@ std::vector<Invariant> of_role() {
          .severity = warning,
          .hold = 30s,
          .because_of = {several, quorum_lost},
+         .hides = {.rows = {{tier, "LeadersDisagree"}}},
          .summary = "The leader does not hold the latch.",
          .phrase = fmt::format("has a leading {} without the latch", named),
          .applies_to = has_latch<Which>,
@@ -877,7 +878,7 @@ std::vector<Invariant> of_historical() {
          .may_be_unknown_for = first_count_within,
          .summary = "A Historical with the only loaded replica of some segments is down, so "
                     "queries return less data.",
-         .phrase = "has lost segments with a Historical",
+         .phrase = "lacks segments because a Historical is down",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::segments_lost>},
         {.id = under_replicated,

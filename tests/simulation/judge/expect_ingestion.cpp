@@ -40,7 +40,7 @@ void expect_of_ingestion(Expectations& alerts) {
     alerts.must(stopped, 4min, by_overlord, [&, runs] {
         return supervisor.has_fault() && runs() && world.databases.take_writes();
     });
-    alerts.may(stopped, [&] { return supervisor.has_fault(); });
+    alerts.may(stopped, [&] { return supervisor.has_fault() || world.databases.block_writes(); });
 
     alerts.must("overlord RowsNotPublished events", 30s, by_overlord, [&, runs] {
         return supervisor.failures() >= 3 && supervisor.has_task() && runs();

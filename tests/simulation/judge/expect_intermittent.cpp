@@ -44,6 +44,15 @@ void expect_of_service(Expectations& alerts, const Losses::Service& service) {
     // If the file has no Brokers, the agent can't tell their failures from those of a proxy.
     const bool sees_brokers = alerts.world.setup.watches(Kind::broker);
     if (!sees_brokers) alerts.may("broker NoneServing", fails_mostly, page_ends_within);
+    // With one of two Brokers broken, half of the users' queries fail, and no warning can name it.
+    if (!sees_brokers)
+        alerts.may(
+            alerts_about(service).front(),
+            [&] {
+                return service.loss.mean_of_last(30s) >= 0.48 &&
+                       std::abs(service.share_now() - 0.5) < 0.1;
+            },
+            page_ends_within);
     if (!sees_brokers || kind == Kind::balancer)
         alerts.may(
             kind == Kind::router ? "router FailsOften *" : "balancer RoutesToDead *",

@@ -130,6 +130,14 @@ void expect_of_agent(Expectations& alerts) {
     alerts.may("agent ResourcesExhausted *", [members = world.all(Kind::member)] {
         return std::ranges::count(members, Defect::no_free_connection, &Server::defect) > 0;
     });
+    // A master or Router that can't look up the leader lets such requests hang.
+    alerts.may("agent VerdictUnknown",
+               [&, servers = world.all(Kind::master) + world.all(Kind::overlord) +
+                             world.all(Kind::router)] {
+                   return any_of(servers, [&](const Server* its) {
+                       return its->works() && !world.druid.process_of(*its).can_read();
+                   });
+               });
     alerts.may("agent TargetUnknown *", [&] {
         return agent.has_no_name_server || any_of(world.servers, [](const Server* its) {
                    return !its->is_sound() || its->is_cut_off_from_agent;

@@ -53,7 +53,9 @@ void expect_of_member(Expectations& alerts, const Ensemble::Member& member) {
     }
     // No leader counts its followers. Then a silence of a minute must be proof enough.
     for (const auto& alert : {named("MemberDown"), std::string("zookeeper QuorumAtRisk")})
-        alerts.allow(alert, Allowance::long_silence, [&] { return world.is_out_of_sight(server); });
+        alerts.allow(alert, Allowance::long_silence, [&] {
+            return world.is_out_of_sight(server) || server.has(Defect::stuck_listener);
+        });
     alerts.may("agent TargetUnknown " + server.name, [] { return true; });
 }
 

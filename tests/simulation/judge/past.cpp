@@ -179,6 +179,12 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
         return Allowance::no_past;
     if (proof.needs_old_session && !sessions_[proof.about.front()->index].is_held)
         return Allowance::no_old_session;
+    const auto is_closed_member = [&](const Server* its) {
+        return its->kind == Kind::member && its->has(Defect::stuck_listener) &&
+               !sessions_[its->index].is_held;
+    };
+    if (proof.needs_quorum && any_of(proof.about, is_closed_member))
+        return Allowance::no_old_session;
     if (proof.needs_sign_of_crash &&
         world_.druid.process_of(*proof.about.front()).has_lost_session_early)
         return Allowance::like_normal_end;
