@@ -88,7 +88,8 @@ std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Mono
             return is(stopped, describe(stop->cause, id, *leader, now));
         if (one.publishing->fails())
             return is(not_publishing, "the tasks read the same rows again and again");
-        return one.stream->was_proved() ? is(reading) : is(not_watched, "needs a later answer");
+        return one.stream->was_proved() ? is(reading)
+                                        : is(not_watched, "the agent waits for the next offsets");
     };
     std::vector<SupervisorStatus> all;
     all.reserve(ingestion.supervisors.size());
@@ -117,7 +118,8 @@ std::optional<cluster::Evidence> unreported_supervisors(const cluster::ClusterVi
 Gaps unwatched_ingestion(const cluster::ClusterView& view, Monotonic now) {
     const auto& ingestion = *view.druid->ingestion;
     // Druid lists a supervisor only to a user with WRITE, which the agent should not have. It asks
-    // for the supervisors in `data_sources` by name.
+    // for the supervisors in `data_sources` by name. That is so up to Druid 37 (apache/druid
+    // 19272).
     const auto for_hidden =
         view.druid->names_in_file.empty() ? Remedy::name_data_sources : Remedy::none;
     if (ingestion.supervisors.empty()) {

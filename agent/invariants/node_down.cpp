@@ -71,6 +71,7 @@ Verdicts processes_down(const Facts& facts, Tier tier) {
     return all;
 }
 
+/// A process that has lost its session may never announce itself again (apache/druid 6130).
 Verdicts not_announced(const Facts& facts, Tier tier) {
     if (!facts.view.druid) return {};
     const bool is_broker = tier == Tier::broker;

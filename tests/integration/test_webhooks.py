@@ -55,8 +55,8 @@ class Webhooks(unittest.TestCase):
         done = self.run_command("test-alert")
         self.assertEqual((done.returncode, sorted(done.stdout.splitlines())), (1, [
             f"FAILED  webhook 1 at 127.0.0.1:{self.slack.port}: HTTP 404 {{}}",
-            f"ok      Alertmanager {self.alertmanager.url}: took the alert and its end; its route leads to data",
-            f"ok      webhook 2 at 127.0.0.1:{self.hook.port}: took the alert and its end"]))
+            f"ok      Alertmanager {self.alertmanager.url}: accepted the alert and the message that resolves it; its route leads to data",
+            f"ok      webhook 2 at 127.0.0.1:{self.hook.port}: accepted the alert and the message that resolves it"]))
         self.assertEqual(self.alertmanager.alerts(), [])
         real, ours = self.team.await_request(bool, SOON).json, self.hook.received[0].json
         self.assertEqual((ours.keys(), ours["alerts"][0].keys()), (real.keys(), real["alerts"][0].keys()))

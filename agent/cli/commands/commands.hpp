@@ -47,7 +47,7 @@ int record(const Options& options);
 /// with every error of the configuration.
 int rules(const Options& options);
 
-/// Sends a harmless alert and its end to each receiver. Exit status: 0 if all took both, else 1.
+/// Sends a harmless alert to each receiver, and resolves it. Exit status: 1 if any receiver fails.
 int test_alert(const Options& options);
 
 /// Prints a runbook. With --url, that agent fills it in. Exit status: 0, or 1 if there is none.

@@ -31,7 +31,7 @@ std::string describe_route(const Result<net::HttpResponse>& response) {
     }
 }
 
-/// Sends one alert and its end to all receivers at the same time, and prints a line for each.
+/// Sends one alert to all receivers at the same time, resolves it, and prints a line for each.
 class AlertTest {
   public:
     AlertTest(const Startup& startup, const Options& options, const std::string& cluster)
@@ -46,7 +46,7 @@ class AlertTest {
                  .description = "Somebody ran druidwatch test-alert. Nothing is wrong."},
           is_largest_(options.is_largest) {}
 
-    /// Returns whether all have taken both.
+    /// Returns whether all receivers have accepted both messages.
     bool run() {
         const auto& alerting = startup_.config.alerting;
         for (const auto& url : alerting.alertmanagers)
@@ -58,7 +58,7 @@ class AlertTest {
     }
 
   private:
-    /// What follows "took the alert", or the error.
+    /// What follows "accepted the alert", or the error.
     using Sent = std::expected<std::string, std::string>;
 
     void start(std::string name, net::Task<Sent> task) {
@@ -70,7 +70,7 @@ class AlertTest {
         const auto sent = co_await std::move(task);
         has_failed_ = has_failed_ || !sent;
         fmt::print("{:6}  {}: {}\n", sent ? "ok" : "FAILED", name,
-                   without_control_characters(sent ? "took the alert" + *sent : sent.error()));
+                   without_control_characters(sent ? "accepted the alert" + *sent : sent.error()));
         if (--running_ == 0) loop_.stop();
     }
 
@@ -107,7 +107,7 @@ class AlertTest {
             co_await loop_.wheel().sleep_until(loop_.in(2s));  // for its notification
             route = describe_route(co_await http_.send(look));
         }
-        co_return " and its end" + route;
+        co_return " and the message that resolves it" + route;
     }
 
     /// Sends the alert, and then resolves it.
@@ -132,7 +132,7 @@ class AlertTest {
             message.news.front().resolved_at = now;
             co_await loop_.wheel().sleep_until(loop_.in(spacing));
             response = co_await http_.send(webhook_request(target, message, links_, now));
-            remark.insert(0, " and its end");
+            remark.insert(0, " and the message that resolves it");
         }
         const auto result = result_of(target, response);
         if (result.outcome == content_refused)

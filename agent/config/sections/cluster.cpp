@@ -64,7 +64,7 @@ Codec<Cluster> cluster_section() {
              named("a map, such as {east: [host1, host2]}", one_line(),
                    list_of(one_line(), std::identity())),
              "The hosts or nodes in each zone, for `ok-to-stop` and `audit`. A pod has the zone of "
-             "its worker."),
+             "its Kubernetes node."),
          key("kubernetes", &Cluster::kubernetes, kubernetes_section(),
              "Where the pods are, for `discovery: kubernetes`."),
          key("zookeeper", &Cluster::zookeeper, zookeeper_section(),

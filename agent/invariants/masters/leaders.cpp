@@ -165,6 +165,9 @@ Verdict leader_health(const Facts& facts, Role role, const Master& master) {
 
 }  // namespace
 
+/// With Curator 5.4 and 5.5, a standby may find its old entry in the latch after a loss of the
+/// quorum. It then leads, and does not notice that the entry expires. Another case is harmless: a
+/// frozen leader that runs again still says that it leads, for about 0.15 s.
 Verdict multiple_leaders(const Facts& facts, Role role) {
     const auto& view = facts.view;
     const auto claimants = view.druid->claimants(role, facts.now);

@@ -97,6 +97,8 @@ net::Task<Result<void>> HeldSession::look_at_base_node(Session& session, Monoton
 }
 
 net::Task<Result<SessionEvent>> HeldSession::answer_in(Session& session, Monotonic deadline) {
+    // In ZooKeeper 3.5, a ping waits behind the writes that a follower has forwarded. So slow
+    // writes make it overdue, too, and the agent then opens more sessions.
     const auto usual = loop_.in(overdue_after);
     if (usual < deadline) {
         auto event = co_await session.next(usual);
