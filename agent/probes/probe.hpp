@@ -108,8 +108,8 @@ class Probe : public std::enable_shared_from_this<Probe> {
         return *context_.poll.*check.interval;
     }
 
-    /// Grows by one when the check is due by its normal interval. All targets count alike, but each
-    /// at its own phase.
+    /// Grows by one when the check is due: after five sixths of its normal interval. All targets
+    /// count alike, but each at its own phase.
     std::size_t number_of_round(const cluster::CheckInfo& check) const;
 
     net::Loop& loop() const { return context_.loop; }

@@ -20,7 +20,7 @@ SOURCES = ("clicks", "events", "views")  # the agent takes samples of three data
 START_MS, HOUR_MS = 1_704_067_200_000, 3_600_000  # 2024-01-01
 LIMITS = {"Broker": 0.002, "Historical": 0.001}
 AGENTS = 10
-SAMPLE_SECONDS, SEARCH_SECONDS = 30, 120
+SAMPLE_SECONDS, SEARCH_SECONDS = 25, 120
 
 
 def load(cluster: Any, rows: int) -> None:

@@ -106,7 +106,9 @@ std::optional<SampleRequest> BrokerProbe::next_suspect(const cluster::Broker& br
     if (plan.decides(broker) && own.empty()) suspects = plan.suspects();
     std::erase_if(tries_, [&](const auto& one) { return !suspects.contains(one.first); });
 
-    // A Broker repeats its own failures at each look if it decides. All else waits for a round.
+    // A Broker repeats its own failures at each look if it decides. It tries the suspect of another
+    // Broker at three looks, because the fault may come and go. All else waits for a round.
+    constexpr std::size_t first_tries = 3;
     const bool is_urgent =
         !own.empty() && (plan.decides(broker) || broker.failed_paths.awaits_confirmation());
     const auto pause = is_urgent ? 0ms : interval_of(checks::broker_samples).interval;
@@ -114,7 +116,8 @@ std::optional<SampleRequest> BrokerProbe::next_suspect(const cluster::Broker& br
     std::ranges::sort(in_order, {}, [&](const std::string& server) { return tries_[server].last; });
     for (const auto& server : in_order) {
         auto& tries = tries_[server];
-        if (now - tries.last < pause) break;
+        const bool is_new = own.empty() && tries.count < first_tries;
+        if (!is_new && now - tries.last < pause) continue;
         tries.last = now;
         if (auto query = plan.query_through_broker(server, tries.count++, suspects)) return query;
     }
