@@ -1009,8 +1009,8 @@ groups:
           severity: warning
           tier: metadata
         annotations:
-          summary: 'A metadata store replica has transactions of its own.'
-          description: '{{ $labels.druid_cluster }} has a metadata store replica with transactions of its own: {{ $labels.node }}.'
+          summary: 'A metadata store standby has transactions of its own.'
+          description: '{{ $labels.druid_cluster }} has a metadata store standby with transactions of its own: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/metadata/ErrantTransactions{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaEndpointNotPrimary
         expr: |-
@@ -2795,7 +2795,7 @@ groups:
           tier: historical
         annotations:
           summary: 'A Historical with the only loaded replica of some segments is down, so queries return less data.'
-          description: '{{ $labels.druid_cluster }} has lost segments with a Historical.'
+          description: '{{ $labels.druid_cluster }} lacks segments because a Historical is down.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnavailable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSegmentsUnderReplicated
         expr: |-
