@@ -51,7 +51,7 @@ class RealCluster(unittest.TestCase):
         first, second = (one.address for one in self.cluster.historicals)
         self.check(YES, "12 segments of double", first)
         self.check(NO, "The rules need 2", first, "--remove")
-        self.check(NO, "all copies are on these nodes", first, second)
+        self.check(NO, "all replicas are on these nodes", first, second)
 
     def test_a_host_has_all_its_processes(self):
         for source in (self.by_url, self.by_file):
