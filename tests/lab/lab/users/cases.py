@@ -25,11 +25,9 @@ NAMED, WARNS = Expectation(hurts=True, page_names_culprit=True), Expectation(war
 PLAIN, STREAM, DISKS = Setup(), Setup(stream=True), Setup(stalling_disks=True)
 
 # The faults that the agent is known to miss, with the reasons.
-MISSED = {
-    **dict.fromkeys(("deep-storage-unwritable", "worker-to-masters-refused", "worker-to-masters-dropped", "worker-to-masters-intermittent"),
-                    "batch tasks that start and then fail or hang look like a user's bad tasks"),
-    "brokers-to-worker-intermittent": "the sample queries do not show within two minutes that most Brokers fail",
-}
+MISSED = dict.fromkeys(
+    ("deep-storage-unwritable", "worker-to-masters-refused", "worker-to-masters-dropped", "worker-to-masters-intermittent"),
+    "batch tasks that start and then fail or hang look like a user's bad tasks")
 
 
 def connection(client: str, target: str, expected: Expectation = ANY, *, setup: Setup = PLAIN,
