@@ -46,8 +46,8 @@ milliseconds Probe::phase_of(const cluster::CheckInfo& check) const {
 std::size_t Probe::number_of_round(const cluster::CheckInfo& check) const {
     const auto interval = interval_of(check).interval;
     const auto time = loop().now().mono.time_since_epoch() + interval - phase_of(check) % interval;
-    // Faults often come and go every 10, 15 or 30 s. Requests every 30 s could meet a good moment
-    // each time, and requests every 25 s can't.
+    // Suppose that a fault returns every 15 s. Requests every 30 s may all fall into its breaks,
+    // but requests every 25 s do not. A fault that returns every 25 s can still hide.
     return static_cast<std::size_t>(time * 6 / (interval * 5));
 }
 
