@@ -197,6 +197,10 @@ Invariant fails_often_row(std::string_view node, std::vector<InvariantId> sympto
             .symptoms = std::move(symptoms)};
 }
 
+/// On a network that fails again and again, a standby streams for a few seconds each time. That is
+/// no repair, so the alerts about the standby stay for this time.
+constexpr milliseconds streams_steadily_after = 10s;
+
 /// A tier's row for nodes that run on, but have left the cluster. A process that stops normally
 /// ends its announcement first, and the hold outlasts that.
 template <Tier Which>
@@ -409,6 +413,7 @@ std::vector<Invariant> of_metadata() {
         {.id = replication_broken,
          .severity = warning,
          .hold = 15s,
+         .keep_firing = streams_steadily_after,
          .of_a_node = true,
          .because_of = {no_primary},
          .summary = "A metadata store standby does not replicate.",
@@ -434,6 +439,7 @@ std::vector<Invariant> of_metadata() {
         {.id = {Tier::metadata, "NoFailoverCandidate"},
          .severity = warning,
          .hold = 15s,
+         .keep_firing = streams_steadily_after,
          .counts_spares = true,
          .because_of = {host_of_database, no_primary, writes_blocked},
          .summary = "No metadata store standby would be promoted without data loss.",

@@ -136,7 +136,9 @@ class FaultFollower {
         for (const auto& [check, window] : node.windows) {
             const auto of_check = fails_often(*window, node.excused_until, facts_.now);
             if (of_check == Intermittence::none) continue;
-            if (has_other_cause(facts_, check.first, name, check.second)) {
+            // ReplicationBroken stays through short repairs, so FailsOften would only repeat it.
+            const bool is_told = check.second == Signal::replication && has_alert(row, name);
+            if (is_told || has_other_cause(facts_, check.first, name, check.second)) {
                 is_excused = true;
             } else {
                 fault = std::max(fault, of_check);
@@ -162,6 +164,12 @@ class FaultFollower {
         return window && window->last_failure().http_status != 0 &&
                window->rate(facts_.now, recent_span).runs >= 3 &&
                !do_brokers_explain(facts_, name, *window);
+    }
+
+    /// Whether one of the symptoms of `row` fires for this node.
+    bool has_alert(const Invariant& row, const std::string& name) const {
+        return std::ranges::any_of(row.symptoms,
+                                   [&](InvariantId id) { return is_firing_(id, name); });
     }
 
     bool does_a_symptom_page(const Invariant& row, const ProviderGroups& groups) const {
