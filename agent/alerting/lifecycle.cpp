@@ -218,8 +218,12 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
         alert.is_intermittent ||
         (input.is_outage && now.mono - entry.proved_at <= flapping_.calm_after_outage());
     if (fires_now || (returns && !is_same_outage)) flapping_.note_fault(alert.key, now);
-    const auto keep_for = std::max({input.keep_firing, flapping_.calm(alert.key, now.mono),
-                                    input.is_outage ? flapping_.calm_after_outage() : 0ms});
+    // If a warning outlasted its cause, Alertmanager would send it as a message of its own.
+    const bool ends_with_cause =
+        entry.cause_fired && input.severity == invariants::Severity::warning;
+    const auto keep_for =
+        std::max({ends_with_cause ? 0ms : input.keep_firing, flapping_.calm(alert.key, now.mono),
+                  input.is_outage ? flapping_.calm_after_outage() : 0ms});
     // After a restart, the window is empty, and needs the time `settling` to show the fault again.
     const bool is_settling = alert.is_intermittent && entry.keep_until > now.mono + keep_for;
     if (!is_settling) entry.keep_until = now.mono + keep_for;
