@@ -43,13 +43,16 @@ class ZooKeeper(Stage):
             self.provoke("quorum", self.no_quorum(), BUDGET + POLL + TIMEOUT + GIVES_UP, may=self.aftermath())
 
     def test_a_rolling_restart_raises_nothing_critical(self):
+        # After an earlier test, the alert about two leaders may stay for minutes, without its evidence.
+        earlier = {alert["since"] for alert in self.agent.alerts(state="firing") if alert.get("over_since")}
         journal = Journal(self.agent)
         for member in self.cluster.zookeepers:
             member.terminate()
             member.start().await_ready()
             self.cluster.ensemble.await_leader()
             journal.watch(3)
-        critical = [alert for alert in journal.fired.values() if alert["severity"] == "critical" and not self.two_lead(alert)]
+        critical = [alert for alert in journal.fired.values()
+                    if alert["severity"] == "critical" and alert["since"] not in earlier and not self.two_lead(alert)]
         self.assertFalse(critical)
 
     @staticmethod
