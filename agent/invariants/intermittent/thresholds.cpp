@@ -95,6 +95,9 @@ Intermittence fails_mostly(Windows windows, Monotonic now) {
 bool seems_to_fail_mostly(Windows windows, Monotonic now) {
     // Right after an outage, some requests may still fail.
     constexpr milliseconds start_settles_within = 10s;
+    // One long outage ends with its repair, even if there were short outages before.
+    constexpr milliseconds long_outage = 70s;
+    if (pooled(windows, now, long_outage).most_runs < 2) return false;
     return std::ranges::any_of(spans, [&](milliseconds span) {
         const auto pool = pooled(windows, now, span);
         return span <= recent_span && pool.is_intermittent && pool.lasted >= start_settles_within &&
