@@ -856,6 +856,15 @@ inhibit_rules:
       - severity != "critical"
     equal: [druid_cluster, node]
   - source_matchers:
+      - alertname = "DruidHaNotAnnounced"
+      - tier = "broker"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaViewDiverges"
+      - tier = "broker"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
       - alertname = "DruidHaDataSourceFails"
       - tier = "broker"
       - severity !~ "info|none"

@@ -1068,7 +1068,7 @@ std::vector<Invariant> of_broker() {
          .hold = 1min,
          .longest_hold = broker::lacks_segments_hold,
          .of_a_node = true,
-         .because_of = {quorum_lost},
+         .because_of = {quorum_lost, {Tier::broker, "NotAnnounced"}},
          .summary = "A Broker and the Coordinator see different servers.",
          .phrase = "has a Broker that sees other servers than the Coordinator",
          .applies_to = has_brokers,

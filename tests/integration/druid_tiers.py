@@ -60,6 +60,7 @@ class Tiers:
         # An earlier test was without ZooKeeper. Then Brokers don't answer this question, and the agent asks it rarely for a while.
         enough = self.views_told() + 3 * len(self.cluster.brokers)
         wait.for_server(lambda: self.views_told() >= enough, "the Brokers tell their view in the usual interval", poll=1)
-        self.provoke("broker-behind", {f"broker ViewDiverges {node(self.cluster.brokers[0])}": "",
-                                       f"historical NodeDown {node(self.cluster.historicals[0])}": ""},
-                     HOLD + TAKE_OVER + 3 * POLL + TIMEOUT)
+        diverges = f"broker ViewDiverges {node(self.cluster.brokers[0])}"
+        # Its cause has a longer hold, so a person is notified of it, too.
+        self.provoke("broker-behind", {diverges: "broker NotAnnounced", f"historical NodeDown {node(self.cluster.historicals[0])}": ""},
+                     HOLD + TAKE_OVER + 3 * POLL + TIMEOUT, may=[diverges])

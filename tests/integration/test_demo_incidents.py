@@ -1,4 +1,4 @@
-"""Each fault of the demo is at most one incident, and at most four messages in a chat. DRUIDWATCH_FAULTS selects faults by name."""
+"""Each single fault of the demo is at most one incident, and at most four messages in a chat. DRUIDWATCH_FAULTS selects faults by name."""
 import os
 import time
 import unittest
@@ -13,6 +13,8 @@ from lab.webhook import Webhook
 FAULT_STAYS = 45  # seconds after its alert, so that its consequences can fire
 LATE_MESSAGES = 20  # seconds
 SEGMENT_SECONDS = 300
+# This is two faults. The Historical gets a warning and its end, and the Broker gets two: its queries fail before NotAnnounced fires.
+MOST_MESSAGES = {"broker-behind": 6}
 
 
 class DemoIncidents(unittest.TestCase):
@@ -57,7 +59,7 @@ class DemoIncidents(unittest.TestCase):
         messages = [one.json["text"] for one in chat.received]
         print(f"\n== {name}: {len(incidents())} incidents, {len(messages)} messages, {time.monotonic() - began:.0f} s", *messages,
               sep="\n\n", flush=True)
-        self.assertIn(len(messages), range(1, 5))
+        self.assertIn(len(messages), range(1, MOST_MESSAGES.get(name, 4) + 1))
         self.assertIn(len(incidents()), (1,) if has_paged else (0, 1), incidents())
         if has_paged:
             self.assertEqual(sum("The incident is over" in text for text in messages), 1)
