@@ -9,7 +9,9 @@ from stage import Journal, troubles
 from with_logins import STREAM, WithLogins
 
 STOP_TOLD_SECONDS, NOT_LOADED_TOLD_SECONDS = 240, 1200
-COUNTED_SECONDS = 120  # the Coordinator runs once a minute, and the agent counts once a minute
+# At first, the segments look like new ones. The Coordinator runs within a minute, and the agent then counts three times, once a minute.
+# After the third count, the agent waits three more minutes for progress (DataState::patience).
+STALL_PROVED_SECONDS = 420
 OF_A_SMALL_CLUSTER = {"QuorumAtRisk", "EnsembleSizeUnsafe", "NoFailoverCandidate", "NoRedundancy", "NoStandby"}
 
 
@@ -87,12 +89,12 @@ class Arrival(WithLogins):
         self.data.set_copies(source, 2)
         self.addCleanup(self.data.set_copies, source, 0)
         self.began, handed_over = time.monotonic(), len(self.data.ended_tasks(STREAM, "SUCCESS"))
-        self.journal.watch(COUNTED_SECONDS)
+        self.journal.watch(STALL_PROVED_SECONDS)
 
         def is_told() -> bool:
             self.assertLessEqual((view := self.view())["headroom"]["historical"] or 0, 0, view["sentence"])
             return identity in self.journal.firing()
-        wait.until(is_told, NOT_LOADED_TOLD_SECONDS - COUNTED_SECONDS, identity, poll=1)
+        wait.until(is_told, NOT_LOADED_TOLD_SECONDS - STALL_PROVED_SECONDS, identity, poll=1)
         self.assertIn(source, self.await_text(identity, 1))
         self.assertGreater(len(self.data.ended_tasks(STREAM, "SUCCESS")), handed_over)
 
