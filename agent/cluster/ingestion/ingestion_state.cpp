@@ -31,6 +31,18 @@ void follow_tasks(Supervisor& supervisor, const SupervisorReport& report, Instan
         supervisor.task_error.reset();
 }
 
+/// A new leader starts each supervisor anew, and has its first offsets after about 20 s (Druid 33).
+/// If the leader changes more often than that, the lack of offsets says nothing about the stream.
+void leave_out_new_start(Supervisor& supervisor, Epoch term, Monotonic now) {
+    constexpr milliseconds first_offsets_within = 30s;
+    if (!supervisor.stream || !supervisor.answered_at ||
+        term.contains(supervisor.answered_at->mono))
+        return;
+    if (supervisor.stream->stalled_at()) return;  // the last offsets have shown the stop already
+    supervisor.stream.edit().leave_out(
+        std::min<Monotonic::duration>(now - supervisor.answered_at->mono, first_offsets_within));
+}
+
 bool is_error_due(const Supervisor& supervisor, Monotonic now) {
     if (!supervisor.stream) return false;
     const auto& known = supervisor.task_error;
@@ -97,8 +109,10 @@ void IngestionState::take(const SupervisorReport& report, const Leader& leader,
         return;
     }
 
-    leave_out_silence(answered.mono);
     auto& supervisor = supervisors[report.id];
+    if (are_reports_current(answered.mono) && !report.offsets_age)
+        leave_out_new_start(supervisor, leader.term, answered.mono);
+    leave_out_silence(answered.mono);
     note_presence(supervisor, leader.node, answered.mono);
     supervisor.answered_at = answered;
     supervisor.kind = report.kind;
