@@ -60,13 +60,28 @@ class InstalledVersion(EnsembleStage):
     def repair(self):
         self.network.heal()
         super().repair()
+        # After a black hole, TCP needs seconds to send again. Until then, a member still suffers from the fault.
+        self.await_sessions()
+
+    def await_sessions(self):
+        wait.for_server(lambda: all(sample.value for sample in Metrics(self.agent)["druid_ha_zookeeper_session_granted"]),
+                        "every member grants sessions")
+
+    def await_admin_servers(self):
+        def known():
+            """Whether each member is watched whole, by ensemble."""
+            return {name: {verdict["state"] == "holds" for node, verdict in self.verdicts(name, "TargetUnknown", "agent").items()
+                           if node != "ensemble"} for name in self.ensembles}
+
+        wait.until(lambda: known() == {"admin": {True}, "bare": {False}}, FOUND, "only members that have an AdminServer are watched whole")
 
     def break_some(self, what, count, breaking, must, within):
         """Breaks `count` followers of each ensemble, and checks the alerts. `breaking` has the function that breaks a member, by the name
         of the ensemble. `must` returns the alerts; it gets this name and the broken members."""
-        # After a black hole, TCP needs seconds to send again. Until then, a member still suffers from the fault before.
-        wait.for_server(lambda: all(sample.value for sample in Metrics(self.agent)["druid_ha_zookeeper_session_granted"]),
-                        "every member grants sessions")
+        # The agent must forget the earlier faults. Otherwise it rightly reports an ensemble that fails most of the time.
+        self.agent.restart().await_ready()
+        self.await_admin_servers()
+        self.await_sessions()
         victims = {}
         for name, ensemble in self.ensembles.items():
             ensemble.await_leader()
@@ -106,12 +121,7 @@ class InstalledVersion(EnsembleStage):
         return {f"{name} {CAUSE}": ""}
 
     def test_what_the_words_do_not_tell_is_told_by_the_admin_server_alone(self):
-        def known():
-            """Whether each member is watched whole, by ensemble."""
-            return {name: {verdict["state"] == "holds" for node, verdict in self.verdicts(name, "TargetUnknown", "agent").items()
-                           if node != "ensemble"} for name in self.ensembles}
-
-        wait.until(lambda: known() == {"admin": {True}, "bare": {False}}, FOUND, "only members that have an AdminServer are watched whole")
+        self.await_admin_servers()
 
     def test_a_killed_member_is_down(self):
         self.break_some("kill one", 1, KILL, self.is_down, AT_RISK)
