@@ -27,6 +27,7 @@ SENT = 1  # seconds until Alertmanager knows that an alert fires or has resolved
 WHOLE = os.environ.get("DRUIDWATCH_EXTENDED") == "1"
 RECORDINGS = os.environ.get("DRUIDWATCH_RECORDINGS")  # a folder for a recording of each class of tests
 RECORDED_EVERY = 11  # seconds: an agent writes its recording every 10 s
+SERIES_ENDS = 120  # seconds for which the alert about a series of outages stays after the repair (docs/health.md)
 CALM_AGAIN = 30  # seconds until all alerts have resolved after a repair; the agent asks some questions only so often
 
 
@@ -116,9 +117,14 @@ class Watched(unittest.TestCase):
             return {self.identity(alert): alert["description"] for alert in troubles(self.agent.alerts())
                     if alert["state"] in ("firing", "pending") and self.identity(alert) not in self.standing}
         try:
-            wait.until(lambda: not open_troubles(), CALM_AGAIN, "druidwatch calls all of it healthy", poll=0.2)
+            wait.until(lambda: not open_troubles(), self.time_to_calm(), "druidwatch calls all of it healthy", poll=0.2)
         except wait.NotInTime as late:
             self.fail(f"{late}: {open_troubles()}")
+
+    def time_to_calm(self):
+        """If the outages of several tests follow each other closely, the agent rightly reports a service that fails most of the time."""
+        is_series = any("most of the time" in alert["summary"] for alert in self.agent.alerts(state="firing"))
+        return CALM_AGAIN + (SERIES_ENDS if is_series else 0)
 
     def see_through(self, what, breaking, healing, must, within, may=()):
         """Causes a fault, waits until everything in `must` fires, repairs it, and waits until all alerts have resolved.
@@ -160,7 +166,7 @@ class Watched(unittest.TestCase):
         def left():
             return troubles(alert for name, alert in journal.firing().items() if name not in self.standing)
         try:
-            wait.until(lambda: not left(), CALM_AGAIN, f"{what}: what fired resolves after healing", poll=0.2)
+            wait.until(lambda: not left(), self.time_to_calm(), f"{what}: what fired resolves after healing", poll=0.2)
         except wait.NotInTime as late:
             self.fail(f"{late}; there is still {left()}")
 
@@ -252,8 +258,12 @@ class Stage(Watched):
         self.assertEqual(shown, WORDS[cluster["stands"]], what)
 
         def sent(receiver, after, before=math.inf):
-            return [name for notification in shipped.notified(self.webhook, receiver, after, before)
-                    for name, status in notification.items() if status == "firing"]
+            """If an alert joins a group, Alertmanager sends the older alerts of that group again. These do not count twice."""
+            names = []
+            for notification in shipped.notified(self.webhook, receiver, after, before):
+                listed = [name for name, status in notification.items() if status == "firing"]
+                names += [name for name in listed if name not in names] or listed
+            return names
 
         def firing():
             """An old group does not wait (alerts/README.md). So it may send a warning while only some of these alerts fire."""

@@ -35,6 +35,8 @@ def is_true(alert):
     requests wait there for a moment. A pause of coordination warns only after two hours."""
     if (alert["alert"], alert["state"]) == ("DruidHaCoordinationPaused", "pending"):
         return alert["druid_cluster"].startswith("paused")
+    if (alert["alert"], alert["druid_cluster"]) == ("DruidHaVerdictUnknown", "paused"):  # it has only masters
+        return "No Broker is watched" in alert["description"]
     if (alert["alert"], alert["state"]) == ("DruidHaRequestsBacklogged", "pending"):
         return True
     if alert["druid_cluster"].startswith("service") and alert["alert"] == "DruidHaAddressOfOthers":
