@@ -70,7 +70,8 @@ struct Invariant {
     /// After this time, VerdictUnknown tells of an unknown verdict that no fault explains.
     milliseconds may_be_unknown_for = usual_time_unknown;
 
-    /// How long the alert goes on firing after the violation has ended.
+    /// How long the alert goes on firing after the violation has ended. A warning whose cause has
+    /// fired does not wait for this time.
     milliseconds keep_firing{0};
     /// How far into the past the invariant looks. After a restart the agent does not know that
     /// past, so an alert from before the restart is kept for this time.

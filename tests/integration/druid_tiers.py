@@ -61,6 +61,6 @@ class Tiers:
         enough = self.views_told() + 3 * len(self.cluster.brokers)
         wait.for_server(lambda: self.views_told() >= enough, "the Brokers tell their view in the usual interval", poll=1)
         diverges = f"broker ViewDiverges {node(self.cluster.brokers[0])}"
-        # Its cause has a longer hold, so a person is notified of it, too.
+        # This test shortens the hold of ViewDiverges. So that alert is sent before its cause NotAnnounced fires.
         self.provoke("broker-behind", {diverges: "broker NotAnnounced", f"historical NodeDown {node(self.cluster.historicals[0])}": ""},
                      HOLD + TAKE_OVER + 3 * POLL + TIMEOUT, may=[diverges])

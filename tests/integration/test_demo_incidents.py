@@ -13,7 +13,7 @@ from lab.webhook import Webhook
 FAULT_STAYS = 45  # seconds after its alert, so that its consequences can fire
 LATE_MESSAGES = 20  # seconds
 SEGMENT_SECONDS = 300
-# This is two faults. The Historical gets a warning and its end, and the Broker gets two: its queries fail before NotAnnounced fires.
+# broker-behind is two faults. It raises one warning about the Historical and two about the Broker, and each warning has an all-clear.
 MOST_MESSAGES = {"broker-behind": 6}
 
 

@@ -110,6 +110,7 @@ void IngestionState::take(const SupervisorReport& report, const Leader& leader,
     }
 
     auto& supervisor = supervisors[report.id];
+    // After a silence, `leave_out_silence` leaves out the same time. It must not count twice.
     if (are_reports_current(answered.mono) && !report.offsets_age)
         leave_out_new_start(supervisor, leader.term, answered.mono);
     leave_out_silence(answered.mono);
