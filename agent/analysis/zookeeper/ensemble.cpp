@@ -100,6 +100,9 @@ Ensemble::Member evaluate(const ZooKeeperMember& member, ServerId id, Membership
 /// For how long the growth of the leader's log proves a quorum. This is short, because a frozen
 /// majority must be known soon.
 constexpr milliseconds growth_proves_for{2s};
+/// The same if the leader reports slow updates. If each fsync takes 1.2 s, two commits may be 2.4 s
+/// apart, and the pings show that up to 1 s later.
+constexpr milliseconds slow_growth_proves_for{4s};
 
 /// Since when no member has granted a writable session: since the last of them began to fail. One
 /// that restarted before may have failed for longer. nullopt if no member has failed.
@@ -112,33 +115,37 @@ std::optional<Instant> sessions_fail_since(const Ensemble& ensemble) {
     return since;
 }
 
-/// The last growth of the leader's log. A server that runs alone writes, too.
-const cluster::LogGrowth* growth_of_the_log(const Ensemble& ensemble, Monotonic now) {
-    const cluster::LogGrowth* last = nullptr;
+/// The leader whose log has grown last. A server that runs alone writes, too.
+const cluster::ZooKeeperMember* writing_leader(const Ensemble& ensemble, Monotonic now) {
+    const cluster::ZooKeeperMember* last = nullptr;
     for (const auto& member : ensemble.members) {
         const auto* state = member.asked->state.current(now);
         const auto* log = member.asked->current_log(now);
         const bool leads =
             state && (state->mode == ServerMode::leader || state->mode == ServerMode::standalone);
         if (!member.ours || !leads || !log || !log->growth) continue;
-        if (!last || log->growth->seen.mono > last->seen.mono) last = &*log->growth;
+        if (!last || log->growth->seen.mono > last->log->growth->seen.mono) last = member.asked;
     }
     return last;
 }
 
 /// Looks for a quorum that writes too slowly to grant a session in time: the leader's log has grown
-/// since all sessions fail. Then a member that says that it leads or follows does serve, although
-/// it is silent to requests for a session.
+/// since all sessions fail, or the next commit of a slow leader is not due yet. Then a member that
+/// says that it leads or follows does serve, although it is silent to requests for a session.
 void look_for_slow_writes(Ensemble& ensemble, Monotonic now) {
     const auto since = sessions_fail_since(ensemble);
-    if (ensemble.proven || !since) return;
+    if (!since) return;
     ensemble.last_sign = *since;
-    const auto* growth = growth_of_the_log(ensemble, now);
-    if (!growth || growth->after < since->mono) return;
-    ensemble.last_sign = growth->seen;
-    if (now - growth->seen.mono > growth_proves_for) return;
+    const auto* leader = writing_leader(ensemble, now);
+    if (!leader) return;
+    const auto& growth = *leader->log->growth;
+    const bool is_slow = leader->trends.slow_intervals > 0;
+    const bool has_grown_since = growth.after >= since->mono;
+    if (has_grown_since) ensemble.last_sign = growth.seen;
+    if (!is_slow && (ensemble.proven || !has_grown_since)) return;
+    if (now - growth.seen.mono > (is_slow ? slow_growth_proves_for : growth_proves_for)) return;
     ensemble.proven = true;
-    ensemble.proven_at = growth->after;
+    ensemble.proven_at = std::max(ensemble.proven_at, growth.after);
     for (auto& member : ensemble.members) {
         const auto* state = member.asked->state.current(now);
         const bool is_silent =

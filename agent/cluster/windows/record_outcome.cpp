@@ -29,6 +29,20 @@ std::optional<Failure> fault_in_answer(const CheckInfo& check, bool answer) {
     return Failure{Reason::unavailable, "readiness", {}, "HTTP 503", 503};
 }
 
+bool has_just_paused(const ZooKeeperMember& member, Monotonic now) {
+    constexpr milliseconds next_answer_within = 1250ms;  // a ping comes every second
+    const auto* log = member.current_log(now);
+    return log && now - log->reported.mono > next_answer_within;
+}
+
+bool is_only_slow(const ZooKeeperMember& member, const Observation<NewSession>& seen) {
+    constexpr milliseconds commits_apart = 3s;  // QuorumLost accepts such a pause, too
+    if (seen.answer || seen.answer.error().reason != Reason::timed_out) return false;
+    const auto& log = member.log;
+    return log && log->growth && !has_just_paused(member, seen.answered.mono) &&
+           seen.answered.mono - log->growth->seen.mono <= commits_apart;
+}
+
 std::optional<Failure> fault_of_replication(const MetadataView& store, const DatabaseNode& node,
                                             Monotonic now) {
     const auto* state = node.state.current(now);

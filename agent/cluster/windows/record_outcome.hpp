@@ -12,6 +12,14 @@ std::optional<Failure> fault_of_node(const Failure& failure);
 std::optional<Failure> fault_in_answer(const CheckInfo& check, bool answer);
 std::optional<Failure> fault_in_answer(const CheckInfo&, const auto&) { return {}; }
 
+/// Whether the member has stopped answering the pings of its held session in the last seconds.
+bool has_just_paused(const ZooKeeperMember& member, Monotonic now);
+
+/// Whether this request has timed out while the member went on committing writes. With slow disks,
+/// a new session takes longer than the agent waits, but Druid's writes succeed.
+bool is_only_slow(const ZooKeeperMember& member, const Observation<NewSession>& seen);
+bool is_only_slow(const auto&, const auto&) { return false; }
+
 /// Why this standby gets no changes from the primary now; nullopt if it gets them.
 std::optional<Failure> fault_of_replication(const MetadataView& store, const DatabaseNode& node,
                                             Monotonic now);
@@ -27,8 +35,9 @@ void record_outcome(ClusterView& view, const Node& node, const Check<Node, T>& c
             window->add_request(seen.asked.mono, seen.answered, failure ? &*failure : nullptr,
                                 check.of(node)->stale_after());
     };
-    add(check.signal,
-        seen.answer ? fault_in_answer(check, *seen.answer) : fault_of_node(seen.answer.error()));
+    const auto fault =
+        seen.answer ? fault_in_answer(check, *seen.answer) : fault_of_node(seen.answer.error());
+    add(check.signal, is_only_slow(node, seen) ? std::nullopt : fault);
     if constexpr (std::same_as<Node, DatabaseNode>) {
         if (seen.answer) {
             add(Signal::replication, fault_of_replication(*view.metadata, node, now));

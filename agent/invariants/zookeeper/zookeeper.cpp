@@ -52,8 +52,8 @@ bool says_that_it_works(const Ensemble::Member& member, Monotonic now) {
            (state->mode == ServerMode::leader || state->mode == ServerMode::follower);
 }
 
-/// If each fsync takes 1.2 s, two commits may be 2.4 s apart, and the pings show that up to 1 s
-/// later. So an ensemble whose last updates were slow gets more time.
+/// With slow disks, commits are seconds apart. So an ensemble whose last updates were slow gets
+/// more time.
 milliseconds longest_pause_of_writes(const Ensemble& ensemble) {
     const bool is_slow = std::ranges::any_of(ensemble.members, [](const auto& member) {
         return member.ours && member.status == Status::answers &&

@@ -1,6 +1,7 @@
 #include "analysis/zookeeper/ensemble.hpp"
 #include "analysis/zookeeper/new_sessions.hpp"
 #include "cluster/all_checks.hpp"
+#include "cluster/windows/record_outcome.hpp"
 #include "invariants/node_down.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 #include "invariants/zookeeper/zookeeper_evidence.hpp"
@@ -112,7 +113,9 @@ std::optional<Instant> fails_while_running_since(const ZooKeeperMember& member) 
     const auto since = fails_since(member);
     if (!since) return {};
     const auto& timeline = member.ruok.timeline();
-    return (timeline.since_silence() & timeline.since_restart()).proved_since(*since);
+    const auto running =
+        timeline.since_silence() & timeline.since_restart() & member.ping.timeline().since_freeze();
+    return running.proved_since(*since);
 }
 
 /// Since when another member grants sessions in time; nullopt if each one has failed or was silent
@@ -385,9 +388,12 @@ Verdicts session_unusable(const Ensemble& ensemble, Monotonic now) {
         // A follower that has lost its leader answers all words, too, until it gives up.
         const auto since = fails_while_running_since(*member.asked);
         // Count only until the last try, because the agent may have had no CPU time after it.
-        const auto last_try = member.asked->new_session.newest()->answered.mono;
-        const bool is_mute = reached == ProbeStatus::no_response && member.answers_at_all &&
-                             since && last_try - since->mono >= ensemble.view->gives_up_after();
+        const auto& last_try = *member.asked->new_session.newest();
+        // Short pauses may hit each request for a session, and no `ruok`.
+        const bool is_mute =
+            reached == ProbeStatus::no_response && member.answers_at_all && since &&
+            !has_just_paused(*member.asked, last_try.answered.mono) &&
+            last_try.answered.mono - since->mono >= ensemble.view->gives_up_after();
         const bool rejects =
             reached == ProbeStatus::rejected || reached == ProbeStatus::not_allowed || is_mute;
         if (!rejects || !failed_for_two_rounds(*member.asked, now) ||
@@ -402,7 +408,9 @@ Verdicts session_unusable(const Ensemble& ensemble, Monotonic now) {
         }
         if (knows_no_quorum(*state)) return holds();
         const auto others_grant = since_others_grant(ensemble, member, now);
-        if (is_mute && !others_grant) {
+        const bool is_slow =
+            member.asked->trends.slow_intervals > 0 && is_only_slow(*member.asked, last_try);
+        if (is_mute && (!others_grant || is_slow)) {
             return unknown(fmt::format("{} grants no session in time. Perhaps the whole ensemble "
                                        "writes slowly.",
                                        node),
