@@ -486,7 +486,7 @@ std::vector<Invariant> of_metadata() {
          .summary = "Commits in the metadata store wait.",
          .phrase = "has commits that wait in the metadata store",
          .rule = rule<metadata::commits_stalled>},
-        // MySQL ends the wait for a row after 50 s. Then Druid tries again, and waits anew.
+        // If a timeout ends the wait, Druid tries again, and waits anew.
         {.id = writes_blocked,
          .severity = critical,
          .hold = 20s,

@@ -31,6 +31,11 @@ void StatementWaits::add(const Observation<DatabaseState>& seen,
     for (const auto& statement : seen.answer->waits)
         waits.push_back({statement, waits_since(statement)});
     waits_ = std::move(waits);
+    constexpr milliseconds may_time_out_after = 30s;
+    constexpr milliseconds retry_seen_within = 18s;
+    if (seen.answer->product != Product::postgresql && longest() &&
+        now - longest()->since >= may_time_out_after)
+        retry_seen_by_ = now + retry_seen_within;
 }
 
 const StatementWaits::Wait* StatementWaits::longest() const {

@@ -23,8 +23,13 @@ class StatementWaits {
     /// nullptr if nothing waits.
     const Wait* longest() const;
 
+    /// Whether a long wait has just ended, perhaps only by a timeout. MySQL ends the wait for a row
+    /// after 50 s (innodb_lock_wait_timeout). Then Druid tries again, and waits anew.
+    bool may_wait_anew(Monotonic now) const { return now < retry_seen_by_; }
+
   private:
     std::vector<Wait> waits_;
+    Monotonic retry_seen_by_ = Monotonic::min();
 };
 
 /// Remembers when Druid's user last used the primary from each host, also after the sessions of

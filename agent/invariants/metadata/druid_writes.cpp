@@ -68,7 +68,11 @@ Verdicts writes_blocked(const MetadataView& view, Monotonic now) {
     const auto evaluate = [&](const DatabaseNode& node, const DatabaseState&) {
         const auto* wait = node.waits.longest();
         const auto waited = wait ? node.state.newest()->answered.mono - wait->since : 0s;
-        if (waited < long_wait) return holds();
+        if (waited < long_wait) {
+            return node.waits.may_wait_anew(now)
+                       ? unknown("A write of Druid has stopped waiting, but perhaps by a timeout.")
+                       : holds();
+        }
         if (commits_stalled(view, now).state == State::violated)
             return unknown("Druid's writes wait for other nodes of the metadata store.");
         const auto& statement = wait->statement;

@@ -32,6 +32,27 @@ TEST_CASE("the time in which a statement has worked is no wait") {
     CHECK(verdict_at(70s) == State::violated);
 }
 
+TEST_CASE("MySQL's timeout for a locked row is no proof that writes work") {
+    Scene scene;
+    auto state = test::primary_state("pg1", 0x3000000, 1);
+    state.product = cluster::Product::mysql;
+    state.shows_waits = true;
+    state.waits = {{.session = 1, .reason = "row lock"}};
+    const auto verdict_at = [&](seconds time) {
+        for (auto& one : state.waits) one.age = static_cast<double>(time.count());
+        scene.at(time).says_database("pg1", state);
+        return invariants::metadata::writes_blocked(*scene.view().metadata, scene.now())
+            .at(0)
+            .state;
+    };
+    const auto waited = GENERATE(20s, 50s);
+    verdict_at(0s);
+    REQUIRE(verdict_at(waited) == State::violated);
+    state.waits.clear();
+    CHECK(verdict_at(waited + 12s) == (waited == 50s ? State::unknown : State::holds));
+    CHECK(verdict_at(waited + 20s) == State::holds);
+}
+
 TEST_CASE("a standby without sessions is cut off only if it can't hide behind another address") {
     Scene scene;
     auto state = test::primary_state("pg1", 0x3000000, 1);
