@@ -5,6 +5,7 @@
 #include "analysis/reported_processes.hpp"
 #include "cluster/discovery/own_names.hpp"
 #include "cluster/kubernetes/pod_nodes.hpp"
+#include "probes/druid/samples/sample_plan.hpp"
 #include "watch/discovery/discovered_processes.hpp"
 #include "watch/discovery/discovered_servers.hpp"
 #include "watch/discovery/same_hosts.hpp"
@@ -56,6 +57,9 @@ ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shar
         snapshot_ = before->snapshot_;
         renewed_at_ = before->renewed_at_;
         known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
+        const auto& [old_druid, druid] = std::tie(before->setup_.druid, setup_.druid);
+        if (old_druid && old_druid->samples && druid && druid->samples)
+            druid->samples->take_samples_of(*old_druid->samples);
     }
     known_->record_into(shared_.recorded);
     // The recording repeats the last list in each new file, so it must learn of this one.

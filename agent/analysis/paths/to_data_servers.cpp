@@ -2,6 +2,7 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
+#include "analysis/leader_routes.hpp"
 #include "cluster/samples/sampling.hpp"
 
 namespace druidwatch::analysis {
@@ -38,20 +39,66 @@ Target::State state_of_server(const Facts& facts, const std::string& server,
     return path.has_timed_out() && node->was_busy_at > facts.now - 1min ? busy : works;
 }
 
+/// Whether masters or Routers answer, but show no leader of any role. Then ZooKeeper may have no
+/// quorum, and without a quorum it ends no session.
+bool do_elections_fail(const Facts& facts) {
+    bool lacks_leader = std::ranges::any_of(facts.druid().masters, [&](const auto& master) {
+        return facts.status_of(master).status == Status::answers;
+    });
+    for (const auto role : cluster::both_roles) {
+        if (facts.druid().is_led(role, facts.now) ||
+            reached_leader_since(facts.view, role, Epoch(), facts.now))
+            return false;
+        // A Router also fails if the watched masters are lost.
+        lacks_leader |=
+            !facts.druid().has(role) && !none_reaches_leader(facts.view, role, facts.now).empty();
+    }
+    return lacks_leader;
+}
+
+/// When the announcement of this Historical has ended; nullopt if Brokers may still use it.
+std::optional<Monotonic> end_of_announcement(const Facts& facts, const Historical& node) {
+    const auto& druid = facts.druid();
+    // DNS drops the pod of a lost worker, but Druid goes on using that pod.
+    const bool is_only_in_dns = !facts.view.zookeeper && node.service.empty();
+    // With a static file, the time is not known.
+    if (facts.has_left(node) && !is_only_in_dns)
+        return node.unannounced_since.value_or(facts.now - 15s);
+    const bool has_list =
+        facts.view.zookeeper || druid.is_led(cluster::Role::coordinator, facts.now);
+    const auto silent_since = node.ready.failing_since();
+    if (has_list || !silent_since || node.ready.timeline().was_accepted_while_silent() ||
+        druid.discovery_type() == "k8s" || do_elections_fail(facts))
+        return {};
+    const auto session_ends = *silent_since + session_timeout(facts.view);
+    return session_ends <= facts.now ? std::optional(session_ends) : std::nullopt;
+}
+
+/// Whether a query has gone on hanging while this Historical restarted on a host that answers. The
+/// end of a process closes its connections, so the query waits for something else, such as a cut.
+bool outlasts_restart(const FailedPath& path, const Historical& node, Monotonic now) {
+    constexpr milliseconds restarts_within = 30s;
+    const auto& timeline = node.ready.timeline();
+    const bool still_hangs = path.has_timed_out() && now - path.last.answered.mono < 15s;
+    return still_hangs && timeline.since_silence().contains(path.since.mono) &&
+           !timeline.since_restart().contains(path.last) &&
+           now - timeline.failing_since().value_or(now) < restarts_within;
+}
+
 /// Since a suspect has last left the cluster or come back. An older query says nothing about new
 /// queries, even if it still hangs.
 Epoch since_suspects_changed(const Facts& facts, const FailedPath& path) {
     const auto& druid = facts.druid();
     Epoch epoch;
     for (const auto& name : path.suspects) {
+        const auto* node = historical_called(druid, name);
+        if (node && outlasts_restart(path, *node, facts.now)) continue;
         if (const auto server = druid.data->servers.find(name); server != druid.data->servers.end())
             epoch = epoch & Epoch(server->second.listing_changed_at);
-        const auto* node = historical_called(druid, name);
-        // With a static file, the time is not known. A Broker that still uses the node fails new
-        // queries.
-        if (node && facts.has_left(*node))
-            epoch = epoch & Epoch(node->unannounced_since.value_or(facts.now - 15s));
-        if (node) epoch = epoch & node->ready.timeline().of_last_process();
+        // A Broker that still uses the node fails new queries.
+        if (node)
+            epoch = epoch & Epoch(end_of_announcement(facts, *node)) &
+                    node->ready.timeline().of_last_process();
     }
     return epoch;
 }

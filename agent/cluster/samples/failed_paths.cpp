@@ -16,7 +16,15 @@ void FailedPaths::add(const Observation<SampleRound>& round, milliseconds stale_
     std::erase_if(all, [&](const FailedPath& path) {
         return round.answered.mono - path.last.answered.mono > stale_after;
     });
-    if (!round.answer) return;
+    if (!round.answer) {
+        // After a reload, the probe knows only that a query still hangs, and when it was sent.
+        for (auto& path : all) {
+            if (round.answer.error().reason == Reason::timed_out &&
+                round.asked.mono == path.last.asked.mono)
+                path.last.answered = round.answered;
+        }
+        return;
+    }
     for (const auto& query : round.answer->queries) {
         if (query.outcome == answered || query.outcome == no_segments)
             add_success(query, round.asked.mono);

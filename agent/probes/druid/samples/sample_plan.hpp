@@ -23,6 +23,8 @@ class SamplePlan {
     std::shared_ptr<const WantedSamples> begin_search();
     cluster::SampleCoverage end_search(const cluster::Broker& broker, const WantedSamples& wanted,
                                        const SampleSearch& search, Monotonic began, Monotonic now);
+    /// For a reload. While queries hang, the gate allows no search, so the old samples must serve.
+    void take_samples_of(const SamplePlan& before) { samples_ = before.samples_; }
     /// A sample was moved, compacted or dropped.
     void note_missing_sample() { is_outdated_ = true; }
 
