@@ -12,9 +12,7 @@ void Chat::take(std::string_view body, Time now) {
     const auto& word = first_words_.emplace_back(text.substr(2, text.find(']') - 2));
     if (text.contains("The incident began"))
         has_open_incident_ = word == "FIRING" || word == "UPDATE";
-    // Messages follow the agent's knowledge once a second.
-    if (word == "RESOLVED" && !text.contains("] druidwatch:") && now - whole_at_ > 1500ms)
-        report_.complain(now, "the chat gets an all-clear while a part is broken");
+    if (word == "RESOLVED" && !text.contains("] druidwatch:")) all_clear_at_ = now;
 }
 
 void Chat::step(const watch::ClusterSnapshot* seen, Time now) {
@@ -24,6 +22,9 @@ void Chat::step(const watch::ClusterSnapshot* seen, Time now) {
     };
     if (!seen || std::ranges::count(seen->recorded_states(), history::PartState::broken) == 0)
         whole_at_ = now;
+    // Messages follow the agent's knowledge once a second.
+    if (const auto sent = std::exchange(all_clear_at_, {}); sent && *sent - whole_at_ > 1500ms)
+        report_.complain(now, "the chat gets an all-clear while a part is broken");
     if (!seen || has_open_incident_ || none_of(seen->alerts, pages)) told_at_ = now;
     // An alert waits up to 30 s for a pending cause.
     if (now - told_at_ > 38s) report_.complain(now, "the chat is not told of a critical fault");

@@ -22,6 +22,8 @@ class Chat {
     Report& report_;
     std::vector<std::string> first_words_;
     bool has_open_incident_ = false;
+    /// The next step judges it, because the part may have been repaired since the last step.
+    std::optional<Time> all_clear_at_;
     Time whole_at_{0};  ///< when no part was broken last
     Time told_at_{0};   ///< when no critical fault was untold last
 };

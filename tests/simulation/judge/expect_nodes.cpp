@@ -59,13 +59,17 @@ void expect_of_host(Expectations& alerts, const Server& server) {
         });
     });
     if (setup.is_on_kubernetes && !setup.watches_pods()) return;  // no address shows the machine
-    alerts.must(alert, setup.watches_pods() ? 70s : setup.session_timeout + 30s,
-                {.about = neighbours,
-                 .witnesses = other_members + world.all(Kind::api_server),
-                 .needs_past = true,
-                 .needs_quorum = !setup.watches_pods(),
-                 .has_witness = setup.watches_zookeeper() || setup.watches_pods()},
-                [=] { return all_of(neighbours, &Server::is_host_gone); });
+    // Neither `srvr` nor a MySQL primary tells that a node is lost.
+    const bool is_loss_told = !setup.allows_only_srvr || setup.store != Store::mysql ||
+                              any_of(neighbours, &Server::is_of_druid);
+    alerts.must(
+        alert, setup.watches_pods() ? 70s : setup.session_timeout + 30s,
+        {.about = neighbours,
+         .witnesses = other_members + world.all(Kind::api_server),
+         .needs_past = true,
+         .needs_quorum = !setup.watches_pods(),
+         .has_witness = (setup.watches_zookeeper() && is_loss_told) || setup.watches_pods()},
+        [=] { return all_of(neighbours, &Server::is_host_gone); });
 }
 
 void expect_of_data(Expectations& alerts) {
@@ -83,6 +87,13 @@ void expect_of_data(Expectations& alerts) {
                            druid.election(Role::coordinator).leader();
                 });
     alerts.may("historical SegmentsUnavailable", [&] { return !is_data_whole(world); });
+    // The newest segment of a stream has one replica, and a Historical that hangs may have it.
+    alerts.may("historical SegmentsUnavailable", [&, &past = alerts.past] {
+        return druid.segments.is_streaming && !past.has_seen_whole() &&
+               any_of(druid.all(Kind::historical), [](const Process& one) {
+                   return one.is_announced && one.server.is_silent();
+               });
+    });
     alerts.must("historical SegmentsUnderReplicated", 18min, by_count,
                 [&, listed] { return druid.segments.lack_copies(listed()); });
     alerts.must("coordinator SegmentsUnavailable", 20min, by_count,

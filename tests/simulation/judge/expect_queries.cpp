@@ -163,8 +163,12 @@ void expect_of_samples(Expectations& alerts) {
     const auto fails = [&](const Process& broker) {
         return broker.serves() && fails_wide_queries(world, broker);
     };
-    const auto fails_always = [=](const Process& broker) {
-        return fails(broker) && none_of(historicals, &Server::has_partial_fault);
+    const auto fails_always = [=, &druid = world.druid](const Process& broker) {
+        // When the quorum returns, a Broker may learn of a lost Historical just after the agent.
+        const bool catches_up =
+            broker.server.is_sound() &&
+            broker.historicals != druid.those_that(Kind::historical, &Process::is_announced);
+        return fails(broker) && !catches_up && none_of(historicals, &Server::has_partial_fault);
     };
     alerts.must("broker DataQueriesFail", 2min,
                 {.about = servers + historicals, .needs_past = true},
@@ -268,13 +272,19 @@ void expect_of_router(Expectations& alerts, const Process& router) {
     alerts.may("router NoBrokerRoute " + server.name,
                [&] { return !answers_queries(world, server) || has_broken_broker(druid, router); });
     if (!world.setup.has_management_proxy) return;
+    const auto lacks_leader = [&] {
+        return any_of(druid.elections(),
+                      [](const Election& one) { return !one.holder() || !one.holder()->leads(); });
+    };
     alerts.must("router NoLeaderRoute " + server.name, world.setup.session_timeout + 1min,
                 {.witnesses = {&router.server}, .needs_past = true, .needs_blocking_request = true},
-                [&] {
-                    return any_of(druid.elections(), [](const Election& one) {
-                        return !one.holder() || !one.holder()->leads();
-                    });
+                [&, lacks_leader] {
+                    // If masters fail again and again, one alert tells of all their failures.
+                    return lacks_leader() &&
+                           none_of(world.all(Kind::master) + world.all(Kind::overlord),
+                                   &Server::has_partial_fault);
                 });
+    alerts.may("router NoLeaderRoute " + server.name, lacks_leader);
 }
 
 void expect_of_routers(Expectations& alerts) {

@@ -74,7 +74,8 @@ void Loss::step(Time now, double share, bool is_by_chance) {
     const bool is_series = rises_.size() >= 3 && now - rises_.end()[-3] <= 5min;
     const bool is_share = share < 1 && (is_by_chance || mean_of_last(30s) >= 0.6);
     if (is_series || is_share || (share < 1 && mean_of_last(1min) >= 0.25)) often_at = now;
-    if ((is_series && mean_of_last(20s) >= 0.4) || (is_share && share >= 0.4)) mostly_at = now;
+    const bool is_heavy = mean_of_last(20s) >= 0.4 || mean_of_last(2min) >= 0.5;
+    if ((is_series && is_heavy) || (is_share && share >= 0.4)) mostly_at = now;
 }
 
 double Loss::mean_of_last(milliseconds span) const {

@@ -24,7 +24,8 @@ std::string group_of(const alerting::Alert& alert) {
 /// A lost host may have had the only Router, the only copy of a segment, the primary, the only
 /// master, and a member without which there is no quorum. None of these outages is the cause of
 /// another one.
-Tier outage_of(Tier tier, const Setup& setup) {
+Tier outage_of(Tier tier, const Setup& setup, bool is_lost_host) {
+    if (tier == Tier::router && is_lost_host && setup.count(Kind::router) == 1) return tier;
     if (tier == Tier::router || tier == Tier::balancer || tier == Tier::broker) return Tier::broker;
     const bool is_of_masters =
         tier == Tier::master || tier == Tier::coordinator || tier == Tier::overlord;
@@ -48,7 +49,8 @@ void Notifications::check_page(const std::string& name, const Alertmanager::Aler
     // Alertmanager also holds it back if only the other agent has proved the cause.
     if (setup_.has_second_agent && is_inhibited(alert, now)) return;
     const auto& [first, paged_at] =
-        pages_.try_emplace(outage_of(alert.key.tier, setup_), name, now).first->second;
+        pages_.try_emplace(outage_of(alert.key.tier, setup_, is_lost_host_), name, now)
+            .first->second;
     const bool is_same_page =
         group_of(alerts_.at(first)) == group_of(alert) && now - paged_at <= first_page_after;
     const bool is_new = paged_.insert(name).second;
@@ -57,7 +59,10 @@ void Notifications::check_page(const std::string& name, const Alertmanager::Aler
 
 void Notifications::note_second(const std::string& second, const std::string& first, Time now) {
     const bool sees_causes = setup_.watches_zookeeper() == setup_.has_zookeeper() &&
-                             setup_.watches_pods() == setup_.is_on_kubernetes;
+                             setup_.watches_pods() == setup_.is_on_kubernetes &&
+                             (setup_.watches(Kind::broker) || second != "broker NoneServing") &&
+                             (setup_.watches(Kind::master) || !second.ends_with("NoLeader") ||
+                              !first.ends_with("NoLeader"));
     if (!sees_causes) return report_.excuse(now, second, Allowance::unwatched_cause);
     report_.complain(now, fmt::format("a second message: {}, after {}", second, first));
 }
