@@ -13,10 +13,20 @@ using cluster::ProbeStatus;
 using cluster::Role;
 using cluster::Router;
 
+/// Whether the Router passes its health check, and has not answered that check with an error
+/// lately. Otherwise its errors say nothing about the leader.
+bool is_reliable(const ClusterView& view, const Router& router, Monotonic now) {
+    const auto* window =
+        view.recent_failures.window(Tier::router, router.node, cluster::Signal::liveness);
+    const bool has_own_errors = window && window->last_failure().http_status != 0 &&
+                                now - window->last_failed_at().mono < 20s;
+    return router.healthy.current(now) && !has_own_errors;
+}
+
 /// Whether the Router says that it has no way to the leader, or waits for the leader in vain while
 /// it answers other checks.
 bool fails_to_reach(const ClusterView& view, const Router& router, Role role, Monotonic now) {
-    if (!router.healthy.current(now)) return false;
+    if (!is_reliable(view, router, now)) return false;
     const auto& history = router.routed_leader[static_cast<std::size_t>(role)];
     auto epoch = router.healthy.timeline().since_silence();
     // After a failover, the request still waits for the old leader.

@@ -203,7 +203,13 @@ bool is_host_lost(const Facts& facts, const std::string& node) {
         count(view.druid->brokers);
     }
     if (has_witness_of_members(facts)) count(view.zookeeper->members);
-    return lost > 0 && lost == neighbours;
+    // Some clusters have no witness for Historicals, so a silent Historical refutes nothing.
+    const bool has_lost_historical =
+        view.druid && std::ranges::any_of(view.druid->historicals, [&](const auto& other) {
+            return facts.is_down(other) && is_neighbour(other.node) &&
+                   !has_ended_normally(view, other);
+        });
+    return (lost > 0 || has_lost_historical) && lost == neighbours;
 }
 
 std::map<std::string, LostHost> lost_hosts(const Facts& facts) {

@@ -84,14 +84,17 @@ Verdicts not_announced(const Facts& facts, Tier tier) {
             (!node.ready.current(facts.now) || (node.was_announced && node.unannounced_since)))
             return unknown(fmt::format("It is not known whether {} is announced.", node.node));
         if (std::ranges::count(unannounced, &node) == 0) return holds();
-        return violated(
+        const auto& list = *last_reported_processes(facts.view);
+        auto verdict = violated(
             fmt::format("{} {} answers, but is not announced any more. {}",
                         is_broker ? "Broker" : "Historical", node.node,
                         is_broker ? "Routers don't use it, and it may not learn of new segments."
                                   : "Brokers don't use its segments."),
             {said(node.node, *node.ready.newest(), "readiness: 200"),
-             said("announcements", *last_reported_processes(facts.view),
-                  node.node + " is not among them")});
+             said("announcements", list, node.node + " is not among them")});
+        // ZooKeeper tells of a change at once, but the Coordinator's list may be 30 s old.
+        if (!facts.view.zookeeper) verdict.last_proof = list.answered.mono;
+        return verdict;
     };
     return is_broker ? evaluate_each(facts.druid().brokers, evaluate)
                      : evaluate_each(facts.druid().historicals, evaluate);

@@ -38,6 +38,10 @@ class ReportedFaults {
              {cluster::whole_ensemble, cluster::KubernetesView::node, std::string("cluster")}) {
             if (nodes.contains(list)) tiers_.insert(Tier::master);
         }
+        // A master that was removed has no NodeDown. NoStandby tells if too few are left.
+        const auto was_removed = [&](const auto& one) { return has_ended_normally(view, one); };
+        if (view.druid && std::ranges::any_of(view.druid->masters, was_removed))
+            tiers_.insert(Tier::master);
         if (nodes.empty()) return;
         for_each_history(view, [&](const cluster::CheckId& asked, const auto&) {
             if (nodes.contains(asked.node))

@@ -87,10 +87,14 @@ bool is_lost_only_here(const Facts& facts, Tier tier, const std::string& node) {
     const auto* window = facts.view.recent_failures.window(tier, node, Signal::liveness);
     if (!window || window->last_failure().http_status != 0) return false;
     const auto rate = window->rate(facts.now, recent_span);
-    // The peer is asked every five seconds, and may miss short restarts.
-    if (rate.runs == 0 || (rate.restarts > 0 && rate.share < 0.2)) return false;
-    // An agent that has started during the fault has no earlier reports.
-    const auto since = std::max(rate.first_failure, facts.now - 30s);
+    // The peer is asked every five seconds, and may miss short restarts. It may also miss short
+    // pauses of a ZooKeeper member, which gets `ruok` only every ten seconds.
+    const bool may_be_missed = rate.restarts > 0 || tier == Tier::zookeeper;
+    if (rate.runs == 0 || (may_be_missed && rate.share < 0.2)) return false;
+    // The reports must cover the whole fault, because a few reports may miss each pause. An agent
+    // that has started during the fault gets its first report a little later.
+    const auto since = std::clamp(facts.now - 30s, rate.first_failure,
+                                  rate.first_failure + cluster::PeerObservation::fresh_for);
     bool is_reached = false;
     for_each_node(facts.view, [&](const auto& one) {
         const auto& by_peer = one.peer_observation;

@@ -234,8 +234,10 @@ bool MetadataView::record(std::size_t index, Observation<DatabaseState> observat
         if (state.writable) note_primary(node, observation);
         node.waits.add(observation, node.state.last_answer());
         if (state.writable) activity.add(observation, node.state.last_answer());
-        // The reads of a standby may have fallen into the outage.
-        if (state.writable && node.state.failing_since()) activity.resumed_at = now;
+        // The reads of a standby master may have fallen into the outage or the failover.
+        const auto* previous = node.state.newest();
+        if (state.writable && previous && (!previous->answer || !previous->answer->writable))
+            activity.resumed_at = now;
         if (state.standby && primary(now)) node.lag = lag_of(state, now);
     }
     note_interruption(node, observation);

@@ -55,13 +55,13 @@ std::vector<Measure> measures_of(const ProviderGroups& groups, const OutcomeWind
 }
 
 Intermittence fault_of_service(Intermittence before, const std::vector<Measure>& measures,
-                               bool is_firing, Monotonic now) {
+                               bool has_paged, Monotonic now) {
     auto found = Intermittence::none;
     for (const auto& [windows, is_refuted] : measures) {
         if (before == Intermittence::confirmed && still_fails_mostly(windows, now)) return before;
         if (is_refuted) continue;
-        // The rule has paged already. To keep that page needs less proof than to send it.
-        if (is_firing && seems_to_fail_mostly(windows, now)) return Intermittence::confirmed;
+        // To keep a page, or to add to it, needs less proof than to send it.
+        if (has_paged && seems_to_fail_mostly(windows, now)) return Intermittence::confirmed;
         found = std::max(found, fails_mostly(windows, now));
     }
     return found;
@@ -89,14 +89,22 @@ class FaultFollower {
     /// The services that may be broken, without a proof.
     const std::vector<InvariantId>& in_doubt() const { return in_doubt_; }
 
-    void follow_service(const Invariant& row, const std::string& node) {
+    void follow_service(const Invariant& row, const Verdict& verdict) {
+        const auto& node = verdict.node;
         auto& service = recent_.services[{row.id.tier, row.id.name, node}];
         const auto groups = row.providers(facts_, row.id.tier, node);
         const bool is_firing = is_firing_(row.id, node) || does_a_symptom_page(row, groups);
-        // An outage that was reported and repaired is no part of the next fault.
-        if (std::exchange(service.was_firing, is_firing) && !is_firing) service.outages = {};
+        // An outage that was reported and repaired is no part of the next fault. A break of some
+        // seconds may resolve the alert, but is no repair.
+        const bool may_go_on = service.was_firing && service.outages &&
+                               facts_.now - service.outages->last_failed_at().mono < 10s;
+        if (std::exchange(service.was_firing, is_firing || may_go_on) && !service.was_firing)
+            service.outages = {};
         const auto measures = measures_of(groups, service.outages.get(), facts_);
-        service.fault = fault_of_service(service.fault, measures, is_firing, facts_.now);
+        // While the rule is violated, it keeps its page by itself.
+        const bool has_paged = is_firing_(row.id, node) ? verdict.state != State::violated
+                                                        : is_firing || does_a_role_page(row);
+        service.fault = fault_of_service(service.fault, measures, has_paged, facts_.now);
         if (symptoms_.contains(row.id) && !is_firing) {
             service.fault = Intermittence::none;
             return;
@@ -172,6 +180,16 @@ class FaultFollower {
                                    [&](InvariantId id) { return is_firing_(id, name); });
     }
 
+    /// Whether `row` is about the masters, and the leader of a role is known to fail most of the
+    /// time. Alertmanager joins these alerts into one notification only if they fire together.
+    bool does_a_role_page(const Invariant& row) const {
+        return cluster::tier_of_process(row.id.tier) == Tier::master &&
+               std::ranges::any_of(recent_.services, [](const auto& one) {
+                   return cluster::tier_of_process(std::get<Tier>(one.first)) == Tier::master &&
+                          one.second.fault == Intermittence::confirmed;
+               });
+    }
+
     bool does_a_symptom_page(const Invariant& row, const ProviderGroups& groups) const {
         if (groups.empty()) return false;
         return std::ranges::any_of(row.symptoms, [&](InvariantId id) {
@@ -199,7 +217,7 @@ std::vector<InvariantId> follow_intermittent_faults(RecentFailures& recent, cons
         if (!row->providers) continue;
         for (const auto& verdict : verdicts) {
             add_outage(recent, row->id, verdict, facts);
-            if (!recent.empty()) follower.follow_service(*row, verdict.node);
+            if (!recent.empty()) follower.follow_service(*row, verdict);
         }
     }
     for (const auto& [row, verdicts] : drafts) {

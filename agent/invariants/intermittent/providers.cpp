@@ -57,6 +57,15 @@ bool is_always_reached_by(const cluster::ObservationHistory<T>& other_way, const
            (failures.empty() || facts.now - failures.front().last.mono > recent_span);
 }
 
+/// Whether the request after an error always passes. A load balancer takes its Brokers in turn, so
+/// then only one of several Brokers fails. The agent's requests for the readiness take turns, too.
+/// So each second query of the agent may meet that Broker, however many Brokers there are.
+bool fails_in_turns(const cluster::OutcomeWindow& window, Monotonic now) {
+    const auto rate = window.rate(now, 1min);
+    return window.last_failure().http_status != 0 && rate.runs >= 4 &&
+           rate.repeated_failures <= rate.runs;
+}
+
 bool does_an_entry_point_work(const Facts& facts) {
     const auto works = [&](const auto& one) {
         return works_steadily(facts, one.kind.tier, one.node, one.query) &&
@@ -136,6 +145,7 @@ ProviderGroups proxies(const Facts& facts, Tier tier, const std::string& node) {
         const auto* failures = facts.view.recent_failures.of(tier, name);
         return failures && std::ranges::any_of(failures->windows, [&](const auto& one) {
                    const auto& window = *one.second;
+                   if (tier == Tier::balancer && fails_in_turns(window, facts.now)) return false;
                    const bool needs_no_broker =
                        one.first == std::pair(Tier::router, Signal::liveness);
                    return window.rate(facts.now, 20s).runs > 0 &&

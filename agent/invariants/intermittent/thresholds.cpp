@@ -129,6 +129,8 @@ Intermittence fails_often(const OutcomeWindow& window, Monotonic since, Monotoni
     constexpr int least_failures = 7;      // if 1 % of the queries fail, so many are very unlikely
     auto found = Intermittence::none;
     if (now - window.last_failed_at().mono > failed_lately) return found;
+    // A new outage does not continue a series that has ended minutes ago.
+    if (window.rate(now, 3min).runs < 2) return found;
     for (const auto span : spans) {
         const auto rate = window.rate(now, std::min<Monotonic::duration>(span, now - since));
         const int least_runs = span <= 3min ? 4 : 5;

@@ -11,7 +11,10 @@ HttpProbe::HttpProbe(ProbeContext context, std::shared_ptr<Dependencies> depende
 
 Poller& HttpProbe::poll(const cluster::CheckInfo& check, Poller::Ask ask) {
     auto& poller = ask_every(check, std::move(ask));
-    if (check.is_liveness) liveness_pollers_.push_back(&poller);
+    if (check.is_liveness) {
+        liveness_pollers_.push_back(&poller);
+        interval_after_pause_ = std::max<milliseconds>(1s, interval_of(check).fast / 2);
+    }
     if (check.may_block()) blocking_pollers_.push_back(&poller);
     return poller;
 }
@@ -30,7 +33,16 @@ net::Task<Passage> HttpProbe::send(cluster::CheckRequest what, milliseconds with
     auto went = co_await gate_->send(dependencies_->caller, what, std::move(options));
     if (!went && is_about_node(went.error())) look_at_gate_later();
     if (went && next_look_ && !what.needs_login) look_at_gate();
+    if (went && !what.needs_login) watch_for_pauses(went->response, went->answered.mono);
     co_return went;
+}
+
+/// A check every 5 s misses most pauses of 5 s. So a node that answers again after a timeout is
+/// asked more often for a while.
+void HttpProbe::watch_for_pauses(const Result<net::HttpResponse>& response, Monotonic now) {
+    if (!response && response.error().reason == Reason::timed_out) may_pause_until_ = now + 2min;
+    if (!response || now >= may_pause_until_ || loop().is_overloaded()) return;
+    for (auto* poller : liveness_pollers_) poller->ask_again_within(interval_after_pause_);
 }
 
 void HttpProbe::look_at_gate() {

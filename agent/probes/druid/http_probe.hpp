@@ -103,6 +103,7 @@ class HttpProbe : public Probe {
     void on_start() override;
     void on_stop() override;
     bool keeps_connections() const { return dependencies_->caller.sender == Sender::poll; }
+    void watch_for_pauses(const Result<net::HttpResponse>& response, Monotonic now);
     void look_at_gate();
     void look_at_gate_later();
 
@@ -111,6 +112,8 @@ class HttpProbe : public Probe {
     bool is_proxy_;
     milliseconds blocking_interval_{};       ///< of its first check that may block
     std::unique_ptr<net::Timer> next_look_;  ///< set while a refused check waits for the gate
+    milliseconds interval_after_pause_{};    ///< of the liveness checks
+    Monotonic may_pause_until_{};
     std::vector<Poller*> liveness_pollers_;
     std::vector<Poller*> blocking_pollers_;
 };
