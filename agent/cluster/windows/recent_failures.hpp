@@ -36,7 +36,7 @@ struct ServiceFailures {
     CopyOnWrite<OutcomeWindow> outages;  ///< empty if only its nodes have failed
 
     Intermittence fault = Intermittence::none;
-    bool was_firing = false;  ///< its alert, at the last evaluation
+    bool was_firing = false;  ///< its alert, at the last evaluation or before a short break
 };
 
 /// What has failed in a cluster in the last minutes. Answers fill the windows, and
