@@ -58,6 +58,7 @@ class Firewall:
         try:
             yield
         finally:
-            counters = _run("iptables", "--list", "INPUT", "--zero", "--numeric", "--verbose", "--exact")
+            counters = _run("iptables", "--list", "INPUT", "--numeric", "--verbose", "--exact")
+            _run("iptables", "--zero", "INPUT")  # the iptables of Debian 13 refuses both in one command
             self.stopped_packets += sum(int(words[0]) for words in map(str.split, counters.splitlines()) if words[0].isdigit())
             _change(f"-D INPUT {rule}" for rule in rules)
