@@ -27,6 +27,10 @@ STARTS = 3  # how often a process is started that ends during its start
 # test_druid_setups.py also leaves the session at its default.
 SESSION_TIMEOUT_MS = 6000
 
+# Druid chooses its code by the number of processors. For example, a Broker merges results in parallel only with three or more.
+# So each JVM sees as many as a small server of production has, on any machine.
+PROCESSORS = "-XX:ActiveProcessorCount=8"
+
 # Druid uses internal parts of the JDK. Java 17 allows that only with these options.
 JAVA_DOORS = [
     *(f"--add-exports=java.base/jdk.internal.{package}=ALL-UNNAMED" for package in ("misc", "ref")),
@@ -97,7 +101,7 @@ class Druid(Server):
 
     def command(self):
         jars = druid_classpath(self.release)
-        return ["java", *self.options, *self.host_options, *class_archives.java_options(self.role, jars),
+        return ["java", PROCESSORS, *self.options, *self.host_options, *class_archives.java_options(self.role, jars),
                 f"-Xmx{self.heap}", "-Xms64m", "-Xss512k", "-XX:-UsePerfData",
                 "-XX:MaxDirectMemorySize=200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", *JAVA_DOORS,
                 "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8", f"-Djava.io.tmpdir={self.folder}/tmp",
