@@ -197,7 +197,7 @@ class Process:
     def _about_segments(self, path, body):
         if self.kind == "broker" and path.startswith(SOURCES):
             return plain(200, json.dumps(self._timeline().describe(path)))
-        if path.rstrip("/") != QUERY or '"segments"' not in body:
+        if path.rstrip("/") != QUERY or '"timeseries"' not in body:
             return None
         if self.kind != "broker":
             return plain(200, json.dumps(self._timeline().at_historical(json.loads(body), self.url.partition("//")[2])))

@@ -1,4 +1,4 @@
-"""The segments of a stand-in for Druid, and the answers to the agent's sample queries. The answers have the form of Druid 33."""
+"""The segments of a stand-in for Druid, and the answers to the agent's timeseries queries. The answers have the form of Druid 33."""
 import functools
 import random
 from collections.abc import Collection, Iterator
@@ -71,9 +71,16 @@ class Timeline:
     def at_historical(self, query: Json, node: str) -> list[Json]:
         return _result(query, [row for holders, row in self._slices(query) if node in holders])
 
+    def _segments(self, intervals: Json | list[str]) -> list[Json]:
+        """A sample query names its segments. A user's query names intervals, and so reaches each segment in them."""
+        if isinstance(intervals, dict) and intervals["type"] == "segments":
+            return list(intervals["segments"])
+        return [{"itvl": interval, "ver": VERSION, "part": partition}
+                for interval in (intervals["intervals"] if isinstance(intervals, dict) else intervals) for partition in self._partitions]
+
     def _slices(self, query: Json) -> Iterator[tuple[list[str], Json]]:
         """The Historicals and the result of each slice whose segment exists."""
-        for one in query["intervals"]["segments"]:
+        for one in self._segments(query["intervals"]):
             for hour, start, _ in _chunks(one["itvl"]):
                 if query["dataSource"] in self.sources and one["ver"] == VERSION and one["part"] in self._partitions:
                     chunk = _text(START + hour * HOUR), _text(START + (hour + 1) * HOUR)
@@ -83,7 +90,7 @@ class Timeline:
 
 
 def _result(query: Json, by_segment: list[Json]) -> list[Json]:
-    return by_segment if query["context"].get("bySegment") else [row["result"]["results"][0] for row in by_segment[:1]]
+    return by_segment if query.get("context", {}).get("bySegment") else [row["result"]["results"][0] for row in by_segment[:1]]
 
 
 timeline_of = functools.cache(Timeline)
