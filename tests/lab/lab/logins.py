@@ -50,6 +50,7 @@ class Logins:
         self.cluster = cluster
         self._addresses = [f"127.0.0.1:{server.port}" for server in (*cluster.druids, cluster.balancer)]
         ask.default_headers |= dict.fromkeys(self._addresses, login("admin"))
+        self._context = cluster.tls and cluster.tls.context
         jars = security_jars()
         for druid in cluster.druids:
             druid.more_jars = jars
@@ -66,22 +67,26 @@ class Logins:
         """`basic_auth` for the agent's configuration."""
         return {"username": user, "password_file": str(password_file(self.cluster.root, PASSWORD, "druid.password"))}
 
-    def allow(self, *rights: Right, user: str = MONITOR) -> None:
+    def grant(self, *rights: Right, user: str = MONITOR) -> None:
         """Gives the user exactly these rights. A new user is made with the requests of the manual."""
-        if user not in ask.get(f"{self.cluster.leader().url}{USERS}/users", timeout=30).json:
+        if user not in ask.get(f"{self.cluster.leader().url}{USERS}/users", timeout=30, context=self._context).json:
             self._post(f"{USERS}/users/{user}")
             self._post(f"{USERS}/users/{user}/credentials", {"password": PASSWORD})
             for path in (f"users/{user}", f"roles/{user}", f"users/{user}/roles/{user}"):
                 self._post(f"{RIGHTS}/{path}")
         self._post(f"{RIGHTS}/roles/{user}/permissions",
                    [{"resource": {"name": right.name, "type": right.type}, "action": right.action} for right in rights])
+
+    def allow(self, *rights: Right, user: str = MONITOR) -> None:
+        """Does the same, and waits until each process knows this change and all earlier ones."""
+        self.grant(*rights, user=user)
         wait.let_pass(2 * POLL_SECONDS)  # no request shows all rights that a process knows
         expected = [200 if right in rights else 403 for right in (READ_STATE, READ_CONFIG)]
         for druid in self.cluster.druids:
-            wait.for_server(lambda: [ask.get(druid.url + path, headers=login(user)).status
+            wait.for_server(lambda: [ask.get(druid.url + path, headers=login(user), context=self._context).status
                                      for path in ("/status", "/status/properties")] == expected, f"{druid.name} knows {user}", poll=0.5)
 
     def _post(self, path: str, document: object = None) -> None:
-        answer = ask.post(self.cluster.leader().url + path, document, timeout=30)
+        answer = ask.post(self.cluster.leader().url + path, document, timeout=30, context=self._context)
         if answer.status != 200:
             raise RuntimeError(f"{path}: HTTP {answer.status}: {answer.text}")
