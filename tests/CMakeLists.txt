@@ -139,7 +139,7 @@ set(measure_time detection start)
 # libfaketime, which certificates needs.
 set(measure_cpu certificates footprint own_troubles)
 # Two cores are enough for one test of each of these lists at a time. They begin first, because they take longest together.
-set(start_many_jvms bad_targets dashboards druid_audit druid_tls zookeeper_closed zookeeper_remedies)
+set(start_many_jvms bad_targets dashboards druid_audit druid_tls healthy zookeeper_closed zookeeper_remedies)
 set(start_many_databases database_logins failover_managers galera managed_mysql mariadb postgresql_standbys postgresql_traps writes)
 
 file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS integration/test_*.py)

@@ -8,10 +8,10 @@ import standin_programs
 
 SCRIPT = Path(__file__).resolve().parents[2] / "scripts" / "test"
 
-# ctest notes each test that it runs, and fails for the one that FAILS names.
+# ctest notes each test that it runs, and python3 each seed. They fail for the one that FAILS names.
 PROGRAMS = {
     "cmake": "true",
-    "python3": "true",
+    "python3": """[[ $2 != lab.healthy ]] || echo "healthy ${*:5}" | tee -a "$MACHINE/ran" | grep -qv "${FAILS:-nothing}" """,
     "ctest": """[[ ${!#} != -N ]] || exec printf '  Test #%s\\n' '9: extended_one' '10: extended_two'
                 mkdir -p "$2/Testing/Temporary"; touch "$2/Testing/Temporary/LastTest.log"
                 echo "$*" | grep -oE 'extended_[a-z]+|tsan' | tee -a "$MACHINE/ran" | grep -qv "${FAILS:-nothing}" """,
@@ -50,6 +50,15 @@ class ReleaseParts(unittest.TestCase):
     def test_a_named_part_runs_again_and_its_failure_counts(self):
         self.run_script("--release")
         self.assertEqual(self.run_script("--release", "tsan", fails="tsan"), (1, ["tsan"], ["extended"]))
+
+    def test_single_seeds_can_fail_their_part_but_not_pass_it(self):
+        script = self.tree / "scripts/test"
+        script.write_text(script.read_text().replace("(extended tsan)", "(healthy)"))
+        self.assertEqual(self.run_script("--release", "healthy", "3", "7"), (0, ["healthy", "3", "7"], []))
+        self.assertEqual(self.run_script("--passed"), (1, [], []))
+        self.assertEqual(self.run_script("--release", "healthy"), (0, ["healthy"], ["healthy"]))
+        self.assertEqual(self.run_script("--release", "healthy", "7", fails="7"), (1, ["healthy", "7"], []))
+        self.assertEqual(self.run_script("--passed"), (1, [], []))
 
     def test_nothing_has_passed_after_a_change(self):
         self.run_script("--release")
