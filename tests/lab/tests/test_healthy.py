@@ -9,7 +9,8 @@ from lab.healthy import druid_log
 from lab.healthy.__main__ import OBSERVATION, PLAN, stored
 from lab.healthy.commands import WITH_ADDRESS, WITH_FILE
 from lab.healthy.judge import LASTING_SECONDS, complaints
-from lab.healthy.observation import Alert, Command, Fault, Gap, LogEntry, Observation, Sample
+from lab.healthy.observation import Alert, Command, Fault, Gap, LogEntry, Observation, Reply, Sample
+from lab.healthy.plain_requests import MISSING_TABLE
 from lab.healthy.plan import Plan
 from lab.healthy.row import RELEASES
 from lab.healthy.table import DEFAULT_SEEDS, ROWS, plan_of
@@ -108,8 +109,15 @@ class Judge(unittest.TestCase):
         self.wrong(seen, "not watched without need", release=37)
         self.wrong(saying(gaps=[Gap("Queries of plain (HTTP 400)", "Wait.")]), "Queries of plain", release=37)
 
+    def test_an_enumeration_of_data_sources_hides_no_other_gap(self):
+        def listing(text):
+            return replace(saying(gaps=[Gap(text, "Wait.")]), queries={})
+
+        self.right(listing("Queries of plain, large and 2 more"), "virtual-storage", "million-rows", release=37)
+        self.wrong(listing('Queries of plain and the check "tables" at b:1'), "not watched", "virtual-storage", release=37)
+
     def test_a_remedy_may_ask_for_no_right_even_in_an_allowed_gap(self):
-        self.wrong(saying([3], gaps=[Gap("Queries of real data", '"action": "WRITE"')]), "asks for a right", "full-low-lane")
+        self.wrong(saying([3], gaps=[Gap("Queries of real data", '"action": "WRITE"')]), "asks for a right", "only-tombstones")
         self.wrong(quiet(commands=[Command("discover", 0, "", 'Add "READ".')]), "asks for a right")
 
     def test_check(self):
@@ -152,15 +160,22 @@ class Judge(unittest.TestCase):
         self.right(quiet(log_of_agent=[refusal] * 6), "blocklist", release=37)  # it has two data sources
         self.wrong(quiet(log_of_agent=[refusal] * 7), "refusals", "blocklist", release=37)
         self.wrong(quiet(log_of_agent=[refusal]), "errors", release=37)
+        self.wrong(quiet(), "has tested nothing", "blocklist", release=37)
 
     def test_no_query_may_reach_virtual_storage(self):
         self.right(quiet(queries={"historical1": {"sample": 1}, "historical2": {}}), "virtual-cold-tier", release=37)
         self.wrong(quiet(queries={"historical2": {"timeBoundary": 1}}), "historical2 has virtual storage", "virtual-cold-tier", release=37)
 
+    def test_a_plain_request_must_work(self):
+        self.right(quiet(replies=[Reply("b", "timeseries", 200, ""), Reply("b", MISSING_TABLE, 400, "")]))
+        self.wrong(quiet(replies=[Reply("b", "timeseries", 400, "")]), "b answers timeseries with 400")
+        self.wrong(quiet(replies=[Reply("b", MISSING_TABLE, 200, "")]), "with 200")
+
     def test_a_true_fault_must_be_told_in_time(self):
         self.right(quiet(faults=[Fault("cut", "A", 120, 125)]))
         for after in (131, None):
             self.wrong(quiet(faults=[Fault("cut", "A", 120, after)]), "did not fire within 120 s")
+        self.wrong(quiet(faults=[Fault("cut", "A", 120, None, was_caused=False)]), "did not say healthy")
 
 
 class Log(unittest.TestCase):

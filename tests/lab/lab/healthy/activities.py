@@ -8,7 +8,7 @@ from typing import Any
 
 from .. import ask, questions, wait
 from ..turns import in_background, ticks
-from .layouts import REAL_DATA
+from .layouts import NAMED_SOURCES, REAL_DATA
 from .row import Allowed, Row
 from .settings import SCHEDULER
 from .shapes import DELETE_ALL, LARGE, MILLION_ROWS, ONE_DAY, PLAIN, TODAY, YESTERDAY
@@ -18,7 +18,8 @@ from .user import NATIVE, SQL, NotHealthy, native_sum, run_task, sql_of_all_time
 
 DELETED = Source("deleted", (ONE_DAY,), ROWS_PER_DAY, is_named=False)
 DELETE_AFTER_SECONDS = 15  # the agent has seen the table by then
-BLOCKED = Source("blocked", (Task((YESTERDAY, TODAY), "six_hour"),), 2 * ROWS_PER_DAY, is_named=False)
+# The agent prefers named data sources for its samples. It asks for a name with timeBoundary, which the blocklist lets pass.
+BLOCKED = Source("blocked", (Task((YESTERDAY, TODAY), "six_hour"),), 2 * ROWS_PER_DAY)
 BUSY_CLIENTS, BUSY_PERIOD_SECONDS = 2, 0.7
 LOW_LANE = 2  # queries at a time
 
@@ -76,7 +77,8 @@ def exporting(site: Site) -> Iterator[None]:
 
 @contextmanager
 def blocking(site: Site) -> Iterator[None]:
-    site.of_coordinator("broker/config", {"queryBlocklist": [{"ruleName": "too-costly", "dataSources": [BLOCKED.name]}]})
+    rule = {"ruleName": "too-costly", "dataSources": [BLOCKED.name], "queryTypes": ["timeseries"]}
+    site.of_coordinator("broker/config", {"queryBlocklist": [rule]})
     wait.for_server(lambda: ask.post(site.native_broker.url + NATIVE, native_sum(BLOCKED.name)).status != 200,
                     "the Broker refuses the blocked data source", poll=1)
     site.request(site.native_broker, NATIVE, native_sum(PLAIN.name))
@@ -110,9 +112,9 @@ ROWS = (
         {"broker": {SCHEDULER + "numThreads": 10 * LOW_LANE, SCHEDULER + "laning.strategy": "hilo",
                     SCHEDULER + "laning.maxLowPercent": 10}},
         activity=exporting, releases=(25, 33), conflicts=("faults", "only-tombstones", "stream"), share=0,
-        allowed=Allowed(gaps=(REAL_DATA, f"queries of {PLAIN.name}"), refusals=("Too many concurrent queries for lane",))),
-    Row("blocklist", "The Broker of Druid 37 refuses each query of one data source.", sources=(BLOCKED,), activity=blocking, releases=(37,),
-        conflicts=("only-tombstones", "virtual-cold-tier"), share=0,
+        allowed=Allowed(gaps=(REAL_DATA, NAMED_SOURCES), refusals=("Too many concurrent queries for lane",))),
+    Row("blocklist", "The Broker of Druid 37 refuses the timeseries queries of one data source.", sources=(BLOCKED,), activity=blocking,
+        releases=(37,), conflicts=("only-tombstones", "virtual-cold-tier"), share=0,
         allowed=Allowed(gaps=(f"(sample )?queries of {BLOCKED.name}",), refusals=("blocked by rule",))),
     Row("task-limits", "A task waits although slots are free, because only one task of its type may run.", activity=waiting_for_limit,
         releases=(33, 37), conflicts=("peons", "remote-runner"), share=0.1),

@@ -8,7 +8,8 @@ from .. import wait
 from .commands import AS_NARROW_USER, WITH_FILE
 from .druid_log import OUR_ID, SAMPLE_QUERY
 from .layouts import REAL_DATA
-from .observation import Command, LogEntry, Observation, Sample
+from .observation import Command, Fault, LogEntry, Observation, Reply, Sample
+from .plain_requests import MISSING_TABLE
 from .plan import Plan
 from .row import Allowed
 from .settings import VIRTUAL
@@ -32,9 +33,11 @@ def complaints(plan: Plan, seen: Observation) -> list[str]:
             *(f"{command.title}: {text}" for command in seen.commands for text in _of_command(command, allowed)),
             *_of_log(seen.log_of_agent, allowed, refusals, "the agent"),
             *_of_log(seen.log_of_commands, allowed, refusals * (1 + len(seen.commands)), "the commands"),
+            *(f"Druid has logged no `{refusal}`, so that row has tested nothing" for refusal in allowed.refusals
+              if not any(re.search(refusal, entry.text) for entry in seen.log_of_agent)),
             *_of_queries(plan, seen.queries),
-            *(f"{fault.name}: {fault.alert} did not fire within {fault.promised:g} s" for fault in seen.faults
-              if fault.fired_after is None or fault.fired_after > fault.promised + wait.ALLOWANCE_SECONDS)]
+            *_of_replies(seen.replies),
+            *_of_faults(seen.faults)]
 
 
 # the agent
@@ -166,3 +169,19 @@ def _of_queries(plan: Plan, queries: dict[str, dict[str, int]]) -> Iterator[str]
                 yield f"{historical} has virtual storage, and got queries: {kinds}"
         elif not kinds.get(SAMPLE_QUERY) and REAL_DATA not in plan.allowed.gaps:
             yield f"{historical} has answered no sample query"
+
+
+# after the quiet time
+
+def _of_replies(replies: list[Reply]) -> Iterator[str]:
+    for reply in replies:
+        if reply.status not in ((400,) if reply.request == MISSING_TABLE else (200, 307)):  # a standby redirects
+            yield f"{reply.process} answers {reply.request} with {reply.status}: {reply.beginning}"
+
+
+def _of_faults(faults: list[Fault]) -> Iterator[str]:
+    for fault in faults:
+        if not fault.was_caused:
+            yield f"{fault.name}: not caused, because the agent did not say healthy before it"
+        elif fault.fired_after is None or fault.fired_after > fault.promised + wait.ALLOWANCE_SECONDS:
+            yield f"{fault.name}: {fault.alert} did not fire within {fault.promised:g} s"

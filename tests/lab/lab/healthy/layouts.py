@@ -1,11 +1,14 @@
 """The rows that decide which servers run. site.py builds them."""
 from ..logins import Right
-from .row import ALL, Allowed, Row
+from .row import ALL, SOURCES, Allowed, Row
 
 HOT, COLD = "hot", "cold"  # tiers of Historicals
 SQL_BROKERS, COLD_BROKERS, NATIVE_BROKERS = "druid/broker", "druid/broker-cold", "druid/broker-native"  # names of services
 SCHEMA = "druid_metadata"
-REAL_DATA = r"queries of real data( at [\d.:]+((,| and) [\d.:]+)*)?"  # a gap
+
+# Gaps: the sample queries, and the queries of named data sources.
+REAL_DATA = r"queries of real data( at [\d.:]+((,| and) [\d.:]+)*)?"
+NAMED_SOURCES = f"queries of {SOURCES}"
 
 # Each Broker service needs a spare of its own.
 LONE_BROKER = Allowed(alerts=("NoRedundancy",), broken=("broker.several",), unknown=("balancer.reaches",))
@@ -28,8 +31,12 @@ STREAM = Row(
     "stream", "A supervisor reads from Kafka, with rollup and schema discovery. Its task persists after every 20 rows.",
     releases=(33,), share=0)
 TASK_REPLICAS = Row("task-replicas", "Two workers read the same rows of the stream.", needs=(STREAM, PEONS), releases=(33,), share=0)
-TLS = Row("tls", "Druid's processes have only ports with mutual TLS.", releases=(33,), share=0)
-LOGINS = Row("logins", "Druid demands a login. The agent's user has the rights of the manual.", releases=(33,), share=0.1)
+TLS = Row(
+    "tls", "Druid's processes have only ports with mutual TLS.",
+    {ALL: {"druid.server.http.enableHSTS": "true"}}, releases=(33,), share=0)  # with HSTS, Druid 37.0.0 answers each request with 500
+LOGINS = Row(
+    "logins", "Druid demands a login. The agent's user has the rights of the manual.", releases=(33,), share=0.1,
+    allowed=Allowed(gaps=("ingestion",)))  # a list without supervisors looks like one whose supervisors Druid hides
 OTHER_SCHEMA = Row(
     "other-schema", "Druid's tables are not in the schema `public` of PostgreSQL.",
     {ALL: {"druid.metadata.postgres.dbTableSchema": SCHEMA}}, releases=(25,))  # only this release has Druid's own extension for PostgreSQL

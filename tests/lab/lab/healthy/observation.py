@@ -48,11 +48,22 @@ class LogEntry:
 
 
 @dataclass(frozen=True)
+class Reply:
+    """To a plain request."""
+
+    process: str
+    request: str
+    status: int
+    beginning: str
+
+
+@dataclass(frozen=True)
 class Fault:
     name: str
     alert: str  # that must fire
     promised: float  # seconds
     fired_after: float | None
+    was_caused: bool = True
 
 
 @dataclass
@@ -63,6 +74,7 @@ class Observation:
     log_of_commands: list[LogEntry] = field(default_factory=list)
     queries: dict[str, dict[str, int]] = field(default_factory=dict)  # of druidwatch at each Historical: how many of each kind
     requests_per_minute: dict[str, float] = field(default_factory=dict)  # lines that the agent adds to the request log, by process
+    replies: list[Reply] = field(default_factory=list)
     faults: list[Fault] = field(default_factory=list)
 
 
@@ -70,7 +82,7 @@ def parse(document: dict[str, Any]) -> Observation:
     """The reverse of `dataclasses.asdict`."""
     samples = [Sample(**one | {"alerts": [Alert(**alert) for alert in one["alerts"]], "gaps": [Gap(**gap) for gap in one["gaps"]]})
                for one in document["samples"]]
-    lists = {"commands": Command, "log_of_agent": LogEntry, "log_of_commands": LogEntry, "faults": Fault}
+    lists = {"commands": Command, "log_of_agent": LogEntry, "log_of_commands": LogEntry, "replies": Reply, "faults": Fault}
     parsed: dict[str, Any] = {name: [kind(**one) for one in document[name]] for name, kind in lists.items()}
     parsed["samples"] = samples
     return Observation(**document | parsed)

@@ -1,12 +1,13 @@
 """What one cluster has: a release of Druid, and some rows of the table."""
+import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import reduce
 from itertools import combinations
 from operator import or_
 
 from .layouts import OF_RELEASE, STANDBYS, WITHOUT_STANDBYS
-from .row import ALL, Allowed, Row
+from .row import ALL, SOURCES, Allowed, Row
 from .shapes import ONLY_TOMBSTONES, PLAIN
 from .source import Source
 
@@ -47,4 +48,6 @@ class Plan:
     @property
     def allowed(self) -> Allowed:
         of_size = Allowed() if self.has(STANDBYS) else WITHOUT_STANDBYS
-        return reduce(or_, (row.allowed for row in self.rows), OF_RELEASE[self.release] | of_size)
+        allowed = reduce(or_, (row.allowed for row in self.rows), OF_RELEASE[self.release] | of_size)
+        name = "|".join(re.escape(source.name) for source in self.sources)
+        return replace(allowed, gaps=tuple(gap.replace(SOURCES, rf"({name})((,| and) ({name}|\d+ more))*") for gap in allowed.gaps))

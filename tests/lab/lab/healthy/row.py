@@ -9,6 +9,7 @@ from .source import Source
 
 RELEASES = (25, 33, 37)
 ALL = "all"
+SOURCES = "<sources>"  # in a gap, it stands for an enumeration of the cluster's data sources
 
 
 @dataclass(frozen=True)

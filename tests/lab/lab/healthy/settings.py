@@ -3,7 +3,7 @@ import json
 
 from ..logins import Right
 from . import shapes
-from .layouts import HOT_AND_COLD, LOGINS, REAL_DATA
+from .layouts import HOT_AND_COLD, LOGINS, NAMED_SOURCES, REAL_DATA
 from .row import ALL, Allowed, Row
 from .shapes import ONE_DAY, PLAIN
 from .source import Source
@@ -82,8 +82,8 @@ OF_QUERIES = (
 OF_SECURITY = (
     Row("hardened-jetty", "Jetty queues no request, closes idle connections after 20 s, and has short error pages.",
         {ALL: {HTTP + "enableRequestLimit": "true", HTTP + "maxIdleTime": "PT20S", HTTP + "showDetailedJettyErrors": "false",
-               HTTP + "enableHSTS": "true", HTTP + "enableForwardedRequestCustomizer": "true", HTTP + "allowedHttpMethods": '["OPTIONS"]',
-               "druid.bindOnHost": "true"}}, conflicts=("full-low-lane",)),
+               HTTP + "enableForwardedRequestCustomizer": "true", HTTP + "allowedHttpMethods": '["OPTIONS"]', "druid.bindOnHost": "true"}},
+        conflicts=("full-low-lane",)),
     Row("hidden-errors", "Druid hides the text of each error except that of a timeout.",
         {ALL: {HTTP + "errorResponseTransform.strategy": "allowedRegex",
                HTTP + "errorResponseTransform.allowedRegex": '["Query timed out.*"]'}}),
@@ -135,9 +135,10 @@ OF_HISTORICALS = (
     Row("lazy-loading", "Historicals open a segment at its first query, and take their size from their locations.",
         {"historical": {"druid.segmentCache.lazyLoadOnStart": "true", "druid.server.maxSize": None}}),
     Row("virtual-storage", "Each Historical downloads a segment only when a query needs it.", {"historical": VIRTUAL}, releases=(37,),
-        conflicts=("faults", "only-tombstones", "blocklist", "virtual-cold-tier"), share=0, allowed=Allowed(gaps=(REAL_DATA,))),
+        conflicts=("faults", "only-tombstones", "blocklist", "virtual-cold-tier"), share=0,
+        allowed=Allowed(gaps=(REAL_DATA, NAMED_SOURCES))),
     Row("virtual-cold-tier", "Only the cold tier has virtual storage.", {"historical2": VIRTUAL}, releases=(37,), needs=(HOT_AND_COLD,),
-        conflicts=("only-tombstones",), share=0, allowed=Allowed(gaps=(REAL_DATA,))),
+        conflicts=("only-tombstones",), share=0, allowed=Allowed(gaps=(REAL_DATA, NAMED_SOURCES))),
 )
 
 ROWS = (*OF_THE_MANUAL, *OF_QUERIES, *OF_SECURITY, *OF_THE_MASTERS, *OF_HISTORICALS)

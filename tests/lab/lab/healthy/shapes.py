@@ -73,7 +73,8 @@ REWRITTEN = Row(
     conflicts=("peons", "only-tombstones", "faults"), share=0, allowed=Allowed(unknown=("segments.available", "segments.copies")))
 ONLY_TOMBSTONES = Row(
     "only-tombstones", "The only data source has no rows left.", sources=(EMPTIED,), releases=(33, 37),
-    conflicts=("peons", "stream", "faults", "broker-tiers", "standbys", "tls"), share=0, allowed=Allowed(gaps=(REAL_DATA,)))
+    conflicts=("peons", "stream", "faults", "broker-tiers", "standbys", "tls"), share=0,
+    allowed=Allowed(gaps=(REAL_DATA, "queries of each data source")))  # the configuration names none
 
 SHAPES = (PARTITIONS, PARTLY_OVERSHADOWED, TOMBSTONES, GRANULARITIES, FAR_TIMES, LOAD_RULES, ODD_NAMES)
 NARROW_USERS = Row(

@@ -12,7 +12,7 @@ from .. import wait
 from ..agent import Agent
 from ..firewall import Firewall
 from ..turns import in_background, ticks
-from . import commands, druid_log, faults, user
+from . import commands, druid_log, faults, plain_requests, user
 from .observation import Alert, Gap, Observation, Sample
 from .plan import Plan
 from .site import Site
@@ -47,6 +47,7 @@ def play(plan: Plan, folder: Path | None = None, quiet_seconds: float = QUIET_SE
                 if row.activity:
                     activities.enter_context(row.activity(site))
             _watch(site, agent, quiet_seconds, seen)
+        seen.replies = plain_requests.send_all(site)
         tell("the agent and the commands have looked at it")
         if firewall:
             seen.faults = faults.cause_all(site, firewall, agent)
