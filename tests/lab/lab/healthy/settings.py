@@ -132,8 +132,7 @@ OF_THE_MASTERS = (
 
 VIRTUAL = {"druid.segmentCache.virtualStorage": "true"}
 OF_HISTORICALS = (
-    Row("lazy-loading", "Historicals open a segment at its first query, and take their size from their locations.",
-        {"historical": {"druid.segmentCache.lazyLoadOnStart": "true", "druid.server.maxSize": None}}),
+    Row("lazy-loading", "Historicals open a segment at its first query.", {"historical": {"druid.segmentCache.lazyLoadOnStart": "true"}}),
     Row("virtual-storage", "Each Historical downloads a segment only when a query needs it.", {"historical": VIRTUAL}, releases=(37,),
         conflicts=("faults", "only-tombstones", "blocklist", "virtual-cold-tier"), share=0,
         allowed=Allowed(gaps=(REAL_DATA, NAMED_SOURCES))),

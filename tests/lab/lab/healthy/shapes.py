@@ -67,10 +67,11 @@ MANY_SOURCES = _shape(
     *(_written_once(f"tenant{number:02}", Task((TODAY if number % 2 else OLD,), hours=(0,)), is_named=False) for number in range(60)),
     share=0)
 MILLION_ROWS = _shape("million-rows", "A segment of a million rows.", LARGE, share=0)
+# Before Druid 32, no request shows the Coordinator's runs, or safely rules out overshadowing. The agent then rightly says "unknown".
 REWRITTEN = Row(
     "rewritten", "A day was written twice between two runs of the Coordinator, which keeps overshadowed segments for three hours.",
     sources=(Source("rewritten", (ONE_DAY, ONE_DAY), ROWS_PER_DAY),), coordinator_config={"millisToWaitBeforeDeleting": 3 * 3600 * 1000},
-    conflicts=("peons", "only-tombstones", "faults"), share=0, allowed=Allowed(unknown=("segments.available", "segments.copies")))
+    releases=(33, 37), conflicts=("peons", "only-tombstones", "faults"), share=0, allowed=Allowed(unknown=("segments.available",)))
 ONLY_TOMBSTONES = Row(
     "only-tombstones", "The only data source has no rows left.", sources=(EMPTIED,), releases=(33, 37),
     conflicts=("peons", "stream", "faults", "broker-tiers", "standbys", "tls"), share=0,

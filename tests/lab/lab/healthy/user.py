@@ -114,11 +114,10 @@ def _read_stream(site: Site) -> None:
 def _has_all_replicas(site: Site) -> bool:
     names = {source.name for source in site.plan.sources}
     unavailable = site.of_coordinator("loadstatus?simple")
-    # Druid also wants a broadcast segment on the Indexer, which has no room for it. And Druid 25 wants replicas of overshadowed segments.
-    never_whole = {source.name for source in site.plan.sources
-                   if {"type": "broadcastForever"} in source.rules or source in REWRITTEN.sources}
+    # Druid also wants a broadcast segment on the Indexer, which has no room for it.
+    broadcast = {source.name for source in site.plan.sources if {"type": "broadcastForever"} in source.rules}
     tiers = site.of_coordinator("loadstatus?full").values()
-    missing = [count for tier in tiers for name, count in tier.items() if name not in never_whole]
+    missing = [count for tier in tiers for name, count in tier.items() if name not in broadcast]
     keeps_overshadowed = any(unavailable.values())  # they count as unavailable
     return names <= set(unavailable) and keeps_overshadowed == site.plan.has(REWRITTEN) and bool(missing) and not any(missing)
 
