@@ -161,6 +161,7 @@ class Judge(unittest.TestCase):
         self.wrong(quiet(log_of_agent=[refusal] * 7), "refusals", "blocklist", release=37)
         self.wrong(quiet(log_of_agent=[refusal]), "errors", release=37)
         self.wrong(quiet(), "has tested nothing", "blocklist", release=37)
+        self.right(saying(summary="Not watched: sample queries of blocked (blocked by rule[a])."), "blocklist", release=37)
 
     def test_no_query_may_reach_virtual_storage(self):
         self.right(quiet(queries={"historical1": {"sample": 1}, "historical2": {}}), "virtual-cold-tier", release=37)

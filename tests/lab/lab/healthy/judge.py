@@ -33,8 +33,7 @@ def complaints(plan: Plan, seen: Observation) -> list[str]:
             *(f"{command.title}: {text}" for command in seen.commands for text in _of_command(command, allowed)),
             *_of_log(seen.log_of_agent, allowed, refusals, "the agent"),
             *_of_log(seen.log_of_commands, allowed, refusals * (1 + len(seen.commands)), "the commands"),
-            *(f"Druid has logged no `{refusal}`, so that row has tested nothing" for refusal in allowed.refusals
-              if not any(re.search(refusal, entry.text) for entry in seen.log_of_agent)),
+            *_of_missing_refusals(seen, allowed),
             *_of_queries(plan, seen.queries),
             *_of_replies(seen.replies),
             *_of_faults(seen.faults)]
@@ -159,6 +158,14 @@ def _of_log(entries: list[LogEntry], allowed: Allowed, most_refusals: int, cause
     for process, count in Counter(entry.process for entry in errors).items():
         first = next(entry for entry in errors if entry.process == process)
         yield f"{process} logs {count} errors for {cause}, first: {first.level} {first.text[:500]}"
+
+
+def _of_missing_refusals(seen: Observation, allowed: Allowed) -> Iterator[str]:
+    """Druid 37 logs no warning for a blocked query. Then only the agent's summary shows the refusal."""
+    texts = [*(entry.text for entry in seen.log_of_agent), *(sample.summary for sample in seen.samples)]
+    for refusal in allowed.refusals:
+        if not any(re.search(refusal, text) for text in texts):
+            yield f"the agent has met no `{refusal}`, so that row has tested nothing"
 
 
 def _of_queries(plan: Plan, queries: dict[str, dict[str, int]]) -> Iterator[str]:

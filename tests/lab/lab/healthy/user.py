@@ -1,10 +1,12 @@
 """A user of the cluster: writes the data of the plan, and proves that tasks, native queries and SQL queries work."""
 import itertools
+import json
 from functools import partial
 from typing import Any
 from urllib.parse import quote
 
-from .. import kafka, wait
+from .. import kafka, questions, wait
+from ..druid_releases import RELEASES
 from ..place import in_parallel
 from . import layouts
 from .shapes import REWRITTEN
@@ -13,6 +15,7 @@ from .source import Json, Source, Task
 
 NATIVE, SQL = "/druid/v2", "/druid/v2/sql"
 TASKS_AT_ONCE = 3
+WARM_UPS = 3
 _task_numbers = itertools.count(1)
 
 
@@ -28,10 +31,17 @@ def prove_health(site: Site) -> None:
     for source in site.plan.sources:
         if source.rows:
             wait.for_server(partial(_finds_all_rows, site, source), f"queries find all rows of {source.name}", poll=1)
-    for broker in site.brokers:  # the first query of a JVM takes seconds
+    _warm_up(site)
+
+
+def _warm_up(site: Site) -> None:
+    """A new JVM needs seconds for its first queries of each form. After such a timeout, the agent would pause for a minute."""
+    asked: Any = questions.QUESTIONS["broker"]
+    statements = [json.loads(body) for _, path, body in [*asked, *questions.TABLES] if path == SQL]
+    for broker in site.brokers:
         site.request(broker, NATIVE, native_sum(site.plan.sources[0].name))
-    for broker in site.sql_brokers:
-        site.request(broker, SQL, {"query": "SELECT server FROM sys.servers"})
+        for statement in statements * WARM_UPS if RELEASES[broker.release].has_sql else []:
+            site.request(broker, SQL, statement)
 
 
 def native_sum(source: str) -> Json:
