@@ -234,9 +234,10 @@ std::string remedy_text(Remedy remedy, const cluster::ClusterView& view,
             return allow_in_druid("DATASOURCE", ".*") +
                    " It also shows the rows, and the specs of supervisors with their passwords.";
         case Remedy::write_query_context:
-            return allow_in_druid(
-                "QUERY_CONTEXT",
-                "queryId|bySegment|timeout|priority|(use|populate)(ResultLevel)?Cache", "WRITE");
+            return allow_in_druid("QUERY_CONTEXT",
+                                  "queryId|bySegment|enableParallelMerge|timeout|priority|"
+                                  "(use|populate)(ResultLevel)?Cache",
+                                  "WRITE");
         case Remedy::grant_statistics:
             return fmt::format("On the primary, run `GRANT pg_read_all_stats TO {};`.",
                                sql_user(store()));

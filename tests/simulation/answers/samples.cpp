@@ -98,6 +98,8 @@ HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Req
         if (gets_no_connection(broker.server, *request.waits_for)) return {};
         return error_at(broker.server.own_host, 504, "url[...] timed out");
     }
+    const bool merges_in_parallel = !request.body.contains(R"("enableParallelMerge":false)");
+    if (!merges_in_parallel && !world.setup.allows_merge_key) return http(403);
     std::size_t found = 0;
     Indexes asked;
     for (const auto partition : partitions_in(request.body)) {
@@ -115,6 +117,9 @@ HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Req
         if (!asked[server->index]) continue;
         if (auto failure = failure_at(world, broker.server, *server, request)) return *failure;
     }
+    if (!request.body.contains("bySegment")) return results(1);
+    if (merges_in_parallel && found > 1)
+        return http(500, R"({"errorMessage":"BySegmentResultValueClass cannot be cast"})");
     return results(found);
 }
 

@@ -72,6 +72,7 @@ struct Setup {
     bool shares_machines = false;  ///< zk1, db1, m1 and so on are on the machine node1
     bool is_on_kubernetes = false;
     bool has_management_proxy = true;  ///< in the Routers
+    bool allows_merge_key = true;      ///< the agent's user may set `enableParallelMerge`
 
     Discovery discovery = Discovery::fixed;
     /// Whether the file has the key of this kind, if the cluster has such servers.

@@ -95,6 +95,12 @@ std::int64_t SampleRequest::tries_of(const Sample& sample) const {
     return std::min<std::int64_t>(tries_per_replica * std::ssize(sample.servers), length / 1ms);
 }
 
+std::int64_t SampleRequest::all_tries() const {
+    std::int64_t sum = 0;
+    for (const auto& sample : samples) sum += tries_of(sample);
+    return sum;
+}
+
 std::string SampleRequest::body() const {
     json::array segments;
     for (const auto& sample : samples) {
@@ -109,13 +115,16 @@ std::string SampleRequest::body() const {
     json::array aggregations;
     aggregations.push_back(
         json::object{{"type", "longMax"}, {"name", "t"}, {"fieldName", "__time"}});
+    json::object context;
+    if (is_by_segment()) context["bySegment"] = true;
+    if (is_by_segment() && all_tries() > 1) context["enableParallelMerge"] = false;
     return json::serialize(json::object{
         {"queryType", "timeseries"},
         {"dataSource", samples.front().data_source},
         {"granularity", "all"},
         {"intervals", json::object{{"type", "segments"}, {"segments", std::move(segments)}}},
         {"aggregations", std::move(aggregations)},
-        {"context", json::object{{"bySegment", true}}}});
+        {"context", std::move(context)}});
 }
 
 cluster::SampleQuery SampleRequest::with_outcome(cluster::DataQuery outcome) const {
@@ -131,10 +140,9 @@ cluster::SampleQuery SampleRequest::parse(int status, std::string_view answer) c
     using enum cluster::DataQuery::Outcome;
     auto query = with_outcome(cluster::parse_data_query(status, answer));
     const auto document = parse_json(answer);
-    if (query.outcome == answered) {
-        std::int64_t asked = 0;
-        for (const auto& sample : samples) asked += tries_of(sample);
-        if (std::ssize(document.get_array()) < asked) query.outcome = no_segments;
+    if (query.outcome == answered || query.outcome == no_segments) {
+        const bool is_gone = is_by_segment() && std::ssize(document.get_array()) < all_tries();
+        query.outcome = is_gone ? no_segments : answered;
     } else if (status == 403) {
         query.error =
             "HTTP 403; they need READ on the DATASOURCE, and perhaps WRITE on QUERY_CONTEXT";

@@ -53,6 +53,11 @@ Result<std::vector<Sample>> parse_candidates(int status, std::string_view body);
 struct SampleRequest {
     std::vector<Sample> samples{};
     int tries_per_replica = 1;
+    /// A Broker with three cores or more merges in parallel. It then fails `bySegment` for several
+    /// intervals of one segment (TimeseriesBinaryFn.java), unless the query has the context key
+    /// `enableParallelMerge`. If the agent's user may not set that key, the query leaves out
+    /// `bySegment`. It reaches the same servers, but does not show that a sample is gone.
+    bool may_set_parallel_merge = true;
 
     /// For `CheckRequest::native_query`.
     std::string body() const;
@@ -68,6 +73,8 @@ struct SampleRequest {
 
   private:
     std::int64_t tries_of(const Sample& sample) const;
+    std::int64_t all_tries() const;
+    bool is_by_segment() const { return may_set_parallel_merge || all_tries() == 1; }
 };
 
 }  // namespace druidwatch::probes::druid

@@ -17,19 +17,28 @@ net::Task<Passage> SampleSender::pass_gate(cluster::CheckRequest what, milliseco
                       {.timeout = timeout, .new_connection = may_have_lost_connections_});
 }
 
-net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
-    std::vector<SampleRequest> queries, std::function<bool()> answers) {
-    using enum cluster::DataQuery::Outcome;
+net::Task<Passage> SampleSender::send_one(SampleRequest& query) {
     // A Broker waits 10 s for a connection, whatever the query's timeout is (NettyHttpClient.java).
     constexpr auto timeout = 12s;
-    const auto& loop = dependencies_.gates.loop();
-    const auto began = loop.now();
-    Observation<SampleRound> seen{.asked = began, .answered = began, .answer = SampleRound()};
-    for (auto& query : queries) {
+    for (;;) {
+        query.may_set_parallel_merge = may_set_parallel_merge_;
         const auto body = query.body();
         auto what = checks::broker_samples.request;
         what.native_query = body;
         auto went = co_await pass_gate(what, timeout);
+        const bool is_forbidden = went && went->response && went->response->status == 403;
+        if (!is_forbidden || !std::exchange(may_set_parallel_merge_, false)) co_return went;
+    }
+}
+
+net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
+    std::vector<SampleRequest> queries, std::function<bool()> answers) {
+    using enum cluster::DataQuery::Outcome;
+    const auto& loop = dependencies_.gates.loop();
+    const auto began = loop.now();
+    Observation<SampleRound> seen{.asked = began, .answered = began, .answer = SampleRound()};
+    for (auto& query : queries) {
+        auto went = co_await send_one(query);
         if (!went) co_return std::nullopt;
         may_have_lost_connections_ = !went->response;
         seen.asked = went->asked;

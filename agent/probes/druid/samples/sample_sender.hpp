@@ -31,12 +31,14 @@ class SampleSender {
 
   private:
     net::Task<Passage> pass_gate(cluster::CheckRequest what, milliseconds timeout);
+    net::Task<Passage> send_one(SampleRequest& query);
     net::Task<Result<net::HttpResponse>> get(std::string path);
 
     Dependencies& dependencies_;
     Gate& gate_;
     SampleRequest unanswered_;                ///< the last query that got no answer
     bool may_have_lost_connections_ = false;  ///< a firewall drops all kept connections at once
+    bool may_set_parallel_merge_ = true;      ///< until the node has refused that
 };
 
 }  // namespace druidwatch::probes::druid

@@ -200,6 +200,7 @@ TEST_CASE("a sample query names one partition, with several tries for each repli
     CHECK(serialize(segments.back()) ==
           R"({"itvl":"2024-01-01T01:59:59.999Z/2024-01-01T02:00:00.000Z","ver":"v1","part":999})");
     CHECK(query.at("context").at("bySegment").as_bool());
+    CHECK(!query.at("context").at("enableParallelMerge").as_bool());
     CHECK(!query.at("context").at("useCache").as_bool());
 
     CHECK(request.parse(200, "[{},{},{},{}]").outcome == Outcome::answered);
