@@ -5,6 +5,8 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "base/utf8.hpp"
+
 namespace druidwatch::fuzz {
 
 void require(bool law, std::source_location where) {
@@ -17,7 +19,7 @@ void require(bool law, std::source_location where) {
 void require_one_line(std::string_view text, std::source_location where) {
     constexpr std::size_t longest = 512;
     require(text.size() <= longest, where);
-    require(std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; }), where);
+    require(without_control_characters(text) == text, where);
 }
 
 void require_failure(const Failure& failure, std::initializer_list<Reason> allowed,

@@ -14,7 +14,7 @@ void examine(std::string_view bytes);
 /// Ends the process with the place of the broken law; libFuzzer keeps the input.
 void require(bool law, std::source_location where = std::source_location::current());
 
-/// One line of printable ASCII, not a long one: fit for a log, a label and a page.
+/// One short line of UTF-8 without control characters: fit for a log, a label and a page.
 void require_one_line(std::string_view text,
                       std::source_location where = std::source_location::current());
 
