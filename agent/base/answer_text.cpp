@@ -5,7 +5,9 @@
 #include <fmt/format.h>
 
 #include "base/json_fields.hpp"
+#include "base/masking.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace druidwatch {
 namespace {
@@ -19,6 +21,14 @@ std::string_view title_of(std::string_view answer) {
     return title.substr(0, title.find("</title>"));
 }
 
+/// Does not cut inside a character.
+std::string beginning_of(std::string text, std::size_t most_bytes) {
+    if (text.size() <= most_bytes) return text;
+    const auto continues_character = [](char byte) { return (byte & 0xc0) == 0x80; };
+    while (continues_character(text[most_bytes])) --most_bytes;
+    return text.substr(0, most_bytes) + "...";
+}
+
 Reason reason_of(int status) {
     if (status == 401) return Reason::authentication;
     if (status == 403) return Reason::not_allowed;
@@ -29,14 +39,10 @@ Reason reason_of(int status) {
 }  // namespace
 
 std::string excerpt(std::string_view answer, std::size_t most_bytes) {
-    std::string text;
-    for (const char byte : trimmed(title_of(answer))) {
-        if (text.size() == most_bytes) return text + "...";
-        const bool printable = byte >= ' ' && byte <= '~';
-        const bool blank = byte == '\n' || byte == '\r' || byte == '\t';
-        text += printable ? byte : blank ? ' ' : '?';
-    }
-    return text;
+    // The form of a secret may show only after the cut, as the @ behind a password does.
+    constexpr std::size_t looked_ahead = 4096;
+    const auto whole = masked(trimmed(title_of(answer)).substr(0, most_bytes + looked_ahead));
+    return beginning_of(without_control_characters(whole), most_bytes);
 }
 
 Failure unreadable(std::string_view answer) {

@@ -9,8 +9,9 @@
 
 namespace druidwatch {
 
-/// Returns the beginning of an answer for people to read: one line of printable ASCII with at most
-/// `most_bytes`, and then "..." if there is more. Of an HTML page it returns only the title.
+/// Returns the beginning of an answer for people to read: one line of UTF-8 with at most
+/// `most_bytes`, and then "..." if there is more. Secrets are masked. Of an HTML page it returns
+/// only the title.
 std::string excerpt(std::string_view answer, std::size_t most_bytes = 120);
 
 /// The failure for an answer that can't be understood. The caller adds what it asked, and whom.

@@ -22,8 +22,8 @@ const boost::json::array* array_at(const boost::json::value& value, std::string_
 const std::int64_t* number_at(const boost::json::object& object, std::string_view key);
 std::string_view string_at(const boost::json::value& value, std::string_view key);
 
-/// Returns a text field for people to read, changed by `excerpt`: at most 120 bytes of printable
-/// ASCII. Empty if the field is missing or is not a text.
+/// Returns a text field for people to read, changed by `excerpt`: one line of at most 120 bytes.
+/// Empty if the field is missing or is not a text.
 std::string text_of(const boost::json::object& object, std::string_view key);
 
 /// Returns the field `host` of a Druid process. If it is empty, the process is at localhost, as

@@ -56,6 +56,8 @@ std::string as_utf8(std::string text) {
 }
 
 std::string without_control_characters(std::string_view text) {
+    if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; }))
+        return std::string(text);
     const auto valid = as_utf8(std::string(text));
     std::string clean;
     for (auto at = valid.begin(); at != valid.end();) {

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/masking.hpp"
 #include "base/tier.hpp"
 #include "cluster/observation_history.hpp"
 #include "config/config.hpp"
@@ -142,11 +143,17 @@ void for_each_check(const std::tuple<Checks...>& table, Visit visit) {
 }
 
 /// What one node has answered to one check, or how the check has failed. It never changes.
+///
+/// This is the only way from a probe to the view and the recording. So it masks the secrets in all
+/// texts, also in those that a parser has not taken through `excerpt`.
 class Answer {
   public:
     template <class Node, class T>
     Answer(const Check<Node, T>& check, std::string node, Observation<T> observation)
-        : check_(&check), node_(std::move(node)), observation_(std::move(observation)) {}
+        : check_(&check), node_(std::move(node)) {
+        mask_texts(observation.answer);
+        observation_ = std::move(observation);
+    }
 
     const std::string& node() const { return node_; }
     /// nullptr if this is the answer to another check.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "analysis/reported_processes.hpp"
+#include "base/masking.hpp"
 #include "cluster/discovery/own_names.hpp"
 #include "cluster/kubernetes/pod_nodes.hpp"
 #include "probes/druid/samples/sample_plan.hpp"
@@ -210,7 +211,7 @@ void ClusterMonitor::log_failure(const probes::ProbeReport& report) const {
                               {"node", std::string(report.target)},
                               {"question", fmt::format("{} {}", report.tier, report.check)},
                               {"reason", std::string(name_of(*report.failure))},
-                              {"error", std::string(report.error)}});
+                              {"error", masked(report.error)}});
 }
 
 void ClusterMonitor::renew_snapshot() {

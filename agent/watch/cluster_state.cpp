@@ -5,6 +5,7 @@
 
 #include "alerting/maintenance.hpp"
 #include "analysis/lost_hosts.hpp"
+#include "base/masking.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/cluster_view.hpp"
 #include "cluster/peer_reach.hpp"
@@ -34,6 +35,7 @@ ClusterState::ClusterState(const config::Cluster& cluster, const config::Global&
       lifecycle_(alerting.flap_damping) {}
 
 cluster::Effects ClusterState::apply(Input input, Instant at) {
+    std::visit([](auto& one) { mask_texts(one); }, input);  // an `Answer` is masked already
     const auto effects = std::visit([&](const auto& one) { return take(one, at); }, input);
     if (recorded_) recorded_->push_back({view_.name, at, std::move(input)});
     return effects;

@@ -4,7 +4,7 @@ foreach(source
         base/endpoint base/result base/time base/url
         cluster/metadata/connect_uri cluster/metadata/database_state cluster/metadata/gtid_set cluster/zookeeper/zookeeper_answers
         net/rows net/zookeeper/zookeeper_frames
-        base/answer_text base/iso_duration base/json_fields
+        base/answer_text base/iso_duration base/json_fields base/masking
         cluster/data/data_answers cluster/epoch cluster/failure_log cluster/druid/answers cluster/druid/balancer
         cluster/druid/master_answers cluster/druid/permission cluster/druid/properties cluster/druid/router
         cluster/druid/data_queries cluster/druid/store_read cluster/samples/sample_answers

@@ -37,7 +37,8 @@ add_test(NAME simulation_scenarios COMMAND simulate ${PROJECT_SOURCE_DIR}/tests/
 add_test(NAME simulation_promises COMMAND simulate --promises)
 add_test(NAME simulation_visitors COMMAND simulate --visitors)
 add_test(NAME simulation_discover COMMAND simulate --discover --seeds 120)
+add_test(NAME simulation_secrets COMMAND simulate --secrets --seeds 120)
 add_test(NAME simulation_files COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_files.py $<TARGET_FILE:simulate>)
-set_tests_properties(simulation simulation_discover simulation_files simulation_scenarios simulation_promises simulation_visitors
-                     PROPERTIES LABELS simulation TIMEOUT 600)
+set_tests_properties(simulation simulation_discover simulation_files simulation_scenarios simulation_promises simulation_secrets
+                     simulation_visitors PROPERTIES LABELS simulation TIMEOUT 600)
 set_tests_properties(simulation simulation_scenarios PROPERTIES PROCESSORS 2)

@@ -122,6 +122,26 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& opti
     return failed == 0 && has_demanded_all && keeps_shares;
 }
 
+bool play_with_secrets(std::uint64_t first, std::uint64_t count, const RunOptions& options,
+                       std::ostream& out) {
+    std::mutex output;
+    const auto failed = count_failures(count, options, [&](std::size_t i) {
+        auto scenario = draw_scenario(first + i);
+        scenario.play.secrets = first + i;
+        scenario.play.until = 3min;
+        // The changed answers are no faults of the model.
+        scenario.play.is_judged = scenario.play.is_replayed = false;
+        const auto report = simulate(scenario);
+        const std::lock_guard lock(output);
+        if (!report.mistakes.empty())
+            out << fmt::format("seed {}: {}\n", first + i, report.mistakes.front()) << std::flush;
+        return report.mistakes.empty();
+    });
+    out << fmt::format("{} of {} seeds had a mistake. They took {} s of CPU time.\n", failed, count,
+                       cpu_seconds());
+    return failed == 0;
+}
+
 bool play_first_starts(std::uint64_t first, std::uint64_t count, const RunOptions& options,
                        std::ostream& out) {
     std::mutex output;

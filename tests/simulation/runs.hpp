@@ -22,6 +22,10 @@ bool play_cases(std::vector<Case> cases, const RunOptions& options, std::ostream
 bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& options,
                 std::ostream& out);
 
+/// Plays the seeds with `PlantedSecrets`, and prints where the agent shows a secret.
+bool play_with_secrets(std::uint64_t first, std::uint64_t count, const RunOptions& options,
+                       std::ostream& out);
+
 /// Plays a new user's first start for each seed, and prints each mistake.
 bool play_first_starts(std::uint64_t first, std::uint64_t count, const RunOptions& options,
                        std::ostream& out);

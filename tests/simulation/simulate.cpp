@@ -41,6 +41,7 @@ options::options_description flags() {
         ("fail-fast", "stop at the first failure")                          //
         ("promises", "check the promised times of alerts")                  //
         ("discover", "let the seeds draw healthy clusters for `discover`")  //
+        ("secrets", "put secrets into the answers of the seeds' servers")   //
         ("visitors", "count what /probe and ok-to-stop cost Druid");
     return known;
 }
@@ -62,6 +63,8 @@ bool run(const options::variables_map& given) {
     if (given.contains("promises")) return check_promises(std::cout);
     if (given.contains("discover"))
         return play_first_starts(number("first"), number("seeds"), run_options, std::cout);
+    if (given.contains("secrets"))
+        return play_with_secrets(number("first"), number("seeds"), run_options, std::cout);
     if (given.contains("visitors")) return check_visitors(std::cout);
     if (given.contains("print") || given.contains("story")) {
         const bool tells_story = given.contains("story");

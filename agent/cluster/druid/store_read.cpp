@@ -12,14 +12,6 @@ namespace druidwatch::cluster {
 
 namespace {
 
-/// Drivers quote the connectURI or its parameters, and these may contain a password with any
-/// character. So the text ends where they begin.
-std::string without_secrets(const std::string& text) {
-    const auto lower = lower_case(text);
-    const auto end = std::min({lower.find("jdbc:"), lower.find("//"), lower.find("password=")});
-    return end == std::string::npos ? text : text.substr(0, end) + "***";
-}
-
 /// The message of the innermost exception.
 std::string cause_in(std::string_view title) {
     constexpr std::string_view after_class = "Exception: ";
@@ -42,7 +34,7 @@ Result<StoreRead> parse_store_read(int status, std::string_view body) {
     if (status == 200 && trimmed(body) == "[]") return StoreRead{succeeded};
     if (status == 200 || status == 404) return StoreRead{not_offered};
     if (status == 403) return StoreRead{forbidden};
-    const auto title = without_secrets(excerpt(body, 1000));
+    const auto title = excerpt(body, 1000);
     if (status == 500 && (title.contains(".jdbi.") || title.contains("SQLException")))
         return StoreRead{failed, cause_in(title)};
     return std::unexpected(failure_of_answer(status, title, Permission::config_read));

@@ -23,7 +23,7 @@ struct StoreRead {
     static constexpr seconds patience{12};
 
     Status status = Status::succeeded;
-    std::string error{};  ///< without secrets
+    std::string error{};
 
     bool operator==(const StoreRead&) const = default;
 };

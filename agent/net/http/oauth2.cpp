@@ -83,7 +83,8 @@ std::string OAuth2Tokens::take(const Result<HttpResponse>& response) {
     auto document = parse_json(response->body);
     auto* fields = document.if_object();
     const auto* token = fields ? (*fields)["access_token"].if_string() : nullptr;
-    if (!token || token->empty() || excerpt(*token, token->size()) != std::string_view(*token))
+    const auto fits_into_header = [](char c) { return c >= ' ' && c <= '~'; };
+    if (!token || token->empty() || !std::ranges::all_of(*token, fits_into_header))
         return "its answer has no usable access_token";
     token_ = *token;
     const auto& written = (*fields)["expires_in"];

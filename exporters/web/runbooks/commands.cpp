@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -48,13 +49,17 @@ bool is_in_word(char c) {
     return boost::urls::grammar::alnum_chars(c) || c == '-' || c == '_' || c == '.';
 }
 
+/// No shell gives a meaning to the bytes of a letter such as ö.
+bool is_beyond_ascii(char c) { return static_cast<unsigned char>(c) >= 0x80; }
+
 /// The value, if it is neither an option nor has a character with a meaning; else `otherwise`.
 std::string plain_or(std::string_view value, std::string_view otherwise,
                      std::string_view also_allowed = {}) {
-    const bool is_plain = !value.empty() && !value.starts_with('-') && !value.starts_with('.') &&
-                          std::ranges::all_of(value, [&](char c) {
-                              return is_in_word(c) || also_allowed.contains(c);
-                          });
+    const bool is_plain =
+        !value.empty() && !value.starts_with('-') && !value.starts_with('.') &&
+        without_control_characters(value) == value && std::ranges::all_of(value, [&](char c) {
+            return is_in_word(c) || is_beyond_ascii(c) || also_allowed.contains(c);
+        });
     return std::string(is_plain ? value : otherwise);
 }
 

@@ -9,7 +9,10 @@ using namespace druidwatch::probes;
 
 TEST_CASE("an excerpt is one short line without control characters") {
     CHECK(excerpt("  imok\r\n") == "imok");
-    CHECK(excerpt("a\nb\tc\x01\xff") == "a b c??");
+    CHECK(excerpt("a\nb\tc\x01\xff") == "a b c \ufffd");
+    CHECK(excerpt("größe_данные_数据") == "größe_данные_数据");
+    CHECK(excerpt("größe", 3) == "gr...");
+    CHECK(excerpt("at s3://user:hunter2@bucket", 18) == "at s3://user:***@b...");
     CHECK(excerpt(std::string(500, 'x')).size() == 123);
     CHECK(excerpt("") == "");
 }

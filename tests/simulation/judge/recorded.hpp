@@ -35,6 +35,7 @@ class Recorded {
     void take(watch::SnapshotPtr snapshot, watch::InputEvents inputs);
     /// Replays what was recorded. Reports each alert that fired only here or only there.
     void check_replay(Time now, Report& report) const;
+    const std::string& text() const { return text_; }
 
   private:
     watch::SnapshotPtr last_;

@@ -35,6 +35,7 @@ struct Scenario {
         bool is_judged = true;
         bool is_replayed = false;  ///< from the agent's recording
         std::string capture{};
+        std::uint64_t secrets = 0;  ///< the seed of `PlantedSecrets`; only `--secrets` sets it
     };
 
     Setup setup{};

@@ -94,7 +94,8 @@ Task<Result<Rows>> PostgresConnection::query(const std::string& sql, std::vector
                                              Monotonic deadline) {
     const auto answered = co_await impl_->query(deadline, Impl::State::awaits_answer);
     if (!answered) co_return std::unexpected(answered.error());
-    co_return answer_of_postgresql(impl_->world(), impl_->server(), sql);
+    co_return impl_->world().secrets.in_rows(
+        answer_of_postgresql(impl_->world(), impl_->server(), sql));
 }
 
 void PostgresConnection::note_server_process(int) {}
@@ -124,8 +125,8 @@ Task<MariadbAnswers> MariadbConnection::query(std::string batch, Monotonic deadl
     if (!answered) co_return MariadbAnswers{.stopped = answered.error()};
     MariadbAnswers answers;
     for (const auto statement : std::views::split(batch, ';'))
-        answers.results.push_back(
-            answer_of_mysql(impl_->world(), impl_->server(), {statement.begin(), statement.end()}));
+        answers.results.push_back(impl_->world().secrets.in_rows(answer_of_mysql(
+            impl_->world(), impl_->server(), {statement.begin(), statement.end()})));
     co_return answers;
 }
 

@@ -21,7 +21,9 @@ class HttpClient::Impl {
     Origin& origin_of(std::string_view url) {
         const auto known = origins_.find(without_path(url));
         if (known != origins_.end()) return known->second;
-        return origins_.emplace(without_path(url), Origin{*endpoint_of_url(url)}).first->second;
+        // An announced name may give no valid URL. No server of the model has the empty name.
+        Origin origin{endpoint_of_url(url).value_or(Endpoint{})};
+        return origins_.emplace(without_path(url), std::move(origin)).first->second;
     }
 
     static Task<Result<HttpResponse>> send(std::shared_ptr<Impl> self, HttpRequest request) {
@@ -77,6 +79,7 @@ class HttpClient::Impl {
         });
         if (response) {
             if (!request.new_connection) origin.idle.push_back(*connection);
+            response->body = network_.world.secrets.in_body(std::move(response->body));
             if (request.take_body && response->status == 200)
                 request.take_body(std::exchange(response->body, {}));
             co_return *std::move(response);
@@ -124,7 +127,8 @@ class HttpClient::Impl {
                             world.version(), fmt::join(objects_of_kubernetes(world, path), ",")));
         if (std::exchange(exchange.version, world.version()) != world.version()) {
             for (const auto& object : objects_of_kubernetes(world, path))
-                exchange.request.take_body(R"({"type":"MODIFIED","object":)" + object + "}\n");
+                exchange.request.take_body(R"({"type":"MODIFIED","object":)" +
+                                           world.secrets.in_body(object) + "}\n");
         }
         return world.now - exchange.began < 50s ? simulation::HttpAnswer() : simulation::http(200);
     }

@@ -74,7 +74,7 @@ Task<Result<std::size_t>> Stream::read_some(std::span<char> space, Monotonic dea
 
 Task<Result<std::string>> Stream::read_to_end(Monotonic deadline, std::size_t) {
     if (!co_await impl_->wait(deadline)) co_return impl_->failure(Reason::timed_out);
-    co_return std::move(impl_->member.output);
+    co_return impl_->network.world.secrets.in_body(std::move(impl_->member.output));
 }
 
 void Stream::attempting(std::string what) { impl_->attempted = std::move(what); }

@@ -36,6 +36,7 @@ class ZooKeeperReconnector {
                                           "read " + path);
         auto nodes = znodes_below(network.world, path);
         if (watch) self->watched_[path] = nodes;
+        for (auto& [name, node] : nodes) node.bytes = network.world.secrets.in_body(node.bytes);
         co_return nodes;
     }
 
