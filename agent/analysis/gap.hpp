@@ -22,6 +22,7 @@ enum class Remedy {
     allow_sample_queries,
     // The agent's rights.
     read_config,
+    show_storage,
     read_data,
     write_query_context,
     grant_statistics,
@@ -33,6 +34,7 @@ enum class Remedy {
     use_http_runner,
     upgrade_druid,
     upgrade_zookeeper,
+    accept_virtual_storage,
 };
 
 /// Something that the agent does not watch.

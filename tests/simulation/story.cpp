@@ -231,6 +231,7 @@ class Story {
 
     void judge() {
         const auto now = world_.now;
+        if (!world_.harm.empty()) report_.complain(now, world_.harm);
         if (play_.is_judged) judge_.step();
         chat_.step(seen_by_first(), now);
         if (play_.secrets != 0 && first_ && now % 5s == 0ms)

@@ -6,6 +6,7 @@
 #include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/process.hpp"
 #include "cluster/druid/properties.hpp"
+#include "cluster/samples/sample_answers.hpp"
 
 namespace druidwatch::cluster {
 
@@ -42,6 +43,7 @@ struct Balancer : Process {
     ObservationHistory<AnsweredBy> answered_by{};
     ObservationHistory<QueryResult> query{};
     ObservationHistory<DataQueries> data_queries{};
+    ObservationHistory<SegmentStorage> storage{};   ///< asked only if no Broker tells the version
     std::deque<BalancerRequest> recent_requests{};  ///< newest first
     std::deque<std::string> recent_backends{};  ///< the Brokers of the last answers, newest first
     Boxed<PeerObservation> peer_observation{};
@@ -88,12 +90,14 @@ inline constexpr Check<Balancer, QueryResult> balancer_query{
     parse_select_one};
 inline constexpr Check<Balancer, DataQueries> balancer_data_sources{
     data_queries_in(Tier::balancer), stored_in<&Balancer::data_queries>};
+inline constexpr Check<Balancer, SegmentStorage> balancer_storage{
+    version_in(Tier::balancer), stored_in<&Balancer::storage>, parse_storage_of_version};
 
 }  // namespace checks
 
 template <>
 inline constexpr auto checks_of<Balancer> =
     std::tie(checks::balancer_readiness, checks::answered_by, checks::balancer_query,
-             checks::balancer_data_sources);
+             checks::balancer_data_sources, checks::balancer_storage);
 
 }  // namespace druidwatch::cluster

@@ -81,15 +81,7 @@ inline constexpr Check<Broker, DataQueries> broker_data_sources{data_queries_in(
                                                                 stored_in<&Broker::data_queries>};
 
 inline constexpr Check<Broker, SegmentStorage> broker_storage{
-    {.tier = Tier::broker,
-     .id = "version",
-     .title = "version",
-     .interval = &config::Poll::properties,
-     .request = version_request,
-     .schedule = Schedule::by_probe,
-     .is_optional = true},
-    stored_in<&Broker::storage>,
-    parse_storage_of_version};
+    version_in(Tier::broker), stored_in<&Broker::storage>, parse_storage_of_version};
 
 inline constexpr Check<Broker, SampleCoverage> sample_search{
     {.tier = Tier::broker,

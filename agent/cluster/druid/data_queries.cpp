@@ -57,10 +57,9 @@ std::string describe(const Tables& tables) {
                        tables.known.size() + tables.missing.size());
 }
 
-std::string time_boundary_query(std::string_view data_source, bool with_oldest) {
-    json::object query{{"queryType", "timeBoundary"}, {"dataSource", data_source}};
-    if (!with_oldest) query["bound"] = "maxTime";
-    return json::serialize(query);
+std::string time_boundary_query(std::string_view data_source) {
+    return json::serialize(
+        json::object{{"queryType", "timeBoundary"}, {"dataSource", data_source}});
 }
 
 std::string with_limits(std::string_view query, std::string_view query_id) {

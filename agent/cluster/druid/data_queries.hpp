@@ -52,8 +52,7 @@ inline constexpr milliseconds data_query_timeout = 5s;
 /// A timeBoundary query. The Broker sends it only to the servers with the oldest and the newest
 /// segments (TimeBoundaryQueryQueryToolChest.java), and each of these reads one or two times. It
 /// needs no SQL, whose planning would cost the Broker ten times as much.
-/// Without `with_oldest`, it needs only the newest segments.
-std::string time_boundary_query(std::string_view data_source, bool with_oldest);
+std::string time_boundary_query(std::string_view data_source);
 
 /// Adds to the context of a native query: its id, the timeout, a low priority, and no cache.
 std::string with_limits(std::string_view query, std::string_view query_id);
@@ -66,16 +65,22 @@ struct DataQuery {
         no_segments,  ///< the Broker has none of this data source
         fails,
         times_out,
-        not_allowed,  ///< it concerns only the agent: its rights, or limits that its query exceeds
+        not_allowed,  ///< it concerns only the agent; `obstacle` says why
+    };
+    enum class Obstacle {
+        rights,
+        virtual_storage,  ///< the agent has not sent the query
     };
 
     Outcome outcome = Outcome::answered;
     std::string error{};
+    Obstacle obstacle = Obstacle::rights;
 
     bool operator==(const DataQuery&) const = default;
 };
 BOOST_DESCRIBE_ENUM(DataQuery::Outcome, answered, busy, no_segments, fails, times_out, not_allowed)
-BOOST_DESCRIBE_STRUCT(DataQuery, (), (outcome, error))
+BOOST_DESCRIBE_ENUM(DataQuery::Obstacle, rights, virtual_storage)
+BOOST_DESCRIBE_STRUCT(DataQuery, (), (outcome, error, obstacle))
 std::string describe(const DataQuery& query);
 
 /// Reads the answer, or Druid's error:

@@ -2,6 +2,7 @@
 
 #include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/master.hpp"
+#include "cluster/samples/sample_answers.hpp"
 
 namespace druidwatch::cluster {
 
@@ -41,6 +42,7 @@ struct Router : Process {
         routed_leader{};  ///< by Role: isLeader, asked through this Router
     ObservationHistory<QueryResult> query{};
     ObservationHistory<DataQueries> data_queries{};
+    ObservationHistory<SegmentStorage> storage{};  ///< asked only if no Broker tells the version
     ObservationHistory<RouterBrokers> brokers{};
     /// The masters and Brokers, asked through this Router; only with `discovery: router`.
     ObservationHistory<Announcements> cluster{};
@@ -103,6 +105,8 @@ inline constexpr Check<Router, Announcements> router_processes{
     parse_cluster_listing};
 inline constexpr Check<Router, DataQueries> router_data_sources{data_queries_in(Tier::router),
                                                                 stored_in<&Router::data_queries>};
+inline constexpr Check<Router, SegmentStorage> router_storage{
+    version_in(Tier::router), stored_in<&Router::storage>, parse_storage_of_version};
 
 }  // namespace checks
 
@@ -110,6 +114,6 @@ template <>
 inline constexpr auto checks_of<Router> =
     std::tie(checks::router_health, checks::routed_leader<Role::coordinator>,
              checks::routed_leader<Role::overlord>, checks::router_query, checks::router_brokers,
-             checks::router_processes, checks::router_data_sources);
+             checks::router_processes, checks::router_data_sources, checks::router_storage);
 
 }  // namespace druidwatch::cluster

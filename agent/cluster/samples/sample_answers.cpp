@@ -6,7 +6,6 @@
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
 #include "base/text.hpp"
-#include "cluster/druid/answers.hpp"
 
 namespace druidwatch::cluster {
 

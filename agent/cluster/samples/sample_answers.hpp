@@ -3,12 +3,14 @@
 // A *sample* is a segment that the agent queries to reach the data servers that have it. A *data
 // server* is a Historical, or a task that serves the newest rows of a stream.
 
+#include "cluster/druid/answers.hpp"
 #include "cluster/druid/data_queries.hpp"
 
 namespace druidwatch::cluster {
 
-/// With virtual storage, a Historical downloads a segment when a query needs it. So the agent must
-/// not query old segments there.
+/// With virtual storage, a Historical downloads a segment when a query needs it. See
+/// virtual_storage.hpp. The order matters: the last value that a Historical of a tier tells counts
+/// for the tier.
 enum class SegmentStorage { unknown, on_disk, on_demand };
 BOOST_DESCRIBE_ENUM(SegmentStorage, unknown, on_disk, on_demand)
 std::string describe(SegmentStorage storage);
@@ -23,16 +25,26 @@ Result<SegmentStorage> parse_storage_of_properties(int status, std::string_view 
 ///     {"version":"33.0.0","modules":[]}
 Result<SegmentStorage> parse_storage_of_version(int status, std::string_view body);
 
+/// The check of each kind of node that takes queries.
+constexpr CheckInfo version_in(Tier tier) {
+    return {.tier = tier,
+            .id = "version",
+            .title = "version",
+            .interval = &config::Poll::properties,
+            .request = version_request,
+            .schedule = Schedule::by_probe,
+            .is_optional = true};
+}
+
 /// What a search for samples has found. The samples stay with the probes, because no rule needs
 /// them. Names are in ascending order.
 struct SampleCoverage {
     SharedList<std::string> servers{};   ///< that have a sample
     SharedList<std::string> left_out{};  ///< Historicals with segments, but without a sample
-    bool is_only_recent = false;         ///< because of virtual storage
     std::string error{};                 ///< of the first request that failed
     bool operator==(const SampleCoverage&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(SampleCoverage, (), (servers, left_out, is_only_recent, error))
+BOOST_DESCRIBE_STRUCT(SampleCoverage, (), (servers, left_out, error))
 std::string describe(const SampleCoverage& coverage);
 
 /// What became of one query of samples.

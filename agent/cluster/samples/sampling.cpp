@@ -1,31 +1,6 @@
 #include "cluster/samples/sampling.hpp"
 
 namespace druidwatch::cluster {
-namespace {
-
-SegmentStorage storage_by(const auto& node) {
-    const auto* seen = node.storage.last_answer();
-    return seen ? *seen->answer : SegmentStorage::unknown;
-}
-
-}  // namespace
-
-bool may_query_old_segments(const DruidView& druid) {
-    using enum SegmentStorage;
-    const auto says = [](SegmentStorage storage) {
-        return [storage](const auto& node) { return storage_by(node) == storage; };
-    };
-    if (std::ranges::any_of(druid.historicals, says(on_demand))) return false;
-    if (std::ranges::any_of(druid.brokers, says(on_disk))) return true;
-    if (!druid.data->listed_at)
-        return !druid.historicals.empty() && std::ranges::all_of(druid.historicals, says(on_disk));
-    const auto proved = std::ranges::count_if(druid.historicals, [&](const Historical& node) {
-        const auto* server = druid.server_of(node);
-        return server && server->second.is_listed && storage_by(node) == on_disk;
-    });
-    return proved > 0 && proved >= std::ranges::count_if(druid.data->servers | std::views::values,
-                                                         &DataServer::is_listed);
-}
 
 bool takes_sample_queries(const Broker& broker, Monotonic now) {
     const auto* ready = broker.ready.current(now);

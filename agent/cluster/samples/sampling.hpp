@@ -6,9 +6,6 @@
 
 namespace druidwatch::cluster {
 
-/// Whether it is proved that no Historical downloads a segment for a query.
-bool may_query_old_segments(const DruidView& druid);
-
 /// Whether the Broker is ready and answers SELECT 1. If not, other alerts report it.
 bool takes_sample_queries(const Broker& broker, Monotonic now);
 

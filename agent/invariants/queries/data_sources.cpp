@@ -7,6 +7,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/limited_brokers.hpp"
 #include "analysis/paths/to_brokers.hpp"
+#include "analysis/query_gaps.hpp"
 
 namespace druidwatch::invariants::data_sources {
 namespace {
@@ -247,6 +248,25 @@ Verdict queries_fail_through(const Facts& facts, const auto& node) {
                    std::move(verdict.evidence));
 }
 
+/// One of the last queries of this data source, if no node has run it; else nullptr.
+const DataQuery* refused_everywhere(const std::string& name, const DruidView& druid,
+                                    Monotonic now) {
+    std::vector<const DataQuery*> queries;
+    for_each_kind(druid, [&](const auto& nodes) {
+        if constexpr (requires { nodes.front().data_queries; }) {
+            for (const auto& node : nodes) {
+                const auto* all = node.data_queries.current(now);
+                if (all && all->by_data_source.contains(name))
+                    queries.push_back(&all->by_data_source.at(name));
+            }
+        }
+    });
+    const auto is_refused = [](const DataQuery* one) {
+        return one->outcome == Outcome::not_allowed;
+    };
+    return !queries.empty() && std::ranges::all_of(queries, is_refused) ? queries.front() : nullptr;
+}
+
 }  // namespace
 
 Verdict down(const Facts& facts) {
@@ -284,24 +304,17 @@ Gaps not_watched(const DruidView& druid, Monotonic now) {
         std::ranges::all_of(druid.brokers, hides_tables))
         gaps.push_back({"the tables of SQL", Remedy::read_data, "no READ on a data source"});
 
-    std::map<std::string, bool> is_hidden;  // at each node that has answered
-    for_each_kind(druid, [&](const auto& nodes) {
-        if constexpr (requires { nodes.front().data_queries; }) {
-            for (const auto& node : nodes) {
-                const auto* all = node.data_queries.current(now);
-                if (!all) continue;
-                for (const auto& [name, query] : all->by_data_source)
-                    is_hidden.try_emplace(name, true).first->second &=
-                        query.outcome == Outcome::not_allowed;
-            }
-        }
-    });
-    std::vector<std::string> hidden;
-    for (const auto& [name, is_so] : is_hidden) {
-        if (is_so && has(druid.data_sources, name)) hidden.push_back(name);
+    std::map<DataQuery::Obstacle, std::vector<std::string>> refused;
+    for (const auto& name : druid.data_sources) {
+        if (const auto* query = refused_everywhere(name, druid, now))
+            refused[query->obstacle].push_back(name);
     }
-    if (!hidden.empty())
-        gaps.push_back({"queries of " + enumerate_some(hidden), Remedy::read_data, "not allowed"});
+    for (const auto& [obstacle, names] : refused) {
+        auto what = "queries of " + enumerate_some(names);
+        gaps.push_back(obstacle == DataQuery::Obstacle::virtual_storage
+                           ? gap_of_storage(std::move(what), druid)
+                           : Gap{std::move(what), Remedy::read_data, "not allowed"});
+    }
     return gaps;
 }
 

@@ -6,8 +6,10 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/paths/to_data_servers.hpp"
+#include "analysis/query_gaps.hpp"
 #include "base/text.hpp"
 #include "cluster/samples/sampling.hpp"
+#include "cluster/samples/virtual_storage.hpp"
 
 namespace druidwatch::invariants::samples {
 
@@ -120,8 +122,9 @@ bool has_result(const Broker& broker, Monotonic now) {
 Verdicts evaluate_direct_queries(const Facts& facts, Outcome outcome, const auto& violation) {
     const auto* coverage = sample_coverage(facts.druid());
     if (!coverage || !watches_historicals(facts.druid())) return {};
+    const auto on_disk = servers_on_disk(facts.druid(), facts.now);
     const auto has_sample = [&](const std::string& name) {
-        return std::ranges::binary_search(coverage->servers, name);
+        return std::ranges::binary_search(coverage->servers, name) && on_disk.has(name);
     };
     return evaluate_each(facts.druid().historicals, [&](const Historical& node) {
         if (const auto* failed = failed_direct_query(node, facts.now);
@@ -255,6 +258,13 @@ std::optional<Gap> not_watched(const cluster::ClusterView& view, Monotonic now) 
         return Gap{title,
                    query->outcome == Outcome::busy ? Remedy::none : Remedy::write_query_context,
                    describe(*query)};
+    if (const auto on_disk = servers_on_disk(druid, now);
+        !on_disk.are_all && !coverage->servers.empty()) {
+        const auto& others = on_disk.others;
+        return gap_of_storage(
+            title + (others.empty() ? "" : " at " + enumerate_some({others.begin(), others.end()})),
+            druid);
+    }
     if (coverage->left_out.empty() && (!coverage->servers.empty() || coverage->error.empty()))
         return {};
     Gap gap{title, Remedy::none, coverage->error};
@@ -264,8 +274,7 @@ std::optional<Gap> not_watched(const cluster::ClusterView& view, Monotonic now) 
         gap.remedy = Remedy::read_data;
         gap.why = "they need READ on a DATASOURCE";
     } else {
-        gap.why = coverage->is_only_recent ? "with virtual storage, they need rows of the last day"
-                                           : "no sample was found yet";
+        gap.why = "no sample was found yet";
     }
     return gap;
 }

@@ -23,7 +23,8 @@ cluster::Observation<bool> as_readiness(const cluster::Observation<cluster::Quer
 
 BalancerProbe::BalancerProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                              const cluster::Balancer& node)
-    : QueryProbe(std::move(context), std::move(dependencies), node, checks::balancer_data_sources) {
+    : QueryProbe(std::move(context), std::move(dependencies), node, checks::balancer_data_sources,
+                 checks::balancer_storage) {
     poll(checks::balancer_readiness, [this](Round& round) { return ask_readiness(round); });
     poll(checks::balancer_query, [this](Round& round) { return ask_query(round); });
 }

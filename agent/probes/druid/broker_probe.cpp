@@ -6,7 +6,8 @@ namespace druidwatch::probes::druid {
 
 BrokerProbe::BrokerProbe(ProbeContext context, std::shared_ptr<Dependencies> shared,
                          const cluster::Broker& node)
-    : QueryProbe(std::move(context), std::move(shared), node, checks::broker_data_sources) {
+    : QueryProbe(std::move(context), std::move(shared), node, checks::broker_data_sources,
+                 checks::broker_storage) {
     if (dependencies().caller.sender != Sender::poll) return;
     tables_ = &ask_every(checks::broker_tables, [this](Round& round) { return ask_tables(round); });
     if (dependencies().queries_data())
@@ -81,6 +82,7 @@ net::Task<void> BrokerProbe::search_samples_if_due(Round& round) {
 }
 
 net::Task<void> BrokerProbe::query_samples(std::vector<SampleRequest> queries, Round& round) {
+    co_await sender_.keep_samples_on_disk(queries);
     auto seen = co_await sender_.send(std::move(queries), [this] { return serving() != nullptr; });
     if (seen) report(checks::broker_samples, round, *std::move(seen));
 }

@@ -21,11 +21,14 @@ const Historical* HistoricalProbe::ready() const {
 bool HistoricalProbe::is_storage_due(const Historical& node) const {
     const auto now = loop().now().mono;
     // A wrong password must not fail at each Historical, too.
-    const auto accepts_login = [&](const auto& broker) {
-        return broker.query.current(now) != nullptr;
+    const auto accept_login = [&](const auto& nodes) {
+        return std::ranges::any_of(
+            nodes, [&](const auto& one) { return one.query.current(now) != nullptr; });
     };
+    const auto& druid = dependencies().view();
     return is_outdated(checks::historical_storage, node) &&
-           std::ranges::any_of(dependencies().view().brokers, accepts_login);
+           (accept_login(druid.brokers) || accept_login(druid.routers) ||
+            accept_login(druid.balancers));
 }
 
 bool HistoricalProbe::is_query_due(const Historical& node) const {
@@ -39,11 +42,16 @@ net::Task<void> HistoricalProbe::ask_what_is_due(Round& round) {
     const bool is_awaited = dependencies().caller.is_command && !sampled_in_;
     poller_->ask_again_within(is_awaited ? sender_.first_tick() : SampleSender::tick);
     const auto* node = ready();
+    // The first queries of the Brokers wait for the storage.
+    if (loop().now().mono < is_new_until_ && (!node || !node->storage.newest()))
+        poller_->ask_again_within(sender_.first_tick());
     if (node && is_storage_due(*node)) {
         co_await run(checks::historical_storage, round);
         node = ready();
     }
-    if (!node || !dependencies().samples || !is_query_due(*node)) co_return;
+    // In a rolling upgrade, the Brokers' version does not rule out virtual storage here.
+    if (!node || !node->storage.newest()) co_return;
+    if (!dependencies().samples || !is_query_due(*node)) co_return;
     // A command has only this round for all data sources.
     std::vector<SampleRequest> queries;
     for (std::size_t i = 0; i < (is_awaited ? sources_wanted : 1); ++i) {

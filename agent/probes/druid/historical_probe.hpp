@@ -19,6 +19,7 @@ class HistoricalProbe final : public HttpProbe {
     const cluster::Historical* ready() const;
 
     Poller* poller_ = nullptr;
+    Monotonic is_new_until_ = loop().in(SampleSender::tick);
     SampleSender sender_{dependencies(), gate()};
     std::size_t queries_ = 0;
     std::optional<std::size_t> sampled_in_;  ///< the number of the last regular round

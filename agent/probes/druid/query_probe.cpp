@@ -1,7 +1,5 @@
 #include "probes/druid/query_probe.hpp"
 
-#include "cluster/samples/sampling.hpp"
-
 namespace druidwatch::probes::druid {
 
 using cluster::DataQuery;
@@ -19,8 +17,7 @@ net::Task<std::optional<HttpExchange>> QueryProbe::send_query(cluster::CheckRequ
 
 net::Task<std::optional<HttpExchange>> QueryProbe::query_data_source(cluster::CheckRequest what,
                                                                      std::string name) {
-    const bool with_oldest = dependencies().view && may_query_old_segments(dependencies().view());
-    const auto body = cluster::time_boundary_query(name, with_oldest);
+    const auto body = cluster::time_boundary_query(name);
     what.native_query = body;
     for (;;) {
         auto went = co_await send_query(what, *queries_);
@@ -36,8 +33,20 @@ net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe:
     cluster::CheckRequest what) {
     cluster::Observation<cluster::DataQueries> seen{.asked = loop().now(),
                                                     .answer = cluster::DataQueries()};
+    if (is_storage_awaited(dependencies().view()) && seen.asked.mono < waits_for_storage_until_) {
+        queries_->ask_again_within(100ms);
+        co_return std::nullopt;
+    }
+    seen.answered = seen.asked;
+    const auto on_disk = servers_on_disk(dependencies().view(), seen.asked.mono);
     // A copy, because the view may change during a request.
     for (const auto& name : std::vector(dependencies().view().data_sources)) {
+        if (!on_disk.have_all_of(name, *dependencies().view().data)) {
+            seen.answer->by_data_source[name] = {DataQuery::Outcome::not_allowed,
+                                                 "not sent, because it may need virtual storage",
+                                                 DataQuery::Obstacle::virtual_storage};
+            continue;
+        }
         auto went = co_await query_data_source(what, name);
         if (!went) co_return std::nullopt;
         seen.answered = went->answered;

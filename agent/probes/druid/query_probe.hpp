@@ -3,6 +3,7 @@
 #include <map>
 
 #include "cluster/druid/broker.hpp"
+#include "cluster/samples/virtual_storage.hpp"
 #include "probes/druid/http_probe.hpp"
 
 namespace druidwatch::probes::druid {
@@ -13,11 +14,13 @@ class QueryProbe : public HttpProbe {
   public:
     template <class Node>
     QueryProbe(ProbeContext context, std::shared_ptr<Dependencies> shared, const Node& node,
-               const cluster::Check<Node, cluster::DataQueries>& check)
+               const cluster::Check<Node, cluster::DataQueries>& check,
+               const cluster::Check<Node, cluster::SegmentStorage>& version)
         : HttpProbe(std::move(context), std::move(shared), node) {
         if (dependencies().data_sources.empty()) return;
         is_entry_point_ = !std::same_as<Node, cluster::Broker>;
-        queries_ = &ask_every(check, [this, &check](Round& round) -> net::Task<void> {
+        queries_ = &ask_every(check, [this, &check, &version](Round& round) -> net::Task<void> {
+            if (!is_version_told(dependencies().view(), round.began)) co_await run(version, round);
             if (auto seen = co_await query_data_sources(check.request))
                 report(check, round, *std::move(seen));
         });
@@ -53,6 +56,7 @@ class QueryProbe : public HttpProbe {
         cluster::CheckRequest what);
 
     Poller* queries_ = nullptr;
+    Monotonic waits_for_storage_until_ = loop().in(3s);
     bool is_entry_point_ = false;
     bool was_error_ = false;                    ///< the last answer in `query_through`
     std::map<std::string, bool> was_error_of_;  ///< the last answer about each data source

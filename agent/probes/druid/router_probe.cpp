@@ -6,7 +6,8 @@ using cluster::Role;
 
 RouterProbe::RouterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                          const cluster::Router& node)
-    : QueryProbe(std::move(context), std::move(dependencies), node, checks::router_data_sources) {
+    : QueryProbe(std::move(context), std::move(dependencies), node, checks::router_data_sources,
+                 checks::router_storage) {
     poll(checks::router_brokers, [this](Round& round) { return ask_brokers(round); });
     poll(checks::router_query, [this](Round& round) -> net::Task<void> {
         co_await query_through(checks::router_query, round);

@@ -230,6 +230,11 @@ std::string remedy_text(Remedy remedy, const cluster::ClusterView& view,
             return "Remove `sample_queries: false` from the section `druid`.";
         case Remedy::read_config:
             return allow_in_druid("CONFIG", "CONFIG");
+        case Remedy::show_storage:
+            return "Let the agent read `druid.segmentCache.virtualStorage` of each Historical. Its "
+                   "Druid user "
+                   "needs READ on CONFIG, and `druid.server.hiddenProperties` must not hide that "
+                   "property.";
         case Remedy::read_data:
             return allow_in_druid("DATASOURCE", ".*") +
                    " It also shows the rows, and the specs of supervisors with their passwords.";
@@ -255,6 +260,9 @@ std::string remedy_text(Remedy remedy, const cluster::ClusterView& view,
             return "Upgrade to Druid 32 or later.";
         case Remedy::upgrade_zookeeper:
             return "Upgrade to ZooKeeper 3.5 or later.";
+        case Remedy::accept_virtual_storage:
+            return "No setting closes this gap: a query of the agent could block a Historical with "
+                   "virtual storage. Watch Druid's metric `query/failed/count` instead.";
     }
     std::unreachable();
 }

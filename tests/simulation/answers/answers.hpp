@@ -31,6 +31,8 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
 /// For the paths below /druid/v2/datasources/events.
 HttpAnswer answer_about_segments(const World& world, const Process& broker, std::string_view path);
 HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Request& request);
+/// Call it if a query reaches the Historical. Notes the harm if that has virtual storage.
+void forbid_download(const World& world, const Server& historical);
 HttpAnswer answer_of_historical(const World& world, const Server& server, Request& request);
 
 /// Of the leading Overlord. `path` begins with "supervisor".

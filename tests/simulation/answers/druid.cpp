@@ -38,7 +38,7 @@ std::string properties_of(const World& world, const Server& server) {
     return fmt::format(
         R"({{{8}"druid.host":"{0}","druid.plaintextPort":"{1}","druid.discovery.type":"{2}",)"
         R"("druid.zk.service.sessionTimeoutMs":"{3}","druid.zk.paths.base":"{4}",)"
-        R"("druid.zk.service.host":"{9}",)"
+        R"("druid.zk.service.host":"{9}","druid.segmentCache.virtualStorage":"{10}",)"
         R"("druid.coordinator.period":"PT{5}S","druid.coordinator.startDelay":"PT{5}S",)"
         R"("druid.metadata.storage.type":"{6}","druid.metadata.storage.connector.user":"druid",)"
         R"("druid.metadata.storage.connector.connectURI":"jdbc:{6}://db:5432/{7}"}})",
@@ -47,7 +47,7 @@ std::string properties_of(const World& world, const Server& server) {
         Druid::period.count(), setup.store == Store::mysql ? "mysql" : "postgresql",
         server.has(Defect::other_database) ? "other" : "druid",
         setup.has_cold_tier ? R"("druid.broker.segment.watchedTiers":"[\"hot\"]",)" : "",
-        fmt::join(members, ","));
+        fmt::join(members, ","), setup.has_virtual_storage(server));
 }
 
 std::string list_of_processes(const World& world) {
@@ -250,6 +250,7 @@ HttpAnswer answer_to_data_query(const World& world, const Process& broker) {
     for (const auto& segment : segments.all()) {
         for (const auto* server : world.all(Kind::historical)) {
             if (!(segment.holders & broker.historicals & segments.hot())[server->index]) continue;
+            forbid_download(world, *server);
             if (broker.server.cuts.contains(server))
                 return answer_across_cut(broker.server, *server);
             if (server->works()) return http(200, R"([{"result":{}}])");
@@ -365,7 +366,10 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
     if (const auto captured = captured_answer(world, server, request.path)) return *captured;
     if (server.kind == Kind::balancer) return pass_to_next_broker(world, server, request);
     const auto& process = world.druid.process_of(server);
-    if (request.path == "/status") return http(200, R"({"version":"33.0.0"})");
+    if (request.path == "/status")
+        return http(
+            200, fmt::format(R"({{"version":"{}.0.0"}})",
+                             world.setup.virtual_storage == VirtualStorage::impossible ? 33 : 37));
     if (request.path == "/status/health") return http(200, "true");
     if (request.path == "/status/properties")
         return world.agent.may_read_config ? http(200, properties_of(world, server)) : http(403);

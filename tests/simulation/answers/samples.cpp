@@ -75,6 +75,11 @@ std::optional<HttpAnswer> failure_at(const World& world, const Server& broker, c
 
 }  // namespace
 
+void forbid_download(const World& world, const Server& historical) {
+    if (world.setup.has_virtual_storage(historical))
+        world.harm = "a query has reached virtual storage at " + historical.name;
+}
+
 HttpAnswer answer_about_segments(const World& world, const Process& broker, std::string_view path) {
     if (!path.contains("/candidates"))
         return http(200, R"({"2026-12-17T23:00:00.000Z/2026-12-18T00:00:00.000Z":{}})");
@@ -115,6 +120,7 @@ HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Req
     }
     for (const auto* server : world.all(Kind::historical)) {
         if (!asked[server->index]) continue;
+        forbid_download(world, *server);
         if (auto failure = failure_at(world, broker.server, *server, request)) return *failure;
     }
     if (!request.body.contains("bySegment")) return results(1);
@@ -124,6 +130,7 @@ HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Req
 }
 
 HttpAnswer answer_of_historical(const World& world, const Server& server, Request& request) {
+    forbid_download(world, server);
     const auto partition = partitions_in(request.body).front();
     const auto& segments = world.druid.segments.all();
     if (partition >= segments.size() || !segments[partition].holders[server.index])

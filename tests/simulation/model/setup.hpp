@@ -11,8 +11,11 @@ enum class Store { postgresql, patroni, mysql };
 /// The intervals of `poll`, compared with their defaults.
 enum class Pace { usual, half, twice };
 enum class Discovery { zookeeper, fixed, coordinator, router, dns, kubernetes };
+/// Which Historicals have it. Unless it is `impossible`, the processes say that they are Druid 37.
+enum class VirtualStorage { impossible, none, last, all };
 
 /// As the file and a scenario write them.
+constexpr std::array<std::string_view, 4> storage_words{"impossible", "none", "last", "all"};
 constexpr std::array<std::string_view, 3> store_words{"postgresql", "patroni", "mysql"};
 constexpr std::array<std::string_view, 3> pace_words{"usual", "half", "twice"};
 constexpr std::array<std::string_view, 6> discovery_words{"zookeeper", "static", "coordinator",
@@ -72,7 +75,8 @@ struct Setup {
     bool shares_machines = false;  ///< zk1, db1, m1 and so on are on the machine node1
     bool is_on_kubernetes = false;
     bool has_management_proxy = true;  ///< in the Routers
-    bool allows_merge_key = true;      ///< the agent's user may set `enableParallelMerge`
+    VirtualStorage virtual_storage = VirtualStorage::impossible;
+    bool allows_merge_key = true;  ///< the agent's user may set `enableParallelMerge`
 
     Discovery discovery = Discovery::fixed;
     /// Whether the file has the key of this kind, if the cluster has such servers.
@@ -94,6 +98,11 @@ struct Setup {
     }
     std::size_t hot_historicals() const {
         return count(Kind::historical) - (has_cold_tier ? 1 : 0);
+    }
+    bool has_virtual_storage(const Server& server) const {
+        const bool is_last = server.index + 1 == count(Kind::historical);
+        return server.kind == Kind::historical &&
+               virtual_storage >= (is_last ? VirtualStorage::last : VirtualStorage::all);
     }
     bool has_zookeeper() const { return count(Kind::member) > 0; }
     bool has_separate_overlords() const { return count(Kind::overlord) > 0; }

@@ -86,6 +86,7 @@ class World {
     /// Is called when a process of Druid gets a request of an agent. If it returns true, the
     /// request keeps a thread of that process for ever.
     std::function<bool(const Server&, std::string_view path, std::string_view body)> keeps_request;
+    mutable std::string harm;  ///< that a request of an agent has done; the scenario then fails
     PlantedSecrets secrets;
     int edition_of_file = 0;  ///< all agents reload when it changes
 

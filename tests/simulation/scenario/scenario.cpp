@@ -87,6 +87,7 @@ std::vector<Key> keys_of(Scenario& scenario) {
                              key("cluster kubernetes", setup.is_on_kubernetes, yes_no),
                              key("cluster management_proxy", setup.has_management_proxy, yes_no),
                              key("cluster merge_key", setup.allows_merge_key, yes_no),
+                             key("cluster virtual_storage", setup.virtual_storage, storage_words),
                              key("file peers", setup.has_second_agent, yes_no),
                              key("file poll", setup.pace, pace_words),
                              key("file poll_timeout", setup.poll_timeout),

@@ -19,7 +19,7 @@ bool sees_all_segments(const Broker& broker) {
 }
 
 WantedSamples wanted_in(const DruidView& druid, Monotonic now) {
-    WantedSamples wanted{.is_only_recent = !may_query_old_segments(druid)};
+    WantedSamples wanted;
     for (const auto& [name, server] : druid.data->servers) {
         const auto uses_it = [&server](const Broker& broker) {
             const auto* settings = broker.settings.last_answer();
@@ -46,6 +46,8 @@ void SamplePlan::follow(const DruidView& druid, Instant now, milliseconds max_ag
     if (now.mono - now_.mono < max_age) return;
     now_ = now;
     wanted_ = wanted_in(druid, now.mono);
+    on_disk_ = servers_on_disk(druid, now.mono);
+    awaits_storage_ = searches_ == 1 && searched_at_ > now.mono - 2s && is_storage_awaited(druid);
     brokers_.clear();
     std::vector<std::string> unlimited;
     for (const auto& broker : druid.brokers) {
@@ -88,15 +90,12 @@ void SamplePlan::follow_failures(const DruidView& druid) {
 
 bool SamplePlan::is_search_due_at(const Broker& broker) const {
     if (broker.node != searcher_ || !running_search_.expired()) return false;
-    if (!searched_at_ ||
-        (searches_ == 1 && searched_for_.is_only_recent && !wanted_.is_only_recent))
-        return true;
+    if (!searched_at_) return true;
     const auto is_new = [&](const std::string& server) {
         return !samples_.contains(server) && !searched_for_.historicals.contains(server) &&
                !searched_for_.tasks.contains(server);
     };
-    const bool has_news = is_outdated_ || wanted_.is_only_recent != searched_for_.is_only_recent ||
-                          std::ranges::any_of(wanted_.historicals, is_new) ||
+    const bool has_news = is_outdated_ || std::ranges::any_of(wanted_.historicals, is_new) ||
                           std::ranges::any_of(wanted_.tasks, is_new);
     return now_.mono - *searched_at_ >= search_interval_ / (has_news ? 6 : 1);
 }
@@ -119,6 +118,7 @@ cluster::SampleCoverage SamplePlan::end_search(const Broker& broker, const Wante
     searched_at_ = now;
     searched_for_ = wanted;
     ++searches_;
+    now_.mono = {};  // the next `follow` takes effect
     is_outdated_ = !search.error().empty();
 
     const bool is_partial = is_outdated_ || !sees_all_segments(broker);
@@ -128,12 +128,12 @@ cluster::SampleCoverage SamplePlan::end_search(const Broker& broker, const Wante
             (is_partial && (wanted.historicals.empty() || wanted.historicals.contains(server))))
             samples_.try_emplace(server, std::move(old));
     }
-    std::erase_if(samples_, [&](const auto& one) { return !sample_of(one.first, 0); });
+    std::erase_if(samples_, [](const auto& one) { return one.second.empty(); });
     const auto names = std::views::keys(samples_);
     servers_.assign(names.begin(), names.end());
     std::vector<std::string> left_out;
     std::ranges::set_difference(wanted_.historicals, servers_, std::back_inserter(left_out));
-    return {servers_, std::move(left_out), wanted.is_only_recent, search.error()};
+    return {servers_, std::move(left_out), search.error()};
 }
 
 std::vector<SampleRequest> SamplePlan::regular_queries(const Broker& broker,
@@ -171,7 +171,8 @@ std::vector<SampleRequest> SamplePlan::queries_of_share(
     std::set<std::string> reached;
     for (auto i = first; i < first + share; ++i) {
         const auto& server = servers_[i % servers];
-        const auto* sample = reached.contains(server) ? nullptr : sample_of(server, turn, avoided);
+        const auto* sample =
+            reached.contains(server) ? nullptr : sample_for_broker(server, turn, avoided);
         if (!sample) continue;
         reached.insert(sample->servers.begin(), sample->servers.end());
         auto query = std::ranges::find_if(queries, [&](const SampleRequest& one) {
@@ -189,8 +190,8 @@ std::optional<SampleRequest> SamplePlan::query_through_broker(
     const std::string& server, std::size_t turn, std::set<std::string> other_suspects) const {
     // With two suspects in one query, the first error would hide the other suspect.
     other_suspects.erase(server);
-    const auto* sample = sample_of(server, turn, other_suspects);
-    if (!sample) sample = sample_of(server, turn);
+    const auto* sample = sample_for_broker(server, turn, other_suspects);
+    if (!sample) sample = sample_for_broker(server, turn, {});
     if (!sample) return {};
     return SampleRequest{{*sample}, tries_for_suspect};
 }
@@ -198,7 +199,8 @@ std::optional<SampleRequest> SamplePlan::query_through_broker(
 std::optional<SampleRequest> SamplePlan::direct_query(const Historical& node,
                                                       std::size_t turn) const {
     const auto server = name_of_server(node);
-    const auto* sample = sample_of(server, turn);
+    const auto any = [](const Sample&) { return true; };
+    const auto* sample = on_disk_.has(server) ? sample_of(server, turn, any, {}) : nullptr;
     if (!sample) return {};
     SampleRequest query{{*sample}};
     query.samples.front().servers = {server};
@@ -209,15 +211,23 @@ bool SamplePlan::is_involved(const Historical& node) const {
     return involved_.contains(name_of_server(node));
 }
 
+const Sample* SamplePlan::sample_for_broker(const std::string& server, std::size_t turn,
+                                            const std::set<std::string>& avoided) const {
+    return sample_of(server, turn, [this](const Sample& one) { return is_on_disk(one); }, avoided);
+}
+
+bool SamplePlan::is_on_disk(const Sample& sample) const {
+    return std::ranges::all_of(sample.servers, [&](const auto& one) { return on_disk_.has(one); });
+}
+
 const Sample* SamplePlan::sample_of(const std::string& server, std::size_t turn,
+                                    const std::function<bool(const Sample&)>& is_usable,
                                     const std::set<std::string>& avoided) const {
     const auto found = samples_.find(server);
     if (found == samples_.end()) return nullptr;
     std::map<std::string_view, std::vector<const Sample*>> by_source;
     for (const auto& sample : found->second) {
-        // Virtual storage may have come since the search.
-        if (!wanted_.is_only_recent || sample.interval.end >= now_.wall - recent_data)
-            by_source[sample.data_source].push_back(&sample);
+        if (is_usable(sample)) by_source[sample.data_source].push_back(&sample);
     }
     if (const auto failed = involved_.find(server);
         failed != involved_.end() && by_source.contains(failed->second))

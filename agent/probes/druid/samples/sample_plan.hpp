@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/druid/druid_view.hpp"
+#include "cluster/samples/virtual_storage.hpp"
 #include "probes/druid/samples/sample_search.hpp"
 
 namespace druidwatch::probes::druid {
@@ -31,8 +31,9 @@ class SamplePlan {
     // Queries
 
     /// False until the first search has ended, and until `follow` has seen that the Broker serves.
+    /// After the first search, the Historicals get a moment to tell their storage.
     bool has_share_for(const cluster::Broker& broker) const {
-        return has_searched() && std::ranges::count(brokers_, broker.node) > 0;
+        return has_searched() && !awaits_storage_ && std::ranges::count(brokers_, broker.node) > 0;
     }
     /// The Broker's share of the data servers in this round. In each round, all Brokers together
     /// reach all servers. Leaves out the suspects, so the answers show whether the Broker works.
@@ -45,6 +46,10 @@ class SamplePlan {
                                                       std::set<std::string> other_suspects) const;
     std::optional<SampleRequest> direct_query(const cluster::Historical& node,
                                               std::size_t turn) const;
+
+    /// Whether a query of this sample can't reach virtual storage.
+    bool is_on_disk(const Sample& sample) const;
+    bool are_all_on_disk() const { return on_disk_.are_all; }
 
     /// The next `follow` takes effect, whatever its `max_age` is.
     void note_failure() { now_.mono = {}; }
@@ -61,14 +66,19 @@ class SamplePlan {
     std::vector<SampleRequest> queries_of_share(const cluster::Broker& broker, std::size_t round,
                                                 bool tries_more,
                                                 const std::set<std::string>& avoided) const;
+    const Sample* sample_for_broker(const std::string& server, std::size_t turn,
+                                    const std::set<std::string>& avoided) const;
     /// Takes the data sources in turn, but stays with one that has failed.
     /// nullptr if the server has no sample without a replica on `avoided`.
     const Sample* sample_of(const std::string& server, std::size_t turn,
-                            const std::set<std::string>& avoided = {}) const;
+                            const std::function<bool(const Sample&)>& is_usable,
+                            const std::set<std::string>& avoided) const;
     std::string name_of_server(const cluster::Historical& node) const;
 
     Instant now_{};
     WantedSamples wanted_;
+    cluster::ServersOnDisk on_disk_;
+    bool awaits_storage_ = false;
     std::vector<std::string> brokers_;  ///< that take sample queries
     std::string searcher_;              ///< the Broker for the next search
     std::set<std::string> suspects_;

@@ -21,6 +21,12 @@ struct Sample {
     std::string version;
     std::int64_t partition = 0;
     std::vector<std::string> servers{};  ///< that have a replica, in ascending order
+
+    /// Call it only for samples of one data source.
+    bool is_same_segment(const Sample& other) const {
+        return version == other.version && partition == other.partition &&
+               interval.begin < other.interval.end && other.interval.begin < interval.end;
+    }
     bool operator==(const Sample&) const = default;
 };
 

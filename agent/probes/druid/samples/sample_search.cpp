@@ -48,9 +48,8 @@ SampleSearch::SampleSearch(WantedSamples wanted, std::vector<std::string> data_s
                            WallTime now)
     : wanted_(std::move(wanted)), data_sources_(std::move(data_sources)) {
     const WallTime end = std::chrono::floor<std::chrono::hours>(now) + 1h;
-    periods_.push_back({end - recent_data, end});
-    if (wanted_.is_only_recent) return;
     // The Broker goes over all segments of a period. So most searches should end before the last.
+    periods_.push_back({end - 24h, end});
     periods_.push_back({end - 60 * 24h, periods_.back().begin});
     periods_.push_back({WallTime(), periods_.back().begin});
 }

@@ -9,9 +9,6 @@ namespace druidwatch::probes::druid {
 /// The samples of each data server, by its name.
 using Samples = std::map<std::string, std::vector<Sample>>;
 
-/// With virtual storage, only segments of this last time are samples. Users query them, too.
-inline constexpr milliseconds recent_data = 24h;
-
 /// Samples come from so many data sources. A Historical may read its new files, and fail at older
 /// files on another disk.
 inline constexpr std::size_t sources_wanted = 3;
@@ -20,7 +17,6 @@ inline constexpr std::size_t sources_wanted = 3;
 struct WantedSamples {
     std::set<std::string> historicals{};  ///< empty if they are not known
     std::set<std::string> tasks{};        ///< they may serve no segment
-    bool is_only_recent = true;
 };
 
 /// Asks a Broker which servers have the segments at some moments, until each data server has

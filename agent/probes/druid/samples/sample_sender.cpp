@@ -79,6 +79,25 @@ net::Task<Result<net::HttpResponse>> SampleSender::get(std::string path) {
         Failure{.reason = Reason::exhausted, .answer = std::string(describe(went.error()))});
 }
 
+net::Task<void> SampleSender::keep_samples_on_disk(std::vector<SampleRequest>& queries) {
+    if (plan().are_all_on_disk()) co_return;
+    for (auto& query : queries) {
+        std::vector<Interval> intervals;
+        for (const auto& sample : query.samples) intervals.push_back(sample.interval);
+        const auto response =
+            co_await get(path_of_candidates(query.samples.front().data_source, intervals));
+        const auto present = response ? parse_candidates(response->status, response->body)
+                                      : std::unexpected(response.error());
+        const auto has_moved = [&](const Sample& sample) {
+            return !present || std::ranges::none_of(*present, [&](const Sample& one) {
+                return one.is_same_segment(sample) && plan().is_on_disk(one);
+            });
+        };
+        if (std::erase_if(query.samples, has_moved) > 0) plan().note_missing_sample();
+    }
+    std::erase_if(queries, [](const SampleRequest& query) { return query.samples.empty(); });
+}
+
 net::Task<SampleSearch> SampleSender::search(WantedSamples wanted) {
     const auto& loop = dependencies_.gates.loop();
     const auto deadline = loop.in(dependencies_.caller.is_command ? 2s : 30s);

@@ -26,6 +26,10 @@ class SampleSender {
     net::Task<std::optional<cluster::Observation<cluster::SampleRound>>> send(
         std::vector<SampleRequest> queries, std::function<bool()> answers);
 
+    /// Beside virtual storage, a segment may have moved there since the search. So this asks the
+    /// Broker where the samples are now, and removes those that a query must not touch.
+    net::Task<void> keep_samples_on_disk(std::vector<SampleRequest>& queries);
+
     /// Runs a search to its end. A command takes what it has found after two seconds.
     net::Task<SampleSearch> search(WantedSamples wanted);
 

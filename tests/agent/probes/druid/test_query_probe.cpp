@@ -15,6 +15,11 @@ namespace {
 
 /// The agent sees no quorum, which these checks do not need.
 struct Stage {
+    Stage() {
+        view.brokers.emplace_back().storage.record(
+            {.asked = loop.now(), .answered = loop.now(), .answer = SegmentStorage::on_disk});
+    }
+
     template <class Probe = BrokerProbe, class Node, class T>
     Result<T> first_answer_to(const Check<Node, T>& check) {
         Heard<T> heard;

@@ -156,22 +156,25 @@ TEST_CASE("the queries take three data sources in turn, and stay with one that f
     }
 }
 
-TEST_CASE("a cold tier gets samples, unless a Historical may download them") {
+TEST_CASE("a cold tier gets samples, unless it may have virtual storage") {
     Site site(2, 6);
     site.cold = 2;
     REQUIRE(site.search().left_out.empty());
-    site.druid.historicals.back().storage.record(
-        seen_today(GENERATE(SegmentStorage::on_demand, SegmentStorage::unknown)));
+    const auto storage = GENERATE(SegmentStorage::on_demand, SegmentStorage::unknown);
+    for (auto& node : site.druid.historicals | std::views::drop(4)) {
+        site.druid.data.edit().servers[node.node].tier = "cold";
+        node.storage.record(seen_today(storage));
+    }
     site.plan.follow(site.druid, today, 0s);
     CHECK(!site.plan.direct_query(site.druid.historicals.back(), 0));
+    CHECK(site.plan.direct_query(site.druid.historicals.front(), 0));
+    CHECK(!site.plan.query_through_broker(server(5), 0, {}));
     REQUIRE(!site.queries_of_round(0).empty());
-    for (const auto& query : site.queries_of_round(0)) {
-        for (const auto& sample : query.samples) CHECK(today.wall - sample.interval.end <= 24h);
-    }
-    CHECK(site.search().left_out == SharedList<std::string>{server(4), server(5)});
+    for (const auto& query : site.queries_of_round(0))
+        CHECK(query.with_outcome({}).servers.back() < server(4));
 }
 
-TEST_CASE("only an old version or the properties of all Historicals rule out virtual storage") {
+TEST_CASE("a Historical's properties, its tier or an old version rule out virtual storage") {
     using enum SegmentStorage;
     CHECK(parse_storage_of_properties(200, R"({"druid.segmentCache.virtualStorage":"${env:V}"})") ==
           on_demand);
@@ -179,13 +182,30 @@ TEST_CASE("only an old version or the properties of all Historicals rule out vir
     CHECK(parse_storage_of_properties(403, "{}") == unknown);
     CHECK(parse_storage_of_version(200, R"({"version":"35.0.0"})") == unknown);
     Site site(1, 2);
+    const auto on_disk_now = [&] { return servers_on_disk(site.druid, today.mono); };
     site.druid.historicals.pop_back();
-    CHECK(!may_query_old_segments(site.druid));
+    CHECK(on_disk_now().are_all);
+    site.druid.data.edit().servers[server(1)].tier = "cold";
+    CHECK(on_disk_now().others == std::set{server(1)});
     site.druid.brokers.front().storage.record(
         seen_today(parse_storage_of_version(200, R"({"version":"34.0.0"})").value()));
-    CHECK(may_query_old_segments(site.druid));
-    CHECK(time_boundary_query("a", false).contains(R"("bound":"maxTime")"));
-    CHECK(!time_boundary_query("a", true).contains("bound"));
+    CHECK(on_disk_now().are_all);
+    site.druid.historicals.front().storage.record(seen_today(on_demand));
+    CHECK(on_disk_now().names.empty());
+}
+
+TEST_CASE("a data source is queried only if its rules use no tier with virtual storage") {
+    Site site(1, 2);
+    auto& data = site.druid.data.edit();
+    data.servers[server(0)].tier = "hot";
+    data.servers[server(1)].tier = "cold";
+    site.druid.historicals.back().storage.record(seen_today(SegmentStorage::on_demand));
+    data.sources["recent"].rules = {{.copies = {{"hot", 1}}}};
+    data.sources["aged"].rules = {{.copies = {{"hot", 1}}}, {.copies = {{"cold", 1}}}};
+    const auto on_disk = servers_on_disk(site.druid, today.mono);
+    CHECK(on_disk.have_all_of("recent", data));
+    CHECK(!on_disk.have_all_of("aged", data));
+    CHECK(!on_disk.have_all_of("unknown", data));
 }
 
 TEST_CASE("a sample query names one partition, with several tries for each replica") {

@@ -1,0 +1,103 @@
+#include "cluster/samples/virtual_storage.hpp"
+
+namespace druidwatch::cluster {
+namespace {
+
+SegmentStorage storage_of(const Historical& node) {
+    const auto* seen = node.storage.last_answer();
+    return seen ? *seen->answer : SegmentStorage::unknown;
+}
+
+/// What Druid's version says about the storage; nullopt if no node has told the version.
+std::optional<SegmentStorage> storage_by_version(const DruidView& druid, Monotonic now) {
+    std::optional<SegmentStorage> told;
+    const auto add = [&](const SegmentStorage* storage) {
+        if (storage && told != SegmentStorage::on_disk) told = *storage;
+    };
+    for (const auto& one : druid.brokers) {
+        if (const auto* seen = one.storage.last_answer()) add(&*seen->answer);
+    }
+    for (const auto& one : druid.routers) add(one.storage.current(now));
+    for (const auto& one : druid.balancers) add(one.storage.current(now));
+    return told;
+}
+
+/// A Historical that the agent asks, that the Coordinator lists, or both.
+struct KnownHistorical {
+    std::vector<std::string> names;  ///< its label is the first one
+    std::string tier{};
+    SegmentStorage storage = SegmentStorage::unknown;
+};
+
+std::vector<KnownHistorical> known_historicals(const DruidView& druid) {
+    std::vector<KnownHistorical> all;
+    std::set<std::string_view> asked;
+    for (const auto& node : druid.historicals) {
+        const auto* server = druid.server_of(node);
+        auto& one = all.emplace_back(
+            KnownHistorical{node.also, server ? server->second.tier : "", storage_of(node)});
+        one.names.insert(one.names.begin(), node.node);
+        if (server) one.names.push_back(server->first);
+        if (server) asked.insert(server->first);
+        // The Brokers do not use a Historical that the Coordinator does not list.
+        const bool is_listed = !druid.data->listed_at || (server && server->second.is_listed);
+        if (!is_listed && one.storage == SegmentStorage::unknown) all.pop_back();
+    }
+    for (const auto& [name, server] : druid.data->servers) {
+        if (server.is_listed && !asked.contains(name)) all.push_back({{name}, server.tier});
+    }
+    return all;
+}
+
+}  // namespace
+
+bool ServersOnDisk::have_all_of(const std::string& data_source, const DataState& data) const {
+    if (are_all) return true;
+    const auto source = data.sources.find(data_source);
+    if (source == data.sources.end() || source->second.rules.empty() || !data.listed_at)
+        return false;
+    return std::ranges::none_of(source->second.rules, [&](const Rule& rule) {
+        return rule.action == Rule::Action::broadcast ||
+               std::ranges::any_of(tiers_of_others,
+                                   [&](const auto& tier) { return rule.copies.contains(tier); });
+    });
+}
+
+ServersOnDisk servers_on_disk(const DruidView& druid, Monotonic now) {
+    using enum SegmentStorage;
+    if (std::ranges::count(druid.historicals, on_demand, storage_of) == 0 &&
+        storage_by_version(druid, now) == on_disk)
+        return {.are_all = true};
+
+    const auto historicals = known_historicals(druid);
+    std::map<std::string_view, SegmentStorage> of_tier;
+    for (const auto& one : historicals)
+        of_tier[one.tier] = std::max(of_tier[one.tier], one.storage);
+    ServersOnDisk servers;
+    for (const auto& [names, tier, storage] : historicals) {
+        if ((storage == unknown ? of_tier[tier] : storage) == on_disk) {
+            servers.names.insert(names.begin(), names.end());
+        } else {
+            servers.others.insert(names.front());
+            servers.tiers_of_others.insert(tier);
+        }
+    }
+    if (!historicals.empty() && servers.others.empty()) return {.are_all = true};
+    const auto* leader = druid.sole_leader(Role::coordinator, now);
+    if (const auto* listed = leader ? leader->servers.current(now) : nullptr)
+        servers.names.insert(listed->others.begin(), listed->others.end());
+    return servers;
+}
+
+bool is_storage_awaited(const DruidView& druid) {
+    return std::ranges::any_of(druid.historicals, [](const Historical& node) {
+        return !node.storage.newest() &&
+               (!node.ready.newest() || node.ready.newest()->answer == true);
+    });
+}
+
+bool is_version_told(const DruidView& druid, Monotonic now) {
+    return storage_by_version(druid, now).has_value();
+}
+
+}  // namespace druidwatch::cluster
