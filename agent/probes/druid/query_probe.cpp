@@ -39,6 +39,7 @@ net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe:
     }
     seen.answered = seen.asked;
     const auto on_disk = servers_on_disk(dependencies().view(), seen.asked.mono);
+    std::size_t timeouts = 0;
     // A copy, because the view may change during a request.
     for (const auto& name : std::vector(dependencies().view().data_sources)) {
         if (!on_disk.have_all_of(name, *dependencies().view().data)) {
@@ -60,7 +61,10 @@ net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe:
         if (query.outcome == DataQuery::Outcome::fails ||
             query.outcome == DataQuery::Outcome::no_segments)
             queries_->ask_again_within(after_failure);
+        timeouts += query.outcome == DataQuery::Outcome::times_out ? 1 : 0;
         seen.answer->by_data_source[name] = std::move(query);
+        // Each further query would wait for the gate, and the first results would become too old.
+        if (timeouts == BlockingRequestPolicy::most_open) break;
     }
     co_return seen;
 }

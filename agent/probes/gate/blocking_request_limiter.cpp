@@ -22,6 +22,11 @@ net::Task<std::optional<BlockingRequestLimiter::Turn>> BlockingRequestLimiter::w
     co_return turn;
 }
 
+net::Task<void> BlockingRequestLimiter::wait_for_place() {
+    policy_.update(loop_.now().mono);
+    if (const auto free_at = policy_.place_free_at()) co_await loop_.wheel().sleep_until(*free_at);
+}
+
 const std::vector<BlockingRequestPolicy::Request>& BlockingRequestLimiter::open() {
     policy_.update(loop_.now().mono);
     return policy_.open();

@@ -21,6 +21,9 @@ class BlockingRequestLimiter {
     /// nullopt at the deadline.
     net::Task<std::optional<Turn>> wait_for_turn(Sender sender, Monotonic deadline);
 
+    /// Waits while no place is free because of a 504. So the caller's round goes on afterwards.
+    net::Task<void> wait_for_place();
+
     bool allows(Sender sender, cluster::Cost cost);
 
     /// If a request for the same thing hangs: "timed out", with the whole time since it was sent.
@@ -35,6 +38,7 @@ class BlockingRequestLimiter {
     /// Goes on waiting for the request that `send` has reported as timed out. Needs no turn.
     net::Task<HttpExchange> wait_longer(HttpExchange timed_out, Monotonic deadline);
 
+    void note_timeout_in_druid() { policy_.note_timeout_in_druid(loop_.now().mono); }
     void note_interruption() { policy_.note_interruption(); }
     /// The requests that have no answer yet, oldest first.
     const std::vector<BlockingRequestPolicy::Request>& open();

@@ -14,6 +14,7 @@ bool waits_for_store(Cost cost) { return cost == Cost::reads_store || cost == Co
 }  // namespace
 
 void BlockingRequestPolicy::update(Monotonic now) {
+    std::erase_if(taken_until_, [now](Monotonic until) { return until <= now; });
     std::erase_if(open_, [&](const Request& one) {
         return one->is_over || (one->may_be_lost && now - one->asked >= next_poll_after);
     });
@@ -25,7 +26,8 @@ void BlockingRequestPolicy::update(Monotonic now) {
 
 bool BlockingRequestPolicy::allows(Sender sender, Cost cost, Monotonic now) const {
     const auto pauses = [&](Sender one) { return now < pauses_[std::to_underlying(one)].until; };
-    if (open_.size() >= most_open || pauses(sender) || pauses(Sender::poll)) return false;
+    if (open_.size() + taken_until_.size() >= most_open || pauses(sender) || pauses(Sender::poll))
+        return false;
     if (open_.empty()) return true;
     const auto& other = *open_.front();
     if (sender == Sender::on_demand) return other.sender == Sender::poll && now < other.due;
@@ -34,6 +36,11 @@ bool BlockingRequestPolicy::allows(Sender sender, Cost cost, Monotonic now) cons
     if (waits_for_store(other.cost) && cost == Cost::tests_store)
         return now - other.asked >= next_test_of_store_after;
     return other.sender == Sender::on_demand || now - other.asked >= next_poll_after;
+}
+
+std::optional<Monotonic> BlockingRequestPolicy::place_free_at() const {
+    if (taken_until_.empty() || open_.size() + taken_until_.size() < most_open) return {};
+    return taken_until_.front();
 }
 
 void BlockingRequestPolicy::note_in_time(const SentRequest& request) {

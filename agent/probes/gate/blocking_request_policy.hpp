@@ -45,9 +45,16 @@ class BlockingRequestPolicy {
     /// After a missed deadline, the pauses get longer until an answer comes in time.
     static constexpr milliseconds longest_pause = 1min;
 
+    /// A Broker answers 504 at the query's timeout, although a thread of a Historical may go on
+    /// with the query. So the place of such a query stays taken for this time.
+    static constexpr milliseconds taken_after_timeout = 20s;
+
     /// Drops the requests that are over or given up. Call it before `allows`.
     void update(Monotonic now);
     bool allows(Sender sender, cluster::Cost cost, Monotonic now) const;
+
+    /// When the place of a query with a 504 is free again, if no other place is free; else nullopt.
+    std::optional<Monotonic> place_free_at() const;
 
     /// Oldest first.
     const std::vector<Request>& open() const { return open_; }
@@ -55,6 +62,8 @@ class BlockingRequestPolicy {
     void note_sent(Request request) { open_.push_back(std::move(request)); }
     /// Older requests for the same thing are dropped, because the node has recovered.
     void note_in_time(const SentRequest& request);
+    /// Druid has answered a query with 504.
+    void note_timeout_in_druid(Monotonic now) { taken_until_.push_back(now + taken_after_timeout); }
     /// `interval`: how often the sender usually asks.
     void note_overdue(const SentRequest& request, milliseconds interval);
     /// The node was silent, or its term as a leader has changed. The network may have lost the open
@@ -68,6 +77,8 @@ class BlockingRequestPolicy {
     };
 
     std::vector<Request> open_;
+    std::vector<Monotonic>
+        taken_until_;                ///< for each place without an open request; earliest first
     std::array<Pause, 2> pauses_{};  ///< by Sender
     milliseconds patience_ = first_patience;
     std::string last_given_up_;

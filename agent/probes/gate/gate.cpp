@@ -185,6 +185,7 @@ net::Task<Passage> Gate::send_query_of_data(const Caller& caller, CheckRequest w
     if (!limiter) limiter = std::make_unique<BlockingRequestLimiter>(gates_.loop());
     const auto turn =
         co_await limiter->wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
+    if (turn) co_await limiter->wait_for_place();
     if (!turn || !limiter->allows(caller.sender, what.cost)) {
         auto hanging = limiter->hanging(name_of_request(what));
         co_return hanging ? Passage(*std::move(hanging)) : std::unexpected(Refusal::busy);
@@ -195,6 +196,7 @@ net::Task<Passage> Gate::send_query_of_data(const Caller& caller, CheckRequest w
     auto went = co_await limiter->send(caller.sender, client_for(caller.sender, what.cost),
                                        std::move(request), what.cost, interval);
     note_answer_to_login(caller, what, went);
+    if (went.response && went.response->status == 504) limiter->note_timeout_in_druid();
     co_return went;
 }
 

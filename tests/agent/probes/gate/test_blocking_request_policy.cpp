@@ -46,6 +46,21 @@ TEST_CASE("the polls and the callers on demand each have one place") {
     CHECK(node.allows(first));
 }
 
+TEST_CASE("a query keeps its place for 20 s after Druid has answered it with 504") {
+    Node node;
+    const auto cost = GENERATE(Cost::query_of_samples, Cost::query_of_data);
+    const auto first = node.now;
+    node.policy.note_timeout_in_druid(first);
+    CHECK(node.allows(poll, cost));
+    CHECK(!node.policy.place_free_at());
+    node.policy.note_timeout_in_druid(node.now += 5s);
+    node.now = first + 19s;
+    CHECK(!node.allows(poll, cost));
+    CHECK(node.policy.place_free_at() == first + 20s);
+    node.now = first + 20s;
+    CHECK(node.allows(poll, cost));
+}
+
 TEST_CASE("a request that hangs stops the callers on demand, and theirs stops no poll") {
     Node node;
     const auto sender = GENERATE(poll, on_demand);
