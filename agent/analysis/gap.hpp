@@ -35,6 +35,10 @@ enum class Remedy {
     upgrade_druid,
     upgrade_zookeeper,
     accept_virtual_storage,
+    accept_special_request,
+    accept_queries,
+    unblock_queries,
+    free_lane,
 };
 
 /// Something that the agent does not watch.

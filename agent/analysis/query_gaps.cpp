@@ -1,5 +1,7 @@
 #include "analysis/query_gaps.hpp"
 
+#include <utility>
+
 namespace druidwatch::analysis {
 
 Gap gap_of_storage(std::string what, const cluster::DruidView& druid) {
@@ -14,6 +16,27 @@ Gap gap_of_storage(std::string what, const cluster::DruidView& druid) {
             does_any_tell(cluster::SegmentStorage::unknown) ? Remedy::show_storage
                                                             : Remedy::list_historicals,
             "virtual storage is not ruled out"};
+}
+
+Gap gap_of_refusal(std::string what, const cluster::DataQuery& refusal, Remedy for_rights,
+                   const cluster::DruidView& druid) {
+    using enum cluster::DataQuery::Obstacle;
+    if (refusal.outcome == cluster::DataQuery::Outcome::busy)
+        return {std::move(what), Remedy::free_lane, describe(refusal)};
+    switch (refusal.obstacle) {
+        case rights:
+            return {std::move(what), for_rights, refusal.error};
+        case login:
+            return {std::move(what), Remedy::none,
+                    refusal.error};  // the other checks have the remedy
+        case blocklist:
+            return {std::move(what), Remedy::unblock_queries, refusal.error};
+        case unknown:
+            return {std::move(what), Remedy::accept_queries, refusal.error};
+        case virtual_storage:
+            return gap_of_storage(std::move(what), druid);
+    }
+    std::unreachable();
 }
 
 }  // namespace druidwatch::analysis

@@ -10,4 +10,8 @@ namespace druidwatch::analysis {
 /// For queries that the agent does not send, because they may reach virtual storage.
 Gap gap_of_storage(std::string what, const cluster::DruidView& druid);
 
+/// For queries that were not run. `for_rights` is the remedy if Druid has answered 403.
+Gap gap_of_refusal(std::string what, const cluster::DataQuery& refusal, Remedy for_rights,
+                   const cluster::DruidView& druid);
+
 }  // namespace druidwatch::analysis

@@ -52,6 +52,7 @@ struct CheckRequest {
     Precondition precondition = Precondition::none;
     /// False for the requests that Druid answers to everybody. They show whether the node runs.
     bool needs_login = true;
+    bool is_plain = false;  ///< `native_query` gets only an id, and not the agent's limits
 };
 
 /// A request that Druid answers from memory, and to everybody.
@@ -74,6 +75,18 @@ enum class Signal : std::uint8_t {
     replication,  ///< a standby database gets the changes of its primary
 };
 
+/// Whether a failed request of a check is a proof that users' requests fail. A request that no user
+/// sends must not page alone. `simulate --odd-answers` tests that for each check of Druid.
+enum class RequestKind : std::uint8_t {
+    /// No user sends it. A rule pages for its failure only if other witnesses agree.
+    informs,
+    /// Users or Druid's own processes send the same request, so its failure is theirs, too.
+    common,
+    /// No user sends it, but the rules take its failure for an outage. So the probe reports a
+    /// failure only if a plain request fails, too: see `probes::druid::SpecialRequests`.
+    special,
+};
+
 /// All of a check that does not depend on the type of its answer.
 struct CheckInfo {
     Tier tier;
@@ -83,6 +96,7 @@ struct CheckInfo {
     std::string_view title;
     config::PollInterval config::Poll::* interval;
     CheckRequest request{.cost = Cost::from_memory};  ///< empty if the check does not use HTTP
+    RequestKind kind = RequestKind::informs;
     /// The node answers it from memory, so it shows whether the node runs.
     bool is_liveness = false;
     Schedule schedule = Schedule::always;
@@ -116,6 +130,9 @@ struct Check : CheckInfo {
     ObservationHistory<T>* (*history)(
         Node&);  ///< returns nullptr if the check does not apply to this node
     Result<T> (*parse)(int status, std::string_view body) = nullptr;  ///< for HTTP
+    /// For a special request, unless its probe has code for that: another way to the same answer.
+    CheckRequest plain_request{};
+    Result<T> (*parse_plain)(int status, std::string_view body) = nullptr;
 
     ObservationHistory<T>* of(Node& node) const { return history(node); }
     const ObservationHistory<T>* of(const Node& node) const {

@@ -69,6 +69,13 @@ struct AnswerRecorder {
         return check.of(node)->record(seen);
     }
 
+    template <class Node>
+    bool record(Node& node, const Check<Node, OwnFailures>&,
+                const Observation<OwnFailures>& seen) const {
+        effects.suspect.reset();
+        return node.own_failures.record(seen);
+    }
+
     bool record(Broker& broker, const Check<Broker, SampleCoverage>&,
                 const Observation<SampleCoverage>& seen) const {
         effects.suspect.reset();

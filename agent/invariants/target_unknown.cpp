@@ -8,6 +8,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/leader_routes.hpp"
+#include "analysis/own_failures.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/all_checks.hpp"
@@ -151,6 +152,17 @@ std::optional<Verdict> no_master_is_watched(const ClusterView& view, bool lacks_
     return violated(why_none_is_watched(view, Tier::coordinator, "master", now), {}).of("cluster");
 }
 
+/// One verdict for all nodes, because a setting or an upgrade usually concerns them all.
+std::optional<Verdict> only_special_requests_fail(const ClusterView& view, Monotonic now) {
+    auto evidence = view.druid ? evidence_of_own_failures(*view.druid, now) : EvidenceList();
+    if (evidence.empty()) return {};
+    auto text = fmt::format(
+        "{} answers the requests that users send, but fails a request of the agent ({}). The agent "
+        "goes on with a plain request, which shows less.",
+        evidence.front().who, evidence.front().said);
+    return violated(std::move(text), std::move(evidence)).of("druid");
+}
+
 /// One verdict for all nodes, if only a peer reaches the cluster. `unreachable` says so. What else
 /// the nodes do not tell is not known then.
 Verdicts one_for_all(Verdict all, const std::vector<std::string_view>& nodes) {
@@ -201,6 +213,8 @@ Verdicts target_unknown(const Facts& facts) {
     }
     if (auto masters = no_master_is_watched(view, lacks_quorum, now))
         verdicts.push_back(*std::move(masters));
+    if (auto requests = only_special_requests_fail(view, now))
+        verdicts.push_back(*std::move(requests));
     return verdicts;
 }
 

@@ -9,6 +9,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/failover_manager.hpp"
 #include "analysis/historicals.hpp"
+#include "analysis/own_failures.hpp"
 #include "analysis/supervisors.hpp"
 #include "analysis/workers.hpp"
 #include "invariants/data/room.hpp"
@@ -391,7 +392,8 @@ void add_gaps_of_druid(analysis::Gaps& gaps, const cluster::ClusterView& view, M
     if (std::ranges::any_of(druid.brokers, analysis::is_sql_off))
         gaps.push_back({"queries", Remedy::enable_sql, "SQL is switched off"});
     std::ranges::move(invariants::data_sources::not_watched(druid, now), std::back_inserter(gaps));
-    add_gap(gaps, invariants::samples::not_watched(view, now));
+    std::ranges::move(invariants::samples::not_watched(view, now), std::back_inserter(gaps));
+    std::ranges::move(analysis::gaps_of_own_failures(druid, now), std::back_inserter(gaps));
     std::ranges::move(analysis::unwatched_ingestion(view, now), std::back_inserter(gaps));
     add_gap(gaps, analysis::unwatched_contact_with_workers(druid, now));
     add_gap(gaps, invariants::metadata::unwatched_access(view, now));

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "simulation/first_start.hpp"
+#include "simulation/odd_answers.hpp"
 #include "simulation/scenario/seeds.hpp"
 #include "simulation/story.hpp"
 
@@ -139,6 +140,21 @@ bool play_with_secrets(std::uint64_t first, std::uint64_t count, const RunOption
     });
     out << fmt::format("{} of {} seeds had a mistake. They took {} s of CPU time.\n", failed, count,
                        cpu_seconds());
+    return failed == 0;
+}
+
+bool play_odd_answers(const RunOptions& options, std::ostream& out) {
+    std::mutex output;
+    const auto scenarios = odd_scenarios();
+    const auto failed = count_failures(scenarios.size(), options, [&](std::size_t i) {
+        const auto mistake = play(scenarios[i]);
+        const std::lock_guard lock(output);
+        if (!mistake.empty())
+            out << fmt::format("# {}\n{}\n", mistake, scenarios[i].text) << std::flush;
+        return mistake.empty();
+    });
+    out << fmt::format("{} of {} scenarios failed. They took {} s of CPU time.\n", failed,
+                       scenarios.size(), cpu_seconds());
     return failed == 0;
 }
 

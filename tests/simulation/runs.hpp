@@ -26,6 +26,9 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& opti
 bool play_with_secrets(std::uint64_t first, std::uint64_t count, const RunOptions& options,
                        std::ostream& out);
 
+/// Plays `odd_scenarios`, and prints each scenario with a mistake.
+bool play_odd_answers(const RunOptions& options, std::ostream& out);
+
 /// Plays a new user's first start for each seed, and prints each mistake.
 bool play_first_starts(std::uint64_t first, std::uint64_t count, const RunOptions& options,
                        std::ostream& out);

@@ -42,6 +42,7 @@ options::options_description flags() {
         ("promises", "check the promised times of alerts")                  //
         ("discover", "let the seeds draw healthy clusters for `discover`")  //
         ("secrets", "put secrets into the answers of the seeds' servers")   //
+        ("odd-answers", "let Druid fail each request of the agent alone")   //
         ("visitors", "count what /probe and ok-to-stop cost Druid");
     return known;
 }
@@ -65,6 +66,7 @@ bool run(const options::variables_map& given) {
         return play_first_starts(number("first"), number("seeds"), run_options, std::cout);
     if (given.contains("secrets"))
         return play_with_secrets(number("first"), number("seeds"), run_options, std::cout);
+    if (given.contains("odd-answers")) return play_odd_answers(run_options, std::cout);
     if (given.contains("visitors")) return check_visitors(std::cout);
     if (given.contains("print") || given.contains("story")) {
         const bool tells_story = given.contains("story");

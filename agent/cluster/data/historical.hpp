@@ -20,6 +20,7 @@ struct Historical : Process {
     /// When the last of these queries was sent that found its segment. Segments move, and even a
     /// busy Historical says at once that it lacks a segment.
     std::optional<Monotonic> read_segment_at{};
+    ObservationHistory<OwnFailures> own_failures{};
     Boxed<PeerObservation> peer_observation{};
 
     const PeerObservation* reached_by(Monotonic now) const {
@@ -35,9 +36,12 @@ inline constexpr Check<Historical, bool> historical_readiness{
      .title = "readiness",
      .interval = &config::Poll::historical,
      .request = liveness_request("/druid/historical/v1/readiness"),
+     .kind = RequestKind::special,
      .is_liveness = true},
     stored_in<&Historical::ready>,
-    parse_readiness};
+    parse_readiness,
+    {.path = "/druid/historical/v1/loadstatus", .cost = Cost::from_memory},
+    parse_load_status};
 
 inline constexpr Check<Historical, SegmentStorage> historical_storage{
     {.tier = Tier::historical,
@@ -57,6 +61,7 @@ inline constexpr Check<Historical, SampleRound> historical_samples{
 
 template <>
 inline constexpr auto checks_of<Historical> =
-    std::tie(checks::historical_readiness, checks::historical_storage, checks::historical_samples);
+    std::tie(checks::historical_readiness, checks::historical_storage, checks::historical_samples,
+             checks::own_failures<Historical>);
 
 }  // namespace druidwatch::cluster

@@ -182,6 +182,18 @@ Result<bool> parse_readiness(int status, std::string_view body) {
     return std::unexpected(failure_of_answer(status, body, Permission::none));
 }
 
+Result<bool> parse_load_status(int status, std::string_view body) {
+    if (status != 200)
+        return std::unexpected(failure_of_answer(status, body, Permission::state_read));
+    auto document = parse_json(body);
+    for (const auto* key : {"inventoryInitialized", "cacheInitialized"}) {
+        const auto* is_ready =
+            document.is_object() ? document.get_object()[key].if_bool() : nullptr;
+        if (is_ready) return *is_ready;
+    }
+    return std::unexpected(unreadable(body));
+}
+
 Result<bool> parse_health(int status, std::string_view body) {
     if (status == 200 && trimmed(body) == "true") return true;
     return std::unexpected(failure_of_answer(status, body, Permission::none));

@@ -109,6 +109,15 @@ inline constexpr std::string_view health_path = "/status/health";
 /// a login page, or a maintenance page.
 Result<bool> parse_readiness(int status, std::string_view body);
 
+inline constexpr CheckRequest broker_load_status_request{.path = "/druid/broker/v1/loadstatus",
+                                                         .cost = Cost::from_memory};
+
+/// Reads the same as `parse_readiness` from `loadstatus` of a Broker, or of a Historical:
+///
+///     {"inventoryInitialized":true}
+///     {"cacheInitialized":true}
+Result<bool> parse_load_status(int status, std::string_view body);
+
 /// Reads `/status/health`: 200 and `true` whenever the process serves HTTP at all.
 Result<bool> parse_health(int status, std::string_view body);
 

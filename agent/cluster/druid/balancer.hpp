@@ -46,6 +46,7 @@ struct Balancer : Process {
     ObservationHistory<SegmentStorage> storage{};   ///< asked only if no Broker tells the version
     std::deque<BalancerRequest> recent_requests{};  ///< newest first
     std::deque<std::string> recent_backends{};  ///< the Brokers of the last answers, newest first
+    ObservationHistory<OwnFailures> own_failures{};
     Boxed<PeerObservation> peer_observation{};
 
     const PeerObservation* reached_by(Monotonic now) const {
@@ -65,10 +66,13 @@ inline constexpr Check<Balancer, bool> balancer_readiness{
      .title = "readiness",
      .interval = &config::Poll::balancer,
      .request = liveness_request(readiness_path),
+     .kind = RequestKind::special,
      .is_liveness = true,
      .schedule = Schedule::by_probe},
     stored_in<&Balancer::ready>,
-    parse_readiness};
+    parse_readiness,
+    broker_load_status_request,
+    parse_load_status};
 inline constexpr Check<Balancer, AnsweredBy> answered_by{{.tier = Tier::balancer,
                                                           .id = "answered_by",
                                                           .title = "answering Broker",
@@ -83,6 +87,7 @@ inline constexpr Check<Balancer, QueryResult> balancer_query{
      .title = "SELECT 1",
      .interval = &config::Poll::broker_query,
      .request = select_one_request,
+     .kind = RequestKind::common,
      .schedule = Schedule::by_probe,
      .is_optional = true,
      .signal = Signal::work},
@@ -96,8 +101,8 @@ inline constexpr Check<Balancer, SegmentStorage> balancer_storage{
 }  // namespace checks
 
 template <>
-inline constexpr auto checks_of<Balancer> =
-    std::tie(checks::balancer_readiness, checks::answered_by, checks::balancer_query,
-             checks::balancer_data_sources, checks::balancer_storage);
+inline constexpr auto checks_of<Balancer> = std::tie(
+    checks::balancer_readiness, checks::answered_by, checks::balancer_query,
+    checks::balancer_data_sources, checks::balancer_storage, checks::own_failures<Balancer>);
 
 }  // namespace druidwatch::cluster

@@ -23,6 +23,7 @@ struct Broker : Process {
     ObservationHistory<SampleCoverage> sample_search{};
     ObservationHistory<SampleRound> sample_queries{};
     FailedPaths failed_paths{};
+    ObservationHistory<OwnFailures> own_failures{};
     Boxed<PeerObservation> peer_observation{};
 
     /// druid.service, as it announces it or as its properties have it; empty if not known.
@@ -40,14 +41,18 @@ inline constexpr Check<Broker, bool> broker_readiness{{.tier = Tier::broker,
                                                        .title = "readiness",
                                                        .interval = &config::Poll::broker,
                                                        .request = liveness_request(readiness_path),
+                                                       .kind = RequestKind::special,
                                                        .is_liveness = true},
                                                       stored_in<&Broker::ready>,
-                                                      parse_readiness};
+                                                      parse_readiness,
+                                                      broker_load_status_request,
+                                                      parse_load_status};
 inline constexpr Check<Broker, QueryResult> broker_query{{.tier = Tier::broker,
                                                           .id = "select_one",
                                                           .title = "SELECT 1",
                                                           .interval = &config::Poll::broker_query,
                                                           .request = select_one_request,
+                                                          .kind = RequestKind::common,
                                                           .signal = Signal::work},
                                                          stored_in<&Broker::query>,
                                                          parse_select_one};
@@ -74,6 +79,7 @@ inline constexpr Check<Broker, Tables> broker_tables{{.tier = Tier::broker,
                                                       .title = "tables",
                                                       .interval = &config::Poll::broker_view,
                                                       .request = tables_request,
+                                                      .kind = RequestKind::special,
                                                       .schedule = Schedule::by_probe,
                                                       .is_alike_on_all_nodes = true},
                                                      stored_in<&Broker::tables>};
@@ -104,6 +110,7 @@ template <>
 inline constexpr auto checks_of<Broker> =
     std::tie(checks::broker_readiness, checks::broker_query, checks::broker_servers,
              checks::broker_properties, checks::broker_tables, checks::broker_data_sources,
-             checks::broker_storage, checks::sample_search, checks::broker_samples);
+             checks::broker_storage, checks::sample_search, checks::broker_samples,
+             checks::own_failures<Broker>);
 
 }  // namespace druidwatch::cluster

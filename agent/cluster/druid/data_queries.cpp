@@ -1,5 +1,6 @@
 #include "cluster/druid/data_queries.hpp"
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/json.hpp>
 #include <fmt/ranges.h>
 
@@ -57,6 +58,23 @@ std::string describe(const Tables& tables) {
                        tables.known.size() + tables.missing.size());
 }
 
+std::string plain_query_of_table(std::string_view name) {
+    // The condition is for druid.sql.planner.requireTimeCondition.
+    const auto sql =
+        fmt::format(R"(SELECT __time FROM "{}" WHERE __time < CURRENT_TIMESTAMP LIMIT 0)",
+                    boost::replace_all_copy(std::string(name), "\"", "\"\""));
+    const auto quoted = json::serialize(json::string_view(sql));
+    return quoted.substr(1, quoted.size() - 2);
+}
+
+Result<Tables> parse_plain_query_of_table(int status, std::string_view body,
+                                          const std::string& name,
+                                          const std::vector<std::string>& sources) {
+    if (status == 200) return Tables{.known = sources};
+    if (status == 400 && body.contains("not found")) return Tables{.missing = {name}};
+    return std::unexpected(failure_of_answer(status, body, Permission::user));
+}
+
 std::string time_boundary_query(std::string_view data_source) {
     return json::serialize(
         json::object{{"queryType", "timeBoundary"}, {"dataSource", data_source}});
@@ -77,14 +95,26 @@ std::string with_limits(std::string_view query, std::string_view query_id) {
     return json::serialize(document);
 }
 
+std::string with_id(std::string_view query, std::string_view query_id) {
+    auto document = parse_json(query);
+    document.as_object()["context"] = json::object{{"queryId", query_id}};
+    return json::serialize(document);
+}
+
 DataQuery parse_data_query(int status, std::string_view body) {
+    using Obstacle = DataQuery::Obstacle;
+    // Druid 37 answers 500, and later releases 403 (QueryLifecycle.java, pull request 19745).
+    if ((status == 500 || status == 403) && body.contains("] blocked by rule["))
+        return {Outcome::not_allowed, error_of(status, body), Obstacle::blocklist};
     if (status == 429) return {Outcome::busy};
     if (status == 504) return {Outcome::times_out, error_of(status, body)};
     if (status >= 500) return {Outcome::fails, error_of(status, body)};
     if (status == 403)
         return {Outcome::not_allowed,
                 "HTTP 403; the user of druid.basic_auth needs READ on this DATASOURCE"};
-    if (status != 200) return {Outcome::not_allowed, error_of(status, body)};
+    if (status != 200)
+        return {Outcome::not_allowed, error_of(status, body),
+                status == 401 ? Obstacle::login : Obstacle::unknown};
     // If a server fails late, Druid has sent 200 already, and breaks off the body.
     const auto document = parse_json(body);
     if (body.empty()) return {Outcome::fails, "HTTP 200, but the answer breaks off"};

@@ -43,6 +43,16 @@ Result<std::vector<std::string>> parse_names(int status, std::string_view body);
 Tables compare_tables(const std::vector<std::string>& with_segments,
                       const std::vector<std::string>& tables);
 
+/// For `CheckRequest::sql`: a query of a table that needs no segment.
+std::string plain_query_of_table(std::string_view name);
+
+/// Reads the answer to that query, and takes the table `name` as an example for all `sources`:
+///
+///     {"errorMessage":"Object 'events' not found (line [1], column [20])"}
+Result<Tables> parse_plain_query_of_table(int status, std::string_view body,
+                                          const std::string& name,
+                                          const std::vector<std::string>& sources);
+
 // A query of a data source
 
 inline constexpr std::string_view native_query_path = "/druid/v2";
@@ -56,6 +66,8 @@ std::string time_boundary_query(std::string_view data_source);
 
 /// Adds to the context of a native query: its id, the timeout, a low priority, and no cache.
 std::string with_limits(std::string_view query, std::string_view query_id);
+/// Adds only the id.
+std::string with_id(std::string_view query, std::string_view query_id);
 
 /// What became of the query of one data source.
 struct DataQuery {
@@ -69,6 +81,9 @@ struct DataQuery {
     };
     enum class Obstacle {
         rights,
+        login,
+        blocklist,        ///< of the Brokers, since Druid 37
+        unknown,          ///< Druid calls the query a bad request
         virtual_storage,  ///< the agent has not sent the query
     };
 
@@ -76,10 +91,11 @@ struct DataQuery {
     std::string error{};
     Obstacle obstacle = Obstacle::rights;
 
+    bool is_refused() const { return outcome == Outcome::not_allowed || outcome == Outcome::busy; }
     bool operator==(const DataQuery&) const = default;
 };
 BOOST_DESCRIBE_ENUM(DataQuery::Outcome, answered, busy, no_segments, fails, times_out, not_allowed)
-BOOST_DESCRIBE_ENUM(DataQuery::Obstacle, rights, virtual_storage)
+BOOST_DESCRIBE_ENUM(DataQuery::Obstacle, rights, login, blocklist, unknown, virtual_storage)
 BOOST_DESCRIBE_STRUCT(DataQuery, (), (outcome, error, obstacle))
 std::string describe(const DataQuery& query);
 
@@ -88,6 +104,7 @@ std::string describe(const DataQuery& query);
 ///     [{"timestamp":"2024-01-01T00:00:00.000Z",
 ///       "result":{"minTime":"2024-01-01T00:00:00.000Z","maxTime":"2024-01-01T11:00:00.000Z"}}]
 ///     {"error":"Unknown exception","errorMessage":"Connection refused","host":"h1:8083"}
+///     {"error":"Unknown exception","errorMessage":"Query[id] blocked by rule[old-data]"}
 DataQuery parse_data_query(int status, std::string_view body);
 
 /// One round over `druid.data_sources`.
@@ -106,6 +123,7 @@ constexpr CheckInfo data_queries_in(Tier tier) {
             .title = "queries of the data sources",
             .interval = &config::Poll::data_sources,
             .request = {.path = native_query_path, .cost = Cost::query_of_data},
+            .kind = RequestKind::special,
             .schedule = Schedule::by_probe};
 }
 

@@ -76,6 +76,7 @@ struct Master : Process {
     std::vector<DutyProgress> duty_progress{};
     ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
     std::vector<QueueMismatch> queue_mismatches{};
+    ObservationHistory<OwnFailures> own_failures{};
     Boxed<PeerObservation> peer_observation{};
 
     const RoleAnswers* role(Role which) const {
@@ -117,6 +118,19 @@ template <Role R, auto Member>
 inline constexpr auto stored_in_role =
     [](Master& master) { return master.role(R) ? &(master.role(R)->*Member) : nullptr; };
 
+/// A request of Druid's console. The leader answers it from memory, and a standby redirects it.
+constexpr CheckRequest plain_leader_request(Role role) {
+    return {.path = by_role(role, "/druid/coordinator/v1/tiers", supervisors_path),
+            .max_body = leader_request_limit};
+}
+
+/// Another request of the console. Like a count, it needs the segments of the metadata store.
+inline constexpr CheckRequest plain_count_request{
+    .path = "/druid/coordinator/v1/metadata/datasources",
+    .max_body = data_answer_limit,
+    .cost = Cost::grows_with_data,
+    .precondition = Precondition::polls_segments};
+
 namespace checks {
 
 /// With a slash at the end of the path, the leader would log an error.
@@ -128,10 +142,13 @@ inline constexpr Check<Master, bool> is_leader{
      .interval = &config::Poll::master,
      .request = liveness_request(
          by_role(R, "/druid/coordinator/v1/isLeader", "/druid/indexer/v1/isLeader")),
+     .kind = RequestKind::special,
      .is_liveness = true,
      .schedule = Schedule::by_probe},
     stored_in_role<R, &RoleAnswers::leads>,
-    parse_is_leader};
+    parse_is_leader,
+    plain_leader_request(R),
+    parse_plain_leader_request};
 template <Role R>
 inline constexpr Check<Master, NamedLeader> named_leader{
     {.tier = tier_of(R),
@@ -154,6 +171,7 @@ inline constexpr Check<Master, LeaderRequest> leaders_work{
      .request = {.path = by_role(R, "/druid/coordinator/v1/loadqueue?simple",
                                  "/druid/indexer/v1/workers"),
                  .max_body = leader_request_limit},
+     .kind = RequestKind::special,
      .schedule = Schedule::by_probe,
      .signal = Signal::work},
     stored_in_role<R, &RoleAnswers::request>};
@@ -173,7 +191,10 @@ inline constexpr Check<Master, StoreRead> store_read{
      .id = "store_read",
      .title = "metadata store",
      .interval = &config::Poll::master_slow,
-     .request = {.path = store_read_path(Role::coordinator), .cost = Cost::tests_store},
+     .request = {.path = store_read_path(Role::coordinator),
+                 .max_body = 1 << 20,
+                 .cost = Cost::tests_store},
+     .kind = RequestKind::special,
      .schedule = Schedule::by_probe},
     stored_in<&Master::store_read>,
     parse_store_read};
@@ -317,6 +338,6 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::coordinator_processes, checks::dynamic_config, checks::rules, checks::loaded_shares,
     checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues,
     checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
-    checks::failed_workers);
+    checks::failed_workers, checks::own_failures<Master>);
 
 }  // namespace druidwatch::cluster

@@ -167,23 +167,30 @@ bool is_location(std::string_view text) {
 
 }  // namespace
 
+std::optional<Failure> failure_of_leader_request(int status, std::string_view body,
+                                                 std::string_view location) {
+    if (status == 503 || has_no_workers_to_list(status, body)) return {};
+    if (status == 200) return is_json(body) ? std::nullopt : std::optional(unreadable(body));
+    if (status != 307) return failure_of_answer(status, body, Permission::state_read);
+    if (!is_location(location)) return unreadable("a redirect without a location");
+    return {};
+}
+
 Result<LeaderRequest> parse_leader_request(int status, std::string_view body,
                                            std::string_view location) {
-    if (has_no_workers_to_list(status, body)) return LeaderRequest{Status::answered, {}};
-    switch (status) {
-        case 200:
-            if (!is_json(body)) return std::unexpected(unreadable(body));
-            return with_work(body);
-        case 307:
-            if (!is_location(location)) {
-                return std::unexpected(unreadable("a redirect without a location"));
-            }
-            return LeaderRequest{Status::redirected, std::string(location)};
-        case 503:
-            return LeaderRequest{Status::nowhere, {}};
-        default:
-            return std::unexpected(failure_of_answer(status, body, Permission::state_read));
-    }
+    if (auto failure = failure_of_leader_request(status, body, location))
+        return std::unexpected(*std::move(failure));
+    if (status == 200) return with_work(body);
+    if (status == 307) return LeaderRequest{Status::redirected, std::string(location)};
+    return LeaderRequest{status == 503 ? Status::nowhere : Status::answered, {}};
+}
+
+Result<bool> parse_plain_leader_request(int status, std::string_view body) {
+    if (status == 307 || status == 503) return false;
+    if (status != 200)
+        return std::unexpected(failure_of_answer(status, body, Permission::state_read));
+    if (!is_json(body)) return std::unexpected(unreadable(body));
+    return true;
 }
 
 bool takes_tasks(const json::value& worker) {

@@ -109,6 +109,10 @@ std::string describe(const LoadQueues& queues);
 /// redirects.
 Result<bool> parse_is_leader(int status, std::string_view body);
 
+/// Reads from any request that only the leader answers whether this master leads. A standby
+/// redirects with 307, or answers 503 if it knows no leader.
+Result<bool> parse_plain_leader_request(int status, std::string_view body);
+
 /// Reads `isLeader` of a role, asked through a Router. True if the node to which the Router
 /// forwards says that it leads. False if that node says that it does not, or if the Router knows no
 /// leader:
@@ -142,6 +146,9 @@ inline constexpr std::size_t leader_request_limit = 8 << 20;
 /// another 5xx, which is the failure `unavailable`.
 Result<LeaderRequest> parse_leader_request(int status, std::string_view body,
                                            std::string_view location);
+/// The failure that `parse_leader_request` would return, without reading a long answer.
+std::optional<Failure> failure_of_leader_request(int status, std::string_view body,
+                                                 std::string_view location);
 
 /// Whether the Overlord gives tasks to a worker of its list. A disabled one has no version
 /// (WorkerHolder.java), and one whose tasks have failed too often is blacklisted:

@@ -3,7 +3,7 @@
 #include <array>
 #include <vector>
 
-#include "cluster/check.hpp"
+#include "cluster/druid/own_failures.hpp"
 #include "cluster/peer_observation.hpp"
 
 namespace druidwatch::cluster {

@@ -46,6 +46,7 @@ struct Router : Process {
     ObservationHistory<RouterBrokers> brokers{};
     /// The masters and Brokers, asked through this Router; only with `discovery: router`.
     ObservationHistory<Announcements> cluster{};
+    ObservationHistory<OwnFailures> own_failures{};
     Boxed<PeerObservation> peer_observation{};
 
     /// The values of druid.service to which it sends queries, and of which it knows no Broker.
@@ -66,6 +67,7 @@ inline constexpr Check<Router, bool> router_health{{.tier = Tier::router,
                                                     .title = "health",
                                                     .interval = &config::Poll::router,
                                                     .request = liveness_request(health_path),
+                                                    .kind = RequestKind::common,
                                                     .is_liveness = true,
                                                     .schedule = Schedule::by_probe},
                                                    stored_in<&Router::healthy>,
@@ -85,6 +87,7 @@ inline constexpr Check<Router, QueryResult> router_query{{.tier = Tier::router,
                                                           .title = "SELECT 1",
                                                           .interval = &config::Poll::broker_query,
                                                           .request = select_one_request,
+                                                          .kind = RequestKind::common,
                                                           .schedule = Schedule::by_probe,
                                                           .is_optional = true,
                                                           .signal = Signal::work},
@@ -114,6 +117,7 @@ template <>
 inline constexpr auto checks_of<Router> =
     std::tie(checks::router_health, checks::routed_leader<Role::coordinator>,
              checks::routed_leader<Role::overlord>, checks::router_query, checks::router_brokers,
-             checks::router_processes, checks::router_data_sources, checks::router_storage);
+             checks::router_processes, checks::router_data_sources, checks::router_storage,
+             checks::own_failures<Router>);
 
 }  // namespace druidwatch::cluster

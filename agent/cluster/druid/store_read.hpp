@@ -36,6 +36,12 @@ constexpr std::string_view store_read_path(Role role) {
                    "/druid/indexer/v1/worker/history?interval=1970-01-01/PT1S");
 }
 
+/// The same read, as Druid's console asks for it.
+constexpr std::string_view plain_store_read_path(Role role) {
+    return by_role(role, "/druid/coordinator/v1/config/history?count=1",
+                   "/druid/indexer/v1/worker/history?count=1");
+}
+
 /// Reads 200 with `[]`, or an error page of Jetty:
 ///
 ///     <title>Error 500 org.skife.jdbi.v2.exceptions.UnableToObtainConnectionException:

@@ -101,6 +101,7 @@ inline constexpr Check<DatabaseNode, DatabaseState> database_login{
      .id = "new_session",
      .title = "new session",
      .interval = &config::Poll::database_login,
+     .kind = RequestKind::common,
      .is_listed = false},
     stored_in<&DatabaseNode::new_session>};
 

@@ -56,14 +56,17 @@ struct SampleQuery {
     std::string data_source{};
     std::vector<std::string> servers{};  ///< that have these samples, in ascending order
     std::string host{};                  ///< the data server that Druid's error names
+    DataQuery::Obstacle obstacle = DataQuery::Obstacle::rights;
 
+    bool is_refused() const { return DataQuery{outcome}.is_refused(); }
     bool has_failed() const { return outcome == Outcome::fails || outcome == Outcome::times_out; }
     bool operator==(const SampleQuery&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(SampleQuery, (), (outcome, error, data_source, servers, host))
+BOOST_DESCRIBE_STRUCT(SampleQuery, (), (outcome, error, data_source, servers, host, obstacle))
 std::string describe(const SampleQuery& query);
 
-/// The queries that one node got in a row. A failure ends a round.
+/// The queries that one node got in a row. A failure ends a round. A round begins with the last
+/// refusal of each data source whose queries pause.
 struct SampleRound {
     std::vector<SampleQuery> queries{};
 
@@ -89,6 +92,7 @@ constexpr CheckInfo sample_queries_in(Tier tier) {
         .title = "sample queries",
         .interval = &config::Poll::sample_queries,
         .request = {.path = native_query_path, .max_body = 1 << 20, .cost = Cost::query_of_samples},
+        .kind = RequestKind::special,
         .schedule = Schedule::by_probe};
 }
 

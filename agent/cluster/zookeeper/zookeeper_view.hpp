@@ -168,6 +168,7 @@ inline constexpr Check<ZooKeeperMember, NewSession> new_session{
      .id = "new_session",
      .title = "new session",
      .interval = &config::Poll::zookeeper_session,
+     .kind = RequestKind::common,
      .answers_kept = 6,
      .signal = Signal::work},
     stored_in<&ZooKeeperMember::new_session>};

@@ -261,10 +261,9 @@ const DataQuery* refused_everywhere(const std::string& name, const DruidView& dr
             }
         }
     });
-    const auto is_refused = [](const DataQuery* one) {
-        return one->outcome == Outcome::not_allowed;
-    };
-    return !queries.empty() && std::ranges::all_of(queries, is_refused) ? queries.front() : nullptr;
+    const bool are_refused =
+        !queries.empty() && std::ranges::all_of(queries, &DataQuery::is_refused);
+    return are_refused ? queries.front() : nullptr;
 }
 
 }  // namespace
@@ -304,16 +303,18 @@ Gaps not_watched(const DruidView& druid, Monotonic now) {
         std::ranges::all_of(druid.brokers, hides_tables))
         gaps.push_back({"the tables of SQL", Remedy::read_data, "no READ on a data source"});
 
-    std::map<DataQuery::Obstacle, std::vector<std::string>> refused;
+    std::map<Remedy, std::pair<Gap, std::vector<std::string>>> by_remedy;
     for (const auto& name : druid.data_sources) {
-        if (const auto* query = refused_everywhere(name, druid, now))
-            refused[query->obstacle].push_back(name);
+        const auto* query = refused_everywhere(name, druid, now);
+        if (!query) continue;
+        auto gap = gap_of_refusal("queries of ", *query, Remedy::read_data, druid);
+        if (gap.remedy == Remedy::read_data) gap.why = "not allowed";
+        by_remedy.try_emplace(gap.remedy, gap, std::vector<std::string>())
+            .first->second.second.push_back(name);
     }
-    for (const auto& [obstacle, names] : refused) {
-        auto what = "queries of " + enumerate_some(names);
-        gaps.push_back(obstacle == DataQuery::Obstacle::virtual_storage
-                           ? gap_of_storage(std::move(what), druid)
-                           : Gap{std::move(what), Remedy::read_data, "not allowed"});
+    for (auto& [gap, names] : by_remedy | std::views::values) {
+        gap.what += enumerate_some(names);
+        gaps.push_back(std::move(gap));
     }
     return gaps;
 }

@@ -21,6 +21,8 @@ using Faults = std::vector<DataFault>;
 
 namespace {
 
+constexpr const char* real_data = "queries of real data";
+
 /// Without ZooKeeper, the masters' timeout is that of their lock, and says nothing of data servers.
 milliseconds crash_noticed_within(const cluster::ClusterView& view) {
     return view.druid->discovery_type() == "k8s" ? cluster::default_session_timeout
@@ -142,18 +144,27 @@ Verdicts evaluate_direct_queries(const Facts& facts, Outcome outcome, const auto
     });
 }
 
-/// One of the Brokers' last queries, if none of them was run; else nullptr.
-const cluster::SampleQuery* refused_sample_query(const DruidView& druid, Monotonic now) {
-    const cluster::SampleQuery* refused = nullptr;
+/// The queries in the Brokers' last rounds that no Broker has run.
+std::optional<Gap> refused_queries(const DruidView& druid, Monotonic now) {
+    std::map<std::string, const cluster::SampleQuery*> refused;
+    std::set<std::string> run;
     for (const auto& broker : druid.brokers) {
         const auto* round = broker.sample_queries.current(now);
         if (!round) continue;
         for (const auto& query : round->queries) {
-            if (query.outcome != Outcome::not_allowed && query.outcome != Outcome::busy) return {};
-            refused = &query;
+            if (query.is_refused()) refused.emplace(query.data_source, &query);
+            if (!query.is_refused()) run.insert(query.data_source);
         }
     }
-    return refused;
+    std::erase_if(refused, [&](const auto& one) { return run.contains(one.first); });
+    if (refused.empty()) return {};
+    const auto names = std::views::keys(refused);
+    const auto& first = *refused.begin()->second;
+    // The search for samples has shown that the user may read the data source.
+    return gap_of_refusal(
+        run.empty() ? real_data
+                    : "sample queries of " + enumerate_some({names.begin(), names.end()}),
+        {first.outcome, first.error, first.obstacle}, Remedy::write_query_context, druid);
 }
 
 /// Whether no Broker shows the agent's user as many data sources as the Coordinator has.
@@ -163,6 +174,22 @@ bool may_data_sources_be_hidden(const DruidView& druid, Monotonic now) {
         return tables && !tables->is_empty() &&
                tables->known.size() + tables->missing.size() >= druid.data->sources.size();
     });
+}
+
+std::optional<Gap> unsampled_servers(const DruidView& druid,
+                                     const cluster::SampleCoverage& coverage, Monotonic now) {
+    const auto at = [](std::vector<std::string> servers) {
+        return real_data + (servers.empty() ? "" : " at " + enumerate_some(std::move(servers)));
+    };
+    const bool has_samples = !coverage.servers.empty();
+    if (const auto on_disk = servers_on_disk(druid, now); has_samples && !on_disk.are_all)
+        return gap_of_storage(at({on_disk.others.begin(), on_disk.others.end()}), druid);
+    if (coverage.left_out.empty() && (has_samples || coverage.error.empty())) return {};
+    const auto what = has_samples ? at(coverage.left_out.items()) : real_data;
+    if (!coverage.error.empty()) return Gap{what, Remedy::none, coverage.error};
+    if (may_data_sources_be_hidden(druid, now))
+        return Gap{what, Remedy::read_data, "they need READ on a DATASOURCE"};
+    return Gap{what, Remedy::none, "no sample was found yet"};
 }
 
 }  // namespace
@@ -246,37 +273,17 @@ Verdicts queries_time_out(const Facts& facts) {
     return verdicts;
 }
 
-std::optional<Gap> not_watched(const cluster::ClusterView& view, Monotonic now) {
+Gaps not_watched(const cluster::ClusterView& view, Monotonic now) {
     const auto& druid = *view.druid;
-    constexpr const char* title = "queries of real data";
     if (!druid.has_sample_queries && !druid.brokers.empty())
-        return Gap{title, Remedy::allow_sample_queries, "sample_queries is off"};
+        return {{real_data, Remedy::allow_sample_queries, "sample_queries is off"}};
     const auto* coverage = sample_coverage(druid);
     if (!coverage) return {};
-    // The search for samples has shown that the user may read the data source.
-    if (const auto* query = refused_sample_query(druid, now))
-        return Gap{title,
-                   query->outcome == Outcome::busy ? Remedy::none : Remedy::write_query_context,
-                   describe(*query)};
-    if (const auto on_disk = servers_on_disk(druid, now);
-        !on_disk.are_all && !coverage->servers.empty()) {
-        const auto& others = on_disk.others;
-        return gap_of_storage(
-            title + (others.empty() ? "" : " at " + enumerate_some({others.begin(), others.end()})),
-            druid);
+    Gaps gaps;
+    for (auto gap : {refused_queries(druid, now), unsampled_servers(druid, *coverage, now)}) {
+        if (gap) gaps.push_back(*std::move(gap));
     }
-    if (coverage->left_out.empty() && (!coverage->servers.empty() || coverage->error.empty()))
-        return {};
-    Gap gap{title, Remedy::none, coverage->error};
-    if (!coverage->servers.empty()) gap.what += " at " + enumerate_some(coverage->left_out.items());
-    if (!gap.why.empty()) return gap;
-    if (may_data_sources_be_hidden(druid, now)) {
-        gap.remedy = Remedy::read_data;
-        gap.why = "they need READ on a DATASOURCE";
-    } else {
-        gap.why = "no sample was found yet";
-    }
-    return gap;
+    return gaps;
 }
 
 }  // namespace druidwatch::invariants::samples

@@ -23,6 +23,6 @@ Verdicts segments_unreadable(const Facts& facts);
 Verdicts queries_time_out(const Facts& facts);
 
 /// What no sample query proves, and why, for "Not watched: ..."; nullopt if there is nothing.
-std::optional<Gap> not_watched(const cluster::ClusterView& view, Monotonic now);
+Gaps not_watched(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::samples

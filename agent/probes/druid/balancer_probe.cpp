@@ -42,10 +42,10 @@ net::Task<void> BalancerProbe::ask_query(Round& round) {
 
 net::Task<void> BalancerProbe::ask_readiness(Round& round) {
     const auto& check = checks::balancer_readiness;
-    auto went = *co_await send(check);
-    has_routers_ = went.response && went.response->status == not_found;
+    auto seen = *co_await ask(check);
+    has_routers_ = !seen.answer && seen.answer.error().http_status == not_found;
     if (has_routers_) co_return co_await ask_routers(round);
-    report(check, round, observe(std::move(went), check.parse));
+    report(check, round, std::move(seen));
 }
 
 net::Task<void> BalancerProbe::ask_routers(Round& round) {

@@ -16,25 +16,68 @@ BrokerProbe::BrokerProbe(ProbeContext context, std::shared_ptr<Dependencies> sha
 }
 
 net::Task<void> BrokerProbe::ask_tables(Round& round) {
-    auto names =
+    const auto sources =
         observe(*co_await send(cluster::data_sources_request, timeout()), cluster::parse_names);
-    const auto with_segments = names.answer.value_or(std::vector<std::string>());
-    if (!with_segments.empty()) {
-        auto went = co_await send_query(cluster::tables_request, *tables_);
-        if (!went) co_return;
-        names = observe(*std::move(went), cluster::parse_names);
-    }
-    cluster::Observation<cluster::Tables> seen{.asked = names.asked, .answered = names.answered};
-    if (names.answer) {
-        seen.answer = cluster::compare_tables(with_segments, *names.answer);
-    } else if (names.answer.error().reason == Reason::not_allowed) {
-        seen.answer = cluster::Tables();  // the agent needs no right for the tables
-    } else {
-        seen.answer = std::unexpected(names.answer.error());
-    }
-    if (seen.answer && !seen.answer->missing.empty() && seen.answer->known.empty())
+    std::optional seen = SeenTables{.asked = sources.asked, .answered = sources.answered};
+    if (!sources.answer) seen->answer = std::unexpected(sources.answer.error());
+    if (sources.answer && !sources.answer->empty()) seen = co_await compare_tables(*sources.answer);
+    if (!seen) co_return;
+    if (!seen->answer && seen->answer.error().reason == Reason::not_allowed)
+        seen->answer = cluster::Tables();  // the agent needs no right for the tables
+    if (seen->answer && !seen->answer->missing.empty() && seen->answer->known.empty())
         tables_->ask_again_within(after_failure);
-    report(checks::broker_tables, round, std::move(seen));
+    report(checks::broker_tables, round, *std::move(seen));
+}
+
+net::Task<std::optional<BrokerProbe::SeenTables>> BrokerProbe::compare_tables(
+    std::vector<std::string> sources) {
+    auto doubted = sources.front();
+    const auto ask_in = [&](Form form) {
+        return form == Form::special ? list_tables(sources, doubted)
+                                     : query_table(sources, doubted);
+    };
+    co_return co_await special().ask<SeenTables>(checks::broker_tables, {}, ask_in);
+}
+
+net::Task<std::optional<Reply<BrokerProbe::SeenTables>>> BrokerProbe::list_tables(
+    const std::vector<std::string>& sources, std::string& doubted) {
+    auto went = co_await send_query(cluster::tables_request, *tables_);
+    if (!went) co_return std::nullopt;
+    const auto listed = observe(*std::move(went), cluster::parse_names);
+    Reply<SeenTables> reply{{.asked = listed.asked, .answered = listed.answered}};
+    if (!listed.answer) {
+        reply.result.answer = std::unexpected(listed.answer.error());
+        reply.kind = kind_of(listed.answer.error());
+        reply.error = listed.answer.error().answer;
+        co_return reply;
+    }
+    const auto& tables = *(reply.result.answer = cluster::compare_tables(sources, *listed.answer));
+    // Only these tables can page. Druid logs a plain query of a missing table as a failure.
+    const auto needed = std::ranges::find_if(tables.missing, [&](const std::string& name) {
+        return tables.known.empty() ||
+               std::ranges::count(dependencies().view().data_sources, name) > 0;
+    });
+    if (needed == tables.missing.end()) co_return reply;
+    doubted = *needed;
+    reply.kind = ReplyKind::unexplained;
+    reply.error = "INFORMATION_SCHEMA.TABLES lacks " + doubted;
+    co_return reply;
+}
+
+net::Task<std::optional<Reply<BrokerProbe::SeenTables>>> BrokerProbe::query_table(
+    const std::vector<std::string>& sources, const std::string& name) {
+    const auto sql = cluster::plain_query_of_table(name);
+    auto what = cluster::tables_request;
+    what.sql = sql;
+    auto went = co_await send_query(what, *tables_);
+    if (!went) co_return std::nullopt;
+    auto seen =
+        observe_as<cluster::Tables>(*std::move(went), [&](const net::HttpResponse& response) {
+            return cluster::parse_plain_query_of_table(response.status, response.body, name,
+                                                       sources);
+        });
+    const bool works = seen.answer && seen.answer->missing.empty();
+    co_return Reply<SeenTables>{std::move(seen), works ? ReplyKind::works : ReplyKind::explained};
 }
 
 const cluster::Broker* BrokerProbe::serving() const {
@@ -62,7 +105,10 @@ net::Task<void> BrokerProbe::ask_samples(Round& round) {
         co_await query_samples(sender_.plan().queries_of_command(*broker), round);
     } else if (last != number || !broker->sample_queries.current(
                                      round.began, broker->ready.timeline().since_restart())) {
-        co_await query_samples(sender_.plan().regular_queries(*broker, number), round);
+        auto queries = sender_.refused_queries_to_repeat();
+        std::ranges::move(sender_.plan().regular_queries(*broker, number),
+                          std::back_inserter(queries));
+        co_await query_samples(std::move(queries), round);
     }
     co_await query_suspects(round);
 }
@@ -121,7 +167,8 @@ std::optional<SampleRequest> BrokerProbe::next_suspect(const cluster::Broker& br
         const bool is_new = own.empty() && tries.count < first_tries;
         if (!is_new && now - tries.last < pause) continue;
         tries.last = now;
-        if (auto query = plan.query_through_broker(server, tries.count++, suspects)) return query;
+        if (auto query = plan.query_through_broker(broker, server, tries.count++, suspects))
+            return query;
     }
     return {};
 }

@@ -13,7 +13,18 @@ class BrokerProbe final : public QueryProbe {
                 const cluster::Broker& node);
 
   private:
+    using SeenTables = cluster::Observation<cluster::Tables>;
+
     net::Task<void> ask_tables(Round& round);
+    /// `sources` are the data sources of which the Broker has segments.
+    net::Task<std::optional<SeenTables>> compare_tables(std::vector<std::string> sources);
+    /// Sets `doubted` to a table that is missing in the list.
+    net::Task<std::optional<Reply<SeenTables>>> list_tables(const std::vector<std::string>& sources,
+                                                            std::string& doubted);
+    /// The plain form of `list_tables`.
+    net::Task<std::optional<Reply<SeenTables>>> query_table(const std::vector<std::string>& sources,
+                                                            const std::string& name);
+
     net::Task<void> ask_samples(Round& round);
     net::Task<void> search_samples_if_due(Round& round);
     net::Task<void> query_samples(std::vector<SampleRequest> queries, Round& round);
@@ -32,7 +43,7 @@ class BrokerProbe final : public QueryProbe {
 
     Poller* tables_ = nullptr;
     Poller* samples_ = nullptr;
-    SampleSender sender_{dependencies(), gate()};
+    SampleSender sender_{dependencies(), gate(), special()};
     std::optional<std::size_t> sampled_in_;  ///< the number of the last regular round
     std::map<std::string, Tries> tries_;
 };

@@ -20,7 +20,7 @@ class HistoricalProbe final : public HttpProbe {
 
     Poller* poller_ = nullptr;
     Monotonic is_new_until_ = loop().in(SampleSender::tick);
-    SampleSender sender_{dependencies(), gate()};
+    SampleSender sender_{dependencies(), gate(), special()};
     std::size_t queries_ = 0;
     std::optional<std::size_t> sampled_in_;  ///< the number of the last regular round
 };

@@ -57,6 +57,22 @@ void HttpProbe::look_at_gate_later() {
         std::make_unique<net::Timer>(loop().wheel(), loop().in(1s), [this] { look_at_gate(); });
 }
 
+/// The list is repeated, so that it becomes too old if a reload replaces this probe.
+void HttpProbe::tell_own_failures() {
+    if (!own_failures_) {
+        own_failures_ =
+            &ask_every(checks::own_failures<cluster::Broker>, [this](Round&) -> net::Task<void> {
+                const auto now = loop().now();
+                emit(answer_about_own_failures_(
+                    target(), {.asked = now,
+                               .answered = now,
+                               .answer = special_.own_failures(dependencies_->caller.is_command)}));
+                co_return;
+            });
+    }
+    own_failures_->ask_now();
+}
+
 void HttpProbe::on_start() {
     if (keeps_connections() && !is_proxy_)
         gate_->watch_connection([this] { ask_now(cluster::Trigger::connection_closed); });

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/druid/druid_view.hpp"
+#include "probes/druid/special_requests.hpp"
 #include "probes/gate/gates.hpp"
 #include "probes/probe.hpp"
 
@@ -47,6 +48,10 @@ class HttpProbe : public Probe {
     template <class Node>
     HttpProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies, const Node& node)
         : HttpProbe(std::move(context), std::move(dependencies), Node::kind, node) {
+        answer_about_own_failures_ = [](std::string label,
+                                        cluster::Observation<cluster::OwnFailures> seen) {
+            return cluster::Answer(checks::own_failures<Node>, std::move(label), std::move(seen));
+        };
         for_each_check(cluster::checks_of<Node>, [this](const auto& check) {
             if (check.may_block() && blocking_interval_ == 0ms)
                 blocking_interval_ = interval_of(check).interval;
@@ -65,8 +70,15 @@ class HttpProbe : public Probe {
     /// Sends the request of the check, and reports the parsed answer.
     template <class Node, class T>
     net::Task<void> run(const cluster::Check<Node, T>& check, Round& round) {
-        if (auto went = co_await send(check))
-            report(check, round, observe(*std::move(went), check.parse));
+        if (auto seen = co_await ask(check)) report(check, round, *std::move(seen));
+    }
+
+    /// Sends the request of the check, and parses the answer. nullopt if the gate refuses.
+    template <class Node, class T>
+    net::Task<std::optional<cluster::Observation<T>>> ask(const cluster::Check<Node, T>& check) {
+        if (check.kind != cluster::RequestKind::special) return ask_once(check);
+        return special_.ask<cluster::Observation<T>>(
+            check, {}, [this, &check](Form form) { return ask_in(form, check); });
     }
 
     /// The gate refuses only a check that may block. The probe then runs these checks again as soon
@@ -94,12 +106,41 @@ class HttpProbe : public Probe {
                                                  cluster::Epoch(now - interval_of(check).interval));
     }
 
+    SpecialRequests& special() { return special_; }
     Gate& gate() const { return *gate_; }
     Dependencies& dependencies() const { return *dependencies_; }
 
   private:
     HttpProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
               const cluster::NodeKind& kind, const cluster::Process& node);
+
+    template <class Node, class T>
+    net::Task<std::optional<cluster::Observation<T>>> ask_once(
+        const cluster::Check<Node, T>& check) {
+        auto went = co_await send(check);
+        if (!went) co_return std::nullopt;
+        co_return observe(*std::move(went), check.parse);
+    }
+
+    template <class Node, class T>
+    net::Task<std::optional<Reply<cluster::Observation<T>>>> ask_in(
+        Form form, const cluster::Check<Node, T>& check) {
+        const bool is_plain = form == Form::plain;
+        auto went = co_await send(is_plain ? check.plain_request : check.request, timeout());
+        if (!went) co_return std::nullopt;
+        Reply<cluster::Observation<T>> reply{
+            observe(*std::move(went), is_plain ? check.parse_plain : check.parse)};
+        if (reply.result.answer) co_return reply;
+        const auto& failure = reply.result.answer.error();
+        // Behind a load balancer, Routers answer 404 for the readiness of a Broker.
+        reply.kind =
+            is_proxy_ && failure.http_status == 404 ? ReplyKind::explained : kind_of(failure);
+        reply.error = failure.answer;
+        reply.is_more_exact = failure.reason == Reason::not_allowed;
+        co_return reply;
+    }
+
+    void tell_own_failures();
     void on_start() override;
     void on_stop() override;
     bool keeps_connections() const { return dependencies_->caller.sender == Sender::poll; }
@@ -116,6 +157,10 @@ class HttpProbe : public Probe {
     Monotonic may_pause_until_{};
     std::vector<Poller*> liveness_pollers_;
     std::vector<Poller*> blocking_pollers_;
+    SpecialRequests special_{loop(), [this] { tell_own_failures(); }};
+    cluster::Answer (*answer_about_own_failures_)(
+        std::string, cluster::Observation<cluster::OwnFailures>) = nullptr;
+    Poller* own_failures_ = nullptr;  ///< after the first one
 };
 
 }  // namespace druidwatch::probes::druid

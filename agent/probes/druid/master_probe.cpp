@@ -8,6 +8,25 @@ namespace druidwatch::probes::druid {
 
 using cluster::Role;
 
+namespace {
+
+Reply<HttpExchange> reply_about_work(Form form, HttpExchange went) {
+    Reply<HttpExchange> reply{std::move(went)};
+    auto& response = reply.result.response;
+    const auto failure = response ? cluster::failure_of_leader_request(
+                                        response->status, response->body, response->location)
+                                  : std::optional(response.error());
+    if (failure) {
+        reply.kind = kind_of(*failure);
+        reply.error = failure->answer;
+    } else if (form == Form::plain && response->status == 200) {
+        response->body = "{}";  // the answer has no workers and no load queues
+    }
+    return reply;
+}
+
+}  // namespace
+
 MasterProbe::MasterProbe(ProbeContext context, std::shared_ptr<Dependencies> dependencies,
                          const cluster::Master& node)
     : HttpProbe(std::move(context), std::move(dependencies), node),
@@ -29,12 +48,12 @@ void MasterProbe::add_role(const cluster::Master& master) {
 }
 
 net::Task<void> MasterProbe::ask_leads(RoleState& state, Round& round) {
-    auto seen = observe(*co_await send(state.leads), state.leads.parse);
+    auto seen = co_await ask(state.leads);
     // A timeout that is the agent's own fault must not end the leader's term.
-    if (!measure(state.leads.id, round, seen)) co_return;
-    notice_restart(seen.answer);
-    record_is_leader(state, seen.answer);
-    emit({state.leads, target(), std::move(seen)});
+    if (!seen || !measure(state.leads.id, round, *seen)) co_return;
+    notice_restart(seen->answer);
+    record_is_leader(state, seen->answer);
+    emit({state.leads, target(), *std::move(seen)});
     reconnect_if_leader_is_missing(state.role);
 }
 
@@ -112,8 +131,8 @@ net::Task<void> MasterProbe::ask_work(RoleState& state, Round& round) {
     const bool is_settled = !term || state.has_worked;
     const bool needs_count = !is_settled && state.role == Role::coordinator;
     if (needs_count && dependencies().counts_once) co_return;
-    auto went = co_await send(
-        needs_count ? checks::loaded_shares.request : state.work.request,
+    auto went = co_await send_for_work(
+        state, needs_count ? checks::loaded_shares.request : state.work.request,
         is_settled ? timeout() : std::max<milliseconds>(timeout(), cluster::first_work_within));
     // While another request to the leader hangs, its work can't be asked for. Then that request
     // shows the work.
@@ -128,6 +147,32 @@ net::Task<void> MasterProbe::ask_work(RoleState& state, Round& round) {
     }
     const bool has_no_workers = report_work(state, term, *std::move(went), round);
     if (has_no_workers && dependencies().had_workers()) co_await run(checks::autoscaling, round);
+}
+
+net::Task<Passage> MasterProbe::send_for_work(const RoleState& state, cluster::CheckRequest what,
+                                              milliseconds within) {
+    auto refusal = Refusal::busy;
+    const bool is_count = what.precondition == cluster::Precondition::polls_segments;
+    const auto send_in = [&](Form form) -> net::Task<std::optional<Reply<HttpExchange>>> {
+        auto went = form == Form::special
+                        ? co_await send(what, within)
+                        : co_await send_plainly_for_work(state.role, is_count, within);
+        if (went) co_return reply_about_work(form, *std::move(went));
+        refusal = went.error();
+        co_return std::nullopt;
+    };
+    auto went = co_await special().ask<HttpExchange>(state.work, std::string(what.path), send_in);
+    co_return went ? Passage(*std::move(went)) : std::unexpected(refusal);
+}
+
+net::Task<Passage> MasterProbe::send_plainly_for_work(Role role, bool is_count,
+                                                      milliseconds within) {
+    if (is_count) {
+        auto went = co_await send(cluster::plain_count_request, within);
+        // Else the gate's own request for the proof has failed, which no user sends either.
+        if (!went || went->attempted.ends_with(cluster::plain_count_request.path)) co_return went;
+    }
+    co_return co_await send(cluster::plain_leader_request(role), within);
 }
 
 bool MasterProbe::report_work(RoleState& state, std::optional<unsigned> term, HttpExchange went,
@@ -261,7 +306,10 @@ net::Task<void> MasterProbe::count_once(Round& round) {
         cluster::count_timeout);
     if (!went) co_return wait_for_proof(went.error(), *data_, round);
     has_counted_once_ = true;
-    report_work(state, term, *went, round);
+    auto work = went;
+    if (reply_about_work(Form::special, *went).kind == ReplyKind::unexplained)
+        work = co_await send_for_work(state, checks::loaded_shares.request, cluster::count_timeout);
+    report_work(state, term, work.value_or(*went), round);
     if (!begins_with_copies) {
         co_await report_shares(observe(*std::move(went), checks::loaded_shares.parse), round);
         co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);

@@ -68,6 +68,11 @@ class MasterProbe final : public HttpProbe {
     /// Runs one check after the other, because only one blocking request may run at a time.
     net::Task<void> run_blocking_round(Round& round);
     net::Task<void> ask_work(RoleState& state, Round& round);
+    /// Sends `what`, or a plain request if only `what` fails.
+    net::Task<Passage> send_for_work(const RoleState& state, cluster::CheckRequest what,
+                                     milliseconds within);
+    net::Task<Passage> send_plainly_for_work(cluster::Role role, bool is_count,
+                                             milliseconds within);
     /// `term`: `own_term` when the request was sent. Returns true if no listed worker takes tasks.
     bool report_work(RoleState& state, std::optional<unsigned> term, HttpExchange went,
                      Round& round);
@@ -93,6 +98,7 @@ class MasterProbe final : public HttpProbe {
 
     /// Makes a leader of either role read the metadata store.
     net::Task<void> ask_store(Round& round);
+    net::Task<Passage> read_store(cluster::Role role, cluster::CheckRequest what);
     void report_store(HttpExchange went, Round& round);
 
     /// Call it with each list of workers of the leading Overlord.

@@ -11,18 +11,28 @@ namespace {
 constexpr milliseconds store_is_suspect_for = 1min;
 constexpr milliseconds pause_while_store_is_suspect = 3s;
 
+Reply<HttpExchange> reply_about_store(Form form, HttpExchange went) {
+    // The plain answer has the last change, which is of no interest.
+    if (form == Form::plain && went.response && went.response->body.starts_with('['))
+        went.response->body = "[]";
+    const auto read = observe(went, checks::store_read.parse).answer;
+    if (!read) return {std::move(went), kind_of(read.error()), read.error().answer};
+    const bool works = read->status == cluster::StoreRead::Status::succeeded;
+    return {std::move(went), works ? ReplyKind::works : ReplyKind::explained};
+}
+
 }  // namespace
 
 net::Task<void> MasterProbe::ask_store(Round& round) {
     const auto led = std::ranges::find(roles_, std::optional(true), &RoleState::is_leader);
     if (led == roles_.end()) co_return;
+    // If the reason is known, a second read would only hang, too, and take the gate's last place.
+    const bool is_explained =
+        does_store_fail_ && (!led->answers_work || dependencies().has_lost_primary());
     auto what = checks::store_read.request;
     what.path = cluster::store_read_path(led->role);
-    // If the reason is known, a second read would only hang, too, and take the gate's last place.
-    if (does_store_fail_ && (!led->answers_work || dependencies().has_lost_primary()))
-        what.cost = cluster::Cost::reads_store;
-    SendOptions options{.timeout = timeout(), .interval = interval_of(checks::store_read).interval};
-    auto went = co_await gate().send(dependencies().caller, what, std::move(options));
+    if (is_explained) what.cost = cluster::Cost::reads_store;
+    auto went = co_await read_store(led->role, what);
     is_store_held_back_ = !went;
     if (!went && went.error() == Refusal::count_is_open)
         co_return report_store(gate().as_failure(went.error(), what), round);
@@ -38,6 +48,26 @@ net::Task<void> MasterProbe::ask_store(Round& round) {
     const bool has_stopped_leading =
         went->response && (went->response->status == 307 || went->response->status == 503);
     if (!has_stopped_leading) report_store(*std::move(went), round);
+}
+
+net::Task<Passage> MasterProbe::read_store(cluster::Role role, cluster::CheckRequest what) {
+    auto refusal = Refusal::busy;
+    const auto send_in = [&](Form form) -> net::Task<std::optional<Reply<HttpExchange>>> {
+        auto request = what;
+        if (form == Form::plain) request.path = cluster::plain_store_read_path(role);
+        SendOptions options{.timeout = timeout(),
+                            .interval = interval_of(checks::store_read).interval};
+        auto went = co_await gate().send(dependencies().caller, request, std::move(options));
+        if (!went) {
+            refusal = went.error();
+            co_return std::nullopt;
+        }
+        auto reply = reply_about_store(form, *std::move(went));
+        reply.is_more_exact = reply.kind == ReplyKind::explained;
+        co_return reply;
+    };
+    auto went = co_await special().ask<HttpExchange>(checks::store_read, {}, send_in);
+    co_return went ? Passage(*std::move(went)) : std::unexpected(refusal);
 }
 
 void MasterProbe::report_store(HttpExchange went, Round& round) {

@@ -15,22 +15,30 @@ net::Task<std::optional<HttpExchange>> QueryProbe::send_query(cluster::CheckRequ
     co_return std::nullopt;
 }
 
-net::Task<std::optional<HttpExchange>> QueryProbe::query_data_source(cluster::CheckRequest what,
-                                                                     std::string name) {
+net::Task<std::optional<SentQuery>> QueryProbe::query_data_source(const cluster::CheckInfo& check,
+                                                                  std::string name) {
     const auto body = cluster::time_boundary_query(name);
-    what.native_query = body;
-    for (;;) {
+    const auto send_in = [&](Form form) -> net::Task<std::optional<Reply<SentQuery>>> {
+        auto what = check.request;
+        what.native_query = body;
+        what.is_plain = form == Form::plain;
         auto went = co_await send_query(what, *queries_);
-        if (!is_entry_point_ || !went || !went->response) co_return went;
-        const auto query = cluster::parse_data_query(went->response->status, went->response->body);
-        const bool is_error = query.outcome == DataQuery::Outcome::fails;
-        auto& was_error = was_error_of_[name];
-        if (std::exchange(was_error, is_error) || !is_error) co_return went;
+        if (!went) co_return std::nullopt;
+        auto reply = reply_to_query(form, *std::move(went));
+        reply.is_more_exact = true;
+        co_return reply;
+    };
+    for (;;) {
+        auto sent = co_await special().ask<SentQuery>(check, name, send_in);
+        if (!sent || !sent->went.response) co_return sent;
+        refused_.note(name, sent->result, loop().now().mono);
+        const bool is_error = is_entry_point_ && sent->result.outcome == DataQuery::Outcome::fails;
+        if (std::exchange(was_error_of_[name], is_error) || !is_error) co_return sent;
     }
 }
 
 net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe::query_data_sources(
-    cluster::CheckRequest what) {
+    const cluster::CheckInfo& check) {
     cluster::Observation<cluster::DataQueries> seen{.asked = loop().now(),
                                                     .answer = cluster::DataQueries()};
     if (is_storage_awaited(dependencies().view()) && seen.asked.mono < waits_for_storage_until_) {
@@ -48,15 +56,19 @@ net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe:
                                                  DataQuery::Obstacle::virtual_storage};
             continue;
         }
-        auto went = co_await query_data_source(what, name);
-        if (!went) co_return std::nullopt;
-        seen.answered = went->answered;
-        if (!went->response) {
+        if (const auto* refusal = refused_.pausing(name, loop().now().mono)) {
+            seen.answer->by_data_source[name] = *refusal;
+            continue;
+        }
+        auto sent = co_await query_data_source(check, name);
+        if (!sent) co_return std::nullopt;
+        seen.answered = sent->went.answered;
+        if (!sent->went.response) {
             queries_->ask_again_within(after_failure);
-            seen.answer = std::unexpected(std::move(went->response.error()));
+            seen.answer = std::unexpected(std::move(sent->went.response.error()));
             break;
         }
-        auto query = cluster::parse_data_query(went->response->status, went->response->body);
+        auto& query = sent->result;
         // More queries would add to the load that may be why these time out.
         if (query.outcome == DataQuery::Outcome::fails ||
             query.outcome == DataQuery::Outcome::no_segments)

@@ -5,6 +5,7 @@
 #include "cluster/druid/broker.hpp"
 #include "cluster/samples/virtual_storage.hpp"
 #include "probes/druid/http_probe.hpp"
+#include "probes/druid/query_replies.hpp"
 
 namespace druidwatch::probes::druid {
 
@@ -21,7 +22,7 @@ class QueryProbe : public HttpProbe {
         is_entry_point_ = !std::same_as<Node, cluster::Broker>;
         queries_ = &ask_every(check, [this, &check, &version](Round& round) -> net::Task<void> {
             if (!is_version_told(dependencies().view(), round.began)) co_await run(version, round);
-            if (auto seen = co_await query_data_sources(check.request))
+            if (auto seen = co_await query_data_sources(check))
                 report(check, round, *std::move(seen));
         });
     }
@@ -50,13 +51,14 @@ class QueryProbe : public HttpProbe {
 
   private:
     /// At a Router or load balancer, repeats the first query that fails, as `query_through` does.
-    net::Task<std::optional<HttpExchange>> query_data_source(cluster::CheckRequest what,
-                                                             std::string name);
+    net::Task<std::optional<SentQuery>> query_data_source(const cluster::CheckInfo& check,
+                                                          std::string name);
     net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> query_data_sources(
-        cluster::CheckRequest what);
+        const cluster::CheckInfo& check);
 
     Poller* queries_ = nullptr;
     Monotonic waits_for_storage_until_ = loop().in(3s);
+    RefusedQueries refused_;
     bool is_entry_point_ = false;
     bool was_error_ = false;                    ///< the last answer in `query_through`
     std::map<std::string, bool> was_error_of_;  ///< the last answer about each data source

@@ -105,7 +105,9 @@ net::HttpRequest Gate::request_for(const Caller& caller, const CheckRequest& wha
     request.method = "POST";
     request.content_type = "application/json";
     if (what.sql.empty()) {
-        request.body = cluster::with_limits(what.native_query, gates_.next_query_id());
+        const auto id = gates_.next_query_id();
+        request.body = what.is_plain ? cluster::with_id(what.native_query, id)
+                                     : cluster::with_limits(what.native_query, id);
         return request;
     }
     // Queries that wait in another engine say nothing about this one.

@@ -232,9 +232,8 @@ std::string remedy_text(Remedy remedy, const cluster::ClusterView& view,
             return allow_in_druid("CONFIG", "CONFIG");
         case Remedy::show_storage:
             return "Let the agent read `druid.segmentCache.virtualStorage` of each Historical. Its "
-                   "Druid user "
-                   "needs READ on CONFIG, and `druid.server.hiddenProperties` must not hide that "
-                   "property.";
+                   "Druid user needs READ on CONFIG, and `druid.server.hiddenProperties` must not "
+                   "hide that property.";
         case Remedy::read_data:
             return allow_in_druid("DATASOURCE", ".*") +
                    " It also shows the rows, and the specs of supervisors with their passwords.";
@@ -260,6 +259,22 @@ std::string remedy_text(Remedy remedy, const cluster::ClusterView& view,
             return "Upgrade to Druid 32 or later.";
         case Remedy::upgrade_zookeeper:
             return "Upgrade to ZooKeeper 3.5 or later.";
+        case Remedy::accept_special_request:
+            return "Druid works for its users, so the agent goes on with a plain request, which "
+                   "shows less. If the error names a setting of Druid or of a proxy, allow the "
+                   "agent's request there. Otherwise upgrade druidwatch, or report the error and "
+                   "Druid's version to the project.";
+        case Remedy::accept_queries:
+            return "Druid refuses these queries even in the form that a user would send. Change "
+                   "the setting of Druid or of the proxy that the error names.";
+        case Remedy::unblock_queries:
+            return "If the block is intended, do nothing. Otherwise remove the rule from "
+                   "`queryBlocklist` in the Brokers' dynamic configuration.";
+        case Remedy::free_lane:
+            return "The agent's queries have the priority -1, so the laning `hilo` puts them into "
+                   "the lane `low`. If that lane is often full, raise "
+                   "`druid.query.scheduler.laning.maxLowPercent`. Without lanes, raise "
+                   "`druid.query.scheduler.numThreads`.";
         case Remedy::accept_virtual_storage:
             return "No setting closes this gap: a query of the agent could block a Historical with "
                    "virtual storage. Watch Druid's metric `query/failed/count` instead.";

@@ -28,6 +28,8 @@ struct Request {
 
 /// Also of the load balancer.
 HttpAnswer answer_of_druid(World& world, const Server& server, Request& request);
+/// nullopt unless this is the request of `Setup::odd_request`.
+HttpAnswer odd_answer_to(const World& world, const Request& request);
 /// For the paths below /druid/v2/datasources/events.
 HttpAnswer answer_about_segments(const World& world, const Process& broker, std::string_view path);
 HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Request& request);

@@ -214,7 +214,7 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     if (what == "cluster") return http(200, list_of_processes(world));
     if (server.has(Defect::hanging_work)) return {};
     if (world.hits(server, Defect::failing_work)) return http(500);
-    if (what.contains("/history?interval=")) return read_of_database(world, server);
+    if (what.contains("/history?")) return read_of_database(world, server);
     if (!master->does_its_work()) return http(500);
     if (what.starts_with("supervisor") || what.starts_with("task"))
         return answer_about_supervisors(world, server, what);
@@ -282,6 +282,10 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& 
     if (query.contains("INFORMATION_SCHEMA"))
         return http(
             200, broker.server.has(Defect::missing_tables) ? "[]" : R"([{"TABLE_NAME":"events"}])");
+    if (query.contains("LIMIT 0"))
+        return broker.server.has(Defect::missing_tables)
+                   ? http(400, R"({"errorMessage":"Object 'events' not found"})")
+                   : http(200, "[]");
     if (!world.agent.may_read_state) return http(403);
     // For sys.servers, a Broker first asks who leads.
     if (!broker.can_read() || world.druid.election(Role::coordinator).leaders() == 0) return {};
@@ -366,6 +370,14 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
     if (const auto captured = captured_answer(world, server, request.path)) return *captured;
     if (server.kind == Kind::balancer) return pass_to_next_broker(world, server, request);
     const auto& process = world.druid.process_of(server);
+    // A standby redirects each request for the leader, whatever its path is.
+    const auto* master = election_for(world, request.path).find(server);
+    const bool is_redirected = master && !master->claims && request.path.starts_with("/druid") &&
+                               !request.path.ends_with("/isLeader") &&
+                               !request.path.ends_with("/leader");
+    if (server.answers_oddly && !is_redirected) {
+        if (auto odd = odd_answer_to(world, request)) return odd;
+    }
     if (request.path == "/status")
         return http(
             200, fmt::format(R"({{"version":"{}.0.0"}})",
@@ -375,6 +387,10 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
         return world.agent.may_read_config ? http(200, properties_of(world, server)) : http(403);
     if (request.path.ends_with("/readiness") && server.kind >= Kind::broker)
         return http(process.is_ready() ? 200 : 503);
+    if (request.path == "/druid/broker/v1/loadstatus" && server.kind == Kind::broker)
+        return http(200, fmt::format(R"({{"inventoryInitialized":{}}})", process.is_ready()));
+    if (request.path == "/druid/historical/v1/loadstatus")
+        return http(200, fmt::format(R"({{"cacheInitialized":{}}})", process.is_ready()));
     if (server.kind == Kind::broker) return answer_of_broker(world, process, request);
     if (server.kind == Kind::historical) return answer_of_historical(world, server, request);
     if (server.kind == Kind::router) return answer_of_router(world, process, request);

@@ -22,12 +22,18 @@ Servers replicas_of(const World& world, const Process& broker, std::size_t parti
     return replicas;
 }
 
-/// One entry for each interval of the query.
-std::vector<std::size_t> partitions_in(std::string_view query) {
-    const auto document = boost::json::parse(query);
+/// One entry for each interval of each segment that the query touches.
+std::vector<std::size_t> partitions_in(const World& world, std::string_view query) {
+    const auto intervals = boost::json::parse(query).at("intervals");
     std::vector<std::size_t> partitions;
-    for (const auto& one : document.at("intervals").at("segments").as_array())
-        partitions.push_back(one.at("part").to_number<std::size_t>());
+    if (intervals.is_object()) {
+        for (const auto& one : intervals.at("segments").as_array())
+            partitions.push_back(one.at("part").to_number<std::size_t>());
+        return partitions;
+    }
+    for (std::size_t i = 0; i < world.druid.segments.all().size(); ++i)
+        partitions.insert(partitions.end(), intervals.as_array().size(), i);
+    if (world.setup.has_supervisor) partitions.push_back(partition_of_task);
     return partitions;
 }
 
@@ -107,7 +113,7 @@ HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Req
     if (!merges_in_parallel && !world.setup.allows_merge_key) return http(403);
     std::size_t found = 0;
     Indexes asked;
-    for (const auto partition : partitions_in(request.body)) {
+    for (const auto partition : partitions_in(world, request.body)) {
         if (partition == partition_of_task) {
             if (broker.server.has(Defect::dropped_by_task)) return {};
             if (broker.server.has(Defect::refused_by_task) ||
@@ -131,10 +137,11 @@ HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Req
 
 HttpAnswer answer_of_historical(const World& world, const Server& server, Request& request) {
     forbid_download(world, server);
-    const auto partition = partitions_in(request.body).front();
     const auto& segments = world.druid.segments.all();
-    if (partition >= segments.size() || !segments[partition].holders[server.index])
-        return results(0);
+    const auto is_its = [&](std::size_t partition) {
+        return partition < segments.size() && segments[partition].holders[server.index];
+    };
+    if (none_of(partitions_in(world, request.body), is_its)) return results(0);
     if (server.has(Defect::busy_threads)) return timeout_at(server.own_host, world, request);
     return world.hits(server, Defect::unreadable_files) ? http(200) : results(1);
 }

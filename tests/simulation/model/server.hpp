@@ -142,6 +142,7 @@ struct Server {
     State state = State::runs;
     Defect defect = Defect::none;
     int percent = 100;  ///< of the requests that the defect hits. `has` is true only for all
+    bool answers_oddly = false;      ///< to `Setup::odd_request`, beside any defect
     bool has_partial_fault = false;  ///< it hits some requests, or comes in turns
     int stops = 0;                   ///< so far; each one ends all connections
     bool has_crashed = false;        ///< at its last stop

@@ -13,8 +13,12 @@ enum class Pace { usual, half, twice };
 enum class Discovery { zookeeper, fixed, coordinator, router, dns, kubernetes };
 /// Which Historicals have it. Unless it is `impossible`, the processes say that they are Druid 37.
 enum class VirtualStorage { impossible, none, last, all };
+/// What a process answers to one request of the agent, while all other requests work.
+enum class OddAnswer { error, bad_request, not_found, other_json, text, blocked };
 
 /// As the file and a scenario write them.
+constexpr std::array<std::string_view, 6> odd_answer_words{"500",  "400",  "404",
+                                                           "json", "text", "blocked"};
 constexpr std::array<std::string_view, 4> storage_words{"impossible", "none", "last", "all"};
 constexpr std::array<std::string_view, 3> store_words{"postgresql", "patroni", "mysql"};
 constexpr std::array<std::string_view, 3> pace_words{"usual", "half", "twice"};
@@ -76,6 +80,8 @@ struct Setup {
     bool is_on_kubernetes = false;
     bool has_management_proxy = true;  ///< in the Routers
     VirtualStorage virtual_storage = VirtualStorage::impossible;
+    std::string odd_request{};  ///< the id of a check
+    OddAnswer odd_answer = OddAnswer::error;
     bool allows_merge_key = true;  ///< the agent's user may set `enableParallelMerge`
 
     Discovery discovery = Discovery::fixed;

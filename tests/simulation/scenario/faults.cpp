@@ -228,6 +228,7 @@ const std::vector<Fault>& faults() {
         {"publish-batch", "", "no fault: a new segment waits for the next run of the duties", once([](World& world) { world.druid.segments.publish(false); })},
 
         {"fail-requests", "all", "a process of Druid or a load balancer answers 500 to each request", with(failing_requests)},
+        {"answer-oddly", "druid", "gives odd_answer to the request of the check odd_request. Needs judge=no", with_value(&Server::answers_oddly, true)},
         {"fail-queries", "druid", "a Broker or a Router is ready, and answers 500 to queries", with(failing_queries)},
         {"hang-queries", "druid", "a Broker or a Router is ready, and answers no query", with(hanging_queries)},
         {"start-never-ready", "brokers", "starts, and does not get ready", started_with(never_ready)},

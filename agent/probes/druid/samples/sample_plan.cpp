@@ -18,6 +18,14 @@ bool sees_all_segments(const Broker& broker) {
     return !settings || !settings->answer->usable.is_limited();
 }
 
+/// The Broker's probe repeats such a query by itself, after a pause.
+bool has_refused(const Broker& broker, const std::string& data_source) {
+    const auto* round = broker.sample_queries.last_answer();
+    return round && std::ranges::any_of(round->answer->queries, [&](const auto& query) {
+               return query.is_refused() && query.data_source == data_source;
+           });
+}
+
 WantedSamples wanted_in(const DruidView& druid, Monotonic now) {
     WantedSamples wanted;
     for (const auto& [name, server] : druid.data->servers) {
@@ -172,7 +180,7 @@ std::vector<SampleRequest> SamplePlan::queries_of_share(
     for (auto i = first; i < first + share; ++i) {
         const auto& server = servers_[i % servers];
         const auto* sample =
-            reached.contains(server) ? nullptr : sample_for_broker(server, turn, avoided);
+            reached.contains(server) ? nullptr : sample_for(broker, server, turn, avoided);
         if (!sample) continue;
         reached.insert(sample->servers.begin(), sample->servers.end());
         auto query = std::ranges::find_if(queries, [&](const SampleRequest& one) {
@@ -187,11 +195,12 @@ std::vector<SampleRequest> SamplePlan::queries_of_share(
 }
 
 std::optional<SampleRequest> SamplePlan::query_through_broker(
-    const std::string& server, std::size_t turn, std::set<std::string> other_suspects) const {
+    const Broker& broker, const std::string& server, std::size_t turn,
+    std::set<std::string> other_suspects) const {
     // With two suspects in one query, the first error would hide the other suspect.
     other_suspects.erase(server);
-    const auto* sample = sample_for_broker(server, turn, other_suspects);
-    if (!sample) sample = sample_for_broker(server, turn, {});
+    const auto* sample = sample_for(broker, server, turn, other_suspects);
+    if (!sample) sample = sample_for(broker, server, turn, {});
     if (!sample) return {};
     return SampleRequest{{*sample}, tries_for_suspect};
 }
@@ -204,6 +213,7 @@ std::optional<SampleRequest> SamplePlan::direct_query(const Historical& node,
     if (!sample) return {};
     SampleRequest query{{*sample}};
     query.samples.front().servers = {server};
+    query.samples.front().servers_of_partitions = {};
     return query;
 }
 
@@ -211,9 +221,17 @@ bool SamplePlan::is_involved(const Historical& node) const {
     return involved_.contains(name_of_server(node));
 }
 
-const Sample* SamplePlan::sample_for_broker(const std::string& server, std::size_t turn,
-                                            const std::set<std::string>& avoided) const {
-    return sample_of(server, turn, [this](const Sample& one) { return is_on_disk(one); }, avoided);
+const Sample* SamplePlan::sample_for(const Broker& broker, const std::string& server,
+                                     std::size_t turn, const std::set<std::string>& avoided) const {
+    const auto is_usable = [&](const Sample& sample) {
+        return is_on_disk(sample) && !has_refused(broker, sample.data_source);
+    };
+    return sample_of(server, turn, is_usable, avoided);
+}
+
+int SamplePlan::next_number(WallTime now) {
+    last_number_ = std::max<std::int64_t>(last_number_ + 1, now.time_since_epoch() / 1ms);
+    return static_cast<int>(1 + last_number_ % 1'000'000'000);
 }
 
 bool SamplePlan::is_on_disk(const Sample& sample) const {

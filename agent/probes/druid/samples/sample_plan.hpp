@@ -42,10 +42,14 @@ class SamplePlan {
     /// For a command, which has only one round: each data source, and also the suspects.
     std::vector<SampleRequest> queries_of_command(const cluster::Broker& broker) const;
     /// A query for one server. Each `turn` takes another of its samples. nullopt if it has none.
-    std::optional<SampleRequest> query_through_broker(const std::string& server, std::size_t turn,
+    std::optional<SampleRequest> query_through_broker(const cluster::Broker& broker,
+                                                      const std::string& server, std::size_t turn,
                                                       std::set<std::string> other_suspects) const;
     std::optional<SampleRequest> direct_query(const cluster::Historical& node,
                                               std::size_t turn) const;
+
+    /// For `SampleRequest::plain_body`. It also differs from the numbers of an earlier run.
+    int next_number(WallTime now);
 
     /// Whether a query of this sample can't reach virtual storage.
     bool is_on_disk(const Sample& sample) const;
@@ -66,8 +70,9 @@ class SamplePlan {
     std::vector<SampleRequest> queries_of_share(const cluster::Broker& broker, std::size_t round,
                                                 bool tries_more,
                                                 const std::set<std::string>& avoided) const;
-    const Sample* sample_for_broker(const std::string& server, std::size_t turn,
-                                    const std::set<std::string>& avoided) const;
+    /// Leaves out the samples that must not be queried through this Broker.
+    const Sample* sample_for(const cluster::Broker& broker, const std::string& server,
+                             std::size_t turn, const std::set<std::string>& avoided) const;
     /// Takes the data sources in turn, but stays with one that has failed.
     /// nullptr if the server has no sample without a replica on `avoided`.
     const Sample* sample_of(const std::string& server, std::size_t turn,
@@ -94,6 +99,7 @@ class SamplePlan {
     Monotonic::duration last_duration_{};
     Monotonic::duration search_interval_{};
     bool is_outdated_ = false;
+    std::int64_t last_number_ = 0;
 };
 
 }  // namespace druidwatch::probes::druid

@@ -1,5 +1,7 @@
 #include "probes/druid/samples/sample_requests.hpp"
 
+#include <set>
+
 #include <boost/json.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
@@ -51,6 +53,44 @@ std::optional<Sample> read_candidate(json::object fields) {
     return sample;
 }
 
+/// Druid lists the partitions of one interval in a row.
+void count_partitions(std::vector<Sample>& samples) {
+    for (auto first = samples.begin(); first != samples.end();) {
+        const auto last = std::find_if(first, samples.end(), [&](const Sample& one) {
+            return one.interval != first->interval;
+        });
+        std::vector<std::string> servers;
+        for (auto one = first; one != last; ++one)
+            std::ranges::copy(one->servers, std::back_inserter(servers));
+        sort_without_doubles(servers);
+        const SharedList shared(std::move(servers));
+        for (const auto count = last - first; first != last; ++first) {
+            first->partitions = count;
+            first->servers_of_partitions = shared;
+        }
+    }
+}
+
+json::object timeseries_of(const std::string& data_source, json::value intervals) {
+    // `count` would read no file.
+    json::array aggregations;
+    aggregations.push_back(
+        json::object{{"type", "longMax"}, {"name", "t"}, {"fieldName", "__time"}});
+    return {{"queryType", "timeseries"},
+            {"dataSource", data_source},
+            {"granularity", "all"},
+            {"intervals", std::move(intervals)},
+            {"aggregations", std::move(aggregations)}};
+}
+
+/// The data server that an error names; else empty. In an error of its own, a process names its
+/// host without a port. The URL in the text of such a timeout is that of the next server, which may
+/// be healthy.
+std::string host_in(const json::value& error) {
+    auto host = error.is_object() ? text_of(error.get_object(), "host") : "";
+    return parse_endpoint(host) ? host : "";
+}
+
 }  // namespace
 
 std::string path_of_intervals(std::string_view data_source, Interval within) {
@@ -85,6 +125,7 @@ Result<std::vector<Sample>> parse_candidates(int status, std::string_view body) 
             item.is_object() ? read_candidate(std::move(item.get_object())) : std::nullopt;
         if (sample) samples.push_back(*std::move(sample));
     }
+    count_partitions(samples);
     return samples;
 }
 
@@ -101,7 +142,7 @@ std::int64_t SampleRequest::all_tries() const {
     return sum;
 }
 
-std::string SampleRequest::body() const {
+json::object SampleRequest::named_segments() const {
     json::array segments;
     for (const auto& sample : samples) {
         for (auto i = tries_of(sample); i > 0; --i) {
@@ -111,25 +152,49 @@ std::string SampleRequest::body() const {
                                             {"part", sample.partition}});
         }
     }
-    // `count` would read no file.
-    json::array aggregations;
-    aggregations.push_back(
-        json::object{{"type", "longMax"}, {"name", "t"}, {"fieldName", "__time"}});
-    json::object context;
+    return {{"type", "segments"}, {"segments", std::move(segments)}};
+}
+
+json::array SampleRequest::plain_intervals() const {
+    std::set<WallTime> ends;
+    for (const auto& sample : samples) {
+        // Each interval touches all partitions, so a few intervals reach each server often enough.
+        const auto choices = sample.servers.size() == 1
+                                 ? 1
+                                 : tries_per_replica * std::ssize(sample.servers_of_partitions);
+        const auto wanted =
+            std::max<std::int64_t>(1, (choices + sample.partitions - 1) / sample.partitions);
+        // Druid would join intervals without a gap between them.
+        for (auto end = sample.interval.end;
+             end > sample.interval.begin && sample.interval.end - end < wanted * 2ms; end -= 2ms)
+            ends.insert(end);
+    }
+    json::array intervals;
+    for (const auto end : ends) intervals.emplace_back(iso_8601({end - 1ms, end}));
+    return intervals;
+}
+
+std::string SampleRequest::body() const {
+    auto query = timeseries_of(samples.front().data_source, named_segments());
+    auto& context = query["context"].emplace_object();
     if (is_by_segment()) context["bySegment"] = true;
     if (is_by_segment() && all_tries() > 1) context["enableParallelMerge"] = false;
-    return json::serialize(json::object{
-        {"queryType", "timeseries"},
-        {"dataSource", samples.front().data_source},
-        {"granularity", "all"},
-        {"intervals", json::object{{"type", "segments"}, {"segments", std::move(segments)}}},
-        {"aggregations", std::move(aggregations)},
-        {"context", std::move(context)}});
+    return json::serialize(query);
+}
+
+std::string SampleRequest::plain_body(bool names_segments, int number) const {
+    auto query =
+        timeseries_of(samples.front().data_source, names_segments ? json::value(named_segments())
+                                                                  : json::value(plain_intervals()));
+    query["limit"] =
+        number;  // it is part of the key in a cache (TimeseriesQueryQueryToolChest.java)
+    return json::serialize(query);
 }
 
 cluster::SampleQuery SampleRequest::with_outcome(cluster::DataQuery outcome) const {
     cluster::SampleQuery query{outcome.outcome, std::move(outcome.error),
                                samples.front().data_source};
+    query.obstacle = outcome.obstacle;
     for (const auto& sample : samples)
         std::ranges::copy(sample.servers, std::back_inserter(query.servers));
     sort_without_doubles(query.servers);
@@ -143,15 +208,25 @@ cluster::SampleQuery SampleRequest::parse(int status, std::string_view answer) c
     if (query.outcome == answered || query.outcome == no_segments) {
         const bool is_gone = is_by_segment() && std::ssize(document.get_array()) < all_tries();
         query.outcome = is_gone ? no_segments : answered;
-    } else if (status == 403) {
+    } else if (status == 403 && query.obstacle == cluster::DataQuery::Obstacle::rights) {
         query.error =
             "HTTP 403; they need READ on the DATASOURCE, and perhaps WRITE on QUERY_CONTEXT";
-    } else if (query.has_failed() && document.is_object()) {
-        // In an error of its own, a process names its host without a port. The URL in the text of
-        // such a timeout is that of the next server, which may be healthy.
-        const auto host = text_of(document.get_object(), "host");
-        if (parse_endpoint(host)) query.host = host;
+    } else if (query.has_failed()) {
+        query.host = host_in(document);
     }
+    return query;
+}
+
+cluster::SampleQuery SampleRequest::plain_result(cluster::DataQuery outcome,
+                                                 std::string_view answer) const {
+    using enum cluster::DataQuery::Outcome;
+    auto query = with_outcome(std::move(outcome));
+    if (query.outcome == no_segments) query.outcome = answered;  // with `skipEmptyBuckets`
+    if (query.has_failed()) query.host = host_in(parse_json(answer));
+    if (query.outcome != times_out) return query;
+    for (const auto& sample : samples)
+        std::ranges::copy(sample.servers_of_partitions, std::back_inserter(query.servers));
+    sort_without_doubles(query.servers);
     return query;
 }
 

@@ -4,6 +4,8 @@
 
 #include <span>
 
+#include <boost/json/object.hpp>
+
 #include "cluster/samples/sample_answers.hpp"
 
 namespace druidwatch::probes::druid {
@@ -21,6 +23,9 @@ struct Sample {
     std::string version;
     std::int64_t partition = 0;
     std::vector<std::string> servers{};  ///< that have a replica, in ascending order
+    /// All segments at this time, and their servers. A plain query reaches these.
+    std::int64_t partitions = 1;
+    SharedList<std::string> servers_of_partitions{};
 
     /// Call it only for samples of one data source.
     bool is_same_segment(const Sample& other) const {
@@ -68,6 +73,12 @@ struct SampleRequest {
     /// For `CheckRequest::native_query`.
     std::string body() const;
 
+    /// The same query as a user would write it: for intervals, and without `bySegment`. With
+    /// `names_segments`, it still touches only the samples.
+    ///
+    /// A query without a context uses Druid's caches, so each needs another `number`.
+    std::string plain_body(bool names_segments, int number) const;
+
     /// The result if no answer comes.
     cluster::SampleQuery with_outcome(cluster::DataQuery outcome) const;
 
@@ -76,10 +87,14 @@ struct SampleRequest {
     ///     [{"timestamp":"2024-01-01T00:00:00.000Z","result":{"results":[],"segment":"events_..."}}]
     ///     {"errorMessage":"Faulty channel in resource pool","host":"h1:8083"}
     cluster::SampleQuery parse(int status, std::string_view answer) const;
+    /// The result of the plain query. `answer` is empty if none came.
+    cluster::SampleQuery plain_result(cluster::DataQuery outcome, std::string_view answer) const;
 
   private:
     std::int64_t tries_of(const Sample& sample) const;
     std::int64_t all_tries() const;
+    boost::json::object named_segments() const;
+    boost::json::array plain_intervals() const;
     bool is_by_segment() const { return may_set_parallel_merge || all_tries() == 1; }
 };
 

@@ -17,18 +17,74 @@ net::Task<Passage> SampleSender::pass_gate(cluster::CheckRequest what, milliseco
                       {.timeout = timeout, .new_connection = may_have_lost_connections_});
 }
 
-net::Task<Passage> SampleSender::send_one(SampleRequest& query) {
+net::Task<Passage> SampleSender::send_in(Form form, SampleRequest& query) {
     // A Broker waits 10 s for a connection, whatever the query's timeout is (NettyHttpClient.java).
     constexpr auto timeout = 12s;
+    auto what = checks::broker_samples.request;
+    what.is_plain = form == Form::plain;
     for (;;) {
         query.may_set_parallel_merge = may_set_parallel_merge_;
-        const auto body = query.body();
-        auto what = checks::broker_samples.request;
+        const auto body =
+            what.is_plain
+                ? query.plain_body(!plan().are_all_on_disk(),
+                                   plan().next_number(dependencies_.gates.loop().now().wall))
+                : query.body();
         what.native_query = body;
         auto went = co_await pass_gate(what, timeout);
         const bool is_forbidden = went && went->response && went->response->status == 403;
-        if (!is_forbidden || !std::exchange(may_set_parallel_merge_, false)) co_return went;
+        if (!is_forbidden || what.is_plain || !std::exchange(may_set_parallel_merge_, false))
+            co_return went;
     }
+}
+
+net::Task<std::optional<SentQuery>> SampleSender::send_one(SampleRequest& query) {
+    bool names_server = false;
+    const auto try_in = [&](Form form) -> net::Task<std::optional<Reply<SentQuery>>> {
+        auto went = co_await send_in(form, query);
+        if (!went) co_return std::nullopt;
+        auto reply = reply_to_query(form, *std::move(went));
+        const auto& response = reply.result.went.response;
+        if (form == Form::special && reply.kind == ReplyKind::unexplained && response)
+            names_server = !query.parse(response->status, response->body).host.empty();
+        // The plain query reaches more servers, so it may fail at another sick server first.
+        reply.is_more_exact = !names_server || reply.result.result.is_refused();
+        co_return reply;
+    };
+    co_return co_await special_.ask<SentQuery>(checks::broker_samples,
+                                               query.samples.front().data_source, try_in);
+}
+
+cluster::SampleQuery SampleSender::take_response(const SampleRequest& query,
+                                                 const SentQuery& sent) {
+    const auto& response = *sent.went.response;
+    auto result = sent.form == Form::plain ? query.plain_result(sent.result, response.body)
+                                           : query.parse(response.status, response.body);
+    refused_.note(result.data_source, {result.outcome, result.error, result.obstacle},
+                  sent.went.answered.mono);
+    const bool is_new_refusal =
+        result.is_refused() && last_refused_.insert_or_assign(result.data_source, query).second;
+    if (result.outcome == cluster::DataQuery::Outcome::no_segments || is_new_refusal)
+        dependencies_.samples->note_missing_sample();
+    return result;
+}
+
+void SampleSender::add_refusals(SampleRound& round) {
+    const auto& refusals = refused_.all(dependencies_.gates.loop().now().mono);
+    std::erase_if(last_refused_, [&](const auto& one) { return !refusals.contains(one.first); });
+    for (const auto& [data_source, refusal] : refusals) {
+        if (std::ranges::count(round.queries, data_source, &cluster::SampleQuery::data_source) == 0)
+            round.queries.insert(round.queries.begin(),
+                                 last_refused_.at(data_source).with_outcome(refusal.result));
+    }
+}
+
+std::vector<SampleRequest> SampleSender::refused_queries_to_repeat() {
+    std::vector<SampleRequest> queries;
+    for (const auto& [data_source, query] : last_refused_) {
+        if (!refused_.pausing(data_source, dependencies_.gates.loop().now().mono))
+            queries.push_back(query);
+    }
+    return queries;
 }
 
 net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
@@ -38,34 +94,38 @@ net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
     const auto began = loop.now();
     Observation<SampleRound> seen{.asked = began, .answered = began, .answer = SampleRound()};
     for (auto& query : queries) {
-        auto went = co_await send_one(query);
-        if (!went) co_return std::nullopt;
-        may_have_lost_connections_ = !went->response;
-        seen.asked = went->asked;
-        seen.answered = went->answered;
+        if (refused_.pausing(query.samples.front().data_source, loop.now().mono)) continue;
+        const auto sent = co_await send_one(query);
+        if (!sent) co_return std::nullopt;
+        const auto& went = sent->went;
+        may_have_lost_connections_ = !went.response;
+        seen.asked = went.asked;
+        seen.answered = went.answered;
         auto& results = seen.answer->queries;
-        if (went->response) {
-            results.push_back(query.parse(went->response->status, went->response->body));
-            if (results.back().outcome == no_segments) dependencies_.samples->note_missing_sample();
+        if (went.response) {
+            results.push_back(take_response(query, *sent));
             if (results.back().has_failed()) break;
             continue;
         }
-        // While two queries hang, the gate reports the newer of them, and sends nothing.
-        if (went->asked.mono >= began.mono) unanswered_ = std::move(query);
-        const auto& failure = went->response.error();
+        const auto& failure = went.response.error();
         const bool hangs = failure.reason == Reason::timed_out;
+        // While two queries hang, the gate reports the newer of them, and sends nothing.
+        if (went.asked.mono >= began.mono) {
+            const cluster::DataQuery outcome{hangs ? times_out : fails,
+                                             hangs ? "no answer in time" : "the answer breaks off"};
+            unanswered_ = sent->form == Form::plain ? query.plain_result(outcome, {})
+                                                    : query.with_outcome(outcome);
+        }
         const bool is_own_fault =
             loop.may_have_missed(failure, seen.asked.mono, seen.answered.mono);
-        if ((hangs || is_disconnect(failure.reason)) && !is_own_fault &&
-            !unanswered_.samples.empty() && answers()) {
-            results.push_back(
-                unanswered_.with_outcome({hangs ? times_out : fails,
-                                          hangs ? "no answer in time" : "the answer breaks off"}));
+        if ((hangs || is_disconnect(failure.reason)) && !is_own_fault && unanswered_ && answers()) {
+            results.push_back(*unanswered_);
         } else {
             seen.answer = std::unexpected(failure);
         }
         break;
     }
+    if (seen.answer) add_refusals(*seen.answer);
     if (seen.answer && seen.answer->failed()) dependencies_.samples->note_failure();
     co_return seen;
 }
@@ -105,10 +165,11 @@ net::Task<SampleSearch> SampleSender::search(WantedSamples wanted) {
     const auto names =
         list ? cluster::parse_names(list->status, list->body) : std::unexpected(list.error());
     auto in_order = names.value_or(std::vector<std::string>());
-    // The data sources that the file names come first.
+    // The data sources that the file names come first, and those that the Broker refuses come last.
     std::ranges::sort(in_order, {}, [&](const std::string& name) {
-        return std::pair(std::ranges::count(dependencies_.data_sources, name) == 0,
-                         std::string_view(name));
+        return std::tuple(last_refused_.contains(name),
+                          std::ranges::count(dependencies_.data_sources, name) == 0,
+                          std::string_view(name));
     });
 
     SampleSearch search(std::move(wanted), std::move(in_order), loop.now().wall);

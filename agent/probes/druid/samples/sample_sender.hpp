@@ -1,6 +1,7 @@
 #pragma once
 
 #include "probes/druid/http_probe.hpp"
+#include "probes/druid/query_replies.hpp"
 #include "probes/druid/samples/sample_plan.hpp"
 
 namespace druidwatch::probes::druid {
@@ -11,8 +12,8 @@ class SampleSender {
     /// A probe looks so often whether a query is due. After a failure, it asks again so often.
     static constexpr milliseconds tick = 5s;
 
-    SampleSender(Dependencies& dependencies, Gate& gate)
-        : dependencies_(dependencies), gate_(gate) {}
+    SampleSender(Dependencies& dependencies, Gate& gate, SpecialRequests& special)
+        : dependencies_(dependencies), gate_(gate), special_(special) {}
 
     /// The plan of the cluster, by the present view.
     SamplePlan& plan() const;
@@ -26,6 +27,9 @@ class SampleSender {
     net::Task<std::optional<cluster::Observation<cluster::SampleRound>>> send(
         std::vector<SampleRequest> queries, std::function<bool()> answers);
 
+    /// The last query of each data source that the node has refused, if its pause is over.
+    std::vector<SampleRequest> refused_queries_to_repeat();
+
     /// Beside virtual storage, a segment may have moved there since the search. So this asks the
     /// Broker where the samples are now, and removes those that a query must not touch.
     net::Task<void> keep_samples_on_disk(std::vector<SampleRequest>& queries);
@@ -35,12 +39,18 @@ class SampleSender {
 
   private:
     net::Task<Passage> pass_gate(cluster::CheckRequest what, milliseconds timeout);
-    net::Task<Passage> send_one(SampleRequest& query);
+    net::Task<Passage> send_in(Form form, SampleRequest& query);
+    net::Task<std::optional<SentQuery>> send_one(SampleRequest& query);
+    cluster::SampleQuery take_response(const SampleRequest& query, const SentQuery& sent);
+    void add_refusals(cluster::SampleRound& round);
     net::Task<Result<net::HttpResponse>> get(std::string path);
 
     Dependencies& dependencies_;
     Gate& gate_;
-    SampleRequest unanswered_;                ///< the last query that got no answer
+    SpecialRequests& special_;
+    RefusedQueries refused_;
+    std::map<std::string, SampleRequest> last_refused_;  ///< by data source
+    std::optional<cluster::SampleQuery> unanswered_;     ///< the last query that got no answer
     bool may_have_lost_connections_ = false;  ///< a firewall drops all kept connections at once
     bool may_set_parallel_merge_ = true;      ///< until the node has refused that
 };

@@ -88,7 +88,8 @@ TEST_CASE(
     const auto seen = is_router ? stage.first_answer_to<RouterProbe>(checks::router_data_sources)
                                 : stage.first_answer_to(checks::broker_data_sources);
     CHECK(seen.value().by_data_source.at("events").outcome == Outcome::fails);
-    CHECK(stage.requests_with("timeBoundary") == (is_router ? 2 : 1));
+    CHECK(stage.requests_with(R"("priority":-1)") == (is_router ? 2 : 1));
+    CHECK(stage.requests_with("timeBoundary") == (is_router ? 4 : 2));  // with the plain queries
 }
 
 TEST_CASE("only a fault of Druid fails the query of a data source") {
@@ -100,6 +101,30 @@ TEST_CASE("only a fault of Druid fails the query of a data source") {
     CHECK(parse_data_query(429, "").outcome == Outcome::busy);
     for (const int status : {400, 401, 403, 404})
         CHECK(parse_data_query(status, "").outcome == Outcome::not_allowed);
+}
+
+TEST_CASE("only a 403 that is not of the blocklist asks for rights") {
+    using enum DataQuery::Obstacle;
+    constexpr auto* blocked = R"({"errorMessage":"Query[druidwatch-1] blocked by rule[old-data]"})";
+    for (const int status : {500, 403}) {
+        CHECK(parse_data_query(status, blocked).outcome == Outcome::not_allowed);
+        CHECK(parse_data_query(status, blocked).obstacle == blocklist);
+    }
+    CHECK(parse_data_query(403, "").obstacle == rights);
+    CHECK(parse_data_query(400, "").obstacle == unknown);
+}
+
+TEST_CASE("after a refusal, the pause of a data source doubles up to five minutes") {
+    RefusedQueries refused;
+    Monotonic now{1h};
+    for (const milliseconds pause : {2min, 4min, 5min, 5min}) {
+        refused.note("archive", {Outcome::not_allowed}, now);
+        CHECK(refused.pausing("archive", now + pause - 1ms));
+        CHECK(!refused.pausing("events", now));
+        CHECK(!refused.pausing("archive", now += pause));
+    }
+    refused.note("archive", {Outcome::answered}, now);
+    CHECK(refused.all(now).empty());
 }
 
 TEST_CASE("a sample query that times out while the agent does not run is no failed query") {
@@ -114,7 +139,8 @@ TEST_CASE("a sample query that times out while the agent does not run is no fail
     });
     Dependencies dependencies{.gates = gates, .caller = {.sender = Sender::poll}};
     const auto gate = gates.of(broker.url(""));
-    SampleSender sender(dependencies, *gate);
+    SpecialRequests special(loop, [] {});
+    SampleSender sender(dependencies, *gate, special);
     const std::vector<SampleRequest> queries{{.samples = {{.data_source = "events"}}}};
     net::run(loop, [&]() -> net::Task<void> {
         const auto seen = (co_await sender.send(queries, [] { return true; })).value();

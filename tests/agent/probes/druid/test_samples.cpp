@@ -145,7 +145,7 @@ TEST_CASE("the queries take three data sources in turn, and stay with one that f
     site.druid.brokers.front().failed_paths.add(seen_today(SampleRound{{failed}}), 90s);
     site.plan.follow(site.druid, today, 0s);
     for (const std::size_t turn : {0U, 1U, 2U}) {
-        CHECK(site.plan.query_through_broker(server(0), turn, {})
+        CHECK(site.plan.query_through_broker(site.druid.brokers.front(), server(0), turn, {})
                   .value()
                   .samples.front()
                   .data_source == "b");
@@ -168,7 +168,7 @@ TEST_CASE("a cold tier gets samples, unless it may have virtual storage") {
     site.plan.follow(site.druid, today, 0s);
     CHECK(!site.plan.direct_query(site.druid.historicals.back(), 0));
     CHECK(site.plan.direct_query(site.druid.historicals.front(), 0));
-    CHECK(!site.plan.query_through_broker(server(5), 0, {}));
+    CHECK(!site.plan.query_through_broker(site.druid.brokers.front(), server(5), 0, {}));
     REQUIRE(!site.queries_of_round(0).empty());
     for (const auto& query : site.queries_of_round(0))
         CHECK(query.with_outcome({}).servers.back() < server(4));
@@ -233,6 +233,38 @@ TEST_CASE("a sample query names one partition, with several tries for each repli
                      R"({"errorMessage":"url[http://h1:8083/druid/v2/] timed out.","host":"b1"})")
               .host.empty());
     CHECK(path_of_intervals("a b?", {}).starts_with("/druid/v2/datasources/a%20b%3F?full&"));
+}
+
+TEST_CASE("a data source that a Broker refuses is left out of its queries") {
+    Site site(1, 3);
+    site.data_sources = {"archive", "events"};
+    site.search();
+    site.druid.brokers.front().sample_queries.record(
+        seen_today(SampleRound{{{Outcome::not_allowed, "blocked", "archive"}}}));
+    for (const std::size_t round : {0U, 1U}) {
+        REQUIRE(!site.queries_of_round(round).empty());
+        for (const auto& query : site.queries_of_round(round))
+            CHECK(query.samples.front().data_source == "events");
+    }
+}
+
+TEST_CASE("a plain query has intervals with gaps, and fewer of them for many partitions") {
+    const auto [partitions, intervals] = GENERATE(table<int, std::size_t>({{1, 8}, {100, 1}}));
+    Site site(1, 3);
+    site.partitions = partitions;
+    const auto samples = parse_candidates(
+        200, '[' + site.candidates_at("2024-01-01T01:59:59.968Z/2024-01-01T02:00:00.000Z") + ']');
+    const SampleRequest request{{samples.value().front()}, 4};
+    const auto query = boost::json::parse(with_id(request.plain_body(false, 7), "id"));
+    CHECK(serialize(query.at("context")) == R"({"queryId":"id"})");
+    CHECK(query.at("limit") == 7);
+    REQUIRE(query.at("intervals").as_array().size() == intervals);
+    CHECK(query.at("intervals").as_array().back() ==
+          "2024-01-01T01:59:59.999Z/2024-01-01T02:00:00.000Z");
+    CHECK(!request.plain_body(false, 7).contains("59.998Z/"));
+    CHECK(request.plain_body(true, 7).contains(R"("part":0)"));
+    CHECK(request.plain_result({Outcome::times_out}, {}).servers.size() ==
+          (partitions == 1 ? 2 : 3));
 }
 
 }  // namespace test_samples

@@ -1,0 +1,98 @@
+#include "simulation/odd_answers.hpp"
+
+#include <fmt/format.h>
+
+#include "cluster/all_checks.hpp"
+#include "simulation/story.hpp"
+
+namespace druidwatch::simulation {
+namespace {
+
+/// The nodes that answer a check, and an outage that the check is there to find.
+struct Stage {
+    std::string_view one;
+    std::string_view all;
+    std::string_view outage;
+    std::string_view page;
+};
+
+Stage stage_of(const cluster::CheckInfo& check) {
+    if (check.tier == Tier::historical)
+        return {"h1", "historicals", "truncate-files h1", "broker DataQueriesFail"};
+    if (check.id == "sample_queries")
+        return {"b1", "brokers", "truncate-files h1", "broker DataQueriesFail"};
+    if (check.id == "tables")
+        return {"b1", "brokers", "lose-tables brokers", "broker DataSourceDown"};
+    if (check.id == "data_sources")
+        return {"b1", "brokers", "fail-data-servers brokers", "broker Data"};
+    if (check.tier == Tier::broker || check.tier == Tier::balancer)
+        return {"b1", "brokers", "fail-queries brokers", "broker NoneServing"};
+    if (check.tier == Tier::router)
+        return {"r1", "routers", "fail-queries brokers", "broker NoneServing"};
+    if (check.id == "store_read")
+        return {"m1", "masters", "lose-database masters", "metadata LeaderWithoutDatabase"};
+    return {"m1", "masters", "fail-work masters", "LeaderUnhealthy"};
+}
+
+void add_scenarios_of(const cluster::CheckInfo& check, std::vector<OddScenario>& all) {
+    const auto [one, each, outage, page] = stage_of(check);
+    const bool is_special = check.kind == cluster::RequestKind::special;
+    const auto text = [&](std::string_view answer, std::string_view play, std::string steps) {
+        return fmt::format(
+            "cluster supervisor=yes odd_request={} odd_answer={}\nfile data_sources=yes\nplay "
+            "judge=no {}\n{}\n",
+            check.id, answer, play, steps);
+    };
+    for (const std::string_view answer : {"500", "400", "404", "json", "text"}) {
+        const bool must_warn = is_special && answer == "500";
+        all.push_back(
+            {text(answer, must_warn ? "agent_starts=5s until=7m" : "agent_starts=5s until=2m",
+                  fmt::format("at 1s answer-oddly {}", each)),
+             {},
+             must_warn});
+        if (!is_special && answer != "500" && answer != "json") continue;
+        for (const auto nodes : {one, each})
+            all.push_back(
+                {text(answer, "until=150s", fmt::format("at 20s answer-oddly {}", nodes))});
+        if (!is_special || (answer != "500" && answer != "text")) continue;
+        for (const auto* start : {"0s", "70s"}) {
+            all.push_back({text(answer, fmt::format("agent_starts={} until=220s", start),
+                                fmt::format("at 1s answer-oddly {}\nat 60s {}", each, outage)),
+                           std::string(page)});
+        }
+    }
+}
+
+}  // namespace
+
+std::vector<OddScenario> odd_scenarios() {
+    std::vector<OddScenario> all;
+    cluster::for_each_check([&](const cluster::CheckInfo& check) {
+        const bool is_of_druid = check.tier != Tier::zookeeper && check.tier != Tier::metadata;
+        if (is_of_druid && check.is_listed && check.kind != cluster::RequestKind::common)
+            add_scenarios_of(check, all);
+    });
+    // Several kinds of nodes have the same check.
+    std::ranges::sort(all, {}, &OddScenario::text);
+    all.erase(std::ranges::unique(all, {}, &OddScenario::text).begin(), all.end());
+    return all;
+}
+
+std::string play(const OddScenario& scenario) {
+    const auto report = simulate(read_scenario(scenario.text));
+    if (!report.mistakes.empty()) return report.mistakes.front();
+    const auto count = [&](std::string_view severity, std::string_view name) {
+        return count_if(report.outcomes, [&](const Outcome& one) {
+            return one.kind == severity && one.text.contains(name);
+        });
+    };
+    if (!scenario.page.empty())
+        return count("critical", scenario.page) > 0 ? "" : "no page " + scenario.page;
+    const auto page = std::ranges::find(report.outcomes, "critical", &Outcome::kind);
+    if (page != report.outcomes.end()) return "a false page: " + page->text;
+    const bool warns_once =
+        count("warning", "") == 1 && count("warning", "TargetUnknown druid") == 1;
+    return !scenario.must_warn || warns_once ? "" : "TargetUnknown is not the only warning";
+}
+
+}  // namespace druidwatch::simulation

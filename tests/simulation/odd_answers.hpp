@@ -1,0 +1,23 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace druidwatch::simulation {
+
+/// A scenario in which Druid gives an odd answer to the request of one check.
+struct OddScenario {
+    std::string text;
+    /// The first page that a true outage must raise; empty if there is no outage.
+    std::string page{};
+    bool must_warn = false;
+};
+
+/// The scenarios for each check of Druid that is not `RequestKind::common`. A new check gets them
+/// without a change here.
+std::vector<OddScenario> odd_scenarios();
+
+/// Plays the scenario, and returns the agent's mistake; empty if there is none.
+std::string play(const OddScenario& scenario);
+
+}  // namespace druidwatch::simulation
