@@ -91,13 +91,14 @@ bool are_sessions_in_sight(const cluster::MetadataView& store, Monotonic now) {
            way_to_primary(store) != WayToPrimary::through_proxy;
 }
 
-/// How often the master reads its configuration; nullopt if it may have none to read. An Overlord
-/// has one for its workers.
+/// How often the master reads its configuration; nullopt if that is unknown, or if it may have none
+/// to read. An Overlord has one for its workers.
 std::optional<milliseconds> config_poll_of(const Master& master) {
     const auto* seen = master.properties.last_answer();
     if (!seen || (!master.role(cluster::Role::coordinator) && !seen->answer->has_remote_runner))
         return {};
-    return std::max<milliseconds>(seen->answer->config_poll, 1min);
+    const auto& poll = seen->answer->config_poll;
+    return poll ? std::max<std::optional<milliseconds>>(poll, 1min) : std::nullopt;
 }
 
 bool runs_since(const Master& master, Monotonic since) {

@@ -79,9 +79,19 @@ milliseconds failover_budget(const ClusterView& view) {
 
 void follow_session_timeout(ClusterView& view) {
     if (!view.druid) return;
+    const auto hides_session_timeout = [](const Master& master) {
+        const auto* seen = master.properties.last_answer();
+        return seen && seen->answer->is_session_timeout_unknown;
+    };
     auto timeout = view.druid->wanted_session_timeout().value_or(view.druid->session_timeout);
+    const bool is_hidden = std::ranges::any_of(view.druid->masters, hides_session_timeout);
+    // Such a master may ask for the longest session that ZooKeeper grants.
+    constexpr milliseconds longest_by_default = 40s;
+    if (is_hidden) timeout = std::max(timeout, longest_by_default);
     if (view.zookeeper && view.druid->discovery_type() == "curator")
-        timeout = view.zookeeper->granted_session_timeout(timeout).value_or(timeout);
+        timeout =
+            view.zookeeper->granted_session_timeout(is_hidden ? longest_delay_by_server : timeout)
+                .value_or(timeout);
     view.druid->session_timeout = std::min(timeout, longest_delay_by_server - time_to_take_over);
 }
 

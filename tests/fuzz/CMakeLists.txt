@@ -7,7 +7,7 @@ foreach(source
         base/answer_text base/iso_duration base/json_fields base/masking
         cluster/data/data_answers cluster/epoch cluster/failure_log cluster/druid/answers cluster/druid/balancer
         cluster/druid/master_answers cluster/druid/permission cluster/druid/properties cluster/druid/router
-        cluster/druid/data_queries cluster/druid/store_read cluster/samples/sample_answers
+        cluster/druid/data_queries cluster/druid/shown_properties cluster/druid/store_read cluster/samples/sample_answers
         cluster/data/usable_copies cluster/ingestion/stream cluster/ingestion/supervisor_answers
         cluster/ingestion/publishing cluster/ingestion/task_answers
         probes/mysql/dialect probes/mysql/druid_activity probes/mysql/figures probes/mysql/group_state

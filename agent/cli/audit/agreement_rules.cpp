@@ -64,8 +64,10 @@ Said time_zones(const AuditInput& input) {
     return all;
 }
 
-/// The ZooKeeper of a process as text: its members in a fixed order, and the base path.
+/// The ZooKeeper of a process as text: its members in a fixed order, and the base path. Empty if
+/// one of these is unknown.
 std::string zookeeper_of(const DruidProperties& reported) {
+    if (reported.zookeeper.empty() || reported.base_path.empty()) return {};
     return fmt::format("{} at {}", cluster::hosts_in_order(reported.zookeeper), reported.base_path);
 }
 
@@ -91,7 +93,8 @@ Outcome one_zookeeper(const AuditInput& input,
                 process.node, "the watched one",
                 {process.node, "is announced in the watched ZooKeeper", announced->answered.wall});
         } else {
-            all.add(process.node, its_names.contains(called) ? "the watched one" : called,
+            all.add(process.node,
+                    !called.empty() && its_names.contains(called) ? "the watched one" : called,
                     said(process.node, properties, "uses " + called));
         }
     }

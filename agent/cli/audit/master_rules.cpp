@@ -26,8 +26,11 @@ Outcome nobody_known(Role role) {
     return unknown(fmt::format("No {} is known.", display_name(role)));
 }
 
-/// Names the database and its tables, without the rest of the URI.
+/// Names the database and its tables, without the rest of the URI. Empty if one of these is
+/// unknown.
 std::string store_of(const cluster::DruidProperties& reported) {
+    const bool has_place = !reported.connect_uri.empty() || reported.storage_type == "derby";
+    if (!has_place || reported.storage_type.empty() || reported.tables_base.empty()) return {};
     return fmt::format("{} {}, tables {}", reported.storage_type,
                        cluster::database_of(reported.connect_uri), reported.tables_base);
 }

@@ -6,6 +6,7 @@
 #include <boost/json/value_to.hpp>
 
 #include "base/json_fields.hpp"
+#include "cluster/druid/shown_properties.hpp"
 
 namespace druidwatch::cluster {
 
@@ -14,7 +15,8 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view selector_key = "druid.broker.select.tier";
-/// These prefer some Historicals, but take any other one that has the segment.
+/// These prefer some Historicals, but take any other one that has the segment. The first is the
+/// default.
 constexpr auto selectors_of_all_copies =
     std::to_array<std::string_view>({"highestPriority", "lowestPriority", "custom", "preferred"});
 
@@ -23,14 +25,10 @@ bool is_empty_or_has(const std::vector<T>& list, const T& item) {
     return list.empty() || std::ranges::count(list, item) > 0;
 }
 
-/// A property whose text is a list in JSON; else empty. Druid shows a reference such as ${env:TIER}
-/// as it is written.
+/// A property whose text is a list in JSON; else empty.
 template <class T>
-std::vector<T> list_in(const json::value* property) {
-    if (!property || !property->is_string() ||
-        std::string_view(property->get_string()).contains("${"))
-        return {};
-    const auto list = json::try_value_to<std::vector<T>>(parse_json(property->get_string()));
+std::vector<T> list_in(const std::optional<std::string>& property) {
+    const auto list = json::try_value_to<std::vector<T>>(parse_json(property.value_or("")));
     return list ? *list : std::vector<T>();
 }
 
@@ -47,21 +45,22 @@ bool UsableCopies::allows(const std::string& data_source, const std::string& tie
 }
 
 UsableCopies usable_copies_of(const json::object& properties) {
+    const ShownProperties shown(properties);
     UsableCopies usable;
     const auto read = [&]<class T>(const std::string& key, std::vector<T>& list) {
-        list = list_in<T>(properties.if_contains(key));
+        list = list_in<T>(shown.value(key));
         if (list.empty()) usable.unreadable_setting = key;
     };
     for (const auto& [name, list] : {std::pair{"watchedTiers", &usable.watched_tiers},
                                      {"ignoredTiers", &usable.ignored_tiers},
                                      {"watchedDataSources", &usable.watched_data_sources}}) {
         const auto key = std::string("druid.broker.segment.") + name;
-        if (properties.contains(key)) read(key, *list);
+        if (shown.value(key) != "") read(key, *list);
     }
-    const auto selector = text_of(properties, selector_key);
+    const auto selector = shown.value(selector_key, selectors_of_all_copies.front()).value_or("");
     if (selector == "strict" || selector == "pooled") {
         read(std::string(selector_key) + "." + selector + ".priorities", usable.priorities);
-    } else if (!selector.empty() && std::ranges::count(selectors_of_all_copies, selector) == 0) {
+    } else if (std::ranges::count(selectors_of_all_copies, selector) == 0) {
         usable.unreadable_setting = selector_key;
     }
     return usable;

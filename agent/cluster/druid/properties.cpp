@@ -9,6 +9,7 @@
 #include "base/json_fields.hpp"
 #include "base/text.hpp"
 #include "cluster/druid/permission.hpp"
+#include "cluster/druid/shown_properties.hpp"
 
 namespace druidwatch::cluster {
 namespace {
@@ -89,22 +90,6 @@ Result<json::object> parse_object(int status, std::string_view body) {
     return std::move(document.get_object());
 }
 
-/// Whether the property is a reference such as ${env:POD_IP}. Druid shows properties as they are
-/// written, so the value itself is not known.
-bool is_reference(const json::object& properties, std::string_view key) {
-    const auto* value = properties.if_contains(key);
-    return value && value->is_string() && std::string_view(value->get_string()).contains("${");
-}
-
-std::string value_of(const json::object& properties, std::string_view key,
-                     std::string_view otherwise) {
-    const auto* value = properties.if_contains(key);
-    if (!value || !value->is_string() || is_reference(properties, key)) {
-        return std::string(otherwise);
-    }
-    return std::string(value->get_string());
-}
-
 // For Druid, "druid" and "/druid" are the same path.
 std::string normalised_path(std::string path) {
     if (!path.starts_with('/')) path.insert(path.begin(), '/');
@@ -129,15 +114,69 @@ std::string host_of(std::string_view text) {
     return host;
 }
 
-/// Druid leaves out each property that has one of these words in its name (StatusResource.java):
-///
-///     "druid.server.hiddenProperties":"[\"password\",\"auth\"]"
-bool is_hidden(const json::object& properties, std::string_view key) {
-    const auto words = parse_json(value_of(properties, "druid.server.hiddenProperties", "[]"));
-    return !properties.contains(key) && words.is_array() &&
-           std::ranges::any_of(words.get_array(), [&](const json::value& word) {
-               return word.is_string() && key.contains(lower_case(word.get_string()));
-           });
+/// nullopt if the duration is unknown.
+std::optional<milliseconds> duration_of(const ShownProperties& shown, std::string_view key,
+                                        milliseconds if_not_set) {
+    const auto text = shown.value(key);
+    return text && text->empty() ? if_not_set : parse_iso_duration(text.value_or(""));
+}
+
+/// How long the election keeps a master that has died; nullopt if that is unknown.
+std::optional<milliseconds> session_timeout_of(const ShownProperties& shown,
+                                               std::string_view discovery) {
+    // If the type is unknown, it may be k8s.
+    if (discovery == "k8s" || discovery.empty()) {
+        // Another master can take the lock when it has seen no renewal for the lease duration. It
+        // looks every 1 to 2.2 retry periods, and waits for up to one more before it leads
+        // (LeaderElector.java of the Kubernetes client). With the defaults of Druid, the longest of
+        // 200,000 simulated failovers took 84 s.
+        const auto lease = duration_of(shown, "druid.discovery.k8s.leaseDuration", 60s);
+        const auto retry = duration_of(shown, "druid.discovery.k8s.retryPeriod", 5s);
+        return lease && retry ? std::optional(*lease + 5 * *retry) : std::nullopt;
+    }
+    if (discovery == "consul") {
+        // Consul may take twice the TTL to end the leader's session. Then come its lock delay, and
+        // one interval until the standby looks (ConsulLeaderSelector.java).
+        constexpr milliseconds lock_delay = 5s;
+        const auto interval =
+            duration_of(shown, "druid.discovery.consul.service.healthCheckInterval", 10s);
+        if (!interval) return {};
+        const auto ttl = duration_of(shown, "druid.discovery.consul.leader.leaderSessionTtl",
+                                     std::max<milliseconds>(45s, 3 * *interval));
+        return ttl ? std::optional(2 * *ttl + lock_delay + *interval) : std::nullopt;
+    }
+    const auto text = shown.value("druid.zk.service.sessionTimeoutMs");
+    if (!text) return {};
+    const auto timeout = to_integer<std::uint32_t>(*text);
+    return timeout > 0U ? milliseconds{*timeout} : default_session_timeout;
+}
+
+void read_own_name(const ShownProperties& shown, DruidProperties& reported) {
+    const auto value = [&](std::string_view key) { return shown.value(key).value_or(""); };
+    if (value("druid.enablePlaintextPort") != "false") {
+        // The old name of this property is druid.port. DruidNode.java still reads it.
+        reported.plaintext_port =
+            port(shown.value("druid.plaintextPort", value("druid.port")).value_or(""));
+    }
+    reported.has_tls = value("druid.enableTlsPort") == "true";
+    if (reported.has_tls) reported.tls_port = port(value("druid.tlsPort"));
+    // Others know the process by its host and port together.
+    if (std::ranges::none_of(settings_of_ports, [&](auto key) { return shown.is_unknown(key); }))
+        reported.host = host_of(value("druid.host"));
+}
+
+void read_periods(const ShownProperties& shown, DruidProperties& reported) {
+    // The rules wait for these times, so a long guess raises no false alert.
+    constexpr milliseconds if_unknown = 1h;
+    reported.start_delay = duration_of(shown, "druid.coordinator.startDelay", reported.start_delay)
+                               .value_or(if_unknown);
+    reported.coordinator_period =
+        duration_of(shown, "druid.coordinator.period", reported.coordinator_period)
+            .value_or(if_unknown);
+    reported.config_poll =
+        duration_of(shown, "druid.manager.config.pollDuration", *reported.config_poll);
+    reported.session_timeout = session_timeout_of(shown, reported.discovery);
+    reported.is_session_timeout_unknown = !reported.session_timeout;
 }
 
 }  // namespace
@@ -171,13 +210,12 @@ std::string without_credentials(std::string_view uri) {
 Result<BrokerSettings> parse_broker_settings(int status, std::string_view body) {
     const auto properties = parse_object(status, body);
     if (!properties) return std::unexpected(properties.error());
+    const ShownProperties shown(*properties);
+    // The default of the service is from CliBroker.java.
     return BrokerSettings{
-        // The default is from CliBroker.java.
-        .service = is_reference(*properties, "druid.service")
-                       ? std::string()
-                       : excerpt(value_of(*properties, "druid.service", "druid/broker")),
-        .watches_all = std::ranges::none_of(limits_of_watched_segments,
-                                            [&](auto key) { return properties->contains(key); }),
+        .service = excerpt(shown.value("druid.service", "druid/broker").value_or("")),
+        .watches_all = std::ranges::all_of(limits_of_watched_segments,
+                                           [&](auto key) { return shown.value(key) == ""; }),
         .usable = usable_copies_of(*properties)};
 }
 
@@ -189,79 +227,40 @@ Result<DruidProperties> parse_properties(int status, std::string_view body) {
 }
 
 DruidProperties properties_of(const json::object& properties) {
-    const auto value = [&](std::string_view key, std::string_view otherwise) {
-        return value_of(properties, key, otherwise);
+    const ShownProperties shown(properties);
+    const auto value = [&](std::string_view key, std::string_view if_not_set = "") {
+        return shown.value(key, if_not_set).value_or("");
     };
-    // Masters are compared by these. Druid's default is no answer where only Druid knows the value.
-    const auto value_if_reported = [&](std::string_view key, std::string_view otherwise) {
-        return is_reference(properties, key) ? std::string() : value(key, otherwise);
-    };
-    const auto base_path = value_if_reported("druid.zk.paths.base", "druid");
-    const auto authorizers = value_if_reported("druid.auth.authorizers", "[]");
-    const auto runner = value_if_reported("druid.indexer.runner.type", "httpRemote");
+    const auto base_path = value("druid.zk.paths.base", "druid");
+    const auto authorizers = value("druid.auth.authorizers", "[]");
+    const auto runner = value("druid.indexer.runner.type", "httpRemote");
     DruidProperties reported{
-        .session_timeout = default_session_timeout,
-        .zookeeper = value_if_reported("druid.zk.service.host", "localhost"),
+        .zookeeper = value("druid.zk.service.enabled") == "false"
+                         ? ""
+                         : value("druid.zk.service.host", "localhost"),
         .base_path = base_path.empty() ? std::string() : normalised_path(base_path),
-        .connect_uri =
-            without_credentials(value("druid.metadata.storage.connector.connectURI", "")),
-        .storage_type = excerpt(value_if_reported("druid.metadata.storage.type", "derby")),
-        .tables_base = excerpt(value_if_reported("druid.metadata.storage.tables.base", "druid")),
-        .discovery = excerpt(value_if_reported("druid.discovery.type", "curator")),
-        .time_zone = excerpt(value("user.timezone", "")),
-        .host = host_of(value("druid.host", "")),
-        .database_user = excerpt(value("druid.metadata.storage.connector.user", "")),
-        .default_rule = excerpt(value("druid.manager.rules.defaultRule", usual_default_rule)),
-        .has_authorizer = is_hidden(properties, "druid.auth.authorizers") ||
-                          (authorizers != "[]" && authorizers != R"(["allowAll"])"),
-        .runs_tasks_without_workers =
-            runner == "k8sAndWorker" || value("druid.indexer.autoscale.doAutoscale", "") == "true",
-        .has_audit_table = value_if_reported("druid.audit.manager.type", "sql") == "sql",
+        .connect_uri = without_credentials(value("druid.metadata.storage.connector.connectURI")),
+        .storage_type = excerpt(value("druid.metadata.storage.type", "derby")),
+        .tables_base = excerpt(value("druid.metadata.storage.tables.base", "druid")),
+        .discovery = excerpt(value("druid.discovery.type", "curator")),
+        .time_zone = excerpt(value("user.timezone")),
+        .coordinator_path = shown.value("druid.zk.paths.coordinatorPath"),
+        .database_user = excerpt(value("druid.metadata.storage.connector.user")),
+        // A wrong guess finds no rules of that name, so the rules stay unknown.
+        .default_rule = excerpt(shown.value("druid.manager.rules.defaultRule", usual_default_rule)
+                                    .value_or(std::string(usual_default_rule))),
+        .has_authorizer = authorizers != "[]" && authorizers != R"(["allowAll"])",
+        .has_audit_table = value("druid.audit.manager.type", "sql") == "sql",
         .has_remote_runner = runner == "httpRemote" || runner == "remote",
     };
-    if (value("druid.zk.service.enabled", "true") == "false") reported.zookeeper.clear();
-    const auto timeout = to_integer<std::uint32_t>(value("druid.zk.service.sessionTimeoutMs", ""));
-    if (timeout && *timeout > 0) reported.session_timeout = milliseconds{*timeout};
-    const auto duration = [&](std::string_view key, milliseconds otherwise) {
-        return parse_iso_duration(value(key, "")).value_or(otherwise);
-    };
-    // If the type is a reference such as ${env:NAME}, it may be k8s.
-    if (reported.discovery == "k8s" || reported.discovery.empty()) {
-        // Another master can take the lock when it has seen no renewal for the lease duration. It
-        // looks every 1 to 2.2 retry periods, and waits for up to one more before it leads
-        // (LeaderElector.java of the Kubernetes client). With the defaults of Druid, the longest of
-        // 200,000 simulated failovers took 84 s.
-        reported.session_timeout = duration("druid.discovery.k8s.leaseDuration", 60s) +
-                                   5 * duration("druid.discovery.k8s.retryPeriod", 5s);
-    }
-    if (reported.discovery == "consul") {
-        // Consul may take twice the TTL to end the leader's session. Then come its lock delay, and
-        // one interval until the standby looks (ConsulLeaderSelector.java).
-        constexpr milliseconds lock_delay = 5s;
-        const auto interval = duration("druid.discovery.consul.service.healthCheckInterval", 10s);
-        const auto ttl = duration("druid.discovery.consul.leader.leaderSessionTtl",
-                                  std::max<milliseconds>(45s, 3 * interval));
-        reported.session_timeout = 2 * ttl + lock_delay + interval;
-    }
-    reported.start_delay = duration("druid.coordinator.startDelay", reported.start_delay);
-    reported.coordinator_period = duration("druid.coordinator.period", reported.coordinator_period);
-    reported.config_poll = duration("druid.manager.config.pollDuration", reported.config_poll);
-    constexpr std::string_view coordinator_path = "druid.zk.paths.coordinatorPath";
-    if (is_reference(properties, coordinator_path)) {
-        reported.coordinator_path.reset();
-    } else if (const auto path = value(coordinator_path, ""); !path.empty()) {
-        reported.coordinator_path = normalised_path(path);
-    }
-    if (value("druid.enablePlaintextPort", "true") != "false") {
-        // The old name of this property is druid.port. DruidNode.java still reads it.
-        reported.plaintext_port = port(value("druid.plaintextPort", value("druid.port", "")));
-    }
-    reported.has_tls = value("druid.enableTlsPort", "false") == "true";
-    // Others know the process by its host and port together.
-    const bool is_port_hidden = std::ranges::any_of(
-        settings_of_ports, [&](auto key) { return is_reference(properties, key); });
-    if (is_port_hidden) reported.host.clear();
-    if (reported.has_tls) reported.tls_port = port(value("druid.tlsPort", ""));
+    if (auto& path = reported.coordinator_path; path && !path->empty())
+        path = normalised_path(*path);
+    const auto autoscales = shown.value("druid.indexer.autoscale.doAutoscale");
+    if (runner.empty() || !autoscales) reported.runs_tasks_without_workers.reset();
+    if (runner == "k8sAndWorker" || autoscales == "true")
+        reported.runs_tasks_without_workers = true;
+    read_own_name(shown, reported);
+    read_periods(shown, reported);
     return reported;
 }
 

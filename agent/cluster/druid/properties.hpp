@@ -17,7 +17,7 @@ namespace druidwatch::cluster {
 inline constexpr milliseconds default_session_timeout = 30s;
 
 /// The settings of a process, from `/status/properties`, without credentials. A text is empty if
-/// the process does not tell the setting and Druid has no default for it.
+/// the setting is unknown (see `ShownProperties`), or if it is not set and has no default.
 struct DruidProperties {
     std::optional<milliseconds> session_timeout;
     std::string zookeeper;
@@ -29,8 +29,7 @@ struct DruidProperties {
     std::string time_zone{};          ///< user.timezone of the JVM
     milliseconds start_delay = 5min;  ///< from an election to the Coordinator's first duties
     /// The path that has the Coordinator's latch (druid.zk.paths.coordinatorPath); empty if the
-    /// latch is below the base path. nullopt if the setting is a reference such as ${env:NAME},
-    /// because only Druid knows its value.
+    /// latch is below the base path. nullopt if the setting is unknown.
     std::optional<std::string> coordinator_path{""};
     std::string host;  ///< druid.host: the host name by which it announces itself
     std::optional<int> plaintext_port;
@@ -40,11 +39,12 @@ struct DruidProperties {
     milliseconds coordinator_period = 1min;        ///< of the duties that manage the Historicals
     std::string default_rule{usual_default_rule};  ///< druid.manager.rules.defaultRule
     bool has_authorizer = false;                   ///< druid.auth.authorizers
-    /// The Overlord runs tasks as pods beside its workers, or starts workers itself.
-    bool runs_tasks_without_workers = false;
-    bool has_audit_table = true;      ///< druid.audit.manager.type is `sql`
-    bool has_remote_runner = false;   ///< druid.indexer.runner.type is `httpRemote` or `remote`
-    milliseconds config_poll = 1min;  ///< druid.manager.config.pollDuration
+    /// The Overlord runs tasks as pods, too, or starts workers itself. nullopt if that is unknown.
+    std::optional<bool> runs_tasks_without_workers = false;
+    bool has_audit_table = true;     ///< druid.audit.manager.type is `sql`
+    bool has_remote_runner = false;  ///< druid.indexer.runner.type is `httpRemote` or `remote`
+    std::optional<milliseconds> config_poll = 1min;  ///< druid.manager.config.pollDuration
+    bool is_session_timeout_unknown = false;
 
     bool operator==(const DruidProperties&) const = default;
 };
@@ -53,7 +53,7 @@ BOOST_DESCRIBE_STRUCT(DruidProperties, (),
                        tables_base, discovery, time_zone, start_delay, coordinator_path, host,
                        plaintext_port, tls_port, has_tls, database_user, coordinator_period,
                        default_rule, has_authorizer, runs_tasks_without_workers, has_audit_table,
-                       has_remote_runner, config_poll))
+                       has_remote_runner, config_poll, is_session_timeout_unknown))
 std::string describe(const DruidProperties& properties);
 
 /// What a Broker's properties say about its place among the Brokers.
@@ -73,7 +73,7 @@ inline constexpr std::size_t properties_limit = 1 << 20;
 inline constexpr CheckRequest properties_request{
     .path = "/status/properties", .max_body = properties_limit, .cost = Cost::from_memory};
 
-/// Reads the settings of a process. A setting that the answer does not have gets Druid's default.
+/// Reads the settings of a process. A setting that is not set gets Druid's default.
 ///
 ///     {"druid.zk.service.host":"zk1:2181,zk2:2181","druid.zk.paths.base":"/druid"}
 Result<DruidProperties> parse_properties(int status, std::string_view body);

@@ -6,6 +6,7 @@
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
 #include "base/text.hpp"
+#include "cluster/druid/shown_properties.hpp"
 
 namespace druidwatch::cluster {
 
@@ -18,11 +19,11 @@ Result<SegmentStorage> parse_storage_of_properties(int status, std::string_view 
     if (status >= 500) return std::unexpected(failure_of_status(status, body));
     const auto document = parse_json(body);
     if (status != 200 || !document.is_object()) return SegmentStorage::unknown;
-    // A reference such as ${env:VIRTUAL} may stand for true.
     const auto value =
-        lower_case(text_of(document.get_object(), "druid.segmentCache.virtualStorage"));
-    return value.empty() || trimmed(value) == "false" ? SegmentStorage::on_disk
-                                                      : SegmentStorage::on_demand;
+        ShownProperties(document.get_object()).value("druid.segmentCache.virtualStorage", "false");
+    if (!value) return SegmentStorage::unknown;
+    return lower_case(trimmed(*value)) == "false" ? SegmentStorage::on_disk
+                                                  : SegmentStorage::on_demand;
 }
 
 Result<SegmentStorage> parse_storage_of_version(int status, std::string_view body) {

@@ -17,7 +17,8 @@ using cluster::Role;
 /// nullopt if that is not known yet.
 std::optional<bool> has_other_capacity(const Master& leader, Monotonic now) {
     const auto* properties = leader.properties.last_answer();
-    if (properties && properties->answer->runs_tasks_without_workers) return true;
+    if (properties && properties->answer->runs_tasks_without_workers != false)
+        return properties->answer->runs_tasks_without_workers;
     const auto* autoscales = leader.autoscales.evidence(now);
     return autoscales ? std::optional(autoscales->answer == true) : std::nullopt;
 }
@@ -33,7 +34,7 @@ Verdicts lacks_workers(const ClusterView& view, Monotonic now, bool (*is_so)(con
     if (!is_so(*list)) return {holds()};
     const auto has_others = has_other_capacity(*leader, now);
     if (!has_others)
-        return {unknown("It is not known yet whether an autoscaler has stopped the workers.")};
+        return {unknown("It is not known whether an autoscaler has stopped the workers.")};
     if (*has_others) return {holds()};
     return {violated(fmt::format("The Overlord {} {}", leader->node, problem),
                      {said(leader->node, *role->request.newest(), std::string(answer))})

@@ -166,7 +166,8 @@ std::optional<Gap> unwatched_access(const cluster::ClusterView& view, Monotonic 
         if (read && read->status == cluster::StoreRead::Status::forbidden)
             return Gap{title, Remedy::read_config, describe(*read)};
         if (properties && !properties->answer->has_audit_table)
-            return Gap{title, Remedy::audit_in_database, "druid.audit.manager.type is not sql"};
+            return Gap{title, Remedy::audit_in_database,
+                       "druid.audit.manager.type is not sql, or is hidden"};
     }
     return {};
 }

@@ -90,9 +90,11 @@ TEST_CASE("the Overlord's properties tell whether it may hide supervisors, and n
     CHECK(of(R"({"druid.server.hiddenProperties":"[\"key\",\"Auth\"]"})").has_authorizer);
     CHECK_FALSE(of(R"({"druid.server.hiddenProperties":"[\"key\"]"})").has_authorizer);
     CHECK(of(R"({"druid.auth.authorizers":"[\"basic\"]"})").has_authorizer);
-    CHECK_FALSE(of(R"({"druid.indexer.runner.type":"httpRemote"})").runs_tasks_without_workers);
-    CHECK(of(R"({"druid.indexer.runner.type":"k8sAndWorker"})").runs_tasks_without_workers);
-    CHECK(of(R"({"druid.indexer.autoscale.doAutoscale":"true"})").runs_tasks_without_workers);
+    CHECK_FALSE(
+        of(R"({"druid.indexer.runner.type":"httpRemote"})").runs_tasks_without_workers.value());
+    CHECK(of(R"({"druid.indexer.runner.type":"k8sAndWorker"})").runs_tasks_without_workers.value());
+    CHECK(
+        of(R"({"druid.indexer.autoscale.doAutoscale":"true"})").runs_tasks_without_workers.value());
 }
 
 TEST_CASE("only the newest entry of the history shows a termination") {

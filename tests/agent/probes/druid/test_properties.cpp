@@ -94,11 +94,38 @@ TEST_CASE("a reference to an environment variable is not taken for the value of 
     REQUIRE(reported);
     CHECK(reported->host.empty());
     CHECK(reported->connect_uri.empty());
-    CHECK(reported->session_timeout == 30s);
+    CHECK(reported->is_session_timeout_unknown);
     CHECK(reported->zookeeper.empty());
     CHECK(reported->base_path.empty());
     CHECK(reported->storage_type.empty());
     CHECK(reported->tables_base.empty());
+}
+
+TEST_CASE("a hidden property is unknown, and does not get Druid's default") {
+    const auto hiding = [](std::string_view words) {
+        return fmt::format(R"({{"druid.host":"m1","druid.server.hiddenProperties":"{}"}})", words);
+    };
+    const auto reported =
+        parse_properties(
+            200,
+            hiding(GENERATE(R"([\"druid.zk\",\"Metadata\",\"pollduration\",\"indexer\",\"port\"])",
+                            "${env:HIDDEN}")))
+            .value();
+    CHECK(reported.zookeeper.empty());
+    CHECK(reported.base_path.empty());
+    CHECK(reported.storage_type.empty());
+    CHECK(reported.host.empty());
+    CHECK(reported.is_session_timeout_unknown);
+    CHECK(!reported.coordinator_path);
+    CHECK(!reported.config_poll);
+    CHECK(!reported.runs_tasks_without_workers);
+    CHECK(parse_properties(200, hiding(R"([\"password\"])"))->zookeeper == "localhost");
+
+    const auto broker =
+        parse_broker_settings(200, hiding(R"([\"watchedTiers\",\"service\"])")).value();
+    CHECK(broker.service.empty());
+    CHECK(!broker.watches_all);
+    CHECK(broker.usable.unreadable_setting == "druid.broker.segment.watchedTiers");
 }
 
 TEST_CASE("if the port is a reference to a variable, the host is not used, either") {

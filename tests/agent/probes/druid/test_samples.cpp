@@ -177,6 +177,10 @@ TEST_CASE("a cold tier gets samples, unless it may have virtual storage") {
 TEST_CASE("a Historical's properties, its tier or an old version rule out virtual storage") {
     using enum SegmentStorage;
     CHECK(parse_storage_of_properties(200, R"({"druid.segmentCache.virtualStorage":"${env:V}"})") ==
+          unknown);
+    CHECK(parse_storage_of_properties(200, R"({"druid.server.hiddenProperties":"[\"Cache\"]"})") ==
+          unknown);
+    CHECK(parse_storage_of_properties(200, R"({"druid.segmentCache.virtualStorage":"true"})") ==
           on_demand);
     CHECK(parse_storage_of_properties(200, "{}") == on_disk);
     CHECK(parse_storage_of_properties(403, "{}") == unknown);
