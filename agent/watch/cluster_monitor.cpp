@@ -59,6 +59,7 @@ ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shar
         renewed_at_ = before->renewed_at_;
         known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
         const auto& [old_druid, druid] = std::tie(before->setup_.druid, setup_.druid);
+        if (old_druid && druid) druid->caller.query_timeout = old_druid->caller.query_timeout;
         if (old_druid && old_druid->samples && druid && druid->samples)
             druid->samples->take_samples_of(*old_druid->samples);
     }

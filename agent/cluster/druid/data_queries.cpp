@@ -27,6 +27,16 @@ std::string error_of(int status, std::string_view body) {
                        host.empty() ? "" : fmt::format(" (at {})", host));
 }
 
+/// Reads the number of milliseconds that follows `words`.
+std::optional<milliseconds> limit_after(std::string_view words, std::string_view text) {
+    const auto at = text.find(words);
+    if (at == text.npos) return {};
+    text.remove_prefix(at + words.size());
+    const auto number =
+        to_integer<std::uint32_t>(text.substr(0, text.find_first_not_of("0123456789")));
+    return number > 0U ? std::optional(milliseconds(*number)) : std::nullopt;
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> parse_names(int status, std::string_view body) {
@@ -80,9 +90,9 @@ std::string time_boundary_query(std::string_view data_source) {
         json::object{{"queryType", "timeBoundary"}, {"dataSource", data_source}});
 }
 
-std::string with_limits(std::string_view query, std::string_view query_id) {
+std::string with_limits(std::string_view query, std::string_view query_id, milliseconds timeout) {
     json::object context{{"queryId", query_id},
-                         {"timeout", data_query_timeout.count()},
+                         {"timeout", timeout.count()},
                          {"priority", -1},
                          {"useCache", false},
                          {"populateCache", false},
@@ -99,6 +109,15 @@ std::string with_id(std::string_view query, std::string_view query_id) {
     auto document = parse_json(query);
     document.as_object()["context"] = json::object{{"queryId", query_id}};
     return json::serialize(document);
+}
+
+std::optional<milliseconds> longest_timeout_in_properties(std::string_view body) {
+    return limit_after(R"("druid.server.http.maxQueryTimeout":")", body);
+}
+
+std::optional<milliseconds> longest_timeout_in_error(std::string_view body) {
+    if (!body.contains("Configured timeout = ")) return {};
+    return limit_after("is more than enforced limit of ", body);
 }
 
 DataQuery parse_data_query(int status, std::string_view body) {

@@ -65,9 +65,17 @@ inline constexpr milliseconds data_query_timeout = 5s;
 std::string time_boundary_query(std::string_view data_source);
 
 /// Adds to the context of a native query: its id, the timeout, a low priority, and no cache.
-std::string with_limits(std::string_view query, std::string_view query_id);
+std::string with_limits(std::string_view query, std::string_view query_id,
+                        milliseconds timeout = data_query_timeout);
 /// Adds only the id.
 std::string with_id(std::string_view query, std::string_view query_id);
+
+/// These read the longest timeout that a process allows, from its properties or from an error:
+///
+///     {"druid.server.http.maxQueryTimeout":"4000"}
+///     {"errorMessage":"Configured timeout = 5000 is more than enforced limit of 4000."}
+std::optional<milliseconds> longest_timeout_in_properties(std::string_view body);
+std::optional<milliseconds> longest_timeout_in_error(std::string_view body);
 
 /// What became of the query of one data source.
 struct DataQuery {

@@ -89,11 +89,17 @@ ServersOnDisk servers_on_disk(const DruidView& druid, Monotonic now) {
     return servers;
 }
 
-bool is_storage_awaited(const DruidView& druid) {
-    return std::ranges::any_of(druid.historicals, [](const Historical& node) {
-        return !node.storage.newest() &&
-               (!node.ready.newest() || node.ready.newest()->answer == true);
-    });
+bool are_properties_awaited(const DruidView& druid) {
+    const auto may_be_ready = [](const auto& node) {
+        return !node.ready.newest() || node.ready.newest()->answer == true;
+    };
+    return std::ranges::any_of(druid.historicals,
+                               [&](const Historical& node) {
+                                   return !node.storage.newest() && may_be_ready(node);
+                               }) ||
+           std::ranges::any_of(druid.brokers, [&](const Broker& node) {
+               return !node.settings.newest() && may_be_ready(node);
+           });
 }
 
 bool is_version_told(const DruidView& druid, Monotonic now) {

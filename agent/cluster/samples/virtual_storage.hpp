@@ -27,8 +27,9 @@ struct ServersOnDisk {
 
 ServersOnDisk servers_on_disk(const DruidView& druid, Monotonic now);
 
-/// Whether a Historical that may be ready has not been asked for its storage yet.
-bool is_storage_awaited(const DruidView& druid);
+/// Whether a Historical or a Broker that may be ready has not been asked for its properties yet.
+/// They tell the storage, and the longest timeout of a query.
+bool are_properties_awaited(const DruidView& druid);
 
 /// Whether a Broker, a Router or a load balancer has told Druid's version.
 bool is_version_told(const DruidView& druid, Monotonic now);

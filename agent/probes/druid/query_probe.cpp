@@ -41,7 +41,8 @@ net::Task<std::optional<cluster::Observation<cluster::DataQueries>>> QueryProbe:
     const cluster::CheckInfo& check) {
     cluster::Observation<cluster::DataQueries> seen{.asked = loop().now(),
                                                     .answer = cluster::DataQueries()};
-    if (is_storage_awaited(dependencies().view()) && seen.asked.mono < waits_for_storage_until_) {
+    if (are_properties_awaited(dependencies().view()) &&
+        seen.asked.mono < waits_for_properties_until_) {
         queries_->ask_again_within(100ms);
         co_return std::nullopt;
     }

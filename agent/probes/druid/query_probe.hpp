@@ -57,7 +57,7 @@ class QueryProbe : public HttpProbe {
         const cluster::CheckInfo& check);
 
     Poller* queries_ = nullptr;
-    Monotonic waits_for_storage_until_ = loop().in(3s);
+    Monotonic waits_for_properties_until_ = loop().in(3s);
     RefusedQueries refused_;
     bool is_entry_point_ = false;
     bool was_error_ = false;                    ///< the last answer in `query_through`

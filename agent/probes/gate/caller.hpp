@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "probes/gate/query_timeout.hpp"
 #include "probes/http_exchange.hpp"
 #include "probes/login_backoff.hpp"
 
@@ -27,6 +28,7 @@ struct Caller {
     /// Druid's default SQL engine is not the native one. Dart runs one query at a time on each
     /// Broker, so `SELECT 1` would wait behind a user's query.
     bool names_native_engine = false;
+    QueryTimeout query_timeout{};
 };
 
 /// Why the gate has not sent a request.

@@ -64,7 +64,7 @@ net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions opt
     return send_quick(caller, what, std::move(options));
 }
 
-net::Task<Passage> Gate::send_quick(const Caller& caller, CheckRequest what, SendOptions options) {
+net::Task<Passage> Gate::send_quick(Caller& caller, CheckRequest what, SendOptions options) {
     if (!what.sql.empty() && !queries_) queries_ = std::make_unique<QueryLimiter>(gates_.loop());
     auto request = request_for(caller, what, std::move(options));
     auto paused = pause_of_login(caller, what, request);
@@ -79,6 +79,9 @@ net::Task<Passage> Gate::send_quick(const Caller& caller, CheckRequest what, Sen
                                     : queries_->ask(client, std::move(request));
     auto went = co_await std::move(sending);
     if (!paused) note_answer_to_login(caller, what, went);
+    if (what.path == cluster::properties_request.path && went.response)
+        caller.query_timeout.note_limit(cluster::longest_timeout_in_properties(went.response->body),
+                                        went.answered.mono);
     if (!what.needs_login) {
         if (went.response) {
             scheme_.note_answer(went.answered.mono);
@@ -106,8 +109,10 @@ net::HttpRequest Gate::request_for(const Caller& caller, const CheckRequest& wha
     request.content_type = "application/json";
     if (what.sql.empty()) {
         const auto id = gates_.next_query_id();
-        request.body = what.is_plain ? cluster::with_id(what.native_query, id)
-                                     : cluster::with_limits(what.native_query, id);
+        request.body =
+            what.is_plain ? cluster::with_id(what.native_query, id)
+                          : cluster::with_limits(what.native_query, id,
+                                                 caller.query_timeout.at(gates_.loop().now().mono));
         return request;
     }
     // Queries that wait in another engine say nothing about this one.
@@ -181,8 +186,21 @@ void Gate::note_answer_to_login(const Caller& caller, const CheckRequest& what,
 
 // Queries of data
 
-net::Task<Passage> Gate::send_query_of_data(const Caller& caller, CheckRequest what,
+/// The agent does not read the properties of tasks, and may not read those of other processes. So
+/// it also learns their limit from an error.
+net::Task<Passage> Gate::send_query_of_data(Caller& caller, CheckRequest what,
                                             SendOptions options) {
+    auto went = co_await send_query_once(caller, what, options);
+    const auto* error =
+        went && went->response && went->response->status >= 400 ? &went->response->body : nullptr;
+    if (error && caller.query_timeout.note_limit(cluster::longest_timeout_in_error(*error),
+                                                 went->answered.mono))
+        went = co_await send_query_once(caller, what, options);
+    co_return went;
+}
+
+net::Task<Passage> Gate::send_query_once(const Caller& caller, CheckRequest what,
+                                         SendOptions options) {
     auto& limiter = what.cost == Cost::query_of_samples ? sample_queries_ : data_queries_;
     if (!limiter) limiter = std::make_unique<BlockingRequestLimiter>(gates_.loop());
     const auto turn =

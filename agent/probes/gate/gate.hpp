@@ -98,10 +98,11 @@ class Gate {
     void note_answer_to_login(const Caller& caller, const cluster::CheckRequest& what,
                               const HttpExchange& went) const;
 
-    net::Task<Passage> send_quick(const Caller& caller, cluster::CheckRequest what,
-                                  SendOptions options);
-    net::Task<Passage> send_query_of_data(const Caller& caller, cluster::CheckRequest what,
+    net::Task<Passage> send_quick(Caller& caller, cluster::CheckRequest what, SendOptions options);
+    net::Task<Passage> send_query_of_data(Caller& caller, cluster::CheckRequest what,
                                           SendOptions options);
+    net::Task<Passage> send_query_once(const Caller& caller, cluster::CheckRequest what,
+                                       SendOptions options);
     net::Task<Passage> send_blocking(Caller& caller, cluster::CheckRequest what,
                                      SendOptions options);
     net::Task<Passage> send_in_turn(const Caller& caller, cluster::CheckRequest what,

@@ -55,7 +55,8 @@ void SamplePlan::follow(const DruidView& druid, Instant now, milliseconds max_ag
     now_ = now;
     wanted_ = wanted_in(druid, now.mono);
     on_disk_ = servers_on_disk(druid, now.mono);
-    awaits_storage_ = searches_ == 1 && searched_at_ > now.mono - 2s && is_storage_awaited(druid);
+    awaits_properties_ =
+        searches_ == 1 && searched_at_ > now.mono - 2s && are_properties_awaited(druid);
     brokers_.clear();
     std::vector<std::string> unlimited;
     for (const auto& broker : druid.brokers) {

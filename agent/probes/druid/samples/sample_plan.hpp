@@ -31,9 +31,10 @@ class SamplePlan {
     // Queries
 
     /// False until the first search has ended, and until `follow` has seen that the Broker serves.
-    /// After the first search, the Historicals get a moment to tell their storage.
+    /// After the first search, the processes get a moment to tell their properties.
     bool has_share_for(const cluster::Broker& broker) const {
-        return has_searched() && !awaits_storage_ && std::ranges::count(brokers_, broker.node) > 0;
+        return has_searched() && !awaits_properties_ &&
+               std::ranges::count(brokers_, broker.node) > 0;
     }
     /// The Broker's share of the data servers in this round. In each round, all Brokers together
     /// reach all servers. Leaves out the suspects, so the answers show whether the Broker works.
@@ -83,7 +84,7 @@ class SamplePlan {
     Instant now_{};
     WantedSamples wanted_;
     cluster::ServersOnDisk on_disk_;
-    bool awaits_storage_ = false;
+    bool awaits_properties_ = false;
     std::vector<std::string> brokers_;  ///< that take sample queries
     std::string searcher_;              ///< the Broker for the next search
     std::set<std::string> suspects_;

@@ -18,6 +18,7 @@ struct Stage {
     Stage() {
         view.brokers.emplace_back().storage.record(
             {.asked = loop.now(), .answered = loop.now(), .answer = SegmentStorage::on_disk});
+        view.brokers.front().settings.record({});
     }
 
     template <class Probe = BrokerProbe, class Node, class T>
@@ -101,6 +102,21 @@ TEST_CASE("only a fault of Druid fails the query of a data source") {
     CHECK(parse_data_query(429, "").outcome == Outcome::busy);
     for (const int status : {400, 401, 403, 404})
         CHECK(parse_data_query(status, "").outcome == Outcome::not_allowed);
+}
+
+TEST_CASE("the timeout of a query stays within maxQueryTimeout, by the properties or the error") {
+    Stage stage;
+    stage.view.data_sources = {"events"};
+    const bool is_hidden = GENERATE(true, false);
+    stage.broker.answer("/status/properties", 200,
+                        is_hidden ? "{}" : R"({"druid.server.http.maxQueryTimeout":"4000"})");
+    stage.broker.answer(
+        "/druid/v2", 400,
+        R"({"errorMessage":"Configured timeout = 5000 is more than enforced limit of 4000."})");
+    stage.view.brokers.front().settings = {};  // so the query waits for the properties
+    REQUIRE(stage.first_answer_to(checks::broker_data_sources));
+    CHECK(stage.requests_with(R"("timeout":5000)") == (is_hidden ? 1 : 0));
+    CHECK(stage.requests_with(R"("timeout":4000)") == 1);
 }
 
 TEST_CASE("only a 403 that is not of the blocklist asks for rights") {
