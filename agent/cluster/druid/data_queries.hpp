@@ -15,13 +15,15 @@ namespace druidwatch::cluster {
 /// The data sources of which a Broker has segments, in ascending order. Druid leaves out those that
 /// the agent may not read, so missing rights make no table look missing.
 struct Tables {
-    SharedList<std::string> known{};    ///< its SQL has a table of that name
-    SharedList<std::string> missing{};  ///< its SQL has none
+    SharedList<std::string> known{};         ///< its SQL has a table of that name
+    SharedList<std::string> missing{};       ///< its SQL has none
+    SharedList<std::string> without_rows{};  ///< it has only tombstones, so it rightly has no table
 
-    bool is_empty() const { return known.empty() && missing.empty(); }
+    std::size_t size() const { return known.size() + missing.size() + without_rows.size(); }
+    bool is_empty() const { return size() == 0; }
     bool operator==(const Tables&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Tables, (), (known, missing))
+BOOST_DESCRIBE_STRUCT(Tables, (), (known, missing, without_rows))
 std::string describe(const Tables& tables);
 
 /// A data source has about 50 bytes in either answer.

@@ -35,8 +35,8 @@ const Tables* tables_of(const Broker& broker, Monotonic now) {
 
 bool has(const auto& names, const std::string& name) { return std::ranges::count(names, name) > 0; }
 
-/// The missing tables that are a fault. A data source that has only tombstones has no table. So a
-/// single table counts only if a Broker has had it, or if the file names it.
+/// The missing tables that are a fault. A new data source gets its table a moment after its
+/// segments. So a single table counts only if a Broker has had it, or if the file names it.
 std::vector<std::string> lacked_by(const Tables& tables, const DruidView& druid) {
     auto lacked = tables.missing.items();
     std::erase_if(lacked, [&](const std::string& name) {
@@ -65,8 +65,7 @@ Verdict lacks_tables(const Facts& facts, const Broker& broker) {
 }
 
 /// Violated if no Broker has any table, or a table that the file names. If they have lost another
-/// table, queries are not proved. That is no page, because the data source may have only
-/// tombstones.
+/// table, queries are not proved. That is no page, because nobody may need that data source.
 Verdict all_lack_tables(const Facts& facts) {
     const auto& druid = facts.druid();
     const auto lacks_any = [](const Broker& broker) {

@@ -171,8 +171,7 @@ std::optional<Gap> refused_queries(const DruidView& druid, Monotonic now) {
 bool may_data_sources_be_hidden(const DruidView& druid, Monotonic now) {
     return std::ranges::none_of(druid.brokers, [&](const Broker& broker) {
         const auto* tables = broker.tables.current(now);
-        return tables && !tables->is_empty() &&
-               tables->known.size() + tables->missing.size() >= druid.data->sources.size();
+        return tables && !tables->is_empty() && tables->size() >= druid.data->sources.size();
     });
 }
 

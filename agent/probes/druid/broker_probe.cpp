@@ -31,7 +31,9 @@ net::Task<void> BrokerProbe::ask_tables(Round& round) {
 
 net::Task<std::optional<BrokerProbe::SeenTables>> BrokerProbe::compare_tables(
     std::vector<std::string> sources) {
-    auto doubted = sources.front();
+    const auto with_rows =
+        std::ranges::find_if_not(sources, [&](const auto& name) { return emptied_.has(name); });
+    auto doubted = with_rows == sources.end() ? sources.front() : *with_rows;
     const auto ask_in = [&](Form form) {
         return form == Form::special ? list_tables(sources, doubted)
                                      : query_table(sources, doubted);
@@ -51,7 +53,9 @@ net::Task<std::optional<Reply<BrokerProbe::SeenTables>>> BrokerProbe::list_table
         reply.error = listed.answer.error().answer;
         co_return reply;
     }
-    const auto& tables = *(reply.result.answer = cluster::compare_tables(sources, *listed.answer));
+    reply.result.answer = co_await emptied_.sort_out(
+        cluster::compare_tables(sources, *listed.answer), listed.answered.mono);
+    const auto& tables = *reply.result.answer;
     // Only these tables can page. Druid logs a plain query of a missing table as a failure.
     const auto needed = std::ranges::find_if(tables.missing, [&](const std::string& name) {
         return tables.known.empty() ||

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "probes/druid/emptied_sources.hpp"
 #include "probes/druid/query_probe.hpp"
 #include "probes/druid/samples/sample_sender.hpp"
 
@@ -43,6 +44,7 @@ class BrokerProbe final : public QueryProbe {
 
     Poller* tables_ = nullptr;
     Poller* samples_ = nullptr;
+    EmptiedSources emptied_{gate(), dependencies().caller};
     SampleSender sender_{dependencies(), gate(), special()};
     std::optional<std::size_t> sampled_in_;  ///< the number of the last regular round
     std::map<std::string, Tries> tries_;

@@ -16,6 +16,10 @@ struct Interval {
     bool operator==(const Interval&) const = default;
 };
 
+/// Its length must fit into the nanoseconds of `WallTime`.
+inline constexpr Interval all_time{std::chrono::sys_days{std::chrono::year{1900} / 1 / 1},
+                                   std::chrono::sys_days{std::chrono::year{2190} / 1 / 1}};
+
 /// One segment, and a short interval in it.
 struct Sample {
     std::string data_source;

@@ -61,6 +61,18 @@ TEST_CASE("a Broker's tables are compared with the data sources of its segments"
     CHECK(stage.requests_with("timeBoundary") == 0);
 }
 
+TEST_CASE("a data source with only tombstones lacks no table") {
+    Stage stage;
+    stage.broker.answer("/druid/v2/datasources", 200, R"(["events","users"])");
+    stage.broker.answer("/druid/v2/sql", 200, R"([{"TABLE_NAME":"users"}])");
+    const bool has_rows = GENERATE(false, true);
+    stage.broker.answer(
+        path_of_intervals("events", all_time), 200,
+        has_rows ? R"({"2024-01-01T00:00:00.000Z/2024-01-03T00:00:00.000Z":{}})" : "{}");
+    CHECK(stage.first_answer_to(checks::broker_tables) ==
+          (has_rows ? Tables{{"users"}, {"events"}} : Tables{{"users"}, {}, {"events"}}));
+}
+
 TEST_CASE("without the right to read a data source, no table is missing and none is asked for") {
     Stage stage;
     stage.broker.answer("/druid/v2/datasources", GENERATE(200, 403), "[]");
