@@ -54,6 +54,7 @@ void SamplePlan::follow(const DruidView& druid, Instant now, milliseconds max_ag
     if (now.mono - now_.mono < max_age) return;
     now_ = now;
     wanted_ = wanted_in(druid, now.mono);
+    data_ = druid.data;
     on_disk_ = servers_on_disk(druid, now.mono);
     awaits_properties_ =
         searches_ == 1 && searched_at_ > now.mono - 2s && are_properties_awaited(druid);
@@ -225,9 +226,23 @@ bool SamplePlan::is_involved(const Historical& node) const {
 const Sample* SamplePlan::sample_for(const Broker& broker, const std::string& server,
                                      std::size_t turn, const std::set<std::string>& avoided) const {
     const auto is_usable = [&](const Sample& sample) {
-        return is_on_disk(sample) && !has_refused(broker, sample.data_source);
+        return is_on_disk(sample) && can_select(broker, sample) &&
+               !has_refused(broker, sample.data_source);
     };
     return sample_of(server, turn, is_usable, avoided);
+}
+
+/// With the selectors `strict` and `pooled`, a Broker knows replicas that it does not use. It emits
+/// an alert for each segment of a query that has no other replica (CachingClusteredClient.java).
+bool SamplePlan::can_select(const Broker& broker, const Sample& sample) const {
+    const auto* settings = broker.settings.last_answer();
+    if (!settings || settings->answer->usable.priorities.empty()) return true;
+    return std::ranges::any_of(sample.servers, [&](const std::string& name) {
+        const auto server = data_->servers.find(name);
+        return server == data_->servers.end() ||
+               settings->answer->usable.allows(sample.data_source, server->second.tier,
+                                               server->second.priority);
+    });
 }
 
 int SamplePlan::next_number(WallTime now) {

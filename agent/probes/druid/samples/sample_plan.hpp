@@ -71,6 +71,7 @@ class SamplePlan {
     std::vector<SampleRequest> queries_of_share(const cluster::Broker& broker, std::size_t round,
                                                 bool tries_more,
                                                 const std::set<std::string>& avoided) const;
+    bool can_select(const cluster::Broker& broker, const Sample& sample) const;
     /// Leaves out the samples that must not be queried through this Broker.
     const Sample* sample_for(const cluster::Broker& broker, const std::string& server,
                              std::size_t turn, const std::set<std::string>& avoided) const;
@@ -83,6 +84,7 @@ class SamplePlan {
 
     Instant now_{};
     WantedSamples wanted_;
+    CopyOnWrite<cluster::DataState> data_{cluster::DataState()};
     cluster::ServersOnDisk on_disk_;
     bool awaits_properties_ = false;
     std::vector<std::string> brokers_;  ///< that take sample queries

@@ -22,11 +22,27 @@ std::string iso_8601(const Interval& interval) {
     return rfc3339(interval.begin) + '/' + rfc3339(interval.end);
 }
 
+/// Reads a time in the years of `all_time`. `parse_wall_time` knows no year before 1970, so it gets
+/// another year with the same days.
+std::optional<WallTime> read_time(std::string_view text) {
+    using std::chrono::sys_days;
+    const std::chrono::year year{to_integer<int>(text.substr(0, 4)).value_or(0)};
+    const sys_days first = year / 1 / 1;
+    if (first < floor<std::chrono::days>(all_time.begin) ||
+        first > floor<std::chrono::days>(all_time.end))
+        return {};
+    const std::chrono::year other{year.is_leap() ? 2000 : 2001};
+    const auto time =
+        config::parse_wall_time(fmt::format("{}{}", static_cast<int>(other), text.substr(4)));
+    if (!time) return {};
+    return *time + (first - sys_days{other / 1 / 1});
+}
+
 std::optional<Interval> read_interval(std::string_view text) {
     const auto parts = split_at_first(text, '/');
     if (!parts) return {};
-    const auto begin = config::parse_wall_time(parts->before);
-    const auto end = config::parse_wall_time(parts->after);
+    const auto begin = read_time(parts->before);
+    const auto end = read_time(parts->after);
     if (!begin || !end || *end <= *begin) return {};
     return Interval{*begin, *end};
 }

@@ -51,7 +51,8 @@ SampleSearch::SampleSearch(WantedSamples wanted, std::vector<std::string> data_s
     // The Broker goes over all segments of a period. So most searches should end before the last.
     periods_.push_back({end - 24h, end});
     periods_.push_back({end - 60 * 24h, periods_.back().begin});
-    periods_.push_back({WallTime(), periods_.back().begin});
+    periods_.push_back({all_time.begin, periods_.back().begin});
+    periods_.push_back({end, all_time.end});
 }
 
 std::optional<std::string> SampleSearch::next_path() const {

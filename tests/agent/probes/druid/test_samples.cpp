@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include "cluster/samples/sampling.hpp"
-#include "config/values.hpp"
 #include "probes/druid/samples/sample_plan.hpp"
 #include "support/catch.hpp"
 
@@ -28,8 +27,7 @@ Observation<T> seen_today(T answer) {
 std::string server(std::size_t index) { return fmt::format("h{}:8083", index); }
 
 Interval interval_in(std::string_view text) {
-    return {config::parse_wall_time(text.substr(0, 24)).value(),
-            config::parse_wall_time(text.substr(25, 24)).value()};
+    return parse_intervals(200, fmt::format(R"({{"{}":{{}}}})", text.substr(0, 49))).value().at(0);
 }
 
 /// A stand-in for the Brokers of a data source with a year of hourly time chunks. Each segment has
@@ -70,6 +68,7 @@ struct Site {
         const auto asked = path.substr(path.find('=') + 1);
         if (path.contains("?full")) {
             const auto [begin, end] = interval_in(asked);
+            if (begin >= today.wall) return "{}";
             return fmt::format(R"({{"{}/{}":{{}}}})",
                                rfc3339(std::max(begin, today.wall - 365 * 24h)),
                                rfc3339(std::min(end, today.wall)));
@@ -250,6 +249,31 @@ TEST_CASE("a data source that a Broker refuses is left out of its queries") {
         for (const auto& query : site.queries_of_round(round))
             CHECK(query.samples.front().data_source == "events");
     }
+}
+
+TEST_CASE("a Broker gets no sample whose replicas its selector leaves out") {
+    Site site(1, 6);
+    site.cold = 2;
+    site.search();
+    for (auto& [name, historical] : site.druid.data.edit().servers)
+        historical.priority = name < server(4) ? 1 : 0;
+    auto& broker = site.druid.brokers.front();
+    broker.settings.record(seen_today(BrokerSettings{.usable = {.priorities = {1}}}));
+    site.plan.follow(site.druid, today, 0s);
+    CHECK(site.plan.query_through_broker(broker, server(0), 0, {}));
+    CHECK(!site.plan.query_through_broker(broker, server(5), 0, {}));
+}
+
+TEST_CASE("the search also looks before 1970 and into the future") {
+    SampleSearch search({.historicals = {server(0)}}, {"events"}, today.wall);
+    std::vector<Interval> asked;
+    for (; search.next_path(); search.take(200, "{}"))
+        asked.push_back(interval_in(search.next_path()->substr(search.next_path()->find('=') + 1)));
+    CHECK(std::ranges::min(asked, {}, &Interval::begin).begin == all_time.begin);
+    CHECK(std::ranges::max(asked, {}, &Interval::end).end == all_time.end);
+    const auto leap_day = interval_in("1968-02-29T00:00:00.000Z/1970-01-01T00:00:00.001Z");
+    CHECK(leap_day.begin == WallTime() - 672 * 24h);
+    CHECK(leap_day.end == WallTime() + 1ms);
 }
 
 TEST_CASE("a plain query has intervals with gaps, and fewer of them for many partitions") {
