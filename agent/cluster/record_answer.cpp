@@ -185,6 +185,7 @@ struct AnswerRecorder {
         if (const auto* properties = master.properties.last_answer())
             data.follow_default_rule(properties->answer->default_rule);
         data.is_last_run_current = is_last_run_current(master, seen.answered);
+        data.has_run_lately = has_run_lately(master, seen.answered);
         data.take(*seen.answer, seen.asked);
         if (!std::same_as<T, Duties>) effects.suspect.reset();  // the master itself is well
     }

@@ -119,20 +119,22 @@ const CheckInfo* due_data_check(const DruidView& view, const Master& leader, Mon
     return nullptr;
 }
 
-bool is_last_run_current(const Master& leader, Instant now) {
+bool has_run_lately(const Master& leader, Instant now) {
     const auto* duties = leader.duties.current(now.mono);
-    const auto* servers = leader.servers.current(now.mono);
-    const auto* queues = leader.load_queues.current(now.mono);
     const auto* config = leader.dynamic_config.current(now.mono);
-    if (!duties || !servers || !queues || !config || config->is_paused) return false;
-    if (servers->historicals.empty() || !servers->empty.empty() || !leader.queue_mismatches.empty())
-        return false;
+    if (!duties || !config || config->is_paused) return false;
     const auto group = std::ranges::find(duties->groups, duties_of_historicals, &DutyGroup::name);
     if (group == duties->groups.end()) return false;
     // If the clocks of Druid and the agent differ, the run does not count.
     const auto ended = config::parse_wall_time(group->last_run_end);
     return ended &&
            std::chrono::abs(now.wall - *ended) <= std::min<milliseconds>(2 * group->period, 2min);
+}
+
+bool is_last_run_current(const Master& leader, Instant now) {
+    const auto* servers = leader.servers.current(now.mono);
+    return servers && leader.load_queues.current(now.mono) && !servers->historicals.empty() &&
+           servers->empty.empty() && leader.queue_mismatches.empty() && has_run_lately(leader, now);
 }
 
 std::optional<std::pair<LoadedShares, UnavailableSegments>> counts_implied_by(

@@ -24,6 +24,8 @@ Monotonic::duration count_interval(const DataState& data, const Master& leader);
 /// no Historical has come, left or lost its disk since. Each run begins by making one load queue
 /// for each Historical, so the queues show which ones it has counted.
 bool is_last_run_current(const Master& leader, Instant now);
+/// Whether the Coordinator has run its rules within two periods. False before Druid 32.
+bool has_run_lately(const Master& leader, Instant now);
 
 /// If no copy is missing, every segment that the rules want is loaded. Returns the answers to
 /// `loadstatus` and `loadstatus?simple` that say this; nullopt if `missing` does not prove it.

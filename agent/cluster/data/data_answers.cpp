@@ -121,6 +121,9 @@ std::optional<DynamicConfig> read_dynamic_config(json::value value) {
     if (!value.is_object()) return {};
     auto& fields = value.get_object();
     DynamicConfig config{.is_paused = fields["pauseCoordination"] == true};
+    if (const auto* delay = fields["millisToWaitBeforeDeleting"].if_int64())
+        config.keeps_overshadowed_for =
+            std::clamp<milliseconds>(milliseconds(*delay), 0s, 24h * 365);
     if (const auto* nodes = fields["decommissioningNodes"].if_array()) {
         for (const auto& node : *nodes) {
             if (node.is_string()) config.decommissioning.push_back(excerpt(node.get_string()));

@@ -105,15 +105,18 @@ struct DynamicConfig {
     std::vector<std::string> decommissioning{};
     std::vector<std::string> clones{};  ///< Brokers may skip them
     TierAliases aliases{};
+    /// For this time after its election, the Coordinator keeps overshadowed segments as used ones.
+    milliseconds keeps_overshadowed_for = 15min;
 
     bool operator==(const DynamicConfig&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(DynamicConfig, (), (is_paused, decommissioning, clones, aliases))
+BOOST_DESCRIBE_STRUCT(DynamicConfig, (),
+                      (is_paused, decommissioning, clones, aliases, keeps_overshadowed_for))
 std::string describe(const DynamicConfig& config);
 
 /// Reads `config`. The keys of `cloneServers` are the clones:
 ///
-///     {"pauseCoordination":true,"decommissioningNodes":["h1:8083"],
+///     {"pauseCoordination":true,"decommissioningNodes":["h1:8083"],"millisToWaitBeforeDeleting":900000,
 ///      "cloneServers":{"h3:8083":"h2:8083"},"historicalTierAliases":{"hot":["hot_a","hot_b"]}}
 Result<DynamicConfig> parse_dynamic_config(int status, std::string_view body);
 

@@ -372,7 +372,16 @@ void DataState::take(const MissingCopies& missing, Instant asked) {
         }
         // With steady batch jobs, `?simple` may never be 0.
         if (source.loss.has_cause() && source.all_missing_copies() == 0) end_loss_by_run(source);
-        if (source.is_stalled() && !source.loss.has_cause() && lacks_only_new_segments(source)) {
+        // An overshadowed segment counts as unavailable until it is marked as unused. But no rule
+        // wants a replica of it (RunRules.java). A segment that is new or lost since the last run
+        // looks the same, and the last run may be two periods old.
+        const bool has_run_seen_it =
+            (is_last_run_current && source.is_stalled()) ||
+            (has_run_lately &&
+             source.unloaded_segments.was_never_empty_since(asked.mono - period_ * 5 / 2));
+        const bool lacks_nothing_wanted = has_run_seen_it && source.all_missing_copies() == 0;
+        if (lacks_nothing_wanted ||
+            (source.is_stalled() && !source.loss.has_cause() && lacks_only_new_segments(source))) {
             source.loss.take(Event::nothing_unavailable);
             source.unloaded_share = source.unloaded_segments = {};
         }

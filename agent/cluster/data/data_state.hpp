@@ -78,6 +78,7 @@ struct DataState {
 
     /// As `cluster::is_last_run_current` said for the last answer. Only `check` asks for the proof.
     bool is_last_run_current = false;
+    bool has_run_lately = false;  ///< as `cluster::has_run_lately` said for the last answer
 
     void follow_leader(const std::string& node, Monotonic now);
     void follow_default_rule(const std::string& name);
@@ -100,6 +101,7 @@ struct DataState {
     /// Whether the Coordinator may assign new segments to this known server.
     bool takes_segments(const std::string& name) const;
     bool has_loss() const;
+    bool shows_runs() const { return release_.shows_runs; }
     std::set<std::string> absent_since(Monotonic since) const;
     /// Servers that left before `since` do not count. Those in `failing` count as absent although
     /// they are listed.

@@ -107,6 +107,32 @@ Verdict waits_for_run(std::string_view what, const ClusterView& view, Monotonic 
                                age_of_count(data.copies_counted_at, now)));
 }
 
+/// Overshadowed segments count as unavailable until the Coordinator marks them as unused. A new
+/// leader waits with that. From Druid 32 on, the count of missing replicas rules them out.
+bool may_be_overshadowed(const ClusterView& view, Monotonic now) {
+    const auto& data = *view.druid->data;
+    const auto lacks_wanted_replicas = [](const DataSource& source) {
+        return source.is_stalled() && source.all_missing_copies() != 0;
+    };
+    if (data.has_run_lately &&
+        std::ranges::none_of(data.sources | std::views::values, lacks_wanted_replicas))
+        return true;
+    const auto delay = data.config.keeps_overshadowed_for;
+    const auto& failovers = view.druid->history_of(Role::coordinator).failovers;
+    // The hold covers the last minutes, and the start delay.
+    if (!failovers.empty() &&
+        now - failovers.front().began.mono < (data.shows_runs() ? 15min : delay) - 2min)
+        return true;
+    // The agent does not know when a leader was elected that it has found at its start.
+    const bool is_ruled_out = data.shows_runs() && (data.copies_counted_at || !data.has_run_lately);
+    return !is_ruled_out && now - view.started.mono < delay - 2min &&
+           std::ranges::all_of(
+               data.sources | std::views::values,
+               [](const DataSource& source) {
+                   return !source.is_stalled() || source.loss.is(Loss::short_since_start);
+               });
+}
+
 bool is_none_left(const ClusterView& view, Monotonic now) {
     return std::ranges::none_of(view.druid->data->servers | std::views::values,
                                 &cluster::DataServer::is_listed) &&
@@ -332,14 +358,9 @@ Verdict segments_not_loaded(const ClusterView& view, Monotonic now) {
                    fmt::format("Segments of {} are not loaded.{} {}", stalled, full, short_results),
                    evidence_of_counts(view, now))
             .after(full_tier_hold);
-    // Overshadowed segments count until the Coordinator marks them as unused. A new leader waits 15
-    // minutes with that, after its start delay. The hold covers the rest.
-    const auto& failovers = view.druid->history_of(Role::coordinator).failovers;
-    if (!failovers.empty() && now - failovers.front().began.mono < 13min)
-        return unknown(
-            fmt::format("Segments of {} are not loaded. The Coordinator is new, so they may only "
-                        "be overshadowed.",
-                        stalled));
+    if (may_be_overshadowed(view, now))
+        return unknown(fmt::format(
+            "Segments of {} are not loaded, but they may only be overshadowed.", stalled));
     return violated(
         fmt::format("Segments of {} are unavailable, and their number does not fall.{} {}", stalled,
                     idle_servers(view, now, std::mem_fn(&DataSource::is_stalled)), short_results),

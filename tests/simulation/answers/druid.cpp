@@ -111,6 +111,7 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
     const bool has_run = run.at > master.leads_since;
     const auto listed = master.process.historicals;
     const auto with_cold = [&](std::string text) { return world.setup.has_cold_tier ? text : ""; };
+    const auto overshadowed = druid.segments.has_overshadowed ? 1U : 0U;
     if (path == "servers?simple") return servers_of_coordinator(world, listed);
     if (path == "loadqueue?simple" && has_run) return load_queues(world, run.historicals);
     if (path == "config" && druid.is_paused) return R"({"pauseCoordination":true})";
@@ -123,10 +124,11 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
             R"({{"_default":[{{"type":"loadForever","tieredReplicants":{{"hot":{}{}}}}}]}})",
             world.setup.copies, with_cold(R"(,"cold":1)"));
     if (path == "loadstatus")
-        return fmt::format(R"({{"events":{}}})", druid.segments.loaded_share(listed));
+        return fmt::format(R"({{"events":{}}})",
+                           druid.segments.loaded_share(listed) * (overshadowed == 0 ? 1 : 0.9));
     if (path == "loadstatus?simple" && has_run)
         return fmt::format(R"({{"events":{}}})",
-                           run.counts.unavailable + druid.segments.newer_than_run());
+                           run.counts.unavailable + druid.segments.newer_than_run() + overshadowed);
     if (path == "loadstatus?full" && has_run)
         return fmt::format(
             R"({{"hot":{{"events":{}}}{}}})", run.counts.missing_hot,

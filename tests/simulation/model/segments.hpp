@@ -56,9 +56,10 @@ class Segments {
     bool lack_copies(Indexes historicals) const;
     bool is_any_corrupt() const { return any_of(all_, &Segment::is_corrupt); }
 
-    bool is_streaming = false;    ///< then each run meets a hand-off
-    bool has_batch_jobs = false;  ///< then three new segments wait at any time
-    bool has_backfill = false;    ///< then segments come twice as fast as Historicals load them
+    bool has_overshadowed = false;  ///< one used segment that no rule wants
+    bool is_streaming = false;      ///< then each run meets a hand-off
+    bool has_batch_jobs = false;    ///< then three new segments wait at any time
+    bool has_backfill = false;      ///< then segments come twice as fast as Historicals load them
 
   private:
     /// Loads missing copies in one tier, and drops a surplus one. Returns how many were missing.
