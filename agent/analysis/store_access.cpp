@@ -20,18 +20,20 @@ bool does_only_store_fail(const ClusterView& view, const Master& leader, Monoton
     // is not needed if the leader has named the database in the error before them.
     const bool has_named_store =
         read.last_answer() && read.last_answer()->answer->status == StoreRead::Status::failed;
-    return std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
-        if (!leader.claims(role, now)) return false;
-        const auto& answers = *leader.role(role);
-        const auto* work = answers.request.newest();
-        const auto has_failed = [&](cluster::Signal signal) {
-            const auto* window = view.recent_failures.window(tier_of(role), leader.node, signal);
-            return window && now - window->last_failed_at().mono < 30s;
-        };
-        return work && work->answer && (has_named_store || read.since_failing().contains(*work)) &&
-               answers.leads.timeline().since_silence().contains(*read.newest()) &&
-               !has_failed(cluster::Signal::liveness) && !has_failed(cluster::Signal::work);
-    });
+    // Only the role whose path was read is a witness. Since Druid 39, requests to a busy
+    // Coordinator wait, while the Overlord in the same process answers (pull request 19271).
+    const auto role = leader.claims(cluster::Role::coordinator, now) ? cluster::Role::coordinator
+                                                                     : cluster::Role::overlord;
+    if (!leader.claims(role, now)) return false;
+    const auto& answers = *leader.role(role);
+    const auto* work = answers.request.newest();
+    const auto has_failed = [&](cluster::Signal signal) {
+        const auto* window = view.recent_failures.window(tier_of(role), leader.node, signal);
+        return window && now - window->last_failed_at().mono < 30s;
+    };
+    return work && work->answer && (has_named_store || read.since_failing().contains(*work)) &&
+           answers.leads.timeline().since_silence().contains(*read.newest()) &&
+           !has_failed(cluster::Signal::liveness) && !has_failed(cluster::Signal::work);
 }
 
 /// The host from which the process connects. Unlike `host_of`, this is not the worker of a pod.
@@ -97,8 +99,11 @@ std::optional<milliseconds> config_poll_of(const Master& master) {
     const auto* seen = master.properties.last_answer();
     if (!seen || (!master.role(cluster::Role::coordinator) && !seen->answer->has_remote_runner))
         return {};
-    const auto& poll = seen->answer->config_poll;
-    return poll ? std::max<std::optional<milliseconds>>(poll, 1min) : std::nullopt;
+    const auto& config = seen->answer->config_poll;
+    // A Coordinator that has never led reads only its rules (seen with Druid 33).
+    const auto& rules = master.role(cluster::Role::coordinator) ? seen->answer->rules_poll : config;
+    if (!config || !rules) return {};
+    return std::max<milliseconds>({*config, *rules, 1min});
 }
 
 bool runs_since(const Master& master, Monotonic since) {

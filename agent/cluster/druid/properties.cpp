@@ -175,6 +175,8 @@ void read_periods(const ShownProperties& shown, DruidProperties& reported) {
             .value_or(if_unknown);
     reported.config_poll =
         duration_of(shown, "druid.manager.config.pollDuration", *reported.config_poll);
+    reported.rules_poll =
+        duration_of(shown, "druid.manager.rules.pollDuration", *reported.rules_poll);
     reported.session_timeout = session_timeout_of(shown, reported.discovery);
     reported.is_session_timeout_unknown = !reported.session_timeout;
 }

@@ -44,6 +44,7 @@ struct DruidProperties {
     bool has_audit_table = true;     ///< druid.audit.manager.type is `sql`
     bool has_remote_runner = false;  ///< druid.indexer.runner.type is `httpRemote` or `remote`
     std::optional<milliseconds> config_poll = 1min;  ///< druid.manager.config.pollDuration
+    std::optional<milliseconds> rules_poll = 1min;   ///< druid.manager.rules.pollDuration
     bool is_session_timeout_unknown = false;
 
     bool operator==(const DruidProperties&) const = default;
@@ -53,7 +54,7 @@ BOOST_DESCRIBE_STRUCT(DruidProperties, (),
                        tables_base, discovery, time_zone, start_delay, coordinator_path, host,
                        plaintext_port, tls_port, has_tls, database_user, coordinator_period,
                        default_rule, has_authorizer, runs_tasks_without_workers, has_audit_table,
-                       has_remote_runner, config_poll, is_session_timeout_unknown))
+                       has_remote_runner, config_poll, rules_poll, is_session_timeout_unknown))
 std::string describe(const DruidProperties& properties);
 
 /// What a Broker's properties say about its place among the Brokers.

@@ -215,6 +215,7 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     // This needs only the announcements, and no database (ClusterResource.java).
     if (what == "cluster") return http(200, list_of_processes(world));
     if (server.has(Defect::hanging_work)) return {};
+    if (server.has(Defect::busy_coordinator) && election.role() == Role::coordinator) return {};
     if (world.hits(server, Defect::failing_work)) return http(500);
     if (what.contains("/history?")) return read_of_database(world, server);
     if (!master->does_its_work()) return http(500);

@@ -91,6 +91,7 @@ enum class Defect {
     other_database,
     failing_work,
     hanging_work,
+    busy_coordinator,
     hanging_duties,
     no_rules,
     no_database,

@@ -195,6 +195,7 @@ const std::vector<Fault>& faults() {
         {"start-other-database", "masters", "starts with another metadata store. Needs judge=no", started_with(other_database)},
         {"lose-database", "masters", "gets a refusal from the metadata store", with(no_database)},
         {"hang-work", "masters", "as the leader, it answers no request for its work", with(hanging_work)},
+        {"queue-coordinator", "coordinators", "only the Coordinator's requests wait, as in a busy Druid 39. Needs judge=no", with(busy_coordinator)},
         {"name-itself", "masters", "as a standby, it names itself as the leader. Needs judge=no", with(names_itself)},
         {"forget-leader", "druid", "a standby or a Router answers 503 instead of passing on. Needs judge=no", with(knows_no_leader)},
         {"fail-work", "masters", "as the leader, it answers 500 to requests for its work", with(failing_work)},

@@ -68,7 +68,8 @@ TEST_CASE("a standby without sessions is cut off only if it can't hide behind an
     }
     SECTION("an unknown host has sessions") { state.activity.push_back({"10.9.9.9", 20}); }
     SECTION("the standby reads rarely") {
-        properties.config_poll = 10min;
+        properties.*GENERATE(&cluster::DruidProperties::config_poll,
+                             &cluster::DruidProperties::rules_poll) = 10min;
         expected = DatabaseAccess::in_doubt;
     }
     auto& endpoint = scene.view().metadata->endpoint.emplace().hosts.emplace_back("vip:5432");
