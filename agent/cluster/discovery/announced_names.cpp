@@ -83,7 +83,7 @@ std::optional<Role> master_role(const Announcement& announced) {
 
 std::vector<std::string> names_of(const Announcement& announced) {
     std::vector<std::string> names;
-    for (const auto port : {announced.tls_port, announced.plaintext_port}) {
+    for (const auto port : announced.ports()) {
         if (port <= 0) continue;
         names.push_back(to_string(Endpoint{announced.host, static_cast<std::uint16_t>(port)}));
     }
@@ -106,9 +106,7 @@ std::optional<bool> leads_to(const Process& process, const Announcement& announc
     const auto asked_at = endpoint_of_url(process.url);
     if (!asked_at) return false;
     const auto same = same_host(asked_at->host, announced.host);
-    const bool same_port =
-        asked_at->port == announced.plaintext_port || asked_at->port == announced.tls_port;
-    return same ? std::optional(*same && same_port) : std::nullopt;
+    return same ? std::optional(*same && announced.has_port(asked_at->port)) : std::nullopt;
 }
 
 AnnouncementIndex::AnnouncementIndex(const Announcements& all) : all_(all) {

@@ -32,11 +32,7 @@ std::string announced_role(std::string_view role) {
 std::optional<Announcement> read_process(const std::string& role, const json::value& value) {
     const auto* process = value.if_object();
     if (!process || !process->contains("host")) return {};
-    return Announcement{.role = role,
-                        .host = host_of_druid(*process),
-                        .plaintext_port = port_of(*process, "plaintextPort"),
-                        .tls_port = port_of(*process, "tlsPort"),
-                        .service = text_of(*process, "service")};
+    return announcement_of(role, *process);
 }
 
 }  // namespace

@@ -77,6 +77,7 @@ constexpr std::string_view limits_of_watched_segments[] = {
 
 /// They decide the port in the name by which a process announces itself.
 constexpr std::string_view settings_of_ports[] = {"druid.plaintextPort", "druid.port",
+                                                  "druid.advertisedPlaintextPort",
                                                   "druid.enableTlsPort", "druid.tlsPort"};
 
 /// Reads the properties of any process.
@@ -158,6 +159,9 @@ void read_own_name(const ShownProperties& shown, DruidProperties& reported) {
         reported.plaintext_port =
             port(shown.value("druid.plaintextPort", value("druid.port")).value_or(""));
     }
+    // Since Druid 39, a process behind a sidecar calls itself by this port.
+    if (const auto advertised = port(value("druid.advertisedPlaintextPort")))
+        reported.plaintext_port = advertised;
     reported.has_tls = value("druid.enableTlsPort") == "true";
     if (reported.has_tls) reported.tls_port = port(value("druid.tlsPort"));
     // Others know the process by its host and port together.

@@ -31,8 +31,8 @@ struct DruidProperties {
     /// The path that has the Coordinator's latch (druid.zk.paths.coordinatorPath); empty if the
     /// latch is below the base path. nullopt if the setting is unknown.
     std::optional<std::string> coordinator_path{""};
-    std::string host;  ///< druid.host: the host name by which it announces itself
-    std::optional<int> plaintext_port;
+    std::string host;                   ///< druid.host: the host name by which it announces itself
+    std::optional<int> plaintext_port;  ///< in that name
     std::optional<int> tls_port;
     bool has_tls = false;
     std::string database_user{};                   ///< druid.metadata.storage.connector.user

@@ -3,6 +3,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/json_fields.hpp"
+
 namespace druidwatch::cluster {
 
 std::string_view name_of(ServerMode mode) {
@@ -48,6 +50,16 @@ std::string_view host_of_server(std::string_view address) {
     auto host = address.substr(0, address.find('|'));
     for (int port = 0; port < 2; ++port) host = host.substr(0, host.rfind(':'));
     return host;
+}
+
+Announcement announcement_of(std::string role, const boost::json::object& node) {
+    Announcement process{std::move(role), host_of_druid(node), port_of(node, "plaintextPort"),
+                         port_of(node, "tlsPort"), text_of(node, "service")};
+    // If it is not set, Druid writes the plaintext port (pull request 19598).
+    if (const auto advertised = port_of(node, "advertisedPlaintextPort");
+        !process.has_port(advertised))
+        process.advertised_port = advertised;
+    return process;
 }
 
 }  // namespace druidwatch::cluster

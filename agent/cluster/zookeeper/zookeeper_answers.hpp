@@ -1,11 +1,14 @@
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include <boost/describe.hpp>
+#include <boost/json/object.hpp>
 
 #include "base/time.hpp"
 
@@ -162,10 +165,21 @@ struct Announcement {
     int plaintext_port = -1;
     int tls_port = -1;
     std::string service;
+    /// Since Druid 39, a process behind a sidecar calls itself by `advertisedPlaintextPort`.
+    int advertised_port = -1;
 
+    /// Those that it does not have are -1.
+    std::array<int, 3> ports() const { return {tls_port, plaintext_port, advertised_port}; }
+    bool has_port(int port) const { return std::ranges::count(ports(), port) > 0; }
     bool operator==(const Announcement&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Announcement, (), (role, host, plaintext_port, tls_port, service))
+BOOST_DESCRIBE_STRUCT(Announcement, (),
+                      (role, host, plaintext_port, tls_port, service, advertised_port))
+
+/// Reads a process as Druid writes it in ZooKeeper, in Kubernetes and in the Coordinator's list:
+///
+///     {"service":"druid/broker","host":"broker1","plaintextPort":8082,"tlsPort":-1}
+Announcement announcement_of(std::string role, const boost::json::object& node);
 
 struct Announcements {
     std::vector<Announcement> processes;

@@ -11,7 +11,7 @@ std::string one_name_of(const Endpoint& node) { return one_name_of_address(to_st
 std::set<std::string> nodes_of(const Announcements& announcements) {
     std::set<std::string> nodes;
     for (const auto& process : announcements.processes) {
-        for (const auto port : {process.plaintext_port, process.tls_port}) {
+        for (const auto port : process.ports()) {
             if (port > 0) {
                 nodes.insert(one_name_of({process.host, static_cast<std::uint16_t>(port)}));
             }
@@ -165,8 +165,7 @@ std::optional<bool> ZooKeeperView::announced(const std::string& name, Monotonic 
     if (!current || !endpoint || !announced_once.contains(one_name_of(*endpoint))) return {};
     if (!belongs(current->read_through, now)) return {};
     return std::ranges::any_of(current->processes, [&](const Announcement& process) {
-        return (process.plaintext_port == endpoint->port || process.tls_port == endpoint->port) &&
-               is_same_host(process.host, endpoint->host);
+        return process.has_port(endpoint->port) && is_same_host(process.host, endpoint->host);
     });
 }
 

@@ -132,9 +132,8 @@ PodKind read_druid(const Json& object, bool is_selected, cluster::Pod& pod) {
             text_at(object, fmt::format("/metadata/annotations/druidNodeInfo-{}", component.name)));
         const auto* node = value_at(info, "/druidNode").if_object();
         if (node)
-            pod.announced.push_back({std::string(component.announced_as), host_of_druid(*node),
-                                     port_of(*node, "plaintextPort"), port_of(*node, "tlsPort"),
-                                     text_of(*node, "service")});
+            pod.announced.push_back(
+                cluster::announcement_of(std::string(component.announced_as), *node));
         if (!kind && (node || labelled == lower_case(component.name))) kind = &component;
     }
     if (!kind) return has_label_of_druid(object) ? PodKind::druid_without_role : PodKind::unwanted;

@@ -85,13 +85,7 @@ Result<cluster::Announcement> read(std::string role, std::string_view text) {
     const auto* host = described ? described->if_contains("host") : nullptr;
     if (!host || !host->is_string()) return std::unexpected(unreadable(text));
 
-    return cluster::Announcement{
-        .role = std::move(role),
-        .host = host_of_druid(*described),
-        .plaintext_port = port_of(*described, "plaintextPort"),
-        .tls_port = port_of(*described, "tlsPort"),
-        .service = text_of(*described, "service"),
-    };
+    return cluster::announcement_of(std::move(role), *described);
 }
 
 }  // namespace

@@ -27,8 +27,10 @@ std::vector<std::string> each_of(const World& world, Kind kind, Indexes which,
 
 std::string druid_node(const Server& server) {
     const auto service = about(server.kind).key;
-    return fmt::format(R"({{"service":"druid/{}","host":"{}","plaintextPort":{}}})",
-                       service.substr(0, service.size() - 1), server.own_host, server.port);
+    return fmt::format(
+        R"({{"service":"druid/{}","host":"{}","plaintextPort":{},"advertisedPlaintextPort":{}}})",
+        service.substr(0, service.size() - 1), server.own_host, server.port,
+        server.advertised_port.value_or(server.port));
 }
 
 std::string properties_of(const World& world, const Server& server) {
@@ -38,6 +40,7 @@ std::string properties_of(const World& world, const Server& server) {
     return fmt::format(
         R"({{{8}"druid.host":"{0}","druid.plaintextPort":"{1}","druid.discovery.type":"{2}",)"
         R"("druid.zk.service.sessionTimeoutMs":"{3}","druid.zk.paths.base":"{4}",)"
+        R"("druid.advertisedPlaintextPort":"{11}",)"
         R"("druid.zk.service.host":"{9}","druid.segmentCache.virtualStorage":"{10}",)"
         R"("druid.coordinator.period":"PT{5}S","druid.coordinator.startDelay":"PT{5}S",)"
         R"("druid.metadata.storage.type":"{6}","druid.metadata.storage.connector.user":"druid",)"
@@ -47,7 +50,8 @@ std::string properties_of(const World& world, const Server& server) {
         Druid::period.count(), setup.store == Store::mysql ? "mysql" : "postgresql",
         server.has(Defect::other_database) ? "other" : "druid",
         setup.has_cold_tier ? R"("druid.broker.segment.watchedTiers":"[\"hot\"]",)" : "",
-        fmt::join(members, ","), setup.has_virtual_storage(server));
+        fmt::join(members, ","), setup.has_virtual_storage(server),
+        server.advertised_port.value_or(-1));
 }
 
 std::string list_of_processes(const World& world) {

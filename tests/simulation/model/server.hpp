@@ -138,7 +138,8 @@ struct Server {
     std::string host;     ///< its name in DNS
     std::string address;
     std::uint16_t port;
-    std::string own_host;  ///< druid.host
+    std::string own_host;                  ///< druid.host
+    std::optional<int> advertised_port{};  ///< of a sidecar; the agent can't connect to it
 
     State state = State::runs;
     Defect defect = Defect::none;
@@ -166,7 +167,9 @@ struct Server {
     bool is_sound() const { return has(Defect::none) && !is_isolated; }
     bool is_of_druid() const { return simulation::is_of_druid(kind); }
 
-    std::string own_name() const { return own_host + ':' + std::to_string(port); }
+    std::string own_name() const {
+        return own_host + ':' + std::to_string(advertised_port.value_or(port));
+    }
     std::string url() const { return "http://" + own_name(); }
     /// Whether this is its label. That depends on the kind of discovery.
     bool is_called(std::string_view node) const {

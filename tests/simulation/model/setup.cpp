@@ -102,6 +102,8 @@ std::deque<Server> servers_of(const Setup& setup) {
                 fmt::format("198.18.{}.{}", has_own_address ? static_cast<int>(kind) : 0, i + 1);
             servers.push_back({kind, i, name, machine, host, address, port,
                                setup.is_on_kubernetes ? address : host});
+            if (setup.has_sidecars && is_of_druid(kind))
+                servers.back().advertised_port = port + 1000;
         }
     }
     return servers;

@@ -82,6 +82,7 @@ struct Setup {
     VirtualStorage virtual_storage = VirtualStorage::impossible;
     std::string odd_request{};  ///< the id of a check
     OddAnswer odd_answer = OddAnswer::error;
+    bool has_sidecars = false;  ///< the processes of Druid advertise other ports, as Druid 39 can
     bool allows_merge_key = true;  ///< the agent's user may set `enableParallelMerge`
 
     Discovery discovery = Discovery::fixed;

@@ -90,6 +90,7 @@ std::vector<Key> keys_of(Scenario& scenario) {
                              key("cluster virtual_storage", setup.virtual_storage, storage_words),
                              key("cluster odd_request", setup.odd_request),
                              key("cluster odd_answer", setup.odd_answer, odd_answer_words),
+                             key("cluster sidecars", setup.has_sidecars, yes_no),
                              key("file peers", setup.has_second_agent, yes_no),
                              key("file poll", setup.pace, pace_words),
                              key("file poll_timeout", setup.poll_timeout),

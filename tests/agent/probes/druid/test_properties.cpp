@@ -80,6 +80,8 @@ TEST_CASE("only open ports are read, and no port that is not set") {
     CHECK(ports(R"("druid.tlsPort":"8281","druid.enableTlsPort":"true")") == Ports{{}, 8281});
     CHECK(ports(R"("druid.plaintextPort":"8081","druid.enablePlaintextPort":"false")") == Ports{});
     CHECK(ports(R"("druid.plaintextPort":"0")") == Ports{});
+    CHECK(ports(R"("druid.plaintextPort":"8081","druid.advertisedPlaintextPort":"9081")") ==
+          Ports{9081, {}});
     CHECK(ports(R"("druid.port":"8089")") == Ports{8089, {}});
     CHECK(ports(R"("druid.plaintextPort":"80810")") == Ports{});
 }
