@@ -136,6 +136,33 @@ Result<PendingTasks> parse_pending_tasks(int status, std::string_view body) {
     return tasks;
 }
 
+std::vector<std::string> running_types(std::string_view workers) {
+    const auto document = parse_json(workers);
+    if (!document.is_array()) return {};
+    std::vector<std::string> types;
+    for (const auto& worker : document.get_array()) {
+        const auto* used = object_at(worker, "currCapacityUsedByTaskType");
+        if (!used) continue;
+        for (const auto& [type, slots] : *used) {
+            if (slots != 0) types.emplace_back(type);
+        }
+    }
+    sort_without_doubles(types);
+    return types;
+}
+
+bool limits_any_of(const std::vector<std::string>& types, std::string_view worker_config) {
+    const auto document = parse_json(worker_config);
+    boost::system::error_code missing;
+    const auto* limits = document.find_pointer("/selectStrategy/taskLimits", missing);
+    const auto has_limit = [&](std::string_view kind) {
+        const auto* by_type = object_at(*limits, kind);
+        return by_type && std::ranges::any_of(
+                              types, [&](const auto& type) { return by_type->contains(type); });
+    };
+    return limits && (has_limit("maxSlotCountByType") || has_limit("maxSlotRatioByType"));
+}
+
 std::string describe(const PendingTasks& tasks) {
     if (!tasks.is_known) return "this Overlord does not tell this";
     return tasks.oldest.empty() ? "no task waits" : "the oldest is " + tasks.oldest.front();

@@ -78,4 +78,17 @@ std::string describe(const PendingTasks& tasks);
 ///     [{"id":"index_parallel_events_pknb","createdTime":"2026-12-30T15:08:41.934Z"}]
 Result<PendingTasks> parse_pending_tasks(int status, std::string_view body);
 
+/// Reads from the list of workers which types of tasks they run. Druid tells that since version 33.
+///
+///     [{"currCapacityUsedByTaskType":{"compact":2}}]
+std::vector<std::string> running_types(std::string_view workers);
+
+inline constexpr std::string_view worker_config_path = "/druid/indexer/v1/worker";
+
+/// Reads whether the Overlord limits the slots for one of these types. Tasks of that type may then
+/// wait although slots are free (TaskLimits.java).
+///
+///     {"selectStrategy":{"taskLimits":{"maxSlotCountByType":{"compact":2},"maxSlotRatioByType":{}}}}
+bool limits_any_of(const std::vector<std::string>& types, std::string_view worker_config);
+
 }  // namespace druidwatch::cluster

@@ -107,8 +107,8 @@ class MasterProbe final : public HttpProbe {
     net::Task<std::optional<HttpExchange>> ask_leading_overlord(cluster::CheckRequest what);
     net::Task<void> ask_about_ingestion(Round& round);
     net::Task<void> ask_task_runner(Round& round);
-    /// Reads the table of tasks. Returns the body; empty if the request has failed.
-    net::Task<std::string> read_tasks(std::string path);
+    /// Returns the body; empty if the request has failed. The request may read the table of tasks.
+    net::Task<std::string> read_from_overlord(std::string path);
     /// Names that may be supervisors which the Overlord does not list.
     net::Task<std::vector<std::string>> guess_supervisors();
     net::Task<void> ask_supervisors(Round& round);
@@ -131,6 +131,7 @@ class MasterProbe final : public HttpProbe {
     Poller* supervisors_ = nullptr;    ///< once it has led as Overlord
     std::string last_supervisor_;
     std::vector<std::string> groups_on_workers_;  ///< see `running_groups`
+    std::vector<std::string> types_on_workers_;
     std::vector<std::string> groups_in_pods_;
     Monotonic next_look_at_pods_{};
     bool wants_guesses_ = true;  ///< once in each round, because the list may have megabytes

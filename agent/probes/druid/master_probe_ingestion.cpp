@@ -34,7 +34,10 @@ bool lists_workers(const cluster::Master* overlord) {
 
 void MasterProbe::follow_workers(std::string_view workers, bool is_first_of_term) {
     if (!dependencies().next_supervisors) return;
-    if (std::exchange(wants_guesses_, false)) groups_on_workers_ = cluster::running_groups(workers);
+    if (std::exchange(wants_guesses_, false)) {
+        groups_on_workers_ = cluster::running_groups(workers);
+        types_on_workers_ = cluster::running_types(workers);
+    }
     if (!supervisors_) {
         supervisors_ = &ask_every(interval_of(checks::supervisor_list), Cadence::phase_of(target()),
                                   [this](Round& round) { return ask_about_ingestion(round); });
@@ -84,13 +87,18 @@ net::Task<void> MasterProbe::ask_task_runner(Round& round) {
             return std::ranges::binary_search(groups_on_workers_, cluster::group_of_task(task),
                                               std::less());
         });
+    if (pending.answer && !pending.answer->oldest.empty() && !types_on_workers_.empty()) {
+        // The list does not tell the type of a task, so each task may wait for the limit.
+        const auto config = co_await read_from_overlord(std::string(cluster::worker_config_path));
+        if (cluster::limits_any_of(types_on_workers_, config)) pending.answer->oldest.clear();
+    }
     report(checks::pending_tasks, round, std::move(pending));
     if (auto sync = co_await ask_leading_overlord(checks::failed_workers.request))
         report(checks::failed_workers, round,
                observe(*std::move(sync), checks::failed_workers.parse));
 }
 
-net::Task<std::string> MasterProbe::read_tasks(std::string path) {
+net::Task<std::string> MasterProbe::read_from_overlord(std::string path) {
     auto what = checks::supervisor_status.request;
     what.path = path;
     const auto went = co_await ask_leading_overlord(what);
@@ -105,7 +113,7 @@ net::Task<std::vector<std::string>> MasterProbe::guess_supervisors() {
         loop().now().mono >= next_look_at_pods_) {
         next_look_at_pods_ = loop().now().mono + 5min;
         groups_in_pods_ =
-            cluster::running_groups(co_await read_tasks("/druid/indexer/v1/runningTasks"));
+            cluster::running_groups(co_await read_from_overlord("/druid/indexer/v1/runningTasks"));
     }
     auto guesses = may_hide ? dependencies().data_sources : std::vector<std::string>();
     for (const auto* groups : {&groups_on_workers_, &groups_in_pods_}) {
@@ -160,8 +168,8 @@ net::Task<bool> MasterProbe::ask_supervisor(const cluster::IngestionState::Quest
     }
     if (question.failed_task && seen.answer &&
         seen.answer->kind == SupervisorReport::Kind::stream) {
-        const auto tasks =
-            co_await read_tasks(path_of_error(*question.failed_task, seen.answer->data_source));
+        const auto tasks = co_await read_from_overlord(
+            path_of_error(*question.failed_task, seen.answer->data_source));
         seen.answer->task_error = cluster::error_of_task(tasks, question.id);
     }
     report(check, round, std::move(seen));

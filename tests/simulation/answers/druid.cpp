@@ -144,6 +144,10 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
 std::string work_of_overlord(const World& world, std::string_view path) {
     if (path == "totalWorkerCapacity") return R"({"maximumCapacityWithAutoScale":-1})";
     const auto& worker = world.druid.worker;
+    if (path == "worker")
+        return worker.has_task_limit
+                   ? R"({"selectStrategy":{"taskLimits":{"maxSlotCountByType":{"compact":1}}}})"
+                   : "";
     if (path.ends_with("/pendingTasksQueue"))
         return worker.takes_tasks() ? "[]" : R"(["index_events_1"])";
     if (path == "pendingTasks") return worker.takes_tasks() ? "[]" : R"([{"id":"index_events_1"}])";
@@ -157,7 +161,7 @@ std::string work_of_overlord(const World& world, std::string_view path) {
     if (!worker.is_listed) return "[]";
     return fmt::format(
         R"([{{"worker":{{"scheme":"http","host":"w1:8091","version":"{}","capacity":2}},)"
-        R"("currCapacityUsed":{},"availabilityGroups":[]}}])",
+        R"("currCapacityUsed":{},"currCapacityUsedByTaskType":{{"compact":1}},"availabilityGroups":[]}}])",
         worker.is_disabled ? "" : "0", worker.is_full ? 2 : 0);
 }
 

@@ -18,6 +18,7 @@ class Worker {
     bool is_full = false;
     bool is_cut = false;  ///< from the Overlords
     bool ignores_tasks = false;
+    bool has_task_limit = false;
     bool uses_zookeeper = false;  ///< the task runner is `remote`
 
   private:
