@@ -291,6 +291,15 @@ bool Gate::is_any_open() {
            (queries_ && queries_->is_any_open());
 }
 
+bool Gate::has_new_request_open(milliseconds within) {
+    const auto since = gates_.loop().in(-within);
+    const auto has_one = [&](const auto& limiter) {
+        return limiter && !limiter->open().empty() && limiter->open().back()->asked > since;
+    };
+    return has_one(blocking_) || has_one(data_queries_) || has_one(sample_queries_) ||
+           has_one(queries_);
+}
+
 std::string Gate::key_if_left_open(Cost cost) const {
     if (cost == Cost::tests_store) return url_ + "#store";
     return cost == Cost::grows_with_data ? url_ : "";

@@ -112,6 +112,7 @@ class Gate {
     net::Task<std::optional<Passage>> objection_to_count(const Caller& caller, SendOptions options);
 
     bool is_any_open();
+    bool has_new_request_open(milliseconds within);
     /// The key in `OpenCounts` for requests of this cost; empty if it does not remember them.
     std::string key_if_left_open(cluster::Cost cost) const;
     void note_left_open(OpenCounts& counts);

@@ -33,6 +33,13 @@ void Gates::drop_unused() {
     drops_at_ = gates_.size() + most_unused;
 }
 
+net::Task<void> Gates::let_requests_end(milliseconds patience) {
+    const auto is_busy = [&](const auto& entry) {
+        return entry.second->has_new_request_open(patience);
+    };
+    while (std::ranges::any_of(gates_, is_busy)) co_await loop_.wheel().sleep_until(loop_.in(5ms));
+}
+
 OpenCounts Gates::open_counts() {
     auto counts = open_counts_;
     for (const auto& [url, gate] : gates_) gate->note_left_open(counts);

@@ -22,6 +22,9 @@ class Gates {
 
     /// For a command: takes over what its last run has left.
     void remember(OpenCounts counts) { open_counts_ = std::move(counts); }
+    /// For the end of a command: Druid logs a stack trace if a client leaves during a query. Does
+    /// not wait for a request that is older than `patience`.
+    net::Task<void> let_requests_end(milliseconds patience);
     /// What a command leaves if it ends now.
     OpenCounts open_counts();
 

@@ -12,9 +12,9 @@ bool is_same_login(const net::HttpCredentials* one, const net::HttpCredentials* 
 QueryLimiter::QueryLimiter(net::Loop& loop, milliseconds pause)
     : loop_(loop), pause_(pause), turns_(loop.wheel(), 1) {}
 
-bool QueryLimiter::is_any_open() {
+const std::vector<std::shared_ptr<OpenRequest>>& QueryLimiter::open() {
     std::erase_if(open_, [](const auto& one) { return one->is_over; });
-    return !open_.empty();
+    return open_;
 }
 
 bool QueryLimiter::has_free_place() {

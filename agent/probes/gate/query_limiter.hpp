@@ -23,7 +23,9 @@ class QueryLimiter {
 
     /// Whether `ask` would only report a query that hangs.
     bool is_held_back();
-    bool is_any_open();
+    bool is_any_open() { return !open().empty(); }
+    /// Oldest first.
+    const std::vector<std::shared_ptr<OpenRequest>>& open();
 
     /// If no query may be sent, the result is "timed out" with the age of the newest open one.
     net::Task<HttpExchange> ask(net::HttpClient& client, net::HttpRequest request);
