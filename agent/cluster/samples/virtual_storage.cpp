@@ -27,15 +27,25 @@ struct KnownHistorical {
     std::vector<std::string> names;  ///< its label is the first one
     std::string tier{};
     SegmentStorage storage = SegmentStorage::unknown;
+    bool will_tell = false;  ///< its properties are awaited
 };
+
+bool may_be_ready(const auto& node) {
+    return !node.ready.newest() || node.ready.newest()->answer == true;
+}
+
+bool are_properties_awaited_of(const Historical& node) {
+    return !node.storage.newest() && may_be_ready(node);
+}
 
 std::vector<KnownHistorical> known_historicals(const DruidView& druid) {
     std::vector<KnownHistorical> all;
     std::set<std::string_view> asked;
     for (const auto& node : druid.historicals) {
         const auto* server = druid.server_of(node);
-        auto& one = all.emplace_back(
-            KnownHistorical{node.also, server ? server->second.tier : "", storage_of(node)});
+        auto& one =
+            all.emplace_back(KnownHistorical{node.also, server ? server->second.tier : "",
+                                             storage_of(node), are_properties_awaited_of(node)});
         one.names.insert(one.names.begin(), node.node);
         if (server) one.names.push_back(server->first);
         if (server) asked.insert(server->first);
@@ -74,8 +84,8 @@ ServersOnDisk servers_on_disk(const DruidView& druid, Monotonic now) {
     for (const auto& one : historicals)
         of_tier[one.tier] = std::max(of_tier[one.tier], one.storage);
     ServersOnDisk servers;
-    for (const auto& [names, tier, storage] : historicals) {
-        if ((storage == unknown ? of_tier[tier] : storage) == on_disk) {
+    for (const auto& [names, tier, storage, will_tell] : historicals) {
+        if ((storage == unknown && !will_tell ? of_tier[tier] : storage) == on_disk) {
             servers.names.insert(names.begin(), names.end());
         } else {
             servers.others.insert(names.front());
@@ -90,13 +100,9 @@ ServersOnDisk servers_on_disk(const DruidView& druid, Monotonic now) {
 }
 
 bool are_properties_awaited(const DruidView& druid) {
-    const auto may_be_ready = [](const auto& node) {
-        return !node.ready.newest() || node.ready.newest()->answer == true;
-    };
-    return std::ranges::any_of(druid.historicals,
-                               [&](const Historical& node) {
-                                   return !node.storage.newest() && may_be_ready(node);
-                               }) ||
+    // Until then, discovery may find more Brokers.
+    return !druid.knows_all_masters ||
+           std::ranges::any_of(druid.historicals, are_properties_awaited_of) ||
            std::ranges::any_of(druid.brokers, [&](const Broker& node) {
                return !node.settings.newest() && may_be_ready(node);
            });
