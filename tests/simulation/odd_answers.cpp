@@ -13,7 +13,8 @@ struct Stage {
     std::string_view one;
     std::string_view all;
     std::string_view outage;
-    std::string_view page;
+    std::string_view alert;
+    std::string_view severity_at_start = "critical";  ///< for an agent that starts in the outage
 };
 
 Stage stage_of(const cluster::CheckInfo& check) {
@@ -21,8 +22,9 @@ Stage stage_of(const cluster::CheckInfo& check) {
         return {"h1", "historicals", "truncate-files h1", "broker DataQueriesFail"};
     if (check.id == "sample_queries")
         return {"b1", "brokers", "truncate-files h1", "broker DataQueriesFail"};
+    // An agent that has never seen the tables only warns, also without an odd answer.
     if (check.id == "tables")
-        return {"b1", "brokers", "lose-tables brokers", "broker DataSourceDown"};
+        return {"b1", "brokers", "lose-tables brokers", "broker DataSource", "warning"};
     if (check.id == "data_sources")
         return {"b1", "brokers", "fail-data-servers brokers", "broker Data"};
     if (check.tier == Tier::broker || check.tier == Tier::balancer)
@@ -31,11 +33,11 @@ Stage stage_of(const cluster::CheckInfo& check) {
         return {"r1", "routers", "fail-queries brokers", "broker NoneServing"};
     if (check.id == "store_read")
         return {"m1", "masters", "lose-database masters", "metadata LeaderWithoutDatabase"};
-    return {"m1", "masters", "fail-work masters", "LeaderUnhealthy"};
+    return {"m1", "masters", "fail-work masters", "LeaderNotInitialized"};
 }
 
 void add_scenarios_of(const cluster::CheckInfo& check, std::vector<OddScenario>& all) {
-    const auto [one, each, outage, page] = stage_of(check);
+    const auto [one, each, outage, alert, severity_at_start] = stage_of(check);
     const bool is_special = check.kind == cluster::RequestKind::special;
     const auto text = [&](std::string_view answer, std::string_view play, std::string steps) {
         return fmt::format(
@@ -46,20 +48,19 @@ void add_scenarios_of(const cluster::CheckInfo& check, std::vector<OddScenario>&
     for (const std::string_view answer : {"500", "400", "404", "json", "text"}) {
         const bool must_warn = is_special && answer == "500";
         all.push_back(
-            {text(answer, must_warn ? "agent_starts=5s until=7m" : "agent_starts=5s until=2m",
-                  fmt::format("at 1s answer-oddly {}", each)),
-             {},
-             must_warn});
+            {.text =
+                 text(answer, must_warn ? "agent_starts=5s until=7m" : "agent_starts=5s until=2m",
+                      fmt::format("at 1s answer-oddly {}", each)),
+             .must_warn = must_warn});
         if (!is_special && answer != "500" && answer != "json") continue;
         for (const auto nodes : {one, each})
             all.push_back(
                 {text(answer, "until=150s", fmt::format("at 20s answer-oddly {}", nodes))});
         if (!is_special || (answer != "500" && answer != "text")) continue;
-        for (const auto* start : {"0s", "70s"}) {
-            all.push_back({text(answer, fmt::format("agent_starts={} until=220s", start),
-                                fmt::format("at 1s answer-oddly {}\nat 60s {}", each, outage)),
-                           std::string(page)});
-        }
+        const auto steps = fmt::format("at 1s answer-oddly {}\nat 60s {}", each, outage);
+        all.push_back({text(answer, "until=220s", steps), alert});
+        all.push_back(
+            {text(answer, "agent_starts=70s until=220s", steps), alert, severity_at_start});
     }
 }
 
@@ -86,8 +87,10 @@ std::string play(const OddScenario& scenario) {
             return one.kind == severity && one.text.contains(name);
         });
     };
-    if (!scenario.page.empty())
-        return count("critical", scenario.page) > 0 ? "" : "no page " + scenario.page;
+    if (!scenario.alert.empty()) {
+        const bool is_found = count(scenario.severity, scenario.alert) > 0;
+        return is_found ? "" : fmt::format("no alert {}", scenario.alert);
+    }
     const auto page = std::ranges::find(report.outcomes, "critical", &Outcome::kind);
     if (page != report.outcomes.end()) return "a false page: " + page->text;
     const bool warns_once =

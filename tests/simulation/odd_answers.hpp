@@ -8,8 +8,9 @@ namespace druidwatch::simulation {
 /// A scenario in which Druid gives an odd answer to the request of one check.
 struct OddScenario {
     std::string text;
-    /// The first page that a true outage must raise; empty if there is no outage.
-    std::string page{};
+    /// The alert that a true outage must raise; empty if there is no outage.
+    std::string_view alert{};
+    std::string_view severity = "critical";
     bool must_warn = false;
 };
 

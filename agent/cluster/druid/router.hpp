@@ -79,9 +79,12 @@ inline constexpr Check<Router, bool> routed_leader{
      .title = by_role(R, "isLeader of the Coordinator", "isLeader of the Overlord"),
      .interval = &config::Poll::router_slow,
      .request = {is_leader<R>.request.path},
+     .kind = RequestKind::special,
      .schedule = Schedule::by_probe},
     [](Router& router) { return &router.routed_leader[static_cast<std::size_t>(R)]; },
-    parse_routed_leader};
+    parse_routed_leader,
+    plain_leader_request(R),
+    parse_plain_leader_request};
 inline constexpr Check<Router, QueryResult> router_query{{.tier = Tier::router,
                                                           .id = "select_one",
                                                           .title = "SELECT 1",

@@ -279,7 +279,9 @@ Gaps not_watched(const cluster::ClusterView& view, Monotonic now) {
     const auto* coverage = sample_coverage(druid);
     if (!coverage) return {};
     Gaps gaps;
-    for (auto gap : {refused_queries(druid, now), unsampled_servers(druid, *coverage, now)}) {
+    // Without a sample, a refusal is that of an earlier sample.
+    const auto refused = coverage->servers.empty() ? std::nullopt : refused_queries(druid, now);
+    for (auto gap : {refused, unsampled_servers(druid, *coverage, now)}) {
         if (gap) gaps.push_back(*std::move(gap));
     }
     return gaps;

@@ -34,9 +34,14 @@ net::Task<std::optional<BrokerProbe::SeenTables>> BrokerProbe::compare_tables(
     const auto with_rows =
         std::ranges::find_if_not(sources, [&](const auto& name) { return emptied_.has(name); });
     auto doubted = with_rows == sources.end() ? sources.front() : *with_rows;
-    const auto ask_in = [&](Form form) {
-        return form == Form::special ? list_tables(sources, doubted)
-                                     : query_table(sources, doubted);
+    bool has_list = false;
+    const auto ask_in = [&](Form form) -> net::Task<std::optional<Reply<SeenTables>>> {
+        auto reply = form == Form::special ? co_await list_tables(sources, doubted)
+                                           : co_await query_table(sources, doubted);
+        const bool has_answer = reply && reply->result.answer;
+        if (form == Form::special) has_list = has_answer;
+        if (form == Form::plain && has_answer) reply->is_more_exact = !has_list;
+        co_return reply;
     };
     co_return co_await special().ask<SeenTables>(checks::broker_tables, {}, ask_in);
 }

@@ -17,8 +17,10 @@ Reply<HttpExchange> reply_about_store(Form form, HttpExchange went) {
         went.response->body = "[]";
     const auto read = observe(went, checks::store_read.parse).answer;
     if (!read) return {std::move(went), kind_of(read.error()), read.error().answer};
-    const bool works = read->status == cluster::StoreRead::Status::succeeded;
-    return {std::move(went), works ? ReplyKind::works : ReplyKind::explained};
+    using enum cluster::StoreRead::Status;
+    if (read->status == not_offered && went.response->status == 200)
+        return {std::move(went), ReplyKind::unexplained, "the answer is no empty list"};
+    return {std::move(went), read->status == succeeded ? ReplyKind::works : ReplyKind::explained};
 }
 
 }  // namespace

@@ -40,14 +40,13 @@ net::Task<void> RouterProbe::ask_brokers(Round& round) {
 
 net::Task<void> RouterProbe::ask_routed_leaders(Round& round) {
     for (const auto* check : routed_) {
-        auto went = co_await send(*check);
-        if (!went) continue;
-        auto seen = observe(*std::move(went), check->parse);
+        auto seen = co_await ask(*check);
+        if (!seen) continue;
         if (check == &checks::routed_leader<Role::coordinator>) {
-            reaches_coordinator_ = seen.answer == true;
-            has_management_proxy_ = seen.answer || seen.answer.error().http_status != 404;
+            reaches_coordinator_ = seen->answer == true;
+            has_management_proxy_ = seen->answer || seen->answer.error().http_status != 404;
         }
-        report(*check, round, std::move(seen));
+        report(*check, round, *std::move(seen));
     }
     // The first role may have closed the gate for the other, so the other one is first next time.
     std::swap(routed_.front(), routed_.back());
