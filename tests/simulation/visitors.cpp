@@ -83,7 +83,7 @@ Visit play_visit(const VisitPlan& plan) {
             world.keeps_request = [&](const Server& server, auto path, auto body) {
                 ++visit.requests;
                 visit.queries += path.ends_with("/sql");
-                visit.counts += path.contains("/loadstatus");
+                visit.counts += path.contains("/coordinator/v1/loadstatus");
                 visit.segment_lists += path.ends_with("/segments");
                 visit.server_lists += path.ends_with("/servers?simple");
                 const bool hangs = plan.hangs(server, path, body);
