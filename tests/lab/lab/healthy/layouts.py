@@ -36,7 +36,8 @@ TLS = Row(
     {ALL: {"druid.server.http.enableHSTS": "true"}}, releases=(33,), share=0)  # with HSTS, Druid 37.0.0 answers each request with 500
 LOGINS = Row(
     "logins", "Druid demands a login. The agent's user has the rights of the manual.", releases=(33,), share=0.1,
-    allowed=Allowed(gaps=("ingestion",)))  # a list without supervisors looks like one whose supervisors Druid hides
+    # A list of supervisors does not show whether Druid hides some.
+    allowed=Allowed(gaps=("ingestion", "supervisors that Druid hides from the agent's user")))
 OTHER_SCHEMA = Row(
     "other-schema", "Druid's tables are not in the schema `public` of PostgreSQL.",
     {ALL: {"druid.metadata.postgres.dbTableSchema": SCHEMA}}, releases=(25,))  # only this release has Druid's own extension for PostgreSQL
