@@ -41,8 +41,10 @@ Reason reason_of(int status) {
 std::string excerpt(std::string_view answer, std::size_t most_bytes) {
     // The form of a secret may show only after the cut, as the @ behind a password does.
     constexpr std::size_t looked_ahead = 4096;
-    const auto whole = masked(trimmed(title_of(answer)).substr(0, most_bytes + looked_ahead));
-    return beginning_of(without_control_characters(whole), most_bytes);
+    constexpr std::size_t longest_character = 4;
+    const auto text = trimmed(title_of(answer)).substr(0, most_bytes + looked_ahead);
+    return beginning_of(without_control_characters(masked(text, most_bytes + longest_character)),
+                        most_bytes);
 }
 
 Failure unreadable(std::string_view answer) {

@@ -176,11 +176,11 @@ std::optional<SecretPlace> private_key(std::string_view rest) {
 
 }  // namespace
 
-std::string masked(std::string_view text) {
+std::string masked(std::string_view text, std::size_t enough_bytes) {
     if (!may_have_secret(text)) return std::string(text);
     const auto lower = lower_case(text);
     std::string clean;
-    for (std::size_t at = 0; at < text.size();) {
+    for (std::size_t at = 0; at < text.size() && clean.size() <= enough_bytes;) {
         const auto rest = std::string_view(lower).substr(at);
         std::optional<SecretPlace> secret;
         for (const auto find : std::array{value_of_name, login_of_url, bearer_token, private_key}) {

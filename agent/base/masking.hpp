@@ -18,7 +18,9 @@ namespace druidwatch {
 ///
 ///     jdbc:postgresql://db/druid?user=druid&password=hunter2&ssl=true   becomes
 ///     jdbc:postgresql://db/druid?user=druid&password=***&ssl=true
-std::string masked(std::string_view text);
+///
+/// Once the result is longer than `enough_bytes`, the rest of the text is left out.
+std::string masked(std::string_view text, std::size_t enough_bytes = std::string_view::npos);
 
 /// A quick test before `masked`. It is false for nearly all names of servers and data sources.
 inline bool may_have_secret(std::string_view text) {
