@@ -12,7 +12,8 @@ namespace druidwatch::simulation {
 BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_session, no_witness,
                         like_normal_end, second_fault, blocking_request, pod_starts, changing_cause,
                         old_answer, old_proof, early_beginning, own_network, long_silence, event,
-                        kept, unseen_node, unwatched_cause, outlasts_cause, replay_timing)
+                        kept, unseen_node, unwatched_node, half_fails, filled_breaks, with_series,
+                        unwatched_cause, outlasts_cause, two_outages, replay_timing)
 
 struct AllowanceRow {
     double percent;  ///< of seeds 1 to 20,000 that use it. Lower it when fewer need it
@@ -41,9 +42,14 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     {5.8, "it tells of the last quarter of an hour"},
     {0.4, "a fault that returns must not page again and again"},
     {0.1, "discovery may still find the node"},
+    {0.1, "the file leaves out the nodes that tell two faults apart"},
+    {0.1, "with one of two Brokers broken, a warning and a page are both right"},
+    {0.1, "a second fault fills the breaks of a series"},
+    {0.1, "a warning about single failures ends with the alert about their series"},
     // One fault sends a second message.
     {0.1, "the file leaves out what shows the common cause"},
     {0.1, "Alertmanager holds back a warning only while its cause fires"},
+    {0.1, "the lost host had the only Router, too"},
     // A replay differs.
     {0.1, "the recording does not have the exact time of each answer"},
 });

@@ -36,35 +36,40 @@ std::vector<std::string> alerts_about(const Losses::Service& service) {
 void expect_of_service(Expectations& alerts, const Losses::Service& service) {
     const auto& past = alerts.past;
     const auto kind = service.servers.front()->kind;
-    const auto fails_mostly = [&] {
-        // A second fault may fill the breaks between the failures of the servers.
-        const bool is_series = service.loss.mean_of_last(20s) >= 0.9 &&
-                               all_of(service.servers, [&](const Server* its) {
-                                   return past.is_recent(past.losses().of(*its).often_at, 0s);
-                               });
-        return is_series || past.is_recent(service.loss.mostly_at, 0s);
+    const auto fails_mostly = [&] { return past.is_recent(service.loss.mostly_at, 0s); };
+    const auto has_filled_breaks = [&] {
+        return service.loss.mean_of_last(20s) >= 0.9 &&
+               all_of(service.servers, [&](const Server* its) {
+                   return past.is_recent(past.losses().of(*its).often_at, 0s);
+               });
     };
-    for (auto& alert : alerts_about(service))
-        alerts.may(std::move(alert), fails_mostly, page_ends_within);
+    for (const auto& alert : alerts_about(service)) {
+        alerts.may(alert, fails_mostly, page_ends_within);
+        alerts.allow(alert, Allowance::filled_breaks, has_filled_breaks, page_ends_within);
+    }
     if (kind != Kind::router && kind != Kind::balancer) return;
 
-    // If the file has no Brokers, the agent can't tell their failures from those of a proxy.
+    // If a warning can name the broken Broker, the proxy has minutes to stop using that Broker.
     const bool sees_brokers = alerts.world.setup.watches(Kind::broker);
-    if (!sees_brokers) alerts.may("broker NoneServing", fails_mostly, page_ends_within);
-    // With one of two Brokers broken, half of the users' queries fail. If a warning can name that
-    // Broker, the proxy has minutes to stop using it.
-    alerts.may(
-        alerts_about(service).front(),
+    alerts.allow(
+        alerts_about(service).front(), Allowance::half_fails,
         [&, sees_brokers] {
             const bool has_warning = sees_brokers && past.has_seen_whole();
             return service.loss.mean_of_last(has_warning ? 4min : 30s) >= 0.48 &&
                    std::abs(service.share_now() - 0.5) < 0.1;
         },
         page_ends_within);
-    if (!sees_brokers || kind == Kind::balancer)
-        alerts.may(
-            kind == Kind::router ? "router FailsOften *" : "balancer RoutesToDead *",
-            [&] { return past.is_recent(service.loss.often_at, 0s); }, warning_ends_within);
+    const auto fails_often = [&] { return past.is_recent(service.loss.often_at, 0s); };
+    if (kind == Kind::balancer)
+        alerts.may("balancer RoutesToDead *", fails_often, warning_ends_within);
+    if (sees_brokers) return;
+    // The agent can't tell the failures of the Brokers from those of a proxy.
+    alerts.allow(
+        "broker NoneServing", Allowance::unwatched_node,
+        [=] { return fails_mostly() || has_filled_breaks(); }, page_ends_within);
+    if (kind == Kind::router)
+        alerts.allow("router FailsOften *", Allowance::unwatched_node, fails_often,
+                     warning_ends_within);
 }
 
 void expect_of_server(Expectations& alerts, Server& server) {

@@ -38,13 +38,17 @@ void expect_of_master(Expectations& alerts, const Election& election,
                  [&, holds] { return holds() && world.is_out_of_sight(server); });
     alerts.must(named("LeaderNotInitialized"), timeout + 30s, by_request,
                 [&] { return master.leads() && !master.does_its_work(); });
+    const auto is_not_initialized = [&, holds] {
+        return holds() && !master.claims && world.ensemble.writes();
+    };
+    alerts.may(named("LeaderNotInitialized"),
+               [=, &server] { return server.works() && is_not_initialized(); });
     // A master may get the latch just after it froze, before a request to it has timed out.
-    alerts.may(named("LeaderNotInitialized"), [&, holds, silence = Duration()]() mutable {
-        const bool has_just_frozen =
-            silence.of(server.is_silent(), world.now) < 3s && server.is_silent();
-        return holds() && (server.works() || has_just_frozen) && !master.claims &&
-               world.ensemble.writes();
-    });
+    alerts.allow(named("LeaderNotInitialized"), Allowance::old_proof,
+                 [&, is_not_initialized, silence = Duration()]() mutable {
+                     return silence.of(server.is_silent(), world.now) < 3s && server.is_silent() &&
+                            is_not_initialized();
+                 });
     alerts.must(named("StandbyNotCandidate"), 2min, by_latch,
                 [&] { return server.works() && !master.claims && !election.is_candidate(master); });
     alerts.may(named("StandbyNotCandidate"),

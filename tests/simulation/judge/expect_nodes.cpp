@@ -88,7 +88,7 @@ void expect_of_data(Expectations& alerts) {
                 });
     alerts.may("historical SegmentsUnavailable", [&] { return !is_data_whole(world); });
     // The newest segment of a stream has one replica, and a Historical that hangs may have it.
-    alerts.may("historical SegmentsUnavailable", [&, &past = alerts.past] {
+    alerts.allow("historical SegmentsUnavailable", Allowance::no_past, [&, &past = alerts.past] {
         return druid.segments.is_streaming && !past.has_seen_whole() &&
                any_of(druid.all(Kind::historical), [](const Process& one) {
                    return one.is_announced && one.server.is_silent();

@@ -30,7 +30,7 @@ void expect_of_brokers(Expectations& alerts) {
     alerts.must("broker NoneServing", 30s, {.about = servers, .needs_past = needs_past},
                 [=, &world] { return serving() == 0 && !is_all_silent(world); });
     // If the file has no Brokers, this is the alert for queries that fail through all Routers.
-    alerts.may("broker NoneServing", [&] {
+    alerts.allow("broker NoneServing", Allowance::unwatched_node, [&] {
         return !world.setup.watches(Kind::broker) && world.setup.entry_point() == Kind::router &&
                all_of(druid.all(Kind::router), [&](const Process& router) {
                    return !answers_queries(world, router.server);
@@ -163,17 +163,16 @@ void expect_of_samples(Expectations& alerts) {
     const auto fails = [&](const Process& broker) {
         return broker.serves() && fails_wide_queries(world, broker);
     };
-    const auto fails_always = [=, &druid = world.druid](const Process& broker) {
-        // When the quorum returns, a Broker may learn of a lost Historical just after the agent.
-        const bool catches_up =
-            broker.server.is_sound() &&
-            broker.historicals != druid.those_that(Kind::historical, &Process::is_announced);
-        return fails(broker) && !catches_up && none_of(historicals, &Server::has_partial_fault);
+    const auto fails_always = [=](const Process& broker) {
+        return fails(broker) && none_of(historicals, &Server::has_partial_fault);
     };
     alerts.must("broker DataQueriesFail", 2min,
-                {.about = servers + historicals, .needs_past = true},
+                {.about = servers + historicals, .needs_past = true, .needs_current_brokers = true},
                 [&, fails_always] { return all_of(brokers, fails_always); });
     alerts.may("broker DataQueriesFail", [&, fails] {
+        return 2 * count_if(brokers, fails) > count_if(brokers, &Process::serves);
+    });
+    alerts.allow("broker DataQueriesFail", Allowance::own_network, [&, fails] {
         const auto is_seen_to_work = [&](const Process& one) {
             return one.serves() && !fails(one) && !one.server.is_cut_off_from_agent;
         };
@@ -184,6 +183,7 @@ void expect_of_samples(Expectations& alerts) {
         alerts.must(alert, 2min,
                     {.about = Servers{&broker.server} + historicals,
                      .needs_past = true,
+                     .needs_current_brokers = true,
                      .is_warning_about_pods = true},
                     [&, fails_always] { return fails_always(broker); });
         alerts.may(alert, [&, fails] { return fails(broker); });
@@ -200,7 +200,7 @@ void expect_of_samples(Expectations& alerts) {
         alerts.must(busy, 6min, proof,
                     [=] { return is_used && server->has(Defect::busy_threads); });
         // Without direct requests, a Historical that hangs looks like a busy one.
-        alerts.may(busy, [=, &world] {
+        alerts.allow(busy, Allowance::unwatched_node, [=, &world] {
             return !world.setup.watches(Kind::historical) && server->is_silent();
         });
     }
@@ -277,14 +277,11 @@ void expect_of_router(Expectations& alerts, const Process& router) {
                       [](const Election& one) { return !one.holder() || !one.holder()->leads(); });
     };
     alerts.must("router NoLeaderRoute " + server.name, world.setup.session_timeout + 1min,
-                {.witnesses = {&router.server}, .needs_past = true, .needs_blocking_request = true},
-                [&, lacks_leader] {
-                    // If masters fail again and again, one alert tells of all their failures.
-                    return lacks_leader() &&
-                           none_of(world.all(Kind::master) + world.all(Kind::overlord),
-                                   &Server::has_partial_fault);
-                });
-    alerts.may("router NoLeaderRoute " + server.name, lacks_leader);
+                {.witnesses = {&router.server},
+                 .steady = world.all(Kind::master) + world.all(Kind::overlord),
+                 .needs_past = true,
+                 .needs_blocking_request = true},
+                lacks_leader);
 }
 
 void expect_of_routers(Expectations& alerts) {

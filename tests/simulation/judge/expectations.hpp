@@ -21,6 +21,8 @@ struct Expectation {
 struct Expectations {
     using Condition = std::function<bool()>;
 
+    /// For an alert that is true. `is_wrong` must not depend on what the agent watches, reaches or
+    /// has seen: such a condition is an allowance.
     void may(std::string alert, Condition is_wrong, milliseconds ends_within = 0s) {
         all.push_back(
             {.alert = std::move(alert), .is_true = std::move(is_wrong), .lasts = ends_within});

@@ -100,8 +100,12 @@ void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert)
                       name, past_.answers_are_from() - world_.setup.stretched(oldest_proof), now);
     if (!reason)
         return report_.complain(now, fmt::format("false: {}: {}", name, alert.description));
-    if (!current || reason->allowance)
-        report_.excuse(now, name, current ? *reason->allowance : Allowance::old_proof);
+    const auto is_true = [&](const Watched& one) {
+        return one.is_true_now && !one.allowance && one.is_about(name);
+    };
+    if (none_of(all_, is_true))
+        report_.excuse(now, name,
+                       current && current->allowance ? *current->allowance : Allowance::old_proof);
     const auto since = std::chrono::duration_cast<Time>(alert.violated_since - story_begins);
     if (reason->allowance == Allowance::event ||
         explanation_of(name, since - world_.setup.stretched(oldest_proof), since + judged_every))
@@ -117,28 +121,39 @@ void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert)
 bool Judge::is_any_left() const {
     return any_of(alertmanager_.alerts(), [&](const auto& one) {
         const auto may_stay = [&](const Watched& its) {
-            return (its.is_true_now || (its.allowance && its.was_true(world_.now, world_.now))) &&
+            const bool stays_long = its.allowance == Allowance::event ||
+                                    its.allowance == Allowance::kept ||
+                                    its.allowance == Allowance::unseen_node;
+            return (its.is_true_now || (stays_long && its.was_true(world_.now, world_.now))) &&
                    its.is_about(one.first);
         };
         return one.second.fires() && none_of(all_, may_stay);
     });
 }
 
+std::optional<Allowance> Judge::reason_to_stay(const std::string& name,
+                                               const Alertmanager::Alert& alert) const {
+    const auto now = world_.now;
+    if (!alert.is_critical() && past_.is_recent(past_.losses().often_at(), 5min))
+        return Allowance::with_series;
+    if (explanation_of(name, now - 7min, now) &&
+        any_of(alert.starts, [](const auto& of_agent) { return of_agent.second.size() >= 4; }))
+        return Allowance::kept;
+    const bool may_lack_node =
+        !alert.key.node.empty() || (alert.key.tier == Tier::broker && !world_.setup.entry_point());
+    if (past_.is_recent(past_.restarted_at(), may_lack_node ? 11min : 70s))
+        return Allowance::unseen_node;
+    return {};
+}
+
 void Judge::check_left() {
     const auto now = world_.now;
     for (const auto& [name, alert] : alertmanager_.alerts()) {
         if (!alert.fires() || explanation_of(name, now - oldest_proof, now)) continue;
-        // A warning about single failures ends together with the alert about their series.
-        if (!alert.is_critical() && past_.is_recent(past_.losses().often_at(), 5min)) continue;
-        const bool is_kept =
-            explanation_of(name, now - 7min, now) &&
-            any_of(alert.starts, [](const auto& of_agent) { return of_agent.second.size() >= 4; });
-        const bool may_lack_node = !alert.key.node.empty() ||
-                                   (alert.key.tier == Tier::broker && !world_.setup.entry_point());
-        if (!is_kept && !past_.is_recent(past_.restarted_at(), may_lack_node ? 11min : 70s)) {
+        if (const auto allowance = reason_to_stay(name, alert); !allowance) {
             report_.complain(now, "not resolved: " + name);
-        } else if (excused_for_staying_.insert(name).second) {
-            report_.excuse(now, name, is_kept ? Allowance::kept : Allowance::unseen_node);
+        } else if (excused_for_staying_.emplace(name, *allowance).second) {
+            report_.excuse(now, name, *allowance);
         }
     }
 }

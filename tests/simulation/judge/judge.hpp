@@ -48,13 +48,16 @@ class Judge {
     /// The expectation that explains the alert at some moment of this time; one without an
     /// allowance goes first.
     const Watched* explanation_of(const std::string& name, Time from, Time to) const;
+    /// Why the alert may still fire, long after its fault.
+    std::optional<Allowance> reason_to_stay(const std::string& name,
+                                            const Alertmanager::Alert& alert) const;
 
     const World& world_;
     const Past& past_;
     const Alertmanager& alertmanager_;
     Report& report_;
     std::vector<Watched> all_;
-    std::set<std::string> excused_for_staying_;
+    std::set<std::pair<std::string, Allowance>> excused_for_staying_;
 };
 
 }  // namespace druidwatch::simulation

@@ -21,11 +21,10 @@ std::string group_of(const alerting::Alert& alert) {
         name_of(tier == Tier::coordinator || tier == Tier::overlord ? Tier::master : tier));
 }
 
-/// A lost host may have had the only Router, the only copy of a segment, the primary, the only
+/// A lost host may have had the only copy of a segment, the primary, the only
 /// master, and a member without which there is no quorum. None of these outages is the cause of
 /// another one.
-Tier outage_of(Tier tier, const Setup& setup, bool is_lost_host) {
-    if (tier == Tier::router && is_lost_host && setup.count(Kind::router) == 1) return tier;
+Tier outage_of(Tier tier, const Setup& setup) {
     if (tier == Tier::router || tier == Tier::balancer || tier == Tier::broker) return Tier::broker;
     const bool is_of_masters =
         tier == Tier::master || tier == Tier::coordinator || tier == Tier::overlord;
@@ -49,12 +48,16 @@ void Notifications::check_page(const std::string& name, const Alertmanager::Aler
     // Alertmanager also holds it back if only the other agent has proved the cause.
     if (setup_.has_second_agent && is_inhibited(alert, now)) return;
     const auto& [first, paged_at] =
-        pages_.try_emplace(outage_of(alert.key.tier, setup_, is_lost_host_), name, now)
-            .first->second;
+        pages_.try_emplace(outage_of(alert.key.tier, setup_), name, now).first->second;
     const bool is_same_page =
         group_of(alerts_.at(first)) == group_of(alert) && now - paged_at <= first_page_after;
     const bool is_new = paged_.insert(name).second;
-    if (is_new && !is_same_page) note_second(name, first, now);
+    if (!is_new || is_same_page) return;
+    const bool is_one_of_router =
+        (alert.key.tier == Tier::router) != (alerts_.at(first).key.tier == Tier::router);
+    if (is_lost_host_ && is_one_of_router && setup_.count(Kind::router) == 1)
+        return report_.excuse(now, name, Allowance::two_outages);
+    note_second(name, first, now);
 }
 
 void Notifications::note_second(const std::string& second, const std::string& first, Time now) {

@@ -189,7 +189,15 @@ std::optional<Allowance> Past::obstacle_to(const Proof& proof) const {
         world_.druid.process_of(*proof.about.front()).has_lost_session_early)
         return Allowance::like_normal_end;
     if (!all_of(proof.witnesses, &Server::is_sound) ||
-        any_of(proof.witnesses, &Server::has_partial_fault))
+        any_of(proof.witnesses, &Server::has_partial_fault) ||
+        any_of(proof.steady, &Server::has_partial_fault))
+        return Allowance::second_fault;
+    const auto catches_up = [&](const Server* its) {
+        return its->kind == Kind::broker && its->is_sound() &&
+               world_.druid.process_of(*its).historicals !=
+                   world_.druid.those_that(Kind::historical, &Process::is_announced);
+    };
+    if (proof.needs_current_brokers && any_of(proof.about, catches_up))
         return Allowance::second_fault;
     if (proof.needs_mntr_of_leader && any_of(world_.ensemble.members(), is_full_leader))
         return Allowance::second_fault;

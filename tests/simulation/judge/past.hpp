@@ -8,13 +8,16 @@ namespace druidwatch::simulation {
 
 /// What an agent needs to prove a fault. While it lacks any of this, the deadline begins again.
 struct Proof {
-    Servers about{};            ///< it must reach them
-    Servers witnesses{};        ///< it must reach them, and they must have no fault
+    Servers about{};      ///< it must reach them
+    Servers witnesses{};  ///< it must reach them, and they must have no fault
+    Servers steady{};     ///< if they fail again and again, one alert tells of all their failures
     bool needs_past = false;    ///< it must have seen the cluster without a fault since its start
     bool needs_quorum = false;  ///< of ZooKeeper, if there is one
     bool needs_blocking_request = false;
     bool needs_old_session = false;  ///< with a member that grants no new one
     bool needs_mntr_of_leader = false;
+    /// When the quorum returns, a Broker may learn of a lost Historical just after the agent.
+    bool needs_current_brokers = false;
     bool needs_sign_of_crash = false;  ///< a normal end of this process would be no fault
 
     bool has_witness = true;  ///< false if the file or the cluster has none at all
