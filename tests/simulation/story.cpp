@@ -125,7 +125,9 @@ class Story {
         const auto end =
             is_partial ? begin_partial(fault, step, servers) : fault.begin(world_, servers);
         // A restart of the agent counts as a second fault, because the agent forgets what it saw.
-        if (faults_ == 1 && !is_of_agent(step) && have_one_cause(servers, world_))
+        // If the operator delays the alert of a cause, its consequences send messages.
+        if (faults_ == 1 && !is_of_agent(step) && have_one_cause(servers, world_) &&
+            world_.setup.hold == 0s)
             notifications_.emplace(world_.setup, alertmanager_, report_,
                                    step.verb == "lose-host" && !servers.empty() &&
                                        servers.front()->kind != servers.back()->kind);

@@ -32,7 +32,7 @@ struct Expectations {
     void must(std::string alert, milliseconds within, Proof proof, Condition is_wrong) {
         if (!all_of(proof.about, [&](const Server* its) { return world.setup.watches(its->kind); }))
             return may(std::move(alert), std::move(is_wrong));
-        all.push_back({std::move(alert), std::move(is_wrong), world.setup.stretched(within),
+        all.push_back({std::move(alert), std::move(is_wrong), world.setup.alerted_within(within),
                        std::move(proof)});
     }
 

@@ -53,7 +53,7 @@ Users::Users(const World& world, const Past& past, const Alertmanager& alertmana
     }
     for (auto& need : needs_) {
         need.known_within = world.setup.stretched(need.known_within);
-        need.paged_within = world.setup.stretched(need.paged_within);
+        need.paged_within = world.setup.alerted_within(need.paged_within);
     }
     outages_.resize(needs_.size());
 }
@@ -106,7 +106,7 @@ void Users::check_partial_outages(bool is_called_healthy) {
             kind < Kind::broker ? setup.watches(kind) : kind == setup.entry_point();
         const bool is_provable =
             is_partial && is_used && !past_.obstacle_to({.about = servers, .needs_past = true});
-        const auto within = setup.stretched(2min);
+        const auto within = setup.alerted_within(2min);
         if (partial_faults_[name].of(is_provable, world_.now) < within ||
             loss.mean_of_last(within) < 0.59 || loss.mean_of_last(30s) < 0.4)
             continue;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "invariants/catalog.hpp"
+
 namespace druidwatch::simulation {
 namespace {
 
@@ -27,6 +29,22 @@ std::string druid_section(const Setup& setup, const Servers& servers) {
     }
     if (!setup.has_sample_queries) text += "    sample_queries: false\n";
     return setup.names_data_source ? text + "    data_sources: [events]\n" : text;
+}
+
+std::string alerting_section(const Setup& setup) {
+    std::string text = "alerting:\n  alertmanagers: ['http://alertmanager:9093']\n";
+    if (setup.has_second_agent) text += "  peers: ['http://agent1:19105', 'http://agent2:19105']\n";
+    if (setup.damping == Damping::off) text += "  flap_damping: {calm: 0s}\n";
+    if (setup.damping == Damping::early) text += "  flap_damping: {fires: 2, calm: 1m}\n";
+    if (setup.hold == 0s) return text;
+    text += "  overrides:\n";
+    for (const auto& row : invariants::catalog()) {
+        if (row.providers || row.reports_failure_rate)
+            text +=
+                fmt::format("  - {{alert: {}, match: {{tier: {}}}, hold: {}ms}}\n",
+                            invariants::alert_name(row.id.name), row.id.tier, setup.hold.count());
+    }
+    return text;
 }
 
 std::string global_section(const Setup& setup, int edition) {
@@ -116,9 +134,7 @@ Servers pointers_to(std::deque<Server>& servers) {
 }
 
 std::string file_of(const Setup& setup, const Servers& servers, int edition) {
-    std::string text = "alerting:\n  alertmanagers: ['http://alertmanager:9093']\n";
-    if (setup.has_second_agent) text += "  peers: ['http://agent1:19105', 'http://agent2:19105']\n";
-    text += global_section(setup, edition);
+    auto text = alerting_section(setup) + global_section(setup, edition);
     text += "clusters:\n- name: simulated\n";
     if (setup.watches_pods()) text += "  kubernetes: {kubeconfig_file: kubeconfig.yml}\n";
     if (setup.watches_zookeeper()) {

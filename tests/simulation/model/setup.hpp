@@ -10,6 +10,8 @@ namespace druidwatch::simulation {
 enum class Store { postgresql, patroni, mysql };
 /// The intervals of `poll`, compared with their defaults.
 enum class Pace { usual, half, twice };
+/// `alerting.flap_damping`. With `early`, the second fault keeps an alert for a minute.
+enum class Damping { usual, off, early };
 enum class Discovery { zookeeper, fixed, coordinator, router, dns, kubernetes };
 /// Which Historicals have it. Unless it is `impossible`, the processes say that they are Druid 37.
 enum class VirtualStorage { impossible, none, last, all };
@@ -22,6 +24,7 @@ constexpr std::array<std::string_view, 6> odd_answer_words{"500",  "400",  "404"
 constexpr std::array<std::string_view, 4> storage_words{"impossible", "none", "last", "all"};
 constexpr std::array<std::string_view, 3> store_words{"postgresql", "patroni", "mysql"};
 constexpr std::array<std::string_view, 3> pace_words{"usual", "half", "twice"};
+constexpr std::array<std::string_view, 3> damping_words{"usual", "off", "early"};
 constexpr std::array<std::string_view, 6> discovery_words{"zookeeper", "static", "coordinator",
                                                           "router",    "dns",    "kubernetes"};
 
@@ -93,12 +96,18 @@ struct Setup {
     bool has_sample_queries = true;
     Pace pace = Pace::usual;
     milliseconds poll_timeout = 2s;
+    /// Of the alerts about outages of services, and about nodes that fail often. 0: no override.
+    milliseconds hold{0};
+    Damping damping = Damping::usual;
 
     /// The manual promises times for the default settings. This is such a time for these settings.
     milliseconds stretched(milliseconds promised) const {
         return (pace == Pace::twice ? 2 : 1) * promised +
                3 * std::max<milliseconds>(0s, poll_timeout - 2s);
     }
+
+    /// The same for the time until an alert fires.
+    milliseconds alerted_within(milliseconds promised) const { return stretched(promised) + hold; }
 
     std::size_t count(Kind kind) const {
         return kind == Kind::api_server ? (watches_pods() ? 1 : 0) : counts[kind];

@@ -94,6 +94,8 @@ std::vector<Key> keys_of(Scenario& scenario) {
                              key("file peers", setup.has_second_agent, yes_no),
                              key("file poll", setup.pace, pace_words),
                              key("file poll_timeout", setup.poll_timeout),
+                             key("file hold", setup.hold),
+                             key("file flap_damping", setup.damping, damping_words),
                              key("play capture", play.capture),
                              key("play agent_starts", play.agent_starts),
                              key("play until", play.until),

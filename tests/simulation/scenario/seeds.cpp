@@ -606,6 +606,10 @@ Scenario draw_scenario(std::uint64_t seed) {
         const bool has_slow_answers = std::ranges::count(scenario.steps, "slow", &Step::verb) > 0;
         scenario.setup.poll_timeout = draw_time(random, has_slow_answers ? 2s : 1s, 5s);
     }
+    // Longer than each hold of the catalog. A shorter hold asks for alerts without a proof.
+    if (!alone && random.one_in(20)) scenario.setup.hold = 2min;
+    if (!alone && random.one_in(8))
+        scenario.setup.damping = random.one_of(std::array{Damping::off, Damping::early});
     return scenario;
 }
 
