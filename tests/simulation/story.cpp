@@ -84,6 +84,8 @@ class Story {
         }
         if (explains_) tell_verdicts();
         if (running_agent()) downtime_.compare_with_health();
+        if (running_agent() && play_.is_judged && report_.mistakes.empty())
+            downtime_.compare_each_second();
         if (recorded_ && play_.is_replayed) recorded_->check_replay(world_.now, report_);
         if (recorded_) look_for_secret("the recording", recorded_->text());
         report_.tally.played = world_.now - scenario_begins;
@@ -328,7 +330,7 @@ class Story {
     std::optional<Notifications> notifications_;  ///< if the story has only one fault
     std::optional<Recorded> recorded_;
     history::HistoryWriter archive_{{}, [] { return Instant{{}, story_begins}; }};  ///< in memory
-    Downtime downtime_{world_, archive_, report_};
+    Downtime downtime_{world_, past_, judge_, archive_, report_};
     Chat chat_{report_};
     std::multimap<Time, std::function<void()>> events_;
     std::map<std::string, std::size_t> shown_;  ///< the outcome of each alert that fires

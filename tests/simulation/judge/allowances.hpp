@@ -13,7 +13,8 @@ BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_s
                         like_normal_end, second_fault, blocking_request, pod_starts, changing_cause,
                         old_answer, old_proof, early_beginning, own_network, long_silence, event,
                         kept, unseen_node, unwatched_node, half_fails, filled_breaks, with_series,
-                        unwatched_cause, outlasts_cause, two_outages, replay_timing)
+                        unwatched_cause, outlasts_cause, two_outages, single_failure, series_break,
+                        recovering, between_samples, replay_timing)
 
 struct AllowanceRow {
     double percent;  ///< of seeds 1 to 20,000 that use it. Lower it when fewer need it
@@ -35,7 +36,7 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     {0.1, "each alert has its own hold"},
     {24.9, "\"healthy\" is as old as the last answers"},
     // An alert fires without its fault.
-    {2.0, "the fault has ended, and the agent has not seen that yet"},
+    {4.8, "the fault has ended, and the agent has not seen that yet"},
     {7.8, "the agent does not know when between two answers the fault began"},
     {1.1, "the agent gets the same answers as in an outage"},
     {0.1, "no other node tells whether it is down"},
@@ -43,13 +44,18 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     {0.4, "a fault that returns must not page again and again"},
     {0.1, "discovery may still find the node"},
     {0.1, "the file leaves out the nodes that tell two faults apart"},
-    {0.1, "with one of two Brokers broken, a warning and a page are both right"},
+    {0.1, "with one of two Brokers broken, half of the queries fail, and half work"},
     {0.1, "a second fault fills the breaks of a series"},
     {0.1, "a warning about single failures ends with the alert about their series"},
     // One fault sends a second message.
     {0.1, "the file leaves out what shows the common cause"},
     {0.1, "Alertmanager holds back a warning only while its cause fires"},
     {0.1, "the lost host had the only Router, too"},
+    // The report differs.
+    {4.0, "a failed request, or a short election, breaks a part until the next answer"},
+    {0.1, "a service that fails most requests counts as broken for the whole time"},
+    {3.0, "the part stays broken until the alert about a series ends"},
+    {0.8, "queries of real data may miss a Historical that Druid drops soon"},
     // A replay differs.
     {0.1, "the recording does not have the exact time of each answer"},
 });

@@ -1,5 +1,7 @@
 #include "simulation/judge/judge.hpp"
 
+#include "watch/health.hpp"
+
 namespace druidwatch::simulation {
 namespace {
 
@@ -14,6 +16,14 @@ milliseconds unseen_after(Time since, std::string_view alert, const Past& past) 
     const bool lacks_offsets = alert.contains("IngestionStopped") &&
                                any_of(past.leaders_of(Role::overlord).elections, hides_offsets);
     return lacks_offsets ? 60s : 5s;
+}
+
+/// `alert` is a name such as "master NoneServing" or "balancer Down lb1".
+history::PartSet parts_broken_by(std::string_view alert) {
+    const auto blank = alert.find(' ');
+    const auto name = alert.substr(blank + 1);
+    return watch::parts_broken_by({.key = {.tier = parse_tier(alert.substr(0, blank)).value(),
+                                           .name = std::string(name.substr(0, name.find(' ')))}});
 }
 
 }  // namespace
@@ -35,7 +45,7 @@ Judge::Judge(const World& world, const Past& past, const Alertmanager& alertmana
          {expect_of_zookeeper, expect_of_databases, expect_of_masters, expect_of_ingestion,
           expect_of_queries, expect_of_nodes, expect_of_intermittent_faults})
         add(expected);
-    for (auto& one : expected.all) all_.push_back({std::move(one)});
+    for (const auto& one : expected.all) all_.push_back({one, parts_broken_by(one.alert)});
 }
 
 void Judge::step() {
@@ -116,6 +126,18 @@ void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert)
     if (past_.blind_at() >= since) return report_.excuse(now, name, Allowance::out_of_sight);
     report_.complain(
         now, fmt::format("wrong beginning: {}: all was right at {}", name, clock_time(since)));
+}
+
+history::ByPart<Judge::Ground> Judge::grounds_to_break() const {
+    history::ByPart<Ground> grounds{};
+    for (const auto& one : all_) {
+        for (std::size_t part = 0; one.is_true_now && part < grounds.size(); ++part) {
+            if (!one.breaks[part]) continue;
+            grounds[part].is_true |= !one.allowance;
+            if (one.allowance) grounds[part].allowance = one.allowance;
+        }
+    }
+    return grounds;
 }
 
 bool Judge::is_any_left() const {

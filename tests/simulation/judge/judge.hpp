@@ -1,5 +1,6 @@
 #pragma once
 
+#include "history/parts.hpp"
 #include "simulation/judge/alertmanager.hpp"
 #include "simulation/judge/expectations.hpp"
 #include "simulation/judge/report.hpp"
@@ -23,6 +24,13 @@ class Judge {
     /// Call it when these have had enough time to end.
     void check_left();
 
+    /// Why an alert that breaks a part may fire now.
+    struct Ground {
+        bool is_true = false;
+        std::optional<Allowance> allowance{};
+    };
+    history::ByPart<Ground> grounds_to_break() const;
+
   private:
     struct Period {
         Time from;
@@ -30,6 +38,7 @@ class Judge {
     };
 
     struct Watched : Expectation {
+        history::PartSet breaks;
         std::vector<Period> periods{};  ///< in which it was true, oldest first
         bool is_true_now = false;
         Time provable_since{0};
