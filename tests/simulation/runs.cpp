@@ -6,6 +6,7 @@
 
 #include <fmt/ranges.h>
 
+#include "base/answer_text.hpp"
 #include "simulation/first_start.hpp"
 #include "simulation/odd_answers.hpp"
 #include "simulation/scenario/seeds.hpp"
@@ -40,14 +41,28 @@ std::string lines_only_in(const std::string& text, const std::string& other, cha
     return lines;
 }
 
+/// Each line begins with `name`, because several stories are played at once.
+std::string trace_of(std::string_view name, const Report& report, Traces traces) {
+    if (traces == Traces::checksums)
+        return fmt::format("{} checksum {:016x}\n", name, std::hash<std::string>()(report.trace));
+    std::string lines;
+    for (std::string_view rest = report.trace; !rest.empty();)
+        lines += fmt::format("{} {}\n", name, take_line(rest));
+    return lines;
+}
+
 /// Returns what is wrong with the case; empty if nothing is.
 std::string play_case(Case& played, const RunOptions& options, std::string& stories) {
     std::vector<Report> reports;
     bool is_known_to_fail = false;
     for (const auto& variant : played.variants()) {
-        const auto scenario = read_scenario(variant.text);
+        auto scenario = read_scenario(variant.text);
+        scenario.play.is_traced = options.traces != Traces::none;
         is_known_to_fail = scenario.is_known_to_fail;
         reports.push_back(simulate(scenario, options.tells_stories));
+        stories += trace_of(
+            fmt::format("{}:{}:{}", played.file.filename().string(), played.line, reports.size()),
+            reports.back(), options.traces);
         if (options.tells_stories)
             stories +=
                 fmt::format("{}\n{}\n\n", text_of(scenario), fmt::join(reports.back().story, "\n"));
@@ -61,14 +76,6 @@ std::string play_case(Case& played, const RunOptions& options, std::string& stor
         return "the judge finds a mistake\n" + lines_only_in(result, "", ' ');
     if (!fails && is_known_to_fail) return "it does not fail. Remove the line known-to-fail\n";
     return options.rewrites || difference.empty() ? "" : "expected (-), but got (+)\n" + difference;
-}
-
-/// A line for each alert and each mistake: "17 00:25.150 critical: master NoneServing".
-std::string alerts_of_seed(std::uint64_t seed, const Report& report) {
-    std::string lines;
-    for (const auto& one : report.outcomes)
-        lines += fmt::format("{} {} {}: {}\n", seed, clock_time(one.from), one.kind, one.text);
-    return lines;
 }
 
 long cpu_seconds() { return std::clock() / CLOCKS_PER_SEC; }
@@ -104,11 +111,12 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& opti
     Tally tally;
     const auto failed = count_failures(count, options, [&](std::size_t i) {
         // Through its text, so that the printed scenario is the one that was played.
-        const auto scenario = read_scenario(text_of(draw_scenario(first + i)));
+        auto scenario = read_scenario(text_of(draw_scenario(first + i)));
+        scenario.play.is_traced = options.traces != Traces::none;
         const auto report = simulate(scenario);
         const std::lock_guard lock(output);
         tally.add(report.tally);
-        if (options.lists_alerts) out << alerts_of_seed(first + i, report);
+        out << trace_of(std::to_string(first + i), report, options.traces);
         if (report.mistakes.empty()) return true;
         out << fmt::format("seed {}: {}\n", first + i, report.mistakes.front()) << std::flush;
         return false;

@@ -6,12 +6,15 @@
 
 namespace druidwatch::simulation {
 
+/// What is printed of the `Trace` of each story.
+enum class Traces { none, checksums, whole };
+
 struct RunOptions {
     unsigned jobs = 1;
     bool stops_at_failure = false;
     bool rewrites = false;  ///< the expected parts
     bool tells_stories = false;
-    bool lists_alerts = false;  ///< of each seed
+    Traces traces = Traces::none;
 };
 
 /// Plays the cases, and prints how each one differs from its expected part. Returns whether none

@@ -32,7 +32,8 @@ options::options_description flags() {
         ("verbose", "tell all that happens in each scenario")                               //
         ("faults", "list the faults that a scenario can have")                              //
         ("seeds", number(seeds_of_a_round), "how many seeds to play")                       //
-        ("alerts", "list the alerts of each seed, to compare two builds")                   //
+        ("trace", "print each change of a verdict, alert, part or chat")                    //
+        ("checksums", "print a checksum of each trace, to compare two builds")              //
         ("first", number(1), "the first seed")                                              //
         ("print", options::value<std::uint64_t>(), "print the scenario of this seed")       //
         ("story", options::value<std::uint64_t>(), "tell all that happens with this seed")  //
@@ -60,7 +61,9 @@ bool run(const options::variables_map& given) {
                                  .stops_at_failure = given.contains("fail-fast"),
                                  .rewrites = given.contains("rewrite"),
                                  .tells_stories = given.contains("verbose"),
-                                 .lists_alerts = given.contains("alerts")};
+                                 .traces = given.contains("trace")       ? Traces::whole
+                                           : given.contains("checksums") ? Traces::checksums
+                                                                         : Traces::none};
     if (given.contains("promises")) return check_promises(std::cout);
     if (given.contains("discover"))
         return play_first_starts(number("first"), number("seeds"), run_options, std::cout);

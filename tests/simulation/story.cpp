@@ -10,6 +10,7 @@
 #include "simulation/judge/recorded.hpp"
 #include "simulation/operator.hpp"
 #include "simulation/scenario/faults.hpp"
+#include "simulation/trace.hpp"
 
 namespace druidwatch::simulation {
 namespace {
@@ -78,6 +79,7 @@ class Story {
             if (operator_.restarts() && play_.is_judged) judge_.step();
             run_agents();
             downtime_.step(seen_by_first());
+            if (play_.is_traced && running_agent()) trace_.take(first_->snapshot(), world_.now);
             if (world_.now % judged_every != 0ms) continue;
             judge();
             is_over = is_over_now();
@@ -89,6 +91,7 @@ class Story {
         if (recorded_ && play_.is_replayed) recorded_->check_replay(world_.now, report_);
         if (recorded_) look_for_secret("the recording", recorded_->text());
         report_.tally.played = world_.now - scenario_begins;
+        report_.trace = trace_.text();
         return std::move(report_);
     }
 
@@ -210,6 +213,7 @@ class Story {
         }
         if (host == "chat") {
             chat_.take(request.body, world_.now);
+            if (play_.is_traced) trace_.add(world_.now, "chat", request.body);
             return http(200);
         }
         const auto& agent = host == "agent1" ? first_ : second_;
@@ -332,6 +336,7 @@ class Story {
     history::HistoryWriter archive_{{}, [] { return Instant{{}, story_begins}; }};  ///< in memory
     Downtime downtime_{world_, past_, judge_, archive_, report_};
     Chat chat_{report_};
+    Trace trace_;
     std::multimap<Time, std::function<void()>> events_;
     std::map<std::string, std::size_t> shown_;  ///< the outcome of each alert that fires
     int faults_ = 0;

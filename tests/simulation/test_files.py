@@ -43,6 +43,15 @@ class Files(unittest.TestCase):
         for seed in ("1", "10", "120"):
             self.assertEqual(self.play(subprocess.check_output([SIMULATE, "--print", seed], text=True))[0], 0)
 
+    def test_the_trace_has_verdicts_alerts_and_the_chat_and_its_checksum_shows_a_change(self):
+        trace = self.play(KILL.replace("33s", "40s") + ALERT, "--trace")[1]
+        for subject in ("verdict broker NodeDown b1:8082: violated, hold 10000 ms", "alert broker NodeDown b1:8082: firing",
+                        "part queries: proved", 'chat: {"text"'):
+            self.assertIn(subject, trace)
+        first, again, other = (self.play(text + ALERT, "--checksums")[1].splitlines()[0] for text in (KILL, KILL, KILL.replace("b1", "b2")))
+        self.assertEqual(first, again)
+        self.assertNotEqual(first, other)
+
     def test_a_wrong_scenario_is_refused_with_the_cause(self):
         for text, cause in {"at 20s kil m1": "`kil` is unknown", "at 20s kill m7": "has no `m7`", "at 20 kill m1": "not a duration",
                             "at 20s slow-disk m1": "takes members", "cluster brokers=9": "must be one of",

@@ -44,6 +44,7 @@ struct Report {
     std::vector<std::string> story;     ///< what happened and what the agent told, a line each
     std::vector<std::string> mistakes;  ///< of the agent
     Tally tally{.stories = 1};
+    std::string trace{};  ///< see `Trace`; only with `Play::is_traced`
 
     void tell(Time now, std::string_view text);
     void complain(Time now, const std::string& mistake);

@@ -35,6 +35,7 @@ struct Scenario {
         bool is_judged = true;
         bool is_replayed = false;  ///< from the agent's recording
         std::string capture{};
+        bool is_traced = false;     ///< only `--trace` and `--checksums` set it
         std::uint64_t secrets = 0;  ///< the seed of `PlantedSecrets`; only `--secrets` sets it
     };
 
