@@ -80,6 +80,25 @@ std::string play_case(Case& played, const RunOptions& options, std::string& stor
 
 long cpu_seconds() { return std::clock() / CLOCKS_PER_SEC; }
 
+/// `change` turns on what looks for mistakes instead.
+bool play_without_judge(std::uint64_t first, std::uint64_t count, const RunOptions& options,
+                        std::ostream& out, void (*change)(Scenario::Play&)) {
+    std::mutex output;
+    const auto failed = count_failures(count, options, [&](std::size_t i) {
+        auto scenario = draw_scenario(first + i);
+        scenario.play.is_judged = scenario.play.is_replayed = false;
+        change(scenario.play);
+        const auto report = simulate(scenario);
+        const std::lock_guard lock(output);
+        if (!report.mistakes.empty())
+            out << fmt::format("seed {}: {}\n", first + i, report.mistakes.front()) << std::flush;
+        return report.mistakes.empty();
+    });
+    out << fmt::format("{} of {} seeds had a mistake. They took {} s of CPU time.\n", failed, count,
+                       cpu_seconds());
+    return failed == 0;
+}
+
 }  // namespace
 
 bool play_cases(std::vector<Case> cases, const RunOptions& options, std::ostream& out) {
@@ -133,22 +152,17 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& opti
 
 bool play_with_secrets(std::uint64_t first, std::uint64_t count, const RunOptions& options,
                        std::ostream& out) {
-    std::mutex output;
-    const auto failed = count_failures(count, options, [&](std::size_t i) {
-        auto scenario = draw_scenario(first + i);
-        scenario.play.secrets = first + i;
-        scenario.play.until = 3min;
-        // The changed answers are no faults of the model.
-        scenario.play.is_judged = scenario.play.is_replayed = false;
-        const auto report = simulate(scenario);
-        const std::lock_guard lock(output);
-        if (!report.mistakes.empty())
-            out << fmt::format("seed {}: {}\n", first + i, report.mistakes.front()) << std::flush;
-        return report.mistakes.empty();
+    // The changed answers are no faults of the model.
+    return play_without_judge(first, count, options, out, [](Scenario::Play& play) {
+        play.secrets = play.timing;
+        play.until = 3min;
     });
-    out << fmt::format("{} of {} seeds had a mistake. They took {} s of CPU time.\n", failed, count,
-                       cpu_seconds());
-    return failed == 0;
+}
+
+bool play_with_other_holds(std::uint64_t first, std::uint64_t count, const RunOptions& options,
+                           std::ostream& out) {
+    return play_without_judge(first, count, options, out,
+                              [](Scenario::Play& play) { play.has_other_holds = true; });
 }
 
 bool play_odd_answers(const RunOptions& options, std::ostream& out) {

@@ -29,6 +29,10 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& opti
 bool play_with_secrets(std::uint64_t first, std::uint64_t count, const RunOptions& options,
                        std::ostream& out);
 
+/// Plays the seeds with `OtherHolds`, and prints where a verdict differs.
+bool play_with_other_holds(std::uint64_t first, std::uint64_t count, const RunOptions& options,
+                           std::ostream& out);
+
 /// Plays `odd_scenarios`, and prints each scenario with a mistake.
 bool play_odd_answers(const RunOptions& options, std::ostream& out);
 

@@ -38,12 +38,13 @@ options::options_description flags() {
         ("print", options::value<std::uint64_t>(), "print the scenario of this seed")       //
         ("story", options::value<std::uint64_t>(), "tell all that happens with this seed")  //
         ("jobs", number(std::max(1U, std::thread::hardware_concurrency())),
-         "how many to play at once")                                        //
-        ("fail-fast", "stop at the first failure")                          //
-        ("promises", "check the promised times of alerts")                  //
-        ("discover", "let the seeds draw healthy clusters for `discover`")  //
-        ("secrets", "put secrets into the answers of the seeds' servers")   //
-        ("odd-answers", "let Druid fail each request of the agent alone")   //
+         "how many to play at once")                                            //
+        ("fail-fast", "stop at the first failure")                              //
+        ("promises", "check the promised times of alerts")                      //
+        ("discover", "let the seeds draw healthy clusters for `discover`")      //
+        ("secrets", "put secrets into the answers of the seeds' servers")       //
+        ("other-holds", "check that holds and flap damping change no verdict")  //
+        ("odd-answers", "let Druid fail each request of the agent alone")       //
         ("visitors", "count what /probe and ok-to-stop cost Druid");
     return known;
 }
@@ -69,6 +70,8 @@ bool run(const options::variables_map& given) {
         return play_first_starts(number("first"), number("seeds"), run_options, std::cout);
     if (given.contains("secrets"))
         return play_with_secrets(number("first"), number("seeds"), run_options, std::cout);
+    if (given.contains("other-holds"))
+        return play_with_other_holds(number("first"), number("seeds"), run_options, std::cout);
     if (given.contains("odd-answers")) return play_odd_answers(run_options, std::cout);
     if (given.contains("visitors")) return check_visitors(std::cout);
     if (given.contains("print") || given.contains("story")) {

@@ -9,6 +9,7 @@
 #include "simulation/judge/notifications.hpp"
 #include "simulation/judge/recorded.hpp"
 #include "simulation/operator.hpp"
+#include "simulation/other_holds.hpp"
 #include "simulation/scenario/faults.hpp"
 #include "simulation/trace.hpp"
 
@@ -59,6 +60,7 @@ class Story {
         if (!play_.capture.empty()) world_.capture.emplace(play_.capture);
         if (play_.until > 0s) ends_at_ = scenario_begins + play_.until;
         if (play_.is_replayed || play_.secrets != 0) recorded_.emplace();
+        if (play_.has_other_holds) other_holds_.emplace(play_.timing, report_);
         world_.secrets = PlantedSecrets(play_.secrets);
         if (play_.agent_starts > 0s) plan({{0s}, "stop-agent", {}, play_.agent_starts});
         for (const auto& step : scenario.steps) plan(step);
@@ -200,9 +202,11 @@ class Story {
         operator_.leave_agent();
         first_.reset();
         if (restarts_ > 0) recorded_.reset();
-        first_.emplace(
-            world_, 1, std::bind_front(&Story::answer, this), std::move(memory),
-            recorded_ ? std::bind_front(&Recorded::take, &*recorded_) : Agent::Recorder());
+        Agent::Recorder record;
+        if (recorded_) record = std::bind_front(&Recorded::take, &*recorded_);
+        if (other_holds_) record = std::bind_front(&OtherHolds::take, &*other_holds_);
+        first_.emplace(world_, 1, std::bind_front(&Story::answer, this), std::move(memory),
+                       std::move(record));
     }
 
     Result<net::HttpResponse> answer(std::string_view host, const net::HttpRequest& request) {
@@ -333,6 +337,7 @@ class Story {
     Judge judge_{world_, past_, alertmanager_, report_};
     std::optional<Notifications> notifications_;  ///< if the story has only one fault
     std::optional<Recorded> recorded_;
+    std::optional<OtherHolds> other_holds_;
     history::HistoryWriter archive_{{}, [] { return Instant{{}, story_begins}; }};  ///< in memory
     Downtime downtime_{world_, past_, judge_, archive_, report_};
     Chat chat_{report_};

@@ -35,8 +35,9 @@ struct Scenario {
         bool is_judged = true;
         bool is_replayed = false;  ///< from the agent's recording
         std::string capture{};
-        bool is_traced = false;     ///< only `--trace` and `--checksums` set it
-        std::uint64_t secrets = 0;  ///< the seed of `PlantedSecrets`; only `--secrets` sets it
+        bool is_traced = false;        ///< only `--trace` and `--checksums` set it
+        bool has_other_holds = false;  ///< see `OtherHolds`; only `--other-holds` sets it
+        std::uint64_t secrets = 0;     ///< the seed of `PlantedSecrets`; only `--secrets` sets it
     };
 
     Setup setup{};
