@@ -14,7 +14,7 @@
 #include "invariants/data/segments.hpp"
 #include "invariants/ingestion/ingestion.hpp"
 #include "invariants/ingestion/workers.hpp"
-#include "invariants/intermittent/faults.hpp"
+#include "invariants/intermittent/service_states.hpp"
 #include "invariants/masters/master.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/druid_writes.hpp"

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "analysis/rates/providers.hpp"
 #include "base/tier.hpp"
-#include "invariants/intermittent/providers.hpp"
 #include "invariants/verdict.hpp"
 
 namespace druidwatch::invariants {
@@ -110,7 +110,7 @@ struct Invariant {
     /// `holds`. Call it through `evaluate` in evaluation.hpp.
     Verdicts (*rule)(const Facts&);
 
-    // For faults that come and go: see intermittent/faults.hpp.
+    // For faults that come and go: see intermittent/service_states.hpp.
 
     /// Set if the row is the outage of a service. Then it is also violated while most requests to
     /// these nodes fail, or while its rule is violated most of the time.

@@ -5,7 +5,7 @@
 
 #include <boost/container/small_vector.hpp>
 
-#include "invariants/intermittent/faults.hpp"
+#include "invariants/intermittent/service_states.hpp"
 #include "invariants/pods.hpp"
 #include "invariants/unknown_verdicts.hpp"
 #include "invariants/unreachable.hpp"
@@ -89,7 +89,7 @@ void note_what_faults_explain(Drafts& drafts, const Facts&) {
 
 /// Every stage that may change a verdict after its rule, in their order.
 constexpr std::array stages{
-    report_intermittent_faults,    replace_if_tier_has_no_pod, add_pods_to_violations,
+    report_service_states,         replace_if_tier_has_no_pod, add_pods_to_violations,
     wait_until_names_are_compared, forget_if_no_node_answers,  note_what_faults_explain,
     note_what_gaps_explain,
 };

@@ -10,7 +10,7 @@
 #include "cluster/cluster_view.hpp"
 #include "cluster/peer_reach.hpp"
 #include "cluster/zookeeper/memberships.hpp"
-#include "invariants/intermittent/faults.hpp"
+#include "invariants/intermittent/service_states.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/unknown_verdicts.hpp"
 #include "watch/health.hpp"
@@ -96,7 +96,7 @@ bool ClusterState::evaluate(Instant now) {
         return lifecycle_.fires({view_.name, id.tier, std::string(id.name), node});
     };
     for (const auto id :
-         follow_intermittent_faults(view_.recent_failures, drafts, facts, is_firing))
+         invariants::ServiceStates(view_.recent_failures, facts, is_firing).step(drafts))
         fast_polling_.note_doubt(id, now.mono);
     evaluated_ = apply_stages(std::move(drafts), facts);
     auto inputs =

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "alerting/flapping.hpp"
-#include "analysis/paths/failure_causes.hpp"
+#include "analysis/rates/failure_causes.hpp"
 #include "invariants/catalog.hpp"
 
 using namespace druidwatch;

@@ -66,11 +66,11 @@ FAULTS = {
     "a lost host pages for its database after the consequences": Fault(
         "agent/analysis/node_status.cpp", "is_host_lost(facts, node.database->node)", "false"),
     "one good answer ends an intermittent outage": Fault(
-        "agent/invariants/intermittent/follow.cpp", "still_fails_mostly(windows, now)", "false"),
+        "agent/analysis/rates/rates.cpp", "still_fails_mostly(windows, now)", "false"),
     "a Router is blamed for Brokers that fail often": Fault(
-        "agent/invariants/intermittent/follow.cpp", "has_other_cause(facts_, check.first, name, check.second)", "false"),
+        "agent/analysis/rates/rates.cpp", "has_other_cause(facts, check.first, name, check.second, just_down)", "false"),
     "the agent's own lossy network pages beside a peer": Fault(
-        "agent/invariants/intermittent/follow.cpp", "is_lost_only_here(facts, tier, node)", "false"),
+        "agent/analysis/rates/rates.cpp", "is_lost_only_here(facts, tier, node)", "false"),
     "a busy Historical pages": Fault("agent/analysis/paths/blame.cpp", "first_that(busy)", "nullptr"),
     "a query that waits for a dropped Historical pages": Fault(
         "agent/analysis/paths/to_data_servers.cpp", "since_suspects_changed(facts, path)", "Epoch()"),

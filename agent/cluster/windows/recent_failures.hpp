@@ -18,6 +18,14 @@ enum class Intermittence : std::uint8_t {
     confirmed,
 };
 
+/// How far the outage of a service is proved.
+enum class Outage : std::uint8_t {
+    none,
+    pending,     ///< its rule is violated, but not for the whole hold yet
+    proved,      ///< for the whole hold
+    recovering,  ///< the service has answered for some seconds, which is no repair yet
+};
+
 /// The windows of one node. A check has a window only in the five minutes after a failure.
 struct NodeFailures {
     /// A master has these signals for each role. The tier is that of the check.
@@ -35,12 +43,16 @@ struct NodeFailures {
 struct ServiceFailures {
     CopyOnWrite<OutcomeWindow> outages;  ///< empty if only its nodes have failed
 
+    Outage outage = Outage::none;
     Intermittence fault = Intermittence::none;
-    bool was_firing = false;  ///< its alert, at the last evaluation or before a short break
+
+    bool was_down_within(milliseconds time, Monotonic now) const {
+        return outages && now - outages->last_failed_at().mono < time;
+    }
 };
 
 /// What has failed in a cluster in the last minutes. Answers fill the windows, and
-/// `invariants::follow_intermittent_faults` concludes the rest. A replay does the same, so a
+/// `invariants::ServiceStates` concludes the rest. A replay does the same, so a
 /// recording need not contain any of this.
 struct RecentFailures {
     using NodeKey = std::pair<Tier, std::string>;

@@ -1,13 +1,13 @@
 #include <cmath>
 #include <random>
 
-#include "invariants/intermittent/thresholds.hpp"
+#include "analysis/rates/thresholds.hpp"
 #include "support/catch.hpp"
 
 namespace test_failure_rates {
 
 using namespace druidwatch;
-using namespace druidwatch::invariants;
+using namespace druidwatch::analysis;
 using cluster::Intermittence;
 
 namespace {

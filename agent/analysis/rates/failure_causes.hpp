@@ -1,5 +1,7 @@
 #pragma once
 
+#include <set>
+
 #include "analysis/facts.hpp"
 
 // Whose fault the failures in a window are: that of the node, of a node that it needs, or of the
@@ -16,8 +18,9 @@ bool is_lost_only_here(const Facts& facts, Tier tier, const std::string& node);
 bool do_brokers_explain(const Facts& facts, const std::string& entry_point,
                         const cluster::OutcomeWindow& window);
 
-/// Whether the failures in this window of the node are probably not its own.
-bool has_other_cause(const Facts& facts, Tier tier, const std::string& node,
-                     cluster::Signal signal);
+/// Whether the failures in this window of the node are probably not its own. `just_down` has
+/// the tiers that have had an outage in the last seconds.
+bool has_other_cause(const Facts& facts, Tier tier, const std::string& node, cluster::Signal signal,
+                     const std::set<Tier>& just_down);
 
 }  // namespace druidwatch::analysis

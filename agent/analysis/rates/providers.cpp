@@ -1,28 +1,12 @@
-#include "invariants/intermittent/providers.hpp"
+#include "analysis/rates/providers.hpp"
 
 #include <algorithm>
 #include <set>
 
 #include "analysis/brokers.hpp"
-#include "analysis/paths/failure_causes.hpp"
+#include "analysis/rates/failure_causes.hpp"
 
-namespace druidwatch::invariants {
-
-bool answer_with_errors(const ProviderGroups& groups, const Facts& facts) {
-    const auto has_errors = [&](const auto& one) {
-        return one.second->last_failure().http_status != 0 &&
-               facts.now - one.second->last_failed_at().mono < 1min &&
-               one.second->rate(facts.now, cluster::OutcomeWindow::length).runs >= 3;
-    };
-    return std::ranges::any_of(groups, [&](const Providers& group) {
-        return std::ranges::any_of(group.nodes, [&](const std::string& name) {
-            const auto* node = facts.view.recent_failures.of(group.tier, name);
-            return node && std::ranges::any_of(node->windows, has_errors);
-        });
-    });
-}
-
-namespace providers {
+namespace druidwatch::analysis::providers {
 
 namespace {
 
@@ -159,6 +143,4 @@ ProviderGroups proxies(const Facts& facts, Tier tier, const std::string& node) {
 
 ProviderGroups none(const Facts&, Tier, const std::string&) { return {}; }
 
-}  // namespace providers
-
-}  // namespace druidwatch::invariants
+}  // namespace druidwatch::analysis::providers

@@ -1,15 +1,14 @@
-#include "invariants/intermittent/thresholds.hpp"
+#include "analysis/rates/thresholds.hpp"
 
 #include <algorithm>
 #include <cmath>
 
-#include "analysis/paths/failure_causes.hpp"
+#include "analysis/rates/failure_causes.hpp"
 
-namespace druidwatch::invariants {
+namespace druidwatch::analysis {
 
 namespace {
 
-using analysis::recent_span;
 using cluster::Intermittence;
 using cluster::OutcomeWindow;
 
@@ -163,4 +162,4 @@ bool still_fails_often(const OutcomeWindow& window, Monotonic since, Monotonic n
     return rate.share >= (are_rare_pauses ? 0.07 : 0.02) || recent.restarts > 0;
 }
 
-}  // namespace druidwatch::invariants
+}  // namespace druidwatch::analysis

@@ -6,7 +6,7 @@
 
 // When the failures in windows are a fault, and when that fault is over. docs/health.md has the
 // promises. A fault begins at a higher share than it ends, so that its alert fires only once.
-namespace druidwatch::invariants {
+namespace druidwatch::analysis {
 
 /// The same check of each node of a service. nullptr stands for a node without failures.
 using Windows = std::span<const cluster::OutcomeWindow* const>;
@@ -29,4 +29,4 @@ cluster::Intermittence fails_often(const cluster::OutcomeWindow& window, Monoton
 
 bool still_fails_often(const cluster::OutcomeWindow& window, Monotonic since, Monotonic now);
 
-}  // namespace druidwatch::invariants
+}  // namespace druidwatch::analysis

@@ -1,4 +1,4 @@
-// Turns the faults that follow.cpp has found into verdicts.
+// Turns the states of services and nodes into verdicts.
 
 #include <algorithm>
 #include <cmath>
@@ -6,9 +6,10 @@
 #include <fmt/format.h>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/paths/failure_causes.hpp"
+#include "analysis/rates/failure_causes.hpp"
+#include "analysis/rates/rates.hpp"
 #include "cluster/all_checks.hpp"
-#include "invariants/intermittent/faults.hpp"
+#include "invariants/intermittent/service_states.hpp"
 
 namespace druidwatch::invariants {
 
@@ -116,35 +117,6 @@ void make_symptoms_unknown(Drafts& drafts, const Invariant& cause, const std::st
     }
 }
 
-/// If a third of the requests get errors, some seconds without a success are no outage.
-bool may_be_chance(const ProviderGroups& groups, const Facts& facts) {
-    const auto is_unreliable = [&](const Providers& group) {
-        return std::ranges::any_of(group.nodes, [&](const std::string& name) {
-            return (group.is_refuted || facts.view.recent_failures.fails_often(group.tier, name)) &&
-                   facts.status_of(cluster::tier_of_process(group.tier), name).status !=
-                       Status::down;
-        });
-    };
-    return std::ranges::any_of(groups, is_unreliable) && answer_with_errors(groups, facts);
-}
-
-/// Whether a node has just ended a pause that may be a garbage collection. If the next pause comes
-/// 3 s later, the agent sees that only after one more interval and a timeout.
-bool may_pause_again(const Providers& group, const Facts& facts) {
-    constexpr milliseconds next_pause_seen_within = 10s;
-    return std::ranges::any_of(group.nodes, [&](const std::string& name) {
-        const auto* window =
-            facts.view.recent_failures.window(group.tier, name, cluster::Signal::liveness);
-        if (!window || window->last_failure().reason != Reason::timed_out ||
-            facts.now - window->last_failed_at().mono >= next_pause_seen_within)
-            return false;
-        const auto rate = window->rate(facts.now, recent_span);
-        return rate.share * recent_span <= rate.runs * longest_pause &&
-               facts.status_of(cluster::tier_of_process(group.tier), name).status ==
-                   Status::answers;
-    });
-}
-
 void lengthen_holds(Drafts& drafts, Verdict& of_outage, const Invariant& outage) {
     of_outage.hold = std::max(of_outage.hold.value_or(outage.hold), hang_hold);
     for (auto& [row, verdicts] : drafts) {
@@ -159,12 +131,12 @@ void report_service(Drafts& drafts, Verdict& verdict, const Invariant& row, cons
     const auto& services = facts.view.recent_failures.services;
     const auto found = services.find({row.id.tier, row.id.name, verdict.node});
     const auto groups = row.providers(facts, row.id.tier, verdict.node);
-    if (found != services.end() && found->second.was_firing && verdict.state == State::holds &&
-        std::ranges::any_of(groups, [&](const auto& one) { return may_pause_again(one, facts); }))
+    if (found != services.end() && found->second.outage >= cluster::Outage::proved &&
+        verdict.state == State::holds && may_pause_again(facts, groups))
         verdict = unknown("The nodes answer again after a pause, but the next pause may follow.")
                       .of(verdict.node);
     if (found == services.end() || found->second.fault == Intermittence::none) {
-        if (may_be_chance(groups, facts)) lengthen_holds(drafts, verdict, row);
+        if (may_be_chance(facts, groups)) lengthen_holds(drafts, verdict, row);
         return;
     }
     const auto fault = found->second.fault;
@@ -190,7 +162,7 @@ void report_node(Drafts& drafts, Verdict& verdict, const Invariant& row, const F
 
 }  // namespace
 
-void report_intermittent_faults(Drafts& drafts, const Facts& facts) {
+void report_service_states(Drafts& drafts, const Facts& facts) {
     if (facts.view.recent_failures.empty()) return;
     for (auto& [row, verdicts] : drafts) {
         for (auto& verdict : verdicts) {

@@ -1,11 +1,11 @@
 #pragma once
 
-#include "invariants/verdict.hpp"
+#include "analysis/facts.hpp"
 
-namespace druidwatch::invariants {
+namespace druidwatch::analysis {
 
 /// Nodes that share the requests of users. If most of these requests fail, the service is broken.
-/// A tier only names its nodes; `follow_intermittent_faults` decides.
+/// A tier only names its nodes; `rate_of_service` measures them.
 struct Providers {
     Tier tier;  ///< of the checks
     std::vector<std::string> nodes{};
@@ -16,10 +16,6 @@ struct Providers {
 
 /// One group is enough to break the service.
 using ProviderGroups = std::vector<Providers>;
-
-/// Whether the last failures of one of these nodes were several HTTP errors, with answers between
-/// them.
-bool answer_with_errors(const ProviderGroups& groups, const Facts& facts);
 
 // For `Invariant::providers`. `node` is that of the verdict.
 namespace providers {
@@ -35,4 +31,4 @@ ProviderGroups none(const Facts& facts, Tier tier, const std::string& node);
 
 }  // namespace providers
 
-}  // namespace druidwatch::invariants
+}  // namespace druidwatch::analysis

@@ -1,4 +1,4 @@
-#include "analysis/paths/failure_causes.hpp"
+#include "analysis/rates/failure_causes.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -71,16 +71,6 @@ bool is_another_away_often(const Facts& facts, Tier tier, const std::string& exc
     });
 }
 
-/// Whether a service of this tier has had an outage lately.
-bool had_outage(const Facts& facts, Tier tier) {
-    constexpr milliseconds others_recover_within = 15s;
-    return std::ranges::any_of(facts.view.recent_failures.services, [&](const auto& one) {
-        const auto& outages = one.second.outages;
-        return std::get<Tier>(one.first) == tier && outages &&
-               facts.now - outages->last_failed_at().mono < others_recover_within;
-    });
-}
-
 }  // namespace
 
 bool is_lost_only_here(const Facts& facts, Tier tier, const std::string& node) {
@@ -110,7 +100,8 @@ bool do_brokers_explain(const Facts& facts, const std::string& entry_point,
     return do_backends_explain(facts, Tier::broker, entry_point, window);
 }
 
-bool has_other_cause(const Facts& facts, Tier tier, const std::string& node, Signal signal) {
+bool has_other_cause(const Facts& facts, Tier tier, const std::string& node, Signal signal,
+                     const std::set<Tier>& just_down) {
     const auto& window = *facts.view.recent_failures.window(tier, node, signal);
     if (is_lost_only_here(facts, tier, node)) return true;
     // Even the readiness of a load balancer is answered by a node behind it.
@@ -123,12 +114,11 @@ bool has_other_cause(const Facts& facts, Tier tier, const std::string& node, Sig
             return do_brokers_explain(facts, node, window);
         case Tier::zookeeper:  // a new session needs the leader and a quorum
             return is_another_away_often(facts, tier, node);
-        case Tier::metadata:  // a standby connects again only some seconds after its primary is
-                              // back
-            return had_outage(facts, tier);
+        case Tier::metadata:  // a standby connects again some seconds after its primary is back
+            return just_down.contains(tier);
         case Tier::coordinator:
         case Tier::overlord:
-            return had_outage(facts, Tier::zookeeper) || had_outage(facts, Tier::metadata) ||
+            return just_down.contains(Tier::zookeeper) || just_down.contains(Tier::metadata) ||
                    is_another_away_often(facts, Tier::zookeeper, {});
         default:
             return false;

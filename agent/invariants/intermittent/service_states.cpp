@@ -1,0 +1,121 @@
+#include "invariants/intermittent/service_states.hpp"
+
+#include "invariants/intermittent/transitions.hpp"
+
+namespace druidwatch::invariants {
+
+using cluster::Intermittence;
+using cluster::Outage;
+
+std::vector<InvariantId> ServiceStates::step(const Drafts& drafts) && {
+    for (const auto& [row, verdicts] : drafts) {
+        if (!row->providers) continue;
+        for (const auto& verdict : verdicts) {
+            add_outage(row->id, verdict);
+            if (!recent_.empty()) step_service(*row, verdict);
+        }
+    }
+    const auto just_down = tiers_just_down();
+    for (const auto& [row, verdicts] : drafts) {
+        if (!row->reports_failure_rate) continue;
+        for (const auto& verdict : verdicts) step_node(*row, verdict.node, just_down);
+    }
+    recent_.forget_old(facts_.now);
+    return std::move(in_doubt_);
+}
+
+void ServiceStates::add_outage(InvariantId id, const Verdict& verdict) {
+    const bool is_violated = verdict.state == State::violated;
+    const cluster::RecentFailures::ServiceKey key{id.tier, id.name, verdict.node};
+    const auto known = recent_.services.find(key);
+    if (!is_violated && (known == recent_.services.end() || !known->second.outages)) return;
+    // An outage that is unknown for a moment is still one outage.
+    if (verdict.state == State::unknown) return;
+    const Failure failure{.reason = Reason::unavailable, .answer = verdict.text};
+    recent_.services[key].outages.edit().add_state({facts_.now, wall_time(facts_.view, facts_.now)},
+                                                   is_violated ? &failure : nullptr, verdict.since);
+}
+
+/// The only function that changes the state of a service.
+void ServiceStates::step_service(const Invariant& row, const Verdict& verdict) {
+    auto& service = recent_.services[{row.id.tier, row.id.name, verdict.node}];
+    const auto groups = row.providers(facts_, row.id.tier, verdict.node);
+    ServiceSigns signs{
+        .is_violated = verdict.state == State::violated,
+        .was_just_violated = service.was_down_within(next_failure_seen_within, facts_.now),
+        .is_proved = is_proved_(row.id, verdict.node),
+        .is_proved_by_symptom = is_proved_by_symptom(row, groups),
+        .does_a_role_page = does_a_role_page(row),
+        .is_symptom = symptoms_.contains(row.id)};
+    const auto before = std::exchange(service.outage, next(service.outage, signs));
+    // An outage that was proved and repaired is no part of the next fault.
+    if (before >= Outage::proved && service.outage == Outage::none) service.outages = {};
+    signs.rate = rate_of_service(facts_, groups, service.outages.get());
+    service.fault = next(service.fault, signs);
+
+    if (service.fault == Intermittence::confirmed) {
+        symptoms_.insert(row.symptoms.begin(), row.symptoms.end());
+        for (const auto& group : groups) {
+            for (const auto& name : group.nodes)
+                paged_.emplace(cluster::tier_of_process(group.tier), name);
+        }
+    } else if (signs.rate.needs_more_requests &&
+               (!signs.is_symptom || service.outage == Outage::proved)) {
+        in_doubt_.push_back(row.id);
+    }
+}
+
+void ServiceStates::step_node(const Invariant& row, const std::string& name,
+                              const std::set<Tier>& just_down) {
+    const auto tier = row.id.tier;
+    const auto found = recent_.nodes.find({tier, name});
+    if (found == recent_.nodes.end()) return;
+    auto& node = found->second;
+    // ReplicationBroken stays through short repairs, so FailsOften would only repeat it.
+    const auto is_proved = [&](InvariantId id) { return is_proved_(id, name); };
+    const auto reported = std::ranges::any_of(row.symptoms, is_proved)
+                              ? std::optional(cluster::Signal::replication)
+                              : std::nullopt;
+    const NodeSigns signs{.does_its_service_page = paged_.contains(found->first),
+                          .is_proved = is_proved(row.id),
+                          .rate = rate_of_node(facts_, tier, name, just_down, reported)};
+    const auto before = std::exchange(node.fault, next(node.fault, signs));
+    const bool has_ended = before == Intermittence::confirmed || signs.rate.is_explained;
+    if (signs.does_its_service_page || (node.fault == Intermittence::none && has_ended))
+        node.excused_until = facts_.now;
+
+    // Before an entry point is blamed, the Brokers must get as many queries.
+    const bool is_decided = signs.does_its_service_page ||
+                            (before == Intermittence::confirmed && signs.rate.stays_high);
+    if ((tier == Tier::router || tier == Tier::balancer) && !is_decided &&
+        (node.fault == Intermittence::suspected || has_unexplained_errors(facts_, tier, name)))
+        in_doubt_.push_back(rows::no_broker);
+}
+
+bool ServiceStates::is_proved_by_symptom(const Invariant& row, const ProviderGroups& groups) const {
+    return !groups.empty() && std::ranges::any_of(row.symptoms, [&](InvariantId id) {
+        return std::ranges::any_of(groups.front().nodes,
+                                   [&](const std::string& node) { return is_proved_(id, node); }) &&
+               may_page_instead(*find(id), row);
+    });
+}
+
+bool ServiceStates::does_a_role_page(const Invariant& row) const {
+    return cluster::tier_of_process(row.id.tier) == Tier::master &&
+           std::ranges::any_of(recent_.services, [](const auto& one) {
+               return cluster::tier_of_process(std::get<Tier>(one.first)) == Tier::master &&
+                      one.second.fault == Intermittence::confirmed;
+           });
+}
+
+std::set<Tier> ServiceStates::tiers_just_down() const {
+    constexpr milliseconds others_recover_within = 15s;
+    std::set<Tier> tiers;
+    for (const auto& [key, service] : recent_.services) {
+        if (service.was_down_within(others_recover_within, facts_.now))
+            tiers.insert(std::get<Tier>(key));
+    }
+    return tiers;
+}
+
+}  // namespace druidwatch::invariants
