@@ -18,7 +18,7 @@ std::string_view name_of(AlertState state) {
 }
 
 bool is_present(const Alert& alert) {
-    return alert.state != AlertState::resolved && !alert.over && !alert.unproved;
+    return alert.state != AlertState::resolved && !alert.over && alert.basis != Basis::remembered;
 }
 
 bool is_worse(const Alert& one, const Alert& other) {
@@ -35,7 +35,7 @@ bool is_watchdog(const Alert& alert) {
 }
 
 bool fires_without_proof(const Alert& alert) {
-    return alert.state == AlertState::firing && !alert.violated_now;
+    return alert.state == AlertState::firing && !alert.is_violated();
 }
 
 LabelSet labels_of(const Alert& alert, const LabelSet& own) {
@@ -51,7 +51,8 @@ LabelSet labels_of(const Alert& alert, const LabelSet& own) {
 }
 
 bool is_sent_as_firing(const Alert& alert) {
-    return alert.state == AlertState::firing && !alert.in_maintenance && !alert.unproved;
+    return alert.state == AlertState::firing && !alert.in_maintenance &&
+           alert.basis != Basis::remembered;
 }
 
 }  // namespace druidwatch::alerting

@@ -29,6 +29,18 @@ enum class AlertState { pending, firing, resolved };
 
 std::string_view name_of(AlertState state);
 
+/// Why an alert has its state now.
+enum class Basis : std::uint8_t {
+    violation,  ///< the newest verdict is violated
+    /// The violation has ended, but this agent keeps the alert for a while: `flap_damping` or
+    /// `keep_firing`.
+    kept,
+    /// It is from before a restart and was not proved since. It is not sent: the fault may have
+    /// ended while this agent did not run. Alertmanager keeps the alert for some minutes.
+    remembered,
+    none,  ///< its evidence is missing, only a peer proves it, or it has resolved
+};
+
 /// The end of a fault whose alert still fires.
 struct FaultEnd {
     WallTime since;
@@ -46,17 +58,10 @@ struct Alert {
     WallTime firing_since;        ///< since when it fires
     WallTime resolved_at;         ///< if it has resolved
     bool in_maintenance = false;  ///< shown, but not sent
-    /// False if the alert is only kept firing, or if its evidence is missing now.
-    bool violated_now = true;
+    Basis basis = Basis::violation;
     /// Its cluster was removed here. Another agent may watch the cluster now, and will tell its
     /// end.
     bool ends_elsewhere = false;
-    /// It is from before a restart and was not proved since. It is not sent: the fault may have
-    /// ended while this agent did not run. Alertmanager keeps the alert for some minutes.
-    bool unproved = false;
-    /// The violation has ended, but this agent keeps the alert for a while: `flap_damping` or
-    /// `keep_firing`.
-    bool kept = false;
     bool is_intermittent = false;  ///< see `Verdict::is_intermittent`
     /// When it happened, if the alert is about something that is over.
     std::optional<WallTime> happened_at{};
@@ -69,6 +74,7 @@ struct Alert {
     /// evidence and no nodes.
     std::optional<FaultEnd> over{};
 
+    bool is_violated() const { return basis == Basis::violation; }
     bool operator==(const Alert&) const = default;
 };
 

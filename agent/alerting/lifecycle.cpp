@@ -17,15 +17,6 @@ namespace {
 /// For how long it is remembered that a verdict was unknown. Usual holds are much shorter.
 constexpr milliseconds unknown_remembered = 24h;
 
-/// How much of the time up to now no answer has confirmed yet. While a hold runs, the next answer
-/// is due after the fast interval and the timeout, 2 s each. One answer never proves more than half
-/// a hold.
-Monotonic::duration unconfirmed_time(const AlertInput& input, Monotonic now) {
-    if (!input.last_proof || input.hold == 0ms) return {};
-    const auto proved_until = *input.last_proof + std::min<milliseconds>(4s, input.hold / 2);
-    return now - std::min(proved_until, now);
-}
-
 std::size_t hash_of(const AlertKey& key) {
     return boost::hash_value(std::tie(key.cluster, key.tier, key.name, key.node));
 }
@@ -66,7 +57,10 @@ bool Lifecycle::step(std::span<const AlertInput> inputs, Instant now) {
 }
 
 void Lifecycle::leave_out(Monotonic::duration time) {
-    for (auto& [key, entry] : entries_) entry.last_step += time;
+    for (auto& [key, entry] : entries_) {
+        entry.last_step += time;
+        entry.violated.leave_out(time);
+    }
 }
 
 bool Lifecycle::apply(const AlertInput& input, Instant now) {
@@ -78,21 +72,15 @@ bool Lifecycle::apply(const AlertInput& input, Instant now) {
     auto& entry = found->second;
     entry.evaluated = true;
     entry.alert.severity = input.severity;  // also while nothing can be proved
-    if (entry.was_violated) entry.violated_for += now.mono - entry.last_step;
+    entry.violated.pause(now.mono);
     entry.last_step = now.mono;
     entry.unseen_until.reset();
-    entry.was_violated = input.state == State::violated;
-    entry.alert.violated_now = entry.was_violated;
-    // An alert from before a short stop goes on if it still can't be evaluated after `settling`.
-    const bool goes_on = now.mono - entry.proved_at >= settling && !entry.needs_proof;
-    if (input.state == State::unknown && goes_on) entry.alert.unproved = false;
-    entry.alert.kept = input.state == State::holds && !entry.alert.unproved && entry.keep_until &&
-                       now.mono < *entry.keep_until;
-    entry.was_kept = entry.was_kept || entry.alert.kept;
+    entry.alert.basis = next_basis(entry, input.state, now.mono);
+    entry.was_kept = entry.was_kept || entry.alert.basis == Basis::kept;
     const bool proved_elsewhere = input.peers.state == State::violated && !input.peers.is_only_kept;
     entry.still_proved_by = input.state == State::holds && proved_elsewhere ? input.peers.peer : "";
     if (input.state == State::violated) return record_violation(entry, input, now);
-    if (entry.alert.kept && !entry.alert.happened_at) {
+    if (entry.alert.basis == Basis::kept && !entry.alert.happened_at) {
         const auto ago = std::chrono::duration_cast<WallTime::duration>(now.mono - entry.proved_at);
         entry.alert.happened_at = now.wall - ago;
     }
@@ -103,13 +91,23 @@ bool Lifecycle::apply(const AlertInput& input, Instant now) {
     return resolve_if_proved(entry, input, now);
 }
 
+Basis Lifecycle::next_basis(const Entry& entry, State verdict, Monotonic now) {
+    if (verdict == State::violated) return Basis::violation;
+    if (entry.alert.basis == Basis::remembered) {
+        // An alert from before a short stop goes on if it can't be evaluated after `settling`.
+        const bool goes_on = now - entry.proved_at >= settling && !entry.needs_proof;
+        return verdict == State::unknown && goes_on ? Basis::none : Basis::remembered;
+    }
+    return verdict == State::holds && now < entry.keep_until ? Basis::kept : Basis::none;
+}
+
 void Lifecycle::note_end_of_fault(Entry& entry, const AlertInput& input, Instant now) const {
     auto& alert = entry.alert;
     if (!entry.still_proved_by.empty()) return alert.over.reset();
     // After a restart, a rule that needs the past holds only because the agent has no past yet.
     const bool lacks_past =
         input.looks_back > 0ms || (alert.is_intermittent && now.mono < settled_at_);
-    if (input.state != State::holds || alert.unproved || lacks_past) return;
+    if (input.state != State::holds || alert.basis == Basis::remembered || lacks_past) return;
     const auto closes = now + (std::max(entry.keep_until.value_or(now.mono), now.mono) - now.mono);
     if (!alert.over)
         alert.over = {now.wall, closes.wall, flapping_.calm(alert.key, now.mono) > 0ms};
@@ -135,7 +133,7 @@ Lifecycle::Entry Lifecycle::begin(const AlertInput& input, Instant now) const {
     return {.alert = {.key = input.key,
                       .violated_since = since.wall,
                       .probable_cause = std::move(past_cause)},
-            .violated_for = now.mono - counted_from,
+            .violated = Hold(now.mono - counted_from),
             .last_step = now.mono,
             .cause_fired = cause_fired};
 }
@@ -171,7 +169,7 @@ void Lifecycle::update_cause(Entry& entry, const AlertInput& input) const {
         entry.cause_fired = !alert.probable_cause.empty();
     }
     if (entry.was_kept) entry.ruled_out.clear();  // the fault has ended, and is here again
-    if (!is_event && entry.violated_for >= cause_seen_within) {
+    if (!is_event && entry.violated.counted() >= cause_seen_within) {
         entry.ruled_out.insert(input.absent_causes.begin(), input.absent_causes.end());
     }
     const auto is_it = [&](invariants::InvariantId id) { return to_string(id) == input.cause; };
@@ -186,7 +184,6 @@ void Lifecycle::update_cause(Entry& entry, const AlertInput& input) const {
 
 bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant now) {
     auto& alert = entry.alert;
-    alert.unproved = false;
     entry.needs_proof = false;
     const auto over = std::exchange(alert.over, {});
     const bool is_new_fault =
@@ -201,10 +198,7 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     alert.happened_at.reset();
     if (input.looks_back > 0ms && input.since) alert.happened_at = input.since->wall;
     entry.evidence_until = input.since.value_or(now).mono + input.looks_back;
-    // A violation with another kind of proof does not confirm the earlier one.
-    if (!input.last_proof) entry.violated_for -= std::min(entry.unconfirmed, entry.violated_for);
-    entry.unconfirmed = unconfirmed_time(input, now.mono);
-    const auto proved_for = entry.violated_for - entry.unconfirmed;
+    const auto proved_for = entry.violated.run(now.mono, input.hold, input.last_proof);
     const bool is_disputed = input.peers.state == State::holds || entry.stays_disputed;
     entry.stays_disputed |= is_disputed && input.if_disputed.stays && proved_for >= input.hold;
     entry.hold = is_disputed ? std::max(input.hold, input.if_disputed.hold) : input.hold;
@@ -261,10 +255,7 @@ bool Lifecycle::resolve(Entry& entry, Instant now) {
     }
     entry.alert.state = AlertState::resolved;
     entry.alert.resolved_at = now.wall;
-    entry.alert.violated_now = false;
-    entry.alert.unproved = false;
-    entry.alert.kept = false;
-    entry.was_violated = false;
+    entry.alert.basis = Basis::none;
     entry.unseen_until.reset();
     entry.forget_at = now.mono + resolved_stays;
     return true;
@@ -308,10 +299,10 @@ std::optional<Monotonic> Lifecycle::next_deadline() const {
     const auto consider = [&](Monotonic at) { next = next ? std::min(*next, at) : at; };
     for (const auto& [key, entry] : entries_) {
         // If the hold is over, the alert waits for an answer and not for a time.
-        if (entry.is_pending() && entry.violated_for < entry.hold)
-            consider(entry.last_step + (entry.hold - entry.violated_for));
-        const bool kept =
-            entry.alert.state == AlertState::firing && !entry.was_violated && !entry.unseen_until;
+        if (entry.is_pending() && entry.violated.counted() < entry.hold)
+            consider(entry.last_step + (entry.hold - entry.violated.counted()));
+        const bool kept = entry.alert.state == AlertState::firing && !entry.alert.is_violated() &&
+                          !entry.unseen_until;
         if (kept && entry.keep_until && *entry.keep_until > entry.last_step) {
             consider(*entry.keep_until);
         }

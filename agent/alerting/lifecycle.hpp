@@ -13,6 +13,7 @@
 #include "alerting/flapping.hpp"
 #include "alerting/peer_verdicts.hpp"
 #include "alerting/remembered.hpp"
+#include "base/hold.hpp"
 #include "invariants/catalog.hpp"
 
 namespace druidwatch::alerting {
@@ -104,15 +105,15 @@ class Lifecycle {
   private:
     struct Entry {
         /// Whether its hold runs. It pauses while the evidence is missing.
-        bool is_pending() const { return alert.state == AlertState::pending && was_violated; }
+        bool is_pending() const {
+            return alert.state == AlertState::pending && alert.is_violated();
+        }
 
         Alert alert;
         milliseconds hold{0};
-        Monotonic::duration violated_for{0};
-        Monotonic::duration unconfirmed{0};  ///< the end of that time, which no answer proves yet
+        Hold violated{};
         Monotonic last_step;
-        bool evaluated = false;  ///< in the current step
-        bool was_violated = false;
+        bool evaluated = false;       ///< in the current step
         bool stays_disputed = false;  ///< see `DisputedHold::stays`
         bool was_kept = false;        ///< since the verdict was last `violated`
         Monotonic proved_at;          ///< when the verdict was last `violated`
@@ -133,6 +134,7 @@ class Lifecycle {
 
     bool apply(const AlertInput& input, Instant now);
     Entry begin(const AlertInput& input, Instant now) const;
+    static Basis next_basis(const Entry& entry, invariants::State verdict, Monotonic now);
     bool record_violation(Entry& entry, const AlertInput& input, Instant now);
     void note_end_of_fault(Entry& entry, const AlertInput& input, Instant now) const;
     void update_cause(Entry& entry, const AlertInput& input) const;

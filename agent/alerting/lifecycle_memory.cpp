@@ -22,14 +22,15 @@ Monotonic mono_of(WallTime at, Instant now) {
 std::vector<RememberedAlert> Lifecycle::remember(Instant now) const {
     std::vector<RememberedAlert> all;
     for (const auto& [key, entry] : entries_) {
-        const auto counted = std::min<Monotonic::duration>(entry.violated_for, entry.hold);
+        const auto counted = std::min<Monotonic::duration>(entry.violated.counted(), entry.hold);
         RememberedAlert remembered{
             .alert = entry.alert,
             .violated_for = std::chrono::duration_cast<milliseconds>(counted),
             .needs_proof = entry.needs_proof};
         // The wait after a restart is no reason to send the alert after the next one.
         if (const auto until = std::max(entry.keep_until, entry.evidence_until);
-            until && *until > now.mono + flapping_.calm_after_outage() && !entry.alert.unproved) {
+            until && *until > now.mono + flapping_.calm_after_outage() &&
+            entry.alert.basis != Basis::remembered) {
             remembered.keep_until = wall_of(*until, now);
         }
         for (const auto& fault : flapping_.recent_faults(key, now.mono)) {
@@ -49,15 +50,18 @@ void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now
         };
         Entry entry{.alert = alert,
                     .hold = violated_for,  // until the next verdict tells it
-                    .violated_for = violated_for,
+                    .violated = Hold(violated_for),
                     .last_step = now.mono,
                     .proved_at = now.mono,
                     .cause_fired = !alert.probable_cause.empty(),
                     .keep_until = now.mono + settling,
                     .needs_proof = needs_proof};
-        entry.alert.violated_now = false;
         // An alert that is kept for a while needs no new proof until then.
-        entry.alert.unproved = !keep_until || *keep_until <= now.wall;
+        if (!keep_until || *keep_until <= now.wall) {
+            entry.alert.basis = Basis::remembered;
+        } else if (alert.basis != Basis::kept) {
+            entry.alert.basis = Basis::none;
+        }
         if (keep_until) entry.keep_until = std::max(*entry.keep_until, capped_mono_of(*keep_until));
         if (alert.state == AlertState::resolved) {
             entry.forget_at = capped_mono_of(alert.resolved_at + resolved_stays);

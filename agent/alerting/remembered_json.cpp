@@ -47,7 +47,7 @@ Alert read_alert(const json::object& object) {
                       over->at("may_return").as_bool()};
     if (const auto* nodes = object.if_contains("nodes"))
         alert.nodes = json::value_to<std::vector<std::string>>(*nodes);
-    alert.violated_now = object.at("violated_now").as_bool();
+    alert.basis = object.at("violated_now").as_bool() ? Basis::violation : Basis::none;
     alert.is_intermittent = object.contains("is_intermittent");
     alert.summary = text(object.at("summary"));
     alert.description = text(object.at("description"));
@@ -72,7 +72,7 @@ std::string to_json(const RememberedAlert& remembered) {
                         {"violated_since", to_microseconds(alert.violated_since)},
                         {"firing_since", to_microseconds(alert.firing_since)},
                         {"resolved_at", to_microseconds(alert.resolved_at)},
-                        {"violated_now", alert.violated_now},
+                        {"violated_now", alert.is_violated()},
                         {"summary", alert.summary},
                         {"description", alert.description},
                         {"probable_cause", alert.probable_cause},

@@ -85,8 +85,8 @@ std::string_view repair_step(std::string_view runbook) {
 }
 
 bool has_diagnosis(const Alert& alert) {
-    return !alert.nodes.empty() && !alert.over && !alert.unproved && !alert.is_intermittent &&
-           alert.state != AlertState::resolved;
+    return !alert.nodes.empty() && !alert.over && alert.basis != Basis::remembered &&
+           !alert.is_intermittent && alert.state != AlertState::resolved;
 }
 
 std::string_view first_step(const Alert& alert) {

@@ -32,7 +32,7 @@ using invariants::State;
 
 /// Whether something is wrong now. An event is no fault.
 bool is_open_fault(const Alert& alert) {
-    return alert.state != AlertState::resolved && alert.violated_now &&
+    return alert.state != AlertState::resolved && alert.is_violated() &&
            alert.severity <= Severity::warning;
 }
 
@@ -83,7 +83,8 @@ bool is_critical_now(const Alert& alert) {
 /// Whether a critical alert from before a restart waits for the proof of its fault or of its end.
 bool is_critical_in_doubt(const Alert& alert) {
     return alert.severity == Severity::critical && !alert.in_maintenance &&
-           alert.state == AlertState::firing && alert.unproved && !alert.over;
+           alert.state == AlertState::firing && alert.basis == alerting::Basis::remembered &&
+           !alert.over;
 }
 
 /// How a part is evaluated.

@@ -299,7 +299,7 @@ class Story {
     /// It must also say "healthy" again, or an agent that never does would keep the first promise.
     bool is_agent_calm() const {
         const auto is_pending = [](const alerting::Alert& alert) {
-            return alert.state == alerting::AlertState::pending && alert.violated_now &&
+            return alert.state == alerting::AlertState::pending && alert.is_violated() &&
                    alert.key.tier != Tier::agent && alert.key.name != "SinglePoint";
         };
         return (says_healthy(first_) || alertmanager_.pages() || !world_.setup.can_be_healthy()) &&

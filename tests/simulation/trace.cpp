@@ -8,10 +8,8 @@ namespace druidwatch::simulation {
 namespace {
 
 std::string_view basis_of(const alerting::Alert& alert) {
-    return alert.violated_now ? "violated"
-           : alert.unproved   ? "remembered"
-           : alert.kept       ? "kept"
-                              : "unknown";
+    constexpr std::array words{"violated", "kept", "remembered", "unknown"};
+    return words.at(static_cast<std::size_t>(alert.basis));
 }
 
 std::string line_of(const alerting::Alert& alert) {

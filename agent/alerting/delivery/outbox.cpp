@@ -11,7 +11,8 @@ void Outbox::update(const std::string& cluster, std::span<const Alert> alerts,
     for (const auto& alert : alerts) {
         if (alert.ends_elsewhere) {
             erase({alert.key, alert.severity});
-        } else if (alert.state != AlertState::pending && !alert.in_maintenance && !alert.unproved) {
+        } else if (alert.state != AlertState::pending && !alert.in_maintenance &&
+                   alert.basis != Basis::remembered) {
             auto& entry = entries_[{alert.key, alert.severity}];
             entry.is_present = true;
             put(alert, entry, now);

@@ -13,7 +13,7 @@ using invariants::Severity;
 /// An alert may fire without its fault: after a restart of the agent, or while it is kept open.
 /// Such an alert must not hide a new fault.
 AlertState state_as_cause(const Alert& cause, const Alert& alert) {
-    if (cause.unproved) return AlertState::pending;
+    if (cause.basis == Basis::remembered) return AlertState::pending;
     const bool was_over = cause.over && !cause.over->may_return &&
                           cause.over->since + AlertSelector::recovery < alert.firing_since;
     return was_over ? AlertState::resolved : cause.state;
@@ -60,7 +60,8 @@ std::set<AlertKey> AlertSelector::select(std::span<const Alert> alerts, Severity
         if (!is_sent_as_firing(alert) || alert.severity > least) continue;
         auto& wait = waits_[alert.key] = before.try_emplace(alert.key, Wait{now}).first->second;
         // An alert that is only kept after its end stays a consequence.
-        if (causes.has(alert, AlertState::firing) || (alert.kept && now < wait.inhibited_until))
+        if (causes.has(alert, AlertState::firing) ||
+            (alert.basis == Basis::kept && now < wait.inhibited_until))
             wait.inhibited_until = now + recovery;
         if (now < wait.inhibited_until ||
             (now < wait.fired + cause_awaited && causes.has(alert, AlertState::pending)))

@@ -77,8 +77,8 @@ void ChatIncident::follow(std::vector<Alert> faults, Monotonic now) {
     // While a fault comes and goes, or lacks its evidence, the step stays what it was.
     std::string step;
     if (!faults.empty() && needs_repair(faults.front()))
-        step = faults.front().violated_now || is_worse_now ? first_step(faults.front())
-                                                           : news.topics.step;
+        step = faults.front().is_violated() || is_worse_now ? first_step(faults.front())
+                                                            : news.topics.step;
     if (std::exchange(next_step_, step) != step || !next_step_since_) next_step_since_ = now;
     if (is_worse_now ||
         now - *next_step_since_ >= (step.empty() ? all_clear_awaited : step_settles))

@@ -94,7 +94,7 @@ void Agent::resolve_removed_alerts(const std::vector<alerting::Alert>& alerts) {
         if (alert.state == alerting::AlertState::pending) continue;
         if (alert.state == alerting::AlertState::firing) alert.resolved_at = loop_.now().wall;
         alert.state = alerting::AlertState::resolved;
-        alert.violated_now = false;
+        if (alert.is_violated()) alert.basis = alerting::Basis::none;
         alert.ends_elsewhere = true;  // the cluster may have moved to other agents
         alerts_of_removed_clusters_.push_back(std::move(alert));
     }

@@ -85,8 +85,9 @@ void maintenance(const Scrape& scrape, Samples& samples) {
 void kept(const Scrape& scrape, Samples& samples) {
     for (const alerting::Alert& alert : scrape.snapshot.alerts()) {
         if (alert.key.cluster.empty() || alert.ends_elsewhere) continue;
-        samples.add({alert.key.cluster, alert.key.name, alert.key.node, name_of(alert.key.tier)},
-                    alert.state == AlertState::firing && alert.kept ? 1 : 0);
+        samples.add(
+            {alert.key.cluster, alert.key.name, alert.key.node, name_of(alert.key.tier)},
+            alert.state == AlertState::firing && alert.basis == alerting::Basis::kept ? 1 : 0);
     }
 }
 

@@ -155,7 +155,7 @@ json::array refused_questions_json(const watch::Snapshot& snapshot,
 std::set<alerting::AlertKey> kept_alerts(const watch::ClusterSnapshot& cluster) {
     std::set<alerting::AlertKey> kept;
     for (const auto& alert : cluster.alerts) {
-        if (alert.kept) kept.insert(alert.key);
+        if (alert.basis == alerting::Basis::kept) kept.insert(alert.key);
     }
     return kept;
 }

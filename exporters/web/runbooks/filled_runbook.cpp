@@ -19,9 +19,8 @@ constexpr std::size_t most_nodes_of_a_kind = 9;
 
 bool has_fresh_evidence(const Occasion& occasion) {
     const auto* alert = occasion.alert;
-    return alert && alert->state == alerting::AlertState::firing && alert->violated_now &&
-           !alert->over && !alert->unproved &&
-           occasion.now - occasion.snapshot.taken.mono <= oldest_evidence;
+    return alert && alert->state == alerting::AlertState::firing && alert->is_violated() &&
+           !alert->over && occasion.now - occasion.snapshot.taken.mono <= oldest_evidence;
 }
 
 /// What a block of commands does to the nodes that it names.

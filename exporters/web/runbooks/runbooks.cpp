@@ -131,7 +131,7 @@ const alerting::Alert* open_alert_of(const watch::ClusterSnapshot& cluster,
                           (tier.empty() || tier == name_of(key.tier)) &&
                           (node.empty() || node == key.node) &&
                           invariants::runbook_of({key.tier, key.name}) == runbook;
-        if (fits && (!found || (alert.violated_now && !found->violated_now))) found = &alert;
+        if (fits && (!found || (alert.is_violated() && !found->is_violated()))) found = &alert;
     }
     return found;
 }

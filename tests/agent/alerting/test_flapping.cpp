@@ -94,11 +94,11 @@ TEST_CASE("an alert is kept while all is well and it still fires") {
     flapper.comes_and_goes(0s);
     flapper.comes_and_goes(1min);
     flapper.is(State::violated, 2min);
-    CHECK(!flapper.liveness.alerts().at(0).kept);
+    CHECK(flapper.liveness.alerts().at(0).basis != Basis::kept);
     flapper.is(State::holds, 2min + 5s);
-    CHECK(flapper.liveness.alerts().at(0).kept);
+    CHECK(flapper.liveness.alerts().at(0).basis == Basis::kept);
     flapper.is(State::holds, 4min + 1s);
-    CHECK(!flapper.liveness.alerts().at(0).kept);
+    CHECK(flapper.liveness.alerts().at(0).basis != Basis::kept);
 }
 
 }  // namespace test_flapping

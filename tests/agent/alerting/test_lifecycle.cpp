@@ -198,7 +198,7 @@ TEST_CASE("a firing alert stays while its evidence is missing") {
     watched.is(State::violated, 10s);
     CHECK(!watched.is(State::unknown, 20s));
     CHECK(watched.alert() == AlertState::firing);
-    CHECK(!watched.lifecycle.alerts().front().violated_now);
+    CHECK(!watched.lifecycle.alerts().front().is_violated());
     CHECK(watched.is(State::holds, 30s));
     CHECK(watched.alert() == AlertState::resolved);
 }

@@ -136,7 +136,7 @@ TEST_CASE("DutiesStale stays after a restart until the agent can see stale dutie
     agent.restarts(10s);
     CHECK(!agent.sees(State::holds, 10min));
     CHECK(agent.alert() == AlertState::firing);
-    CHECK(!agent.only().unproved);
+    CHECK(agent.only().basis != Basis::remembered);
     CHECK(agent.sees(State::holds, 15min));
 }
 
@@ -185,16 +185,16 @@ TEST_CASE("after a restart, an alert needs a new proof, or a minute in which it 
     agent.sees(State::violated, 0s);
     agent.sees(State::violated, 10s);
     agent.restarts(20s);
-    CHECK(agent.only().unproved);
+    CHECK(agent.only().basis == Basis::remembered);
     agent.sees(State::holds, 21s);
-    CHECK(agent.only().unproved);
+    CHECK(agent.only().basis == Basis::remembered);
     auto proved = agent;
     proved.sees(State::violated, 22s);
-    CHECK(!proved.only().unproved);
+    CHECK(proved.only().basis != Basis::remembered);
     agent.sees(State::unknown, 22s);
-    CHECK(agent.only().unproved);
+    CHECK(agent.only().basis == Basis::remembered);
     agent.sees(State::unknown, 20s + settled);
-    CHECK(!agent.only().unproved);
+    CHECK(agent.only().basis != Basis::remembered);
 }
 
 TEST_CASE("after a long stop, an alert is not sent without new proof") {
@@ -202,7 +202,7 @@ TEST_CASE("after a long stop, an alert is not sent without new proof") {
         auto input = node_down();
         input.state = state;
         liveness.step(std::array{input}, Instant{} + at);
-        return liveness.alerts().at(0).unproved;
+        return liveness.alerts().at(0).basis == Basis::remembered;
     };
     Lifecycle liveness;
     liveness.restore(

@@ -18,7 +18,7 @@ RememberedAlert sample(AlertState state) {
     alert.violated_since = at;
     alert.firing_since = at + 10s;
     alert.resolved_at = at + 1min;
-    alert.violated_now = false;
+    alert.basis = Basis::none;
     alert.happened_at = at - 1min;
     alert.summary = "A node is down.";
     alert.description = "m1:8081 is \"down\".";

@@ -195,7 +195,7 @@ TEST_CASE("if the description of a cluster changes, its alerts stay, with their 
     for (const auto& alert : alerts) {
         CHECK(alert.state == alerting::AlertState::firing);
         CHECK(alert.violated_since <= since);
-        CHECK(alert.violated_now);
+        CHECK(alert.is_violated());
     }
 }
 

@@ -42,7 +42,7 @@ Alert alert(Tier tier, const std::string& name, seconds age,
 
 TEST_CASE("health follows the fault, and not its alert") {
     auto kept = alert(Tier::overlord, "MultipleLeaders", 1min);
-    kept.violated_now = false;
+    kept.basis = alerting::Basis::none;
     CHECK(health(healthy(), {kept}).is_healthy == false);
     kept.over.emplace();
     CHECK(health(healthy(), {kept}).sentence == health(healthy()).sentence);
@@ -137,7 +137,7 @@ TEST_CASE("the sentence names the cause, and its consequence only if that lasts 
 
 TEST_CASE("a critical alert counts until it resolves, unless it is in maintenance") {
     auto kept = alert(Tier::overlord, "MultipleLeaders", 14s);
-    kept.violated_now = false;
+    kept.basis = alerting::Basis::none;
     CHECK(health(healthy(), {kept}).is_healthy == false);
     CHECK(!health(healthy(), {kept}).sentence.contains("healthy"));
     kept.in_maintenance = true;

@@ -156,7 +156,9 @@ TEST_CASE(
                                             std::tuple{"b2:8082", false, AlertState::firing},
                                             std::tuple{"b3:8082", false, AlertState::resolved}}) {
         snapshot.other_alerts.push_back(
-            {.key = {"production", Tier::broker, "NodeDown", node}, .state = state, .kept = kept});
+            {.key = {"production", Tier::broker, "NodeDown", node},
+             .state = state,
+             .basis = kept ? alerting::Basis::kept : alerting::Basis::violation});
     }
     // If a cluster was removed and is watched again, its alerts are there twice.
     snapshot.other_alerts.push_back({.key = {"production", Tier::broker, "NodeDown", "b1:8082"},

@@ -17,7 +17,7 @@ void Chat::take(std::string_view body, Time now) {
 
 void Chat::step(const watch::ClusterSnapshot* seen, Time now) {
     const auto pages = [](const alerting::Alert& alert) {
-        return is_sent_as_firing(alert) && alert.violated_now &&
+        return is_sent_as_firing(alert) && alert.is_violated() &&
                alert.severity == invariants::Severity::critical;
     };
     if (!seen || std::ranges::count(seen->recorded_states(), history::PartState::broken) == 0)

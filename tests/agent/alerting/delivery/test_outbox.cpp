@@ -513,10 +513,10 @@ TEST_CASE("an alert starts for Alertmanager when its outbox first has it as firi
 TEST_CASE("an alert from before a restart is not sent before it is proved again") {
     Scene scene;
     auto alert = firing("NoLeader");
-    alert.unproved = true;
+    alert.basis = Basis::remembered;
     scene.update({alert});
     CHECK(scene.sent().empty());
-    alert.unproved = false;
+    alert.basis = Basis::violation;
     scene.update({alert});
     CHECK(scene.sent() == Names{"firing NoLeader"});
 }

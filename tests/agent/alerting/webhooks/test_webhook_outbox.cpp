@@ -59,7 +59,7 @@ TEST_CASE_METHOD(Outage, "a webhook gets the cause once, and its end") {
 
 TEST_CASE_METHOD(Outage, "a cause that pages nobody hides no critical alert") {
     SECTION("it never fires") { cause.state = AlertState::pending; }
-    SECTION("it is from before a restart") { cause.unproved = true; }
+    SECTION("it is from before a restart") { cause.basis = Basis::remembered; }
     SECTION("it is in maintenance") { cause.in_maintenance = true; }
     SECTION("it is below the least severity") { cause.severity = Severity::info; }
     CHECK(during(1min) == "+NoLeader;");

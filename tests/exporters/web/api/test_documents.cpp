@@ -123,7 +123,7 @@ TEST_CASE("the document lists the alerts that this agent sends as firing") {
         {.key = {"a", Tier::broker, "NodeDown", "b1:8082"},
          .state = AlertState::firing,
          .in_maintenance = true},
-        {.state = AlertState::firing, .unproved = true},
+        {.state = AlertState::firing, .basis = alerting::Basis::remembered},
         {.state = AlertState::pending},
         {.state = AlertState::resolved}};
     const auto sends = [&] { return json::parse(clusters_document(snapshot)).at("sends"); };

@@ -65,8 +65,8 @@ TEST_CASE("without fresh evidence, a command that stops a node names none") {
     auto served = with_false_leader();
     const auto reason = GENERATE(range(0, 7));
     served.change_alerts([&](Alert& alert) {
-        if (reason == 0) alert.violated_now = false;
-        if (reason == 1) alert.unproved = true;
+        if (reason == 0) alert.basis = alerting::Basis::none;
+        if (reason == 1) alert.basis = alerting::Basis::remembered;
         if (reason == 2) alert.over = alerting::FaultEnd{};
         if (reason == 3) alert.state = alerting::AlertState::pending;
         if (reason == 4) alert.state = alerting::AlertState::resolved;
@@ -157,7 +157,7 @@ TEST_CASE("a notification has the runbook's first step, and a link that fills it
     const auto runbook = Served("healthy").text("master/NodeDown");
     const auto repair = runbook.substr(runbook.rfind(". **", runbook.find("systemctl start")));
     CHECK(repair.starts_with(fmt::format(". **{}**", first_step(alert))));
-    alert.unproved = true;
+    alert.basis = alerting::Basis::remembered;
     CHECK_THAT(runbook, Contains(fmt::format("\n1. **{}**", first_step(alert))));
     CHECK(annotations_of(alert, {"w", "http://w", "http://w/runbooks"}).at("runbook_url") ==
           "http://w/runbooks/master/NodeDown?cluster=a%20b&tier=master&node=m1%3A8081");
