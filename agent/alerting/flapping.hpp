@@ -29,10 +29,10 @@ class Flapping {
     /// How long nothing must be wrong before this alert may resolve; zero if it does not flap.
     milliseconds calm(const AlertKey& key, Monotonic now) const;
 
-    /// One good answer is no repair. So the alert of an outage stays for this time, even after its
-    /// first fault. If the outage goes on, its window soon proves that.
-    static constexpr milliseconds after_outage = 5s;
-    milliseconds calm_after_outage() const { return std::min(after_outage, damping_.calm); }
+    /// How long the alert of an outage stays, even after its first fault.
+    milliseconds calm_after_outage() const {
+        return std::min(invariants::after_outage, damping_.calm);
+    }
 
     /// The sentence for the description: "This happened 4 times within 15 min, so the alert stays
     /// until all was well for 5 min." Empty if the alert does not flap.

@@ -187,7 +187,7 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     entry.needs_proof = false;
     const auto over = std::exchange(alert.over, {});
     const bool is_new_fault =
-        over && !over->may_return && now.mono - entry.proved_at > Flapping::after_outage;
+        over && !over->may_return && now.mono - entry.proved_at > invariants::after_outage;
     if (is_new_fault) alert.violated_since = now.wall;
     if (input.is_event && input.since) alert.violated_since = input.since->wall;
     alert.summary = input.summary;
@@ -235,11 +235,6 @@ bool Lifecycle::fires(std::string_view cluster, std::string_view cause) const {
         return key.cluster == cluster && entry.alert.state == AlertState::firing &&
                invariants::to_string({key.tier, key.name}) == cause;
     });
-}
-
-bool Lifecycle::fires(const AlertKey& key) const {
-    const auto found = entries_.find(key);
-    return found != entries_.end() && found->second.alert.state == AlertState::firing;
 }
 
 bool Lifecycle::resolve_if_due(Entry& entry, Instant now) {

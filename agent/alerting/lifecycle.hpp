@@ -83,8 +83,6 @@ class Lifecycle {
     /// nothing proves it now.
     std::vector<Alert> alerts() const;
 
-    bool fires(const AlertKey& key) const;
-
     /// The alerts whose hold runs now.
     std::vector<AlertKey> pending() const;
 

@@ -43,7 +43,6 @@ using namespace rows;
 constexpr InvariantId out_of_sync{Tier::zookeeper, "LearnersOutOfSync"};
 constexpr InvariantId store_lost{Tier::metadata, "ManagerStoreLost"};
 constexpr InvariantId database_down{Tier::metadata, "NodeDown"};
-constexpr InvariantId replication_broken{Tier::metadata, "ReplicationBroken"};
 constexpr InvariantId lag_severe{Tier::metadata, "ReplicationLagSevere"};
 constexpr InvariantId endpoint_not_primary{Tier::metadata, "EndpointNotPrimary"};
 constexpr InvariantId commits_stalled{Tier::metadata, "CommitsStalled"};
@@ -471,7 +470,8 @@ std::vector<Invariant> of_metadata() {
          .rule = rule<metadata::endpoint_not_primary>,
          .providers = providers::none,
          .if_intermittent = {"Druid's database address fails most of the time.",
-                             "has a database address that fails most of the time"}},
+                             "has a database address that fails most of the time"},
+         .pages_instead_of = no_primary},
         {.id = {Tier::metadata, "DruidOnStandby"},
          .severity = critical,
          .hold = 30s,
@@ -672,7 +672,8 @@ std::vector<Invariant> of_role() {
          .because_of = {quorum_lost, no_master},
          .summary = fmt::format("The leading {} does not answer.", named),
          .phrase = fmt::format("has a leading {} that does not answer", named),
-         .rule = rule<role::leader_unhealthy, Which>},
+         .rule = rule<role::leader_unhealthy, Which>,
+         .pages_instead_of = no_leader},
         {.id = not_initialized,
          .severity = critical,
          .hold = 35s,
@@ -681,7 +682,8 @@ std::vector<Invariant> of_role() {
          .because_of = {no_primary, leader_without_database},
          .summary = fmt::format("The leading {} does not do its work.", named),
          .phrase = fmt::format("has a leading {} that does not work", named),
-         .rule = rule<role::leader_not_initialized, Which>},
+         .rule = rule<role::leader_not_initialized, Which>,
+         .pages_instead_of = no_leader},
         {.id = {tier, "LeadersDisagree"},
          .severity = warning,
          .hold = 30s,

@@ -33,6 +33,7 @@ namespace rows {
 inline constexpr InvariantId out_of_reach{Tier::cluster, "Unreachable"};
 inline constexpr InvariantId quorum_lost{Tier::zookeeper, "QuorumLost"};
 inline constexpr InvariantId no_primary{Tier::metadata, "NoPrimary"};
+inline constexpr InvariantId replication_broken{Tier::metadata, "ReplicationBroken"};
 inline constexpr InvariantId leader_without_database{Tier::metadata, "LeaderWithoutDatabase"};
 inline constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
 inline constexpr InvariantId other_stream_stopped{Tier::overlord, "IngestionStopped"};
@@ -125,6 +126,9 @@ struct Invariant {
     bool reports_failure_rate = false;
     /// The rows that single failures of such a fault violate.
     std::vector<InvariantId> symptoms{};
+    /// The outage for which this row pages, if the requests to the service fail in a row. An
+    /// example is LeaderNotInitialized beside NoLeader.
+    std::optional<InvariantId> pages_instead_of{};
 };
 
 /// All invariants, each once. Tiers that others depend on come first.

@@ -15,6 +15,10 @@ using namespace analysis;  // the rules are written in the terms of that layer
 /// The hold of an outage if its nodes hang.
 inline constexpr milliseconds hang_hold = longest_pause;
 
+/// One good answer is no repair. So an outage stays proved for this time, and its alert stays. If
+/// the outage goes on, its window soon proves that.
+inline constexpr milliseconds after_outage = 5s;
+
 /// How long an alert tells of something that happened once, such as a failover.
 inline constexpr milliseconds event_lasts{15min};
 

@@ -68,6 +68,8 @@ cluster::Effects ClusterState::take(const PeerUpdate& update, Instant at) {
 
 cluster::Effects ClusterState::take(const Pause& pause, Instant) {
     lifecycle_.leave_out(pause.length);
+    for (auto& [key, violation] : view_.recent_failures.violations)
+        violation.hold.leave_out(pause.length);
     return {};
 }
 
@@ -92,13 +94,10 @@ bool ClusterState::evaluate(Instant now) {
     view_.lost_hosts = analysis::lost_hosts(facts);
     if (view_.metadata) invariants::metadata::note_end_of_outage(*view_.metadata, facts);
     auto drafts = invariants::apply_rules(facts);
-    const auto is_firing = [&](invariants::InvariantId id, const std::string& node) {
-        return lifecycle_.fires({view_.name, id.tier, std::string(id.name), node});
-    };
-    for (const auto id :
-         invariants::ServiceStates(view_.recent_failures, facts, is_firing).step(drafts))
+    for (const auto id : invariants::ServiceStates(view_.recent_failures, facts).step(drafts))
         fast_polling_.note_doubt(id, now.mono);
     evaluated_ = apply_stages(std::move(drafts), facts);
+    count_holds(view_.recent_failures, evaluated_, now.mono);
     auto inputs =
         alerting::make_alert_inputs(view_.name, evaluated_.rows(), overrides_, &lifecycle_);
     const auto is_turned_off = [&](invariants::InvariantId id, const std::string& node) {
@@ -123,23 +122,15 @@ void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered
         const auto* row = invariants::find({key.tier, key.name});
         if (!row) continue;
         if (row->id == invariants::rows::no_workers && view_.druid) view_.druid->had_workers = true;
-        if (row->id == invariants::rows::lost_supervisor &&
-            one.alert.state == alerting::AlertState::firing && view_.druid)
+        if (one.alert.state != alerting::AlertState::firing) continue;
+        if (row->id == invariants::rows::lost_supervisor && view_.druid)
             view_.druid->ingestion.edit().remember_loss(
                 key.node, now + (one.alert.violated_since - now.wall));
-        if (row->id == invariants::rows::not_published &&
-            one.alert.state == alerting::AlertState::firing && view_.druid)
+        if (row->id == invariants::rows::not_published && view_.druid)
             view_.druid->ingestion.edit().remember_failed_publishing(key.node, now.mono);
-        // Only a node with a window gets the verdict that can end this alert.
-        if (row->reports_failure_rate && one.alert.state == alerting::AlertState::firing) {
-            const Failure unknown{.reason = Reason::unavailable,
-                                  .attempted = "before the agent's start"};
-            view_.recent_failures
-                .window_for_result(key.tier, key.node, cluster::Signal::none, true)
-                ->add_state(now, &unknown);
-        }
-        if (!row->of_a_host || one.alert.state != alerting::AlertState::firing) continue;
-        view_.lost_hosts.try_emplace(view_.host_of(key.node));
+        if (row->of_a_host) view_.lost_hosts.try_emplace(view_.host_of(key.node));
+        restore_proof(view_.recent_failures, *row, key.node,
+                      now.mono + alerting::Lifecycle::settling);
     }
     lifecycle_.restore(remembered, now);
 }

@@ -11,6 +11,11 @@ const OutcomeWindow& NodeFailures::clearest_window(Monotonic now) const {
     return *std::ranges::max_element(windows, {}, failures)->second;
 }
 
+bool RecentFailures::is_proved(const ServiceKey& key) const {
+    const auto found = violations.find(key);
+    return found != violations.end() && found->second.proved_until;
+}
+
 const NodeFailures* RecentFailures::of(Tier tier, const std::string& node) const {
     if (nodes.empty()) return nullptr;  // saves a copy of the name for each answer
     const auto found = nodes.find({tier_of_process(tier), node});

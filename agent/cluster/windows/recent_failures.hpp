@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/copy_on_write.hpp"
+#include "base/hold.hpp"
 #include "cluster/check.hpp"
 #include "cluster/windows/outcome_window.hpp"
 
@@ -51,6 +52,13 @@ struct ServiceFailures {
     }
 };
 
+/// A verdict that has not held since it was violated or unknown: see `invariants::count_holds`.
+struct Violation {
+    Hold hold{};
+    /// Set once the hold is over. Until then, a verdict that holds does not end the violation.
+    std::optional<Monotonic> proved_until{};
+};
+
 /// What has failed in a cluster in the last minutes. Answers fill the windows, and
 /// `invariants::ServiceStates` concludes the rest. A replay does the same, so a
 /// recording need not contain any of this.
@@ -61,6 +69,10 @@ struct RecentFailures {
 
     std::map<NodeKey, NodeFailures> nodes;
     std::map<ServiceKey, ServiceFailures> services;
+    std::map<ServiceKey, Violation> violations;
+
+    /// Whether this row was violated for the hold of the catalog, whatever the operator's hold is.
+    bool is_proved(const ServiceKey& key) const;
 
     bool empty() const { return nodes.empty() && services.empty(); }
 

@@ -7,6 +7,47 @@ namespace druidwatch::invariants {
 using cluster::Intermittence;
 using cluster::Outage;
 
+namespace {
+
+bool is_read_by_states(const Invariant& row) {
+    return row.providers || row.reports_failure_rate || row.pages_instead_of ||
+           row.id == rows::replication_broken;
+}
+
+}  // namespace
+
+void count_holds(cluster::RecentFailures& recent, const Evaluation& evaluated, Monotonic now) {
+    auto before = std::exchange(recent.violations, {});
+    for (const auto& [row, verdicts] : evaluated) {
+        if (!is_read_by_states(*row)) continue;
+        for (const auto& verdict : verdicts) {
+            const bool holds = verdict.state == State::holds || verdict.ends_alert;
+            if (holds && before.empty()) continue;
+            const cluster::RecentFailures::ServiceKey key{row->id.tier, row->id.name, verdict.node};
+            const bool is_violated = verdict.state == State::violated;
+            const auto since = is_violated && verdict.since ? verdict.since->mono : now;
+            const auto known = before.extract(key);
+            auto violation = known ? known.mapped() : cluster::Violation{Hold(now - since)};
+            if (holds && violation.proved_until <= now) continue;
+            violation.hold.pause(now);
+            const auto length = verdict.hold.value_or(row->hold);
+            if (is_violated && (violation.hold.run(now, length, verdict.last_proof) >= length ||
+                                violation.proved_until))
+                violation.proved_until = now + (row->providers ? after_outage : row->keep_firing);
+            recent.violations.emplace(key, violation);
+        }
+    }
+    // After a restart, a node may not be discovered yet.
+    std::erase_if(before, [&](const auto& one) { return one.second.proved_until <= now; });
+    recent.violations.merge(before);
+}
+
+void restore_proof(cluster::RecentFailures& recent, const Invariant& row, const std::string& node,
+                   Monotonic until) {
+    if (is_read_by_states(row))
+        recent.violations[{row.id.tier, row.id.name, node}].proved_until = until;
+}
+
 std::vector<InvariantId> ServiceStates::step(const Drafts& drafts) && {
     for (const auto& [row, verdicts] : drafts) {
         if (!row->providers) continue;
@@ -43,7 +84,7 @@ void ServiceStates::step_service(const Invariant& row, const Verdict& verdict) {
     ServiceSigns signs{
         .is_violated = verdict.state == State::violated,
         .was_just_violated = service.was_down_within(next_failure_seen_within, facts_.now),
-        .is_proved = is_proved_(row.id, verdict.node),
+        .is_proved = is_proved(row.id, verdict.node),
         .is_proved_by_symptom = is_proved_by_symptom(row, groups),
         .does_a_role_page = does_a_role_page(row),
         .is_symptom = symptoms_.contains(row.id)};
@@ -72,12 +113,11 @@ void ServiceStates::step_node(const Invariant& row, const std::string& name,
     if (found == recent_.nodes.end()) return;
     auto& node = found->second;
     // ReplicationBroken stays through short repairs, so FailsOften would only repeat it.
-    const auto is_proved = [&](InvariantId id) { return is_proved_(id, name); };
-    const auto reported = std::ranges::any_of(row.symptoms, is_proved)
+    const auto reported = is_proved(rows::replication_broken, name)
                               ? std::optional(cluster::Signal::replication)
                               : std::nullopt;
     const NodeSigns signs{.does_its_service_page = paged_.contains(found->first),
-                          .is_proved = is_proved(row.id),
+                          .is_proved = is_proved(row.id, name),
                           .rate = rate_of_node(facts_, tier, name, just_down, reported)};
     const auto before = std::exchange(node.fault, next(node.fault, signs));
     const bool has_ended = before == Intermittence::confirmed || signs.rate.is_explained;
@@ -95,8 +135,8 @@ void ServiceStates::step_node(const Invariant& row, const std::string& name,
 bool ServiceStates::is_proved_by_symptom(const Invariant& row, const ProviderGroups& groups) const {
     return !groups.empty() && std::ranges::any_of(row.symptoms, [&](InvariantId id) {
         return std::ranges::any_of(groups.front().nodes,
-                                   [&](const std::string& node) { return is_proved_(id, node); }) &&
-               may_page_instead(*find(id), row);
+                                   [&](const std::string& node) { return is_proved(id, node); }) &&
+               find(id)->pages_instead_of == row.id;
     });
 }
 

@@ -105,7 +105,7 @@ void make_symptoms_unknown(Drafts& drafts, const Invariant& cause, const std::st
     for (auto& [row, verdicts] : drafts) {
         if (std::ranges::count(cause.symptoms, row->id) == 0) continue;
         // If the fault becomes total before it is confirmed, its page must not come late.
-        if (fault == Intermittence::suspected && may_page_instead(*row, cause)) continue;
+        if (fault == Intermittence::suspected && row->pages_instead_of == cause.id) continue;
         for (auto& verdict : verdicts) {
             if (stands_alone(verdict, *row, cause, node, fault, facts)) continue;
             verdict = unknown(fmt::format("This can't be checked while requests{} fail again and "
@@ -117,36 +117,40 @@ void make_symptoms_unknown(Drafts& drafts, const Invariant& cause, const std::st
     }
 }
 
-void lengthen_holds(Drafts& drafts, Verdict& of_outage, const Invariant& outage) {
-    of_outage.hold = std::max(of_outage.hold.value_or(outage.hold), hang_hold);
-    for (auto& [row, verdicts] : drafts) {
-        if (!may_page_instead(*row, outage)) continue;
-        // A short session timeout gives these rows less than their usual hold.
-        for (auto& verdict : verdicts)
-            verdict.hold = std::max(verdict.hold.value_or(row->hold), row->hold);
-    }
+/// Whether the violation of this service is too short to tell it from errors at random.
+bool needs_longer_proof(const Invariant& outage, const std::string& node, const Facts& facts) {
+    const auto& services = facts.view.recent_failures.services;
+    const auto found = services.find({outage.id.tier, outage.id.name, node});
+    return (found == services.end() || found->second.fault == Intermittence::none) &&
+           may_be_chance(facts, outage.providers(facts, outage.id.tier, node));
 }
 
 void report_service(Drafts& drafts, Verdict& verdict, const Invariant& row, const Facts& facts) {
+    if (needs_longer_proof(row, verdict.node, facts))
+        verdict.hold = std::max(verdict.hold.value_or(row.hold), hang_hold);
     const auto& services = facts.view.recent_failures.services;
     const auto found = services.find({row.id.tier, row.id.name, verdict.node});
+    if (found == services.end()) return;
+    const auto& [outages, outage, fault] = found->second;
     const auto groups = row.providers(facts, row.id.tier, verdict.node);
-    if (found != services.end() && found->second.outage >= cluster::Outage::proved &&
-        verdict.state == State::holds && may_pause_again(facts, groups))
+    if (outage >= cluster::Outage::proved && verdict.state == State::holds &&
+        may_pause_again(facts, groups))
         verdict = unknown("The nodes answer again after a pause, but the next pause may follow.")
                       .of(verdict.node);
-    if (found == services.end() || found->second.fault == Intermittence::none) {
-        if (may_be_chance(facts, groups)) lengthen_holds(drafts, verdict, row);
-        return;
-    }
-    const auto fault = found->second.fault;
-    const auto* outages = found->second.outages.get();
     const bool is_total = verdict.state == State::violated && outages && outages->fails_steadily();
     if (fault == Intermittence::confirmed && !is_total)
-        verdict = violation_of_service(groups, outages, facts)
+        verdict = violation_of_service(groups, outages.get(), facts)
                       .after(row.shortest_hold.value_or(row.hold))
                       .of(verdict.node);
-    make_symptoms_unknown(drafts, row, verdict.node, fault, facts);
+    if (fault != Intermittence::none)
+        make_symptoms_unknown(drafts, row, verdict.node, fault, facts);
+}
+
+/// A short session timeout gives such a row less than its usual hold.
+void report_row_that_pages_instead(Verdict& verdict, const Invariant& row, const Facts& facts) {
+    if (verdict.hold && verdict.hold < row.hold &&
+        needs_longer_proof(*find(*row.pages_instead_of), {}, facts))
+        verdict.hold = row.hold;
 }
 
 void report_node(Drafts& drafts, Verdict& verdict, const Invariant& row, const Facts& facts) {
@@ -166,6 +170,7 @@ void report_service_states(Drafts& drafts, const Facts& facts) {
     if (facts.view.recent_failures.empty()) return;
     for (auto& [row, verdicts] : drafts) {
         for (auto& verdict : verdicts) {
+            if (row->pages_instead_of) report_row_that_pages_instead(verdict, *row, facts);
             if (row->providers) report_service(drafts, verdict, *row, facts);
             if (row->reports_failure_rate) report_node(drafts, verdict, *row, facts);
         }
@@ -175,6 +180,11 @@ void report_service_states(Drafts& drafts, const Facts& facts) {
 Verdicts nodes_with_failures(const Facts& facts, Tier tier) {
     const auto& recent = facts.view.recent_failures;
     Verdicts all;
+    for (const auto& [key, violation] : recent.violations) {
+        const auto& [its_tier, row, node] = key;
+        if (its_tier == tier && row == "FailsOften" && !recent.of(tier, node))
+            all.push_back(holds().of(node));
+    }
     if (recent.empty()) return all;
     for_each_node(facts.view, [&](const auto& node) {
         if (recent.of(tier, node.node)) all.push_back(holds().of(node.node));
