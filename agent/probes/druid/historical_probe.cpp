@@ -47,6 +47,7 @@ net::Task<void> HistoricalProbe::ask_what_is_due(Round& round) {
         poller_->ask_again_within(sender_.first_tick());
     if (node && is_storage_due(*node)) {
         co_await run(checks::historical_storage, round);
+        if (const auto& plan = dependencies().samples) plan->note_change();
         node = ready();
     }
     // In a rolling upgrade, the Brokers' version does not rule out virtual storage here.

@@ -390,9 +390,11 @@ HttpAnswer answer_of_druid(World& world, const Server& server, Request& request)
         if (auto odd = odd_answer_to(world, request)) return odd;
     }
     if (request.path == "/status")
-        return http(
-            200, fmt::format(R"({{"version":"{}.0.0"}})",
-                             world.setup.virtual_storage == VirtualStorage::impossible ? 33 : 37));
+        return http(200, fmt::format(R"({{"version":"{}.0.0"}})",
+                                     world.setup.virtual_storage == VirtualStorage::impossible ||
+                                             world.setup.has_old_brokers
+                                         ? 33
+                                         : 37));
     if (request.path == "/status/health") return http(200, "true");
     if (request.path == "/status/properties")
         return world.agent.may_read_config ? http(200, properties_of(world, server)) : http(403);

@@ -83,6 +83,8 @@ struct Setup {
     bool is_on_kubernetes = false;
     bool has_management_proxy = true;  ///< in the Routers
     VirtualStorage virtual_storage = VirtualStorage::impossible;
+    bool has_old_brokers =
+        false;                  ///< as in a rolling upgrade, their version rules that storage out
     std::string odd_request{};  ///< the id of a check
     OddAnswer odd_answer = OddAnswer::error;
     bool has_sidecars = false;  ///< the processes of Druid advertise other ports, as Druid 39 can

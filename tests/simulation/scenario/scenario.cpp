@@ -88,6 +88,7 @@ std::vector<Key> keys_of(Scenario& scenario) {
                              key("cluster management_proxy", setup.has_management_proxy, yes_no),
                              key("cluster merge_key", setup.allows_merge_key, yes_no),
                              key("cluster virtual_storage", setup.virtual_storage, storage_words),
+                             key("cluster old_brokers", setup.has_old_brokers, yes_no),
                              key("cluster odd_request", setup.odd_request),
                              key("cluster odd_answer", setup.odd_answer, odd_answer_words),
                              key("cluster sidecars", setup.has_sidecars, yes_no),

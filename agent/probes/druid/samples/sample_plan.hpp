@@ -56,8 +56,9 @@ class SamplePlan {
     bool is_on_disk(const Sample& sample) const;
     bool are_all_on_disk() const { return on_disk_.are_all; }
 
-    /// The next `follow` takes effect, whatever its `max_age` is.
-    void note_failure() { now_.mono = {}; }
+    /// For a failed query, or the storage of a Historical. The next `follow` takes effect, whatever
+    /// its `max_age` is.
+    void note_change() { now_.mono = {}; }
 
     /// The servers for which a query has failed, through any Broker or directly.
     const std::set<std::string>& suspects() const { return suspects_; }

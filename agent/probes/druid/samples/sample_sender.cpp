@@ -126,7 +126,7 @@ net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
         break;
     }
     if (seen.answer) add_refusals(*seen.answer);
-    if (seen.answer && seen.answer->failed()) dependencies_.samples->note_failure();
+    if (seen.answer && seen.answer->failed()) dependencies_.samples->note_change();
     co_return seen;
 }
 
