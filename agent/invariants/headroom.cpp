@@ -27,6 +27,12 @@ std::optional<int> of_zookeeper(const Ensemble& ensemble, Monotonic now) {
     // A log may have been stalled only until a moment ago. So it takes away spares, and no more.
     const auto headroom = std::max(ensemble.quorum.headroom(ensemble.without_stalled(alive)),
                                    std::min(0, ensemble.quorum.headroom(alive)));
+    // Without the member that only the agent can't reach, there would be no new session.
+    const auto may_be_hidden = [](const Ensemble::Member& one) {
+        return !one.serves && one.status != Status::down;
+    };
+    if (ensemble.proven && headroom < 0 && std::ranges::any_of(ensemble.members, may_be_hidden))
+        return 0;
     // Members may say that they serve without a quorum. Only a granted session proves a quorum.
     return ensemble.proven ? headroom : std::min(headroom, -1);
 }
