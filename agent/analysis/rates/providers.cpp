@@ -5,6 +5,7 @@
 
 #include "analysis/brokers.hpp"
 #include "analysis/rates/failure_causes.hpp"
+#include "analysis/reported_processes.hpp"
 
 namespace druidwatch::analysis::providers {
 
@@ -95,8 +96,13 @@ ProviderGroups leader(const Facts& facts, Tier tier, const std::string&) {
 
 ProviderGroups brokers(const Facts& facts, Tier tier, const std::string&) {
     const auto& druid = facts.druid();
+    std::vector<const cluster::Broker*> in_use;
     std::set<std::string> services;
-    for (const auto& broker : druid.brokers) services.insert(broker.service_name());
+    for (const auto& broker : druid.brokers) {
+        if (facts.is_down(broker) && has_ended_normally(facts.view, broker)) continue;
+        in_use.push_back(&broker);
+        services.insert(broker.service_name());
+    }
     if (services.size() > 1) services.erase("");
 
     // With several values of druid.service, an entry point shows only one of them.
@@ -104,19 +110,19 @@ ProviderGroups brokers(const Facts& facts, Tier tier, const std::string&) {
     ProviderGroups groups;
     for (const auto& service : services) {
         groups.push_back({.tier = tier, .is_refuted = is_refuted});
-        for (const auto& broker : druid.brokers) {
-            if (broker.service_name() == service || broker.service_name().empty())
-                groups.back().nodes.push_back(broker.node);
+        for (const auto* broker : in_use) {
+            if (broker->service_name() == service || broker->service_name().empty())
+                groups.back().nodes.push_back(broker->node);
         }
     }
 
     // Brokers that are ready and fail each query stay in use. Only for users, the errors come and
     // go.
-    const auto failing = std::ranges::count_if(druid.brokers, [&](const cluster::Broker& broker) {
-        const auto* window = facts.view.recent_failures.window(tier, broker.node, Signal::work);
-        return window && window->fails_steadily() && broker.ready.current(facts.now);
+    const auto failing = std::ranges::count_if(in_use, [&](const cluster::Broker* broker) {
+        const auto* window = facts.view.recent_failures.window(tier, broker->node, Signal::work);
+        return window && window->fails_steadily() && broker->ready.current(facts.now);
     });
-    if (2 * failing > std::ssize(druid.brokers)) {
+    if (2 * failing > std::ssize(in_use)) {
         groups.push_back({Tier::balancer, names_of(druid.balancers)});
         groups.push_back({Tier::router, names_of(druid.routers)});
     }
