@@ -210,7 +210,8 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     const bool returns = std::exchange(entry.was_kept, false);
     const bool is_same_outage =
         alert.is_intermittent ||
-        (input.is_outage && now.mono - entry.proved_at <= flapping_.calm_after_outage());
+        (input.is_outage &&
+         now.mono - entry.proved_at <= std::max(input.keep_firing, flapping_.calm_after_outage()));
     if (fires_now || (returns && !is_same_outage)) flapping_.note_fault(alert.key, now);
     // If a warning outlasted its cause, Alertmanager would send it as a message of its own.
     const bool ends_with_cause =

@@ -235,6 +235,10 @@ std::vector<Invariant> of_cluster() {
     };
 }
 
+/// A database or a load balancer starts within seconds, so it may crash again before the windows
+/// show a series. Its alert stays for this time, so that such a series pages once.
+constexpr milliseconds next_crash_within = 20s;
+
 // The holds are for ZooKeeper's default tickTime and syncLimit. If an ensemble has longer ones, its
 // verdicts have longer holds, too.
 std::vector<Invariant> of_zookeeper() {
@@ -379,6 +383,7 @@ std::vector<Invariant> of_metadata() {
         {.id = no_primary,
          .severity = critical,
          .hold = metadata::no_primary_hold,
+         .keep_firing = next_crash_within,
          .because_of = {store_lost},
          .hides = {.tiers = {Tier::metadata, Tier::ingestion}},
          .summary = "The metadata store has no writable primary.",
@@ -463,6 +468,7 @@ std::vector<Invariant> of_metadata() {
         {.id = endpoint_not_primary,
          .severity = critical,
          .hold = 5s,
+         .keep_firing = next_crash_within,
          .because_of = {no_primary},
          .summary = "Druid's database address does not lead to the primary.",
          .phrase = "has a database address that does not lead to the primary",
@@ -1084,6 +1090,7 @@ std::vector<Invariant> of_balancer() {
          .severity = critical,
          .hold = balancer::down_hold,
          .longest_hold = hang_hold,
+         .keep_firing = next_crash_within,
          .of_a_node = true,
          .hides = {.tiers = {Tier::balancer}, .its_node = true},
          .summary = "The load balancer in front of the Brokers is down.",

@@ -22,7 +22,8 @@ boost::json::object reported(const Invariant& row) {
     for (const auto duration : {row.keep_firing, row.looks_back}) {
         if (duration > 0ms) lasts.emplace_back(seconds_of(duration));
     }
-    if (row.providers) lasts.emplace_back(seconds_of(invariants::after_outage));
+    if (row.providers && row.keep_firing == 0s)
+        lasts.emplace_back(seconds_of(invariants::after_outage));
     if (row.providers || row.reports_failure_rate)
         lasts.emplace_back(seconds_of(analysis::recent_span));
     if (row.reports_failure_rate) lasts.emplace_back(seconds_of(cluster::OutcomeWindow::length));

@@ -33,7 +33,8 @@ void count_holds(cluster::RecentFailures& recent, const Evaluation& evaluated, M
             const auto length = verdict.hold.value_or(row->hold);
             if (is_violated && (violation.hold.run(now, length, verdict.last_proof) >= length ||
                                 violation.proved_until))
-                violation.proved_until = now + (row->providers ? after_outage : row->keep_firing);
+                violation.proved_until =
+                    now + std::max(row->keep_firing, row->providers ? after_outage : 0s);
             recent.violations.emplace(key, violation);
         }
     }
