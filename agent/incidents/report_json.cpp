@@ -36,9 +36,10 @@ json::object part_json(const PartReport& part, bool has_lane) {
     auto object = times_json(times);
     const auto recorded =
         times.seconds_of(proved) + times.seconds_of(broken) + times.seconds_of(unknown);
-    // In the first second of the agent, a part that is not watched may be unknown.
-    const bool has_figure = times.seconds_of(proved) + times.seconds_of(broken) > 0 ||
-                            times.seconds_of(unknown) > times.seconds_of(not_watched);
+    // A part that is not watched may be unknown in the first second of the agent, or broken by the
+    // alert of another part. Nothing can prove it, so 0 % would be wrong.
+    const bool has_figure =
+        times.seconds_of(proved) > 0 || recorded > times.seconds_of(not_watched);
     const auto share_of = [&](double all) {
         return has_figure ? json::value(times.seconds_of(proved) / all) : nullptr;
     };
