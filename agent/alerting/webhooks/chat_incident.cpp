@@ -95,19 +95,24 @@ void ChatIncident::end_with(const Incident* incident) {
 
 void ChatIncident::hold_back(std::span<const Alert> alerts, std::set<AlertKey>& unsent,
                              Monotonic now) {
-    if (is_open() && alert_->severity == Severity::critical) quiet_until_ = now + recovery;
+    if (is_open() && alert_->severity == Severity::critical) {
+        quiet_until_ = now + recovery;
+        for (const auto& alert : alerts)
+            newest_fault_ = std::max(newest_fault_, alert.violated_since);
+    }
     auto before = std::exchange(held_since_, {});
     if (alert_) alert_->news->warnings.clear();
     for (const auto& alert : alerts) {
         if (!unsent.contains(alert.key)) continue;
         const auto* row = row_of_alert(alert);
         const bool is_critical = alert.severity == Severity::critical;
+        const bool is_of_incident =
+            alert.violated_since <= std::max(critical_until_, newest_fault_);
         // The all-clear stands for the alerts that only tell of the incident's past.
-        if (is_critical
-                ? alert.over && alert.violated_since <= critical_until_
-                : row && row->is_event && alert.violated_since <= critical_until_ + recovery) {
+        if (is_critical ? alert.over && alert.violated_since <= critical_until_
+                        : is_of_incident && row && row->is_event) {
             unsent.erase(alert.key);
-        } else if (!is_critical && now < quiet_until_) {
+        } else if (!is_critical && is_of_incident && now < quiet_until_) {
             const auto since = held_since_[alert.key] =
                 before.try_emplace(alert.key, now).first->second;
             if (now - since < warnings_wait) unsent.erase(alert.key);

@@ -348,4 +348,15 @@ TEST_CASE_METHOD(OnCall,
     CHECK(covered({{"tier", "broker"}}).none());
 }
 
+TEST_CASE_METHOD(OnCall, "a fault just after an all-clear is told as soon as at any other time") {
+    lose_brokers();
+    CHECK(during(1min) == "[FIRING]");
+    repair_brokers();
+    CHECK(during(32s) == "[RESOLVED]");
+    const std::string name = GENERATE("NoStandby", "FailoverSlow");
+    fire(Tier::overlord, name);
+    CHECK(during(7s) == "[FIRING]");
+    CHECK(last_text.contains(name));
+}
+
 }  // namespace test_incidents
