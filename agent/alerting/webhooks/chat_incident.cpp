@@ -88,6 +88,11 @@ void ChatIncident::follow(std::vector<Alert> faults, Monotonic now) {
     news.faults = std::move(faults);
 }
 
+bool ChatIncident::is_repaired() const {
+    return is_open() && std::ranges::all_of(alert_->news->faults,
+                                            [](const Alert& one) { return one.over.has_value(); });
+}
+
 void ChatIncident::end_with(const Incident* incident) {
     alert_->state = AlertState::resolved;
     alert_->news = IncidentNews{.incident = incident ? *incident : Incident()};
@@ -105,14 +110,13 @@ void ChatIncident::hold_back(std::span<const Alert> alerts, std::set<AlertKey>& 
     for (const auto& alert : alerts) {
         if (!unsent.contains(alert.key)) continue;
         const auto* row = row_of_alert(alert);
-        const bool is_critical = alert.severity == Severity::critical;
-        const bool is_of_incident =
-            alert.violated_since <= std::max(critical_until_, newest_fault_);
+        if (alert.severity == Severity::critical ||
+            alert.violated_since > std::max(critical_until_, newest_fault_))
+            continue;
         // The all-clear stands for the alerts that only tell of the incident's past.
-        if (is_critical ? alert.over && alert.violated_since <= critical_until_
-                        : is_of_incident && row && row->is_event) {
+        if (row && row->is_event) {
             unsent.erase(alert.key);
-        } else if (!is_critical && is_of_incident && now < quiet_until_) {
+        } else if (now < quiet_until_) {
             const auto since = held_since_[alert.key] =
                 before.try_emplace(alert.key, now).first->second;
             if (now - since < warnings_wait) unsent.erase(alert.key);

@@ -29,6 +29,8 @@ class ChatIncident {
     /// The incident as an alert that fires or has resolved; nullopt if there was nothing to tell.
     const std::optional<NotifiedAlert>& alert() const { return alert_; }
     bool is_open() const { return alert_ && alert_->state == AlertState::firing; }
+    /// Whether the incident is open, but each of its faults is over.
+    bool is_repaired() const;
 
     void restore(const NotifiedAlert& alert) { alert_ = alert; }
 

@@ -61,6 +61,7 @@ bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> al
             return was_sent(labels_of(*current[key], own_labels));
         });
         state.incident.update(alerts, incident, unsent, now);
+        std::erase_if(unsent, [&](const AlertKey& key) { return current[key]->over.has_value(); });
         state.is_broken = incident && !incident->ended && incident->has(history::PartState::broken);
         has_forgotten = update_incident(state);
     }
@@ -109,9 +110,18 @@ void WebhookOutbox::join_ends_of_warnings(Cluster& cluster, Monotonic now) {
 /// Returns true if it has forgotten a fault, which is then news again if it returns.
 bool WebhookOutbox::update_incident(Cluster& cluster) {
     const auto& alert = cluster.incident.alert();
-    if (!alert || (!cluster.incident.is_open() && !cluster.entries.contains(alert->labels)))
+    if (!alert) return false;
+    const auto known = cluster.entries.find(alert->labels);
+    const bool was_told = known != cluster.entries.end() && known->second.may_be_open();
+    // If the faults are over before the first message, the chat gets only the all-clear.
+    const bool owed_all_clear =
+        std::exchange(cluster.owes_all_clear, !was_told && cluster.incident.is_repaired());
+    if (cluster.owes_all_clear || (!cluster.incident.is_open() && !was_told && !owed_all_clear)) {
+        cluster.entries.erase(alert->labels);
         return false;
+    }
     auto& entry = cluster.entries[alert->labels];
+    if (owed_all_clear && !cluster.incident.is_open()) entry.at_receiver.reset();
     entry.alert = *alert;
     entry.alert.news->is_update = entry.at_receiver == AlertState::firing;
     // If the chat was down at the end of the incident, the next one may have begun.
@@ -127,6 +137,7 @@ void WebhookOutbox::keep_only(const std::set<std::string>& clusters) {
         for (auto& [labels, entry] : cluster.entries) entry.resolve(ends_when_sent, true);
         cluster.selector = {};
         cluster.incident = {};
+        cluster.owes_all_clear = false;
         forget_finished(cluster);
     }
 }

@@ -114,6 +114,7 @@ class WebhookOutbox {
         std::map<LabelSet, Entry> entries;
         ChatIncident incident;
         bool is_broken = false;
+        bool owes_all_clear = false;
     };
 
     static bool update_incident(Cluster& cluster);

@@ -359,4 +359,36 @@ TEST_CASE_METHOD(OnCall, "a fault just after an all-clear is told as soon as at 
     CHECK(last_text.contains(name));
 }
 
+TEST_CASE_METHOD(OnCall, "a warning that has waited gets no message if its fault is over by then") {
+    lose_brokers();
+    fire(Tier::metadata, "NewConnectionsFail");
+    CHECK(during(1min) == "[FIRING]");
+    repair_brokers();
+    auto& warning = cluster.alerts.front();
+    warning.over = FaultEnd{now.wall, now.wall + 5min, true};
+    CHECK(during(4min) == "[RESOLVED]");
+    warning.over.reset();
+    CHECK(during(2s) == "[FIRING]");
+}
+
+TEST_CASE_METHOD(OnCall,
+                 "an incident that is over before its first message gets only the all-clear") {
+    set(overlord, broken);
+    auto& alert = fire(Tier::overlord, "MultipleLeaders");
+    CHECK(during(3s).empty());
+    set(overlord, proved);
+    alert.over = FaultEnd{now.wall, now.wall + 5min};
+    SECTION("it stays over") {
+        CHECK(during(5min) == "[RESOLVED]");
+        CHECK(last_text.contains("The incident is over after 3 s"));
+        CHECK(last_text.contains("Two Overlords lead at once."));
+    }
+    SECTION("it returns") {
+        CHECK(during(10s).empty());
+        set(overlord, broken);
+        alert.over.reset();
+        CHECK(during(2s) == "[FIRING]");
+    }
+}
+
 }  // namespace test_incidents
