@@ -79,6 +79,7 @@ bool Lifecycle::apply(const AlertInput& input, Instant now) {
     entry.was_kept = entry.was_kept || entry.alert.basis == Basis::kept;
     const bool proved_elsewhere = input.peers.state == State::violated && !input.peers.is_only_kept;
     entry.still_proved_by = input.state == State::holds && proved_elsewhere ? input.peers.peer : "";
+    forget_ended_cause(entry, now.mono);
     if (input.state == State::violated) return record_violation(entry, input, now);
     if (entry.alert.basis == Basis::kept && !entry.alert.happened_at) {
         const auto ago = std::chrono::duration_cast<WallTime::duration>(now.mono - entry.proved_at);
@@ -129,13 +130,13 @@ Lifecycle::Entry Lifecycle::begin(const AlertInput& input, Instant now) const {
     const auto counted_from =
         unknown == last_unknown_.end() ? since.mono : std::max(since.mono, unknown->second);
     auto past_cause = cause_in_the_past(input);
-    const bool cause_fired = !past_cause.empty();
+    const auto cause_fired_at = past_cause.empty() ? std::nullopt : std::optional(now.mono);
     return {.alert = {.key = input.key,
                       .violated_since = since.wall,
                       .probable_cause = std::move(past_cause)},
             .violated = Hold(now.mono - counted_from),
             .last_step = now.mono,
-            .cause_fired = cause_fired};
+            .cause_fired_at = cause_fired_at};
 }
 
 /// Finds a cause that is not violated any more. A slow failover, for example, is reported only
@@ -158,7 +159,7 @@ std::string Lifecycle::cause_in_the_past(const AlertInput& input) const {
 }
 
 /// Call it before `happened_at` is updated.
-void Lifecycle::update_cause(Entry& entry, const AlertInput& input) const {
+void Lifecycle::update_cause(Entry& entry, const AlertInput& input, Monotonic now) const {
     // The answers that show a cause may come some seconds after those that show its consequence.
     constexpr milliseconds cause_seen_within = 15s;
     auto& alert = entry.alert;
@@ -166,7 +167,7 @@ void Lifecycle::update_cause(Entry& entry, const AlertInput& input) const {
     if (input.is_event && is_event && alert.happened_at && alert.happened_at != input.since->wall) {
         // The next failover has its own cause.
         alert.probable_cause = cause_in_the_past(input);
-        entry.cause_fired = !alert.probable_cause.empty();
+        entry.cause_fired_at = alert.probable_cause.empty() ? std::nullopt : std::optional(now);
     }
     if (entry.was_kept) entry.ruled_out.clear();  // the fault has ended, and is here again
     if (!is_event && entry.violated.counted() >= cause_seen_within) {
@@ -176,10 +177,19 @@ void Lifecycle::update_cause(Entry& entry, const AlertInput& input) const {
     const bool began_later = is_event ? alert.happened_at == input.since->wall
                                       : std::ranges::any_of(entry.ruled_out, is_it);
     const auto cause = began_later && input.cause != alert.probable_cause ? "" : input.cause;
-    // A cause that fired stays the cause, even if it ends first. A cause that was violated only for
-    // a moment does not, as in every election of ZooKeeper.
-    if (!cause.empty() || !entry.cause_fired) alert.probable_cause = cause;
-    entry.cause_fired = entry.cause_fired || fires(alert.key.cluster, cause);
+    // A cause that fired stays the cause for `outlasts_cause`. A cause that was violated only for a
+    // moment does not, as in every election of ZooKeeper.
+    if (!cause.empty() || !entry.cause_fired_at) alert.probable_cause = cause;
+    if (fires(alert.key.cluster, cause)) entry.cause_fired_at = now;
+}
+
+void Lifecycle::forget_ended_cause(Entry& entry, Monotonic now) const {
+    auto& alert = entry.alert;
+    if (!entry.cause_fired_at || alert.happened_at) return;
+    if (fires(alert.key.cluster, alert.probable_cause)) entry.cause_fired_at = now;
+    if (now - *entry.cause_fired_at < outlasts_cause) return;
+    entry.cause_fired_at.reset();
+    alert.probable_cause.clear();
 }
 
 bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant now) {
@@ -194,7 +204,7 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     alert.description = input.text;
     alert.evidence = input.evidence;
     alert.nodes = input.nodes;
-    update_cause(entry, input);
+    update_cause(entry, input, now.mono);
     alert.happened_at.reset();
     if (input.looks_back > 0ms && input.since) alert.happened_at = input.since->wall;
     entry.evidence_until = input.since.value_or(now).mono + input.looks_back;
@@ -215,7 +225,7 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     if (fires_now || (returns && !is_same_outage)) flapping_.note_fault(alert.key, now);
     // If a warning outlasted its cause, Alertmanager would send it as a message of its own.
     const bool ends_with_cause =
-        entry.cause_fired && input.severity == invariants::Severity::warning;
+        entry.cause_fired_at && input.severity == invariants::Severity::warning;
     const auto keep_for =
         std::max({ends_with_cause ? 0ms : input.keep_firing, flapping_.calm(alert.key, now.mono),
                   input.is_outage ? flapping_.calm_after_outage() : 0ms});
@@ -234,7 +244,7 @@ bool Lifecycle::fires(std::string_view cluster, std::string_view cause) const {
     return !cause.empty() && std::ranges::any_of(entries_, [&](const auto& item) {
         const auto& [key, entry] = item;
         return key.cluster == cluster && entry.alert.state == AlertState::firing &&
-               invariants::to_string({key.tier, key.name}) == cause;
+               !entry.alert.over && invariants::to_string({key.tier, key.name}) == cause;
     });
 }
 

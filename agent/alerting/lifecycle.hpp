@@ -64,6 +64,8 @@ class Lifecycle {
     /// If we can't evaluate an alert any more, a peer's *holds* ends it, but only when this time
     /// has passed since our own last proof. Before that, the peer may not have seen the fault yet.
     static constexpr milliseconds peer_may_be_late = 15s;
+    /// A consequence needs some time to end after its cause. After that, it is a fault of its own.
+    static constexpr milliseconds outlasts_cause = 1min;
 
     explicit Lifecycle(config::FlapDamping damping = {}) : flapping_(damping) {}
 
@@ -116,7 +118,8 @@ class Lifecycle {
         bool was_kept = false;        ///< since the verdict was last `violated`
         Monotonic proved_at;          ///< when the verdict was last `violated`
         std::string still_proved_by;  ///< the peer that proves what has ended for this agent
-        bool cause_fired = false;     ///< the probable cause fired, too, while this was violated
+        /// When the probable cause last fired with its fault, while this was violated.
+        std::optional<Monotonic> cause_fired_at{};
         /// Causes that were absent while this fault lasted. If they come, they have not caused it.
         std::set<invariants::InvariantId> ruled_out{};
         /// Until when a firing alert is kept after its violation.
@@ -135,7 +138,8 @@ class Lifecycle {
     static Basis next_basis(const Entry& entry, invariants::State verdict, Monotonic now);
     bool record_violation(Entry& entry, const AlertInput& input, Instant now);
     void note_end_of_fault(Entry& entry, const AlertInput& input, Instant now) const;
-    void update_cause(Entry& entry, const AlertInput& input) const;
+    void update_cause(Entry& entry, const AlertInput& input, Monotonic now) const;
+    void forget_ended_cause(Entry& entry, Monotonic now) const;
     bool resolve_if_proved(Entry& entry, const AlertInput& input, Instant now);
     bool fires(std::string_view cluster, std::string_view cause) const;
     std::string cause_in_the_past(const AlertInput& input) const;

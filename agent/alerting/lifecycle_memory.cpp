@@ -48,14 +48,15 @@ void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now
         const auto capped_mono_of = [&](WallTime at) {
             return std::min(mono_of(at, now), now.mono + resolved_stays);
         };
-        Entry entry{.alert = alert,
-                    .hold = violated_for,  // until the next verdict tells it
-                    .violated = Hold(violated_for),
-                    .last_step = now.mono,
-                    .proved_at = now.mono,
-                    .cause_fired = !alert.probable_cause.empty(),
-                    .keep_until = now.mono + settling,
-                    .needs_proof = needs_proof};
+        Entry entry{
+            .alert = alert,
+            .hold = violated_for,  // until the next verdict tells it
+            .violated = Hold(violated_for),
+            .last_step = now.mono,
+            .proved_at = now.mono,
+            .cause_fired_at = alert.probable_cause.empty() ? std::nullopt : std::optional(now.mono),
+            .keep_until = now.mono + settling,
+            .needs_proof = needs_proof};
         // An alert that is kept for a while needs no new proof until then.
         if (!keep_until || *keep_until <= now.wall) {
             entry.alert.basis = Basis::remembered;

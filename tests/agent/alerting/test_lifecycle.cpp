@@ -344,4 +344,26 @@ TEST_CASE("a fault that begins later is no cause") {
     CHECK(watched.lifecycle.alerts().front().probable_cause == expected);
 }
 
+TEST_CASE("a warning that outlasts its cause by a minute no longer names that cause") {
+    Lifecycle lifecycle;
+    std::array<AlertInput, 2> inputs{
+        {{.key = {"eu", Tier::metadata, "NoPrimary", ""}, .state = State::violated},
+         {.key = {"eu", Tier::metadata, "NoFailoverCandidate", ""},
+          .state = State::violated,
+          .cause = "metadata NoPrimary"}}};
+    const auto cause_at = [&](milliseconds at) {
+        lifecycle.step(inputs, Instant{} + 1h + at);
+        const auto alerts = lifecycle.alerts();
+        return std::ranges::find(alerts, inputs[1].key, &Alert::key)->probable_cause;
+    };
+    CHECK(cause_at(0s) == "metadata NoPrimary");
+    inputs[0].state = State::unknown;
+    inputs[1].cause = "";
+    CHECK(cause_at(5min) == "metadata NoPrimary");  // its end is not proved
+    inputs[0].state = State::holds;
+    inputs[1].state = GENERATE(State::violated, State::unknown);
+    CHECK(cause_at(5min + 59s) == "metadata NoPrimary");
+    CHECK(cause_at(6min).empty());
+}
+
 }  // namespace test_lifecycle
