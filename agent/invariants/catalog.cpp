@@ -890,9 +890,9 @@ std::vector<Invariant> of_historical() {
          .severity = critical,
          .hold = 15s,
          .may_be_unknown_for = first_count_within,
-         .summary = "A Historical with the only loaded replica of some segments is down, so "
+         .summary = "Segments were lost with a Historical that had their only replica, so "
                     "queries return less data.",
-         .phrase = "lacks segments because a Historical is down",
+         .phrase = "lacks segments that were lost with a Historical",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::segments_lost>},
         {.id = under_replicated,

@@ -167,16 +167,34 @@ std::set<std::string> holders_of_lost_segments(const ClusterView& view, Monotoni
     return holders;
 }
 
-/// The labels of these servers, without those that are back: listed, and not known to fail.
+/// Whether as many Historicals have joined the tier of this server as it has lost since the server
+/// began to fail. On Kubernetes, a new pod may have another address.
+bool is_replaced(const cluster::DataServer& gone, std::optional<Monotonic> fails_since,
+                 const DataState& data) {
+    const auto since = std::min(gone.listing_changed_at, fails_since.value_or(Monotonic::max()));
+    int balance = 0;
+    for (const auto& [name, server] : data.servers) {
+        if (server.tier == gone.tier && server.listing_changed_at >= since)
+            balance += !server.is_listed ? -1 : server.absence ? 0 : 1;
+    }
+    return balance >= 0;
+}
+
+/// The labels of these servers, without those that are replaced, or back: listed, and not known to
+/// fail.
 std::vector<std::string> still_gone(const std::set<std::string>& servers, const ClusterView& view,
                                     Monotonic now) {
     std::vector<std::string> labels;
-    const auto& known = view.druid->data->servers;
+    const auto& data = *view.druid->data;
     for (const auto& server : servers) {
         const auto* node = historical_called(*view.druid, server);
-        const bool is_listed = known.contains(server) && known.at(server).is_listed;
-        if (!is_listed || (node && node->ready.failure(now)))
-            labels.push_back(label_of_server(*view.druid, server));
+        const auto known = data.servers.find(server);
+        const auto fails_since = node ? node->ready.failing_since() : std::nullopt;
+        const bool is_there =
+            known != data.servers.end() &&
+            (known->second.is_listed ? !node || !node->ready.failure(now)
+                                     : is_replaced(known->second, fails_since, data));
+        if (!is_there) labels.push_back(label_of_server(*view.druid, server));
     }
     return labels;
 }
@@ -288,14 +306,16 @@ Verdict segments_lost(const Facts& facts) {
     });
     const auto holders = holders_of_lost_segments(view, now);
     if (!lost.empty() && (none_is_left || !holders.empty())) {
+        auto gone = still_gone(holders, view, now);
+        auto where =
+            holders.empty() ? "" : fmt::format(" They were on {}.", name_servers(view, holders));
+        if (gone.empty() && !none_is_left)
+            where += " The Historicals run again, but have not loaded them yet.";
         return violated(fmt::format("{}Segments of {} are unavailable.{} {}",
-                                    none_is_left ? "No Historical is left. " : "", lost,
-                                    holders.empty() ? ""
-                                                    : fmt::format(" They were on {}.",
-                                                                  name_servers(view, holders)),
+                                    none_is_left ? "No Historical is left. " : "", lost, where,
                                     short_results),
                         evidence_of_counts(view, now))
-            .blaming(still_gone(holders, view, now));
+            .blaming(std::move(gone));
     }
 
     auto for_brokers = lost_for_limited_brokers(view, now);

@@ -1,4 +1,5 @@
 #include "agent/watch/data_cluster.hpp"
+#include "alerting/runbooks.hpp"
 
 namespace test_data {
 
@@ -528,6 +529,28 @@ TEST_CASE("a share that is not understood proves nothing, and hides no other los
     druid.stop(1);
     druid.pass(30s);
     CHECK(druid.firing().contains(lost));
+}
+
+TEST_CASE("a Historical that is replaced at a new address is no longer the node to start") {
+    DataCluster druid(1);
+    druid.pass(1min);
+    druid.crash(1);
+    druid.pass(1min);
+    const auto alert = [&] {
+        const auto alerts = druid.state->alerts();
+        const auto found = std::ranges::find_if(alerts, [](const alerting::Alert& one) {
+            return invariants::to_string({one.key.tier, one.key.name}) == lost;
+        });
+        REQUIRE(found != alerts.end());
+        return *found;
+    };
+    CHECK(alert().nodes == std::vector<std::string>{"h1:8083"});
+    CHECK(alerting::first_step(alert()).contains("start it"));
+    druid.start(7);
+    druid.pass(1min);
+    CHECK(alert().description.contains("The Historicals run again, but have not loaded them yet."));
+    CHECK(alert().nodes.empty());
+    CHECK(alerting::first_step(alert()).contains("load the missing segments"));
 }
 
 }  // namespace test_data
