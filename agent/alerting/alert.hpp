@@ -62,7 +62,8 @@ struct Alert {
     /// Its cluster was removed here. Another agent may watch the cluster now, and will tell its
     /// end.
     bool ends_elsewhere = false;
-    bool is_intermittent = false;  ///< see `Verdict::is_intermittent`
+    bool is_intermittent = false;              ///< its last violation had a `Verdict::series`
+    std::optional<analysis::Series> series{};  ///< only while it is violated
     /// When it happened, if the alert is about something that is over.
     std::optional<WallTime> happened_at{};
     std::string summary;         ///< static sentence of the catalog
@@ -75,6 +76,7 @@ struct Alert {
     std::optional<FaultEnd> over{};
 
     bool is_violated() const { return basis == Basis::violation; }
+    bool is_recovering() const { return series && series->recovering_since; }
     bool operator==(const Alert&) const = default;
 };
 

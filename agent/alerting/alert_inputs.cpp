@@ -79,9 +79,9 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
             input.is_event = invariant->is_event;
             input.state = alerts && verdict.ends_alert ? State::holds : verdict.state;
             input.is_outage = invariant->providers != nullptr;
-            input.is_intermittent = verdict.is_intermittent;
+            input.series = verdict.series;
             input.summary =
-                verdict.is_intermittent ? invariant->if_intermittent.summary : invariant->summary;
+                verdict.series ? invariant->if_intermittent.summary : invariant->summary;
             input.possible_causes = invariant->because_of;
             input.since = verdict.since;
             input.is_explained = verdict.explained_by != nullptr;

@@ -76,6 +76,7 @@ bool Lifecycle::apply(const AlertInput& input, Instant now) {
     entry.last_step = now.mono;
     entry.unseen_until.reset();
     entry.alert.basis = next_basis(entry, input.state, now.mono);
+    const auto series_before = std::exchange(entry.alert.series, input.series);
     entry.was_kept = entry.was_kept || entry.alert.basis == Basis::kept;
     const bool proved_elsewhere = input.peers.state == State::violated && !input.peers.is_only_kept;
     entry.still_proved_by = input.state == State::holds && proved_elsewhere ? input.peers.peer : "";
@@ -89,6 +90,8 @@ bool Lifecycle::apply(const AlertInput& input, Instant now) {
         return input.state == State::holds && resolve_if_due(entry, now);
     }
     note_end_of_fault(entry, input, now);
+    if (entry.alert.over && series_before)
+        entry.alert.over->since = (now + (series_before->last_failure - now.mono)).wall;
     return resolve_if_proved(entry, input, now);
 }
 
@@ -232,7 +235,7 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     // After a restart, the window is empty, and needs the time `settling` to show the fault again.
     const bool is_settling = alert.is_intermittent && entry.keep_until > now.mono + keep_for;
     if (!is_settling) entry.keep_until = now.mono + keep_for;
-    alert.is_intermittent = input.is_intermittent || is_settling;
+    alert.is_intermittent = input.series || is_settling;
     if (const auto reported = flapping_.reported(alert.key, now.mono); !reported.empty()) {
         alert.description += ' ' + reported;
     }
@@ -262,6 +265,7 @@ bool Lifecycle::resolve(Entry& entry, Instant now) {
     entry.alert.state = AlertState::resolved;
     entry.alert.resolved_at = now.wall;
     entry.alert.basis = Basis::none;
+    entry.alert.series = {};
     entry.unseen_until.reset();
     entry.forget_at = now.mono + resolved_stays;
     return true;

@@ -39,10 +39,10 @@ struct AlertInput {
     PeerVerdict peers{};                    ///< what other agents prove about it
     bool is_explained = false;              ///< see `Verdict::explained_by`
     invariants::DisputedHold if_disputed{};
-    bool is_outage = false;            ///< of a service
-    bool is_intermittent = false;      ///< see `Verdict::is_intermittent`
-    std::vector<std::string> nodes{};  ///< see `Alert::nodes`
-    bool is_event = false;             ///< see `Invariant::is_event`
+    bool is_outage = false;                    ///< of a service
+    std::optional<analysis::Series> series{};  ///< see `Verdict::series`
+    std::vector<std::string> nodes{};          ///< see `Alert::nodes`
+    bool is_event = false;                     ///< see `Invariant::is_event`
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.

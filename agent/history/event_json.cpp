@@ -48,6 +48,11 @@ json::object json_of(const AgentChange& change) {
     return {{"agent", change.agent}, {"version", change.version}, {"cut_off", change.cut_off}};
 }
 
+/// Release 0.4.0 has written only that of ingestion.
+std::string key_of_late_finding(std::size_t part) {
+    return part == ingestion_part ? "found_late" : "found_late_" + std::string(part_names[part]);
+}
+
 json::object json_of(const PartsChange& change) {
     json::object object;
     auto& states = object["states"].emplace_array();
@@ -65,7 +70,10 @@ json::object json_of(const PartsChange& change) {
                          {"nodes", json::array(fault.nodes.begin(), fault.nodes.end())}});
     object["description"] = change.description;
     if (change.incident) object["incident"] = to_microseconds(*change.incident);
-    if (change.found_late != 0s) object["found_late"] = change.found_late.count();
+    for (std::size_t part = 0; part < part_names.size(); ++part) {
+        if (const auto time = change.found_late[part]; time != 0s)
+            object[key_of_late_finding(part)] = time.count();
+    }
     if (change.clock_jump != 0s) object["clock_jump"] = change.clock_jump.count();
     return object;
 }
@@ -147,8 +155,10 @@ PartsChange parts_change(const json::object& object) {
     constexpr microseconds longest = std::chrono::years(100);  // a damaged file may have any number
     change.clock_jump =
         std::clamp(microseconds(number(object, "clock_jump").value_or(0)), -longest, longest);
-    change.found_late = std::clamp<microseconds>(
-        microseconds(number(object, "found_late").value_or(0)), 0s, PartsChange::latest_finding);
+    for (std::size_t part = 0; part < part_names.size(); ++part)
+        change.found_late[part] = std::clamp<microseconds>(
+            microseconds(number(object, key_of_late_finding(part)).value_or(0)), 0s,
+            PartsChange::latest_finding);
     return change;
 }
 

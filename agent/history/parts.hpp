@@ -66,9 +66,9 @@ struct PartsChange {
     std::string description{};               ///< of the first fault
     std::optional<WallTime> incident{};      ///< when the open incident began
     std::chrono::microseconds clock_jump{};  ///< of the wall clock, since the event before
-    /// For this time before the event, ingestion was already broken. The proof that a stream has
-    /// stopped takes minutes, and they must not count as available.
-    std::chrono::microseconds found_late{};
+    /// For this time before the event, the part had its new state already. The proof takes minutes
+    /// that a stream has stopped, and that a series of failures has begun or ended.
+    ByPart<std::chrono::microseconds> found_late{};
 
     bool operator==(const PartsChange&) const = default;
 };

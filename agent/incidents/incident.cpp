@@ -78,8 +78,17 @@ void IncidentBuilder::advance(WallTime to) {
     const auto passed = to - std::exchange(now_.at, to);
     now_.after_beginning += passed;
     for (auto& impact : incident_.impacts) {
-        if (impact.state == PartState::broken) impact.broken_for += passed;
+        if (impact.state != PartState::broken) continue;
+        impact.broken_for += passed;
+        auto& broken = courses_[impact.part].broken;
+        std::erase_if(broken, [&](const auto& span) {
+            return span.second < elapsed() - history::PartsChange::latest_finding;
+        });
+        if (broken.empty() || broken.back().second < elapsed() - passed)
+            broken.emplace_back(elapsed() - passed, elapsed());
+        broken.back().second = elapsed();
     }
+    if (is_out_of_reach_) out_of_reach_until_ = elapsed();
     if (is_critical_) incident_.critical_until = to;
     if (has_fault_) last_fault_ = now_;
     if (incident_.is_end_proved) return;
@@ -98,7 +107,37 @@ void IncidentBuilder::take(WallTime at, const history::PartsChange& change) {
         std::ranges::all_of(incident_.impacts,
                             [](const Impact& one) { return one.state == PartState::proved; }) &&
         std::ranges::count(change.states, PartState::proved) > 0;
-    incident_.is_end_proved = !has_fault_ && (incident_.is_end_proved || are_all_proved);
+    const bool was_proved = incident_.is_end_proved;
+    incident_.is_end_proved = !has_fault_ && (was_proved || are_all_proved);
+    if (was_proved || !incident_.is_end_proved || incident_.impacts.empty()) return;
+    auto end = out_of_reach_until_;
+    for (const auto& impact : incident_.impacts)
+        end = std::max(end, courses_[impact.part].proved_since);
+    last_doubt_ -= elapsed() - end;
+    incident_.duration -= elapsed() - end;
+}
+
+void IncidentBuilder::date_back(WallTime began) {
+    const auto earlier = incident_.began - began;
+    if (earlier <= 0s) return;
+    incident_.began = began;
+    for (auto* time :
+         {&incident_.duration, &now_.after_beginning, &last_fault_.after_beginning, &origin_})
+        *time += earlier;
+}
+
+/// Lets the part have had its state for this time.
+void IncidentBuilder::revise(Impact& impact, Duration time) {
+    auto& [broken, proved_since] = courses_[impact.part];
+    const auto since = elapsed() - time;
+    for (auto& [from, to] : broken) {
+        const auto new_end = std::clamp(since, from, to);
+        impact.broken_for -= std::exchange(to, new_end) - new_end;
+    }
+    if (impact.state == PartState::proved) proved_since = since;
+    if (impact.state != PartState::broken) return;
+    broken.emplace_back(since, elapsed());
+    impact.broken_for += time;
 }
 
 void IncidentBuilder::take_states(const history::PartsChange& change) {
@@ -108,9 +147,8 @@ void IncidentBuilder::take_states(const history::PartsChange& change) {
         const auto known = std::ranges::find(impacts, part, &Impact::part);
         if (known == impacts.end() && state != PartState::broken) continue;
         auto& impact = known == impacts.end() ? impacts.emplace_back(part) : *known;
-        impact.state = state;
-        if (part == history::ingestion_part)
-            impact.broken_for += std::min<Duration>(change.found_late, now_.after_beginning);
+        if (std::exchange(impact.state, state) != state || change.found_late[part] > 0s)
+            revise(impact, std::min<Duration>(change.found_late[part], now_.after_beginning));
         if (state != PartState::broken) {
             if (had_outage_[part]) impact.text = impact_of_outage[part];
             continue;
@@ -124,6 +162,8 @@ void IncidentBuilder::take_states(const history::PartsChange& change) {
 
 void IncidentBuilder::take_faults(const history::PartsChange& change) {
     is_critical_ = false;
+    is_out_of_reach_ =
+        std::ranges::any_of(change.faults, [](const Fault& one) { return one.parts.none(); });
     if (change.faults.empty()) return;
     const auto& first = change.faults.front();
     if (!incident_.cause || rank_as_cause(first) < rank_as_cause(*incident_.cause)) {

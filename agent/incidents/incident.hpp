@@ -63,6 +63,8 @@ class IncidentBuilder {
     /// Counts the time since the last call for the current states.
     void advance(WallTime to);
     void take(WallTime at, const history::PartsChange& change);
+    /// Does nothing unless `began` is earlier than the beginning.
+    void date_back(WallTime began);
     /// The incident ends at its proof. Without a proof, it ends with its last fault.
     void close();
 
@@ -75,6 +77,15 @@ class IncidentBuilder {
         Duration after_beginning;
     };
 
+    /// The times of one part, counted from `origin_`.
+    struct Course {
+        std::vector<std::pair<Duration, Duration>>
+            broken;  ///< what a late finding may still change
+        Duration proved_since{};
+    };
+
+    Duration elapsed() const { return now_.after_beginning - origin_; }
+    void revise(Impact& impact, Duration time);
     void take_faults(const history::PartsChange& change);
     void take_states(const history::PartsChange& change);
 
@@ -85,6 +96,10 @@ class IncidentBuilder {
     history::PartSet had_outage_;  ///< these parts get the text of the outage when they work again
     Moment last_fault_;
     WallTime last_doubt_;
+    Duration origin_{};  ///< the first known beginning, counted from the true beginning
+    history::ByPart<Course> courses_{};
+    bool is_out_of_reach_ = false;
+    Duration out_of_reach_until_{};  ///< counted from `origin_`
 };
 
 /// Whether a part is broken, or the whole cluster is out of reach.

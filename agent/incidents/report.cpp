@@ -27,8 +27,8 @@ void add_to_lane(PartReport& part, PartReport::Span span) {
     spans.push_back(span);
 }
 
-/// Lets the last `time` of these spans be broken.
-void revise(std::vector<PartReport::Span>& spans, Duration time) {
+/// Gives the last `time` of these spans another state.
+void revise(std::vector<PartReport::Span>& spans, Duration time, PartState state) {
     if (spans.empty()) return;
     const auto end = spans.back().to;
     auto left = time;
@@ -37,7 +37,7 @@ void revise(std::vector<PartReport::Span>& spans, Duration time) {
         span.to -= taken;
         left -= taken;
     }
-    spans.push_back({end - (time - left), end, PartState::broken});
+    spans.push_back({end - (time - left), end, state});
 }
 
 /// "Broken: coordinator, overlord. Unknown: data."; empty if no state has changed.
@@ -64,6 +64,15 @@ std::string describe_change(const PartsChange& before, const PartsChange& after)
             sentences.push_back(fmt::format("{}: {}.", title, fmt::join(names, ", ")));
     }
     return fmt::format("{}", fmt::join(sentences, " "));
+}
+
+/// "The failures end: queries, as the agent proves 1 min 48 s later."
+std::string describe_late_finding(std::size_t part, PartState state, Duration later) {
+    if (part == ingestion_part && state == PartState::broken)
+        return fmt::format("Ingestion stops, as the agent proves {} later.", human(later));
+    return fmt::format("{}: {}, as the agent proves {} later.",
+                       state == PartState::broken ? "The failures begin" : "The failures end",
+                       history::part_names[part], human(later));
 }
 
 std::string describe_event(const history::Event& event) {
@@ -149,8 +158,17 @@ void ReportBuilder::take_alert(Cluster& cluster, const history::Event& event) co
 void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, WallTime at,
                                  const PartsChange& parts) {
     count(cluster, at);
-    if (parts.found_late > 0s) revise(cluster.revisable, parts.found_late);
+    const bool has_timeline = report_.query.content == Content::timeline && is_wanted(cluster, at);
+    for (std::size_t part = 0; part < parts.states.size(); ++part) {
+        const auto late = parts.found_late[part];
+        if (late > 0s) revise(cluster.revisable[part], late, parts.states[part]);
+        if (late >= 1s && has_timeline)
+            cluster.report.timeline.push_back(
+                {at - late, describe_late_finding(part, parts.states[part], late)});
+    }
     auto& open = cluster.open;
+    if (open && parts.incident && parts.found_late != PartsChange().found_late)
+        open->date_back(*parts.incident);
     if (open && parts.incident != open->incident().began) {
         open->close();
         keep_incident(cluster);
@@ -158,12 +176,7 @@ void ReportBuilder::change_parts(const std::string& name, Cluster& cluster, Wall
     if (!open && parts.incident && report_.query.content >= Content::list)
         open.emplace(name, *parts.incident, at);
     if (open) open->take(at, parts);
-    if (report_.query.content == Content::timeline && is_wanted(cluster, at)) {
-        if (parts.found_late >= 1s)
-            cluster.report.timeline.push_back(
-                {at - parts.found_late,
-                 fmt::format("Ingestion stops, as the agent proves {} later.",
-                             human(parts.found_late))});
+    if (has_timeline) {
         if (auto text = describe_change(cluster.parts, parts); !text.empty())
             cluster.report.timeline.push_back({at, std::move(text)});
     }
@@ -178,16 +191,15 @@ void ReportBuilder::count(Cluster& cluster, WallTime until) const {
         if (cluster.open) cluster.open->take(until, {});
     }
     for (std::size_t i = 0; i < history::part_names.size(); ++i) {
-        const PartReport::Span span{cluster.since, until, cluster.parts.states[i]};
-        if (i == ingestion_part) {
-            cluster.revisable.push_back(span);
-        } else {
+        auto& spans = cluster.revisable[i];
+        spans.push_back({cluster.since, until, cluster.parts.states[i]});
+        const auto recent = std::ranges::find_if(spans, [&](const auto& span) {
+            return span.to >= until - PartsChange::latest_finding;
+        });
+        for (const auto& span : std::ranges::subrange(spans.begin(), recent))
             count(cluster.report.parts[i], span);
-        }
+        spans.erase(spans.begin(), recent);
     }
-    for (auto& spans = cluster.revisable; spans.front().to < until - PartsChange::latest_finding;
-         spans.erase(spans.begin()))
-        count(cluster.report.parts[ingestion_part], spans.front());
 }
 
 void ReportBuilder::count(PartReport& part, PartReport::Span span) const {
@@ -210,8 +222,10 @@ void ReportBuilder::keep_incident(Cluster& cluster) const {
 Report ReportBuilder::finish(WallTime now) && {
     for (auto& [name, cluster] : clusters_) {
         count(cluster, now);
-        for (const auto& span : cluster.revisable)
-            count(cluster.report.parts[ingestion_part], span);
+        for (std::size_t part = 0; part < cluster.revisable.size(); ++part) {
+            for (const auto& span : cluster.revisable[part])
+                count(cluster.report.parts[part], span);
+        }
         if (cluster.open) {
             cluster.open->advance(now);
             if (now > cluster.since + longest_span)

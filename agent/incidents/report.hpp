@@ -108,8 +108,8 @@ class ReportBuilder {
         history::PartsChange parts;
         WallTime since;
         std::optional<IncidentBuilder> open;
-        /// The last spans of ingestion. They are counted when no late finding can change them.
-        std::vector<PartReport::Span> revisable;
+        /// The last spans of each part. They are counted when no late finding can change them.
+        history::ByPart<std::vector<PartReport::Span>> revisable;
         /// By tier, name and node; points into `report.alerts`.
         std::map<std::tuple<Tier, std::string, std::string>, FiredAlert*> firing;
     };

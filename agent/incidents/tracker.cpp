@@ -2,18 +2,28 @@
 
 namespace druidwatch::incidents {
 
-std::optional<history::Event> Tracker::observe(history::PartsChange parts, bool may_return,
-                                               Instant now) {
+std::optional<history::Event> Tracker::observe(
+    history::PartsChange parts, const history::ByPart<std::optional<FaultTimes>>& times,
+    bool may_return, Instant now) {
     using std::chrono::microseconds;  // as the history keeps them
     const WallTime at = floor<microseconds>(now.wall);
     parts.clock_jump = floor<microseconds>(std::exchange(clock_jump_, {}));
-    limit_late_finding(parts, now.mono);
-    if (!is_open() && has_fault(parts)) builder_.emplace(cluster_, at - parts.found_late, at);
+    auto began = at;
+    for (std::size_t part = 0; part < times.size(); ++part) {
+        const auto state = parts.states[part];
+        parts.found_late[part] = late_findings_[part].take(state, times[part], now.mono);
+        if (state == PartState::broken)
+            began = std::min<WallTime>(began, at - parts.found_late[part]);
+    }
+    if (!is_open() && has_fault(parts)) builder_.emplace(cluster_, began, at);
     if (is_open()) {
+        // The beginning is the incident's id, so it stays once an alert may have told it.
+        if (began < at && incident()->severity == invariants::Severity::info)
+            builder_->date_back(began);
         builder_->take(at, parts);
         if (is_over(may_return, now.mono)) {
             builder_->close();
-            revisable_since_.reset();
+            late_findings_ = {};
         }
     }
     if (is_open()) parts.incident = incident()->began;
@@ -23,23 +33,12 @@ std::optional<history::Event> Tracker::observe(history::PartsChange parts, bool 
         return std::tie(one.states, one.faults, one.incident);
     };
     if (essence(parts) == essence(stored_) &&
+        parts.found_late == history::PartsChange().found_late &&
         now.mono - stored_at_ < history::PartsChange::repeated_after)
         return {};
     stored_ = std::move(parts);
     stored_at_ = now.mono;
     return history::Event{.at = at, .cluster = cluster_, .what = stored_};
-}
-
-/// A late finding changes no time that was unrecorded, in maintenance or in an earlier incident.
-void Tracker::limit_late_finding(history::PartsChange& parts, Monotonic now) {
-    using std::chrono::microseconds;
-    const auto since = revisable_since_.value_or(now);
-    parts.found_late = std::min<microseconds>(
-        {parts.found_late, floor<microseconds>(now - since), history::PartsChange::latest_finding});
-    const auto state = parts.states[history::ingestion_part];
-    revisable_since_ = state == PartState::proved || state == PartState::unknown
-                           ? std::optional(since)
-                           : std::nullopt;
 }
 
 bool Tracker::is_over(bool may_return, Monotonic now) {
@@ -56,7 +55,8 @@ history::Event Tracker::interrupt(WallTime at, Duration clock_jump) {
     stored_ = {.incident = stored_.incident};
     if (is_open()) builder_->take(at, stored_);
     clock_jump_ += clock_jump;
-    calm_at_ = gives_up_at_ = revisable_since_ = {};
+    calm_at_ = gives_up_at_ = {};
+    late_findings_ = {};
     return {.at = at, .cluster = cluster_, .what = stored_};
 }
 

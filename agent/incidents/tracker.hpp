@@ -1,6 +1,7 @@
 #pragma once
 
 #include "incidents/incident.hpp"
+#include "incidents/late_findings.hpp"
 
 namespace druidwatch::incidents {
 
@@ -20,7 +21,9 @@ class Tracker {
 
     /// Takes the current states and faults. `may_return`: a fault comes and goes, and is absent
     /// now.
-    std::optional<history::Event> observe(history::PartsChange parts, bool may_return, Instant now);
+    std::optional<history::Event> observe(history::PartsChange parts,
+                                          const history::ByPart<std::optional<FaultTimes>>& times,
+                                          bool may_return, Instant now);
 
     /// Says that nothing is known from `at` until the next `observe`.
     history::Event interrupt(WallTime at, Duration clock_jump = {});
@@ -30,7 +33,6 @@ class Tracker {
 
   private:
     bool is_open() const { return builder_ && !incident()->ended; }
-    void limit_late_finding(history::PartsChange& parts, Monotonic now);
     bool is_over(bool may_return, Monotonic now);
 
     std::string cluster_;
@@ -38,8 +40,8 @@ class Tracker {
     history::PartsChange stored_;
     Monotonic stored_at_{};
     Duration clock_jump_{};
-    /// Since when ingestion has been proved or unknown, and no incident has ended.
-    std::optional<Monotonic> revisable_since_{};
+    /// They begin anew after each incident, so that no finding changes an earlier incident.
+    history::ByPart<LateFindings> late_findings_{};
     std::optional<Monotonic> calm_at_{};
     std::optional<Monotonic> gives_up_at_{};
 };

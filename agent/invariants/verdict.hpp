@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "analysis/facts.hpp"
+#include "analysis/rates/rates.hpp"
 #include "cluster/evidence.hpp"
 
 namespace druidwatch::invariants {
@@ -58,7 +59,8 @@ struct Verdict {
     bool ends_alert = false;
     /// All nodes of a service are silent, and nothing shows why.
     bool lacks_witness = false;
-    bool is_intermittent = false;  ///< the service works at times, but fails most of the time
+    std::optional<Series>
+        series{};  ///< set if the service works at times, but fails most of the time
     DisputedHold if_disputed{};
     /// For `unknown`: the row whose violation is the reason; nullptr if there is none.
     const Invariant* explained_by = nullptr;

@@ -12,6 +12,7 @@
 #include "analysis/own_failures.hpp"
 #include "analysis/supervisors.hpp"
 #include "analysis/workers.hpp"
+#include "base/human_time.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/metadata/druid_writes.hpp"
@@ -351,7 +352,7 @@ std::optional<std::string> what_is_wrong(const HealthInput& input, const std::st
         return is_open_fault(alert) && !is_reported_by_its_cause(alert, alerts);
     };
     auto worst = std::ranges::find_if(alerts, [&](const Alert& alert) {
-        return counts(alert) &&
+        return counts(alert) && !alert.is_recovering() &&
                (alert.severity == Severity::critical || parts_broken_by(alert).any());
     });
     if (worst == alerts.end()) worst = std::ranges::find_if(alerts, counts);
@@ -359,6 +360,10 @@ std::optional<std::string> what_is_wrong(const HealthInput& input, const std::st
                                   !lacks_witness(*worst, input);
     if (const auto* silence = is_outage_proved ? nullptr : silent_service(input))
         return fmt::format("{} may have an outage. {}", name, silence->text);
+    if (worst != alerts.end() && worst->is_recovering())
+        return fmt::format(
+            "{} is recovering: requests have worked since {}. The alert that still fires says: {}",
+            name, human(*worst->series->recovering_since), worst->summary);
     if (worst != alerts.end()) {
         const auto* row = invariants::find({worst->key.tier, worst->key.name});
         if (!row || !row->is_event)

@@ -17,7 +17,7 @@ void add_to(Fault& fault, const alerting::Alert& alert) {
     }
 }
 
-history::PartsChange current_parts(const ClusterSnapshot& cluster, WallTime now) {
+history::PartsChange current_parts(const ClusterSnapshot& cluster) {
     history::PartsChange parts{.states = cluster.recorded_states()};
     history::PartSet broken;
     for (std::size_t i = 0; i < broken.size(); ++i)
@@ -30,9 +30,6 @@ history::PartsChange current_parts(const ClusterSnapshot& cluster, WallTime now)
         const invariants::InvariantId id{alert.key.tier, alert.key.name};
         const auto its_parts = parts_broken_by(alert) & broken;
         if (its_parts.none() && id != invariants::rows::out_of_reach) continue;
-        if (its_parts[history::ingestion_part])
-            parts.found_late = std::max(
-                parts.found_late, floor<std::chrono::microseconds>(now - alert.violated_since));
         const Fault empty{.tier = id.tier,
                           .name = alert.key.name,
                           .parts = its_parts,
@@ -50,6 +47,26 @@ history::PartsChange current_parts(const ClusterSnapshot& cluster, WallTime now)
         parts.faults.insert(place, std::move(fault));
     }
     return parts;
+}
+
+history::ByPart<std::optional<incidents::FaultTimes>> times_of_faults(
+    const ClusterSnapshot& cluster, Instant now) {
+    history::ByPart<std::optional<incidents::FaultTimes>> all{};
+    for (const auto& alert : cluster.alerts) {
+        if (!is_present(alert) || !alert.is_violated() || alert.in_maintenance) continue;
+        const auto parts = parts_broken_by(alert);
+        incidents::FaultTimes its{now.mono, now.mono};
+        if (alert.series) its = {alert.series->began, alert.series->last_failure};
+        if (parts[history::ingestion_part])
+            its.began = (now + (alert.violated_since - now.wall)).mono;
+        for (std::size_t part = 0; part < all.size(); ++part) {
+            if (!parts[part]) continue;
+            const auto known = all[part].value_or(its);
+            all[part] = {std::min(known.began, its.began),
+                         std::max(known.last_failure, its.last_failure)};
+        }
+    }
+    return all;
 }
 
 bool may_break_again(const alerting::Alert& alert) {
@@ -74,8 +91,9 @@ std::vector<history::Event> PartRecorder::new_events(const Snapshot& snapshot) {
         if (i < before.size() && &before[i] == &cluster) continue;
         auto& tracker = trackers_.try_emplace(cluster.view.name, cluster.view.name).first->second;
         const bool may_return = std::ranges::any_of(cluster.alerts, may_break_again);
-        if (auto event = tracker.observe(current_parts(cluster, snapshot.taken.wall), may_return,
-                                         snapshot.taken))
+        if (auto event =
+                tracker.observe(current_parts(cluster), times_of_faults(cluster, snapshot.taken),
+                                may_return, snapshot.taken))
             events.push_back(*std::move(event));
     }
     if (trackers_.size() > snapshot.clusters.size()) forget_removed(snapshot, events);

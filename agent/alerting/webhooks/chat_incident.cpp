@@ -79,6 +79,7 @@ void ChatIncident::follow(std::vector<Alert> faults, Monotonic now) {
     if (!faults.empty() && needs_repair(faults.front()))
         step = faults.front().is_violated() || is_worse_now ? first_step(faults.front())
                                                             : news.topics.step;
+    if (is_recovering(faults)) step = "Wait for the all-clear.";
     if (std::exchange(next_step_, step) != step || !next_step_since_) next_step_since_ = now;
     if (is_worse_now ||
         now - *next_step_since_ >= (step.empty() ? all_clear_awaited : step_settles))

@@ -100,6 +100,14 @@ std::vector<Alert> by_runbook(const std::vector<Alert>& faults) {
 void add_open_incident(const NotifiedAlert& alert, bool is_brief, const AgentLinks& links,
                        std::vector<ChatLine>& lines) {
     const auto& news = *alert.news;
+    if (news.is_update && is_recovering(news.faults)) {
+        const auto& fault = *std::ranges::find_if(news.faults, &Alert::is_recovering);
+        lines.push_back({.bold = fmt::format("[UPDATE] {} is recovering.", alert.key.cluster)});
+        return lines.push_back(
+            {.plain = fmt::format("Requests have worked since {}. The all-clear follows if that "
+                                  "lasts. The fault was: {}",
+                                  human(*fault.series->recovering_since), fault.summary)});
+    }
     const auto faults = by_runbook(news.faults);
     const bool awaits_proof = news.is_update && (faults.empty() || faults.front().over);
     lines.push_back(

@@ -17,6 +17,13 @@ struct Topics {
     }
 };
 
+/// Whether a fault is recovering, and no other fault needs a repair.
+inline bool is_recovering(const std::vector<Alert>& faults) {
+    const auto fails = [](const Alert& one) { return one.is_violated() && !one.is_recovering(); };
+    return std::ranges::any_of(faults, &Alert::is_recovering) &&
+           std::ranges::none_of(faults, fails);
+}
+
 struct IncidentNews {
     incidents::Incident incident{};  ///< has no cluster if the history has lost it
     Topics topics{};

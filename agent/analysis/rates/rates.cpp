@@ -4,6 +4,7 @@
 
 #include "analysis/rates/failure_causes.hpp"
 #include "analysis/rates/thresholds.hpp"
+#include "analysis/reported_processes.hpp"
 
 namespace druidwatch::analysis {
 
@@ -91,6 +92,21 @@ ServiceRate rate_of_service(const Facts& facts, const ProviderGroups& groups,
         }
     }
     return rate;
+}
+
+Series series_of(const Facts& facts, const ProviderGroups& groups, const OutcomeWindow* outages,
+                 bool fails_now) {
+    const auto now = facts.now;
+    Series series{.began = now, .last_failure = {}};
+    for (const auto& [windows, is_refuted] : measures_of(facts, groups, outages)) {
+        if (!still_fails_mostly(windows, now)) continue;
+        series.began = std::min(series.began, beginning_of_series(windows, now));
+        series.last_failure = std::max(series.last_failure, end_of_series(windows));
+    }
+    if (fails_now || series.last_failure == Monotonic()) series.last_failure = now;
+    if (now - series.last_failure > failed_lately)
+        series.recovering_since = wall_time(facts.view, series.last_failure);
+    return series;
 }
 
 NodeRate rate_of_node(const Facts& facts, Tier tier, const std::string& name,

@@ -24,6 +24,20 @@ struct ServiceRate {
 ServiceRate rate_of_service(const Facts& facts, const ProviderGroups& groups,
                             const cluster::OutcomeWindow* outages);
 
+/// The failures of a service that fails most of the time.
+struct Series {
+    Monotonic began;
+    Monotonic last_failure;
+    /// Set if nothing has failed lately. The end of the series is proved only after two minutes.
+    std::optional<WallTime> recovering_since{};
+
+    bool operator==(const Series&) const = default;
+};
+
+/// Call it only for a service that fails most of the time. `fails_now`: its rule is violated.
+Series series_of(const Facts& facts, const ProviderGroups& groups,
+                 const cluster::OutcomeWindow* outages, bool fails_now);
+
 /// Of a node, only the failures after `NodeFailures::excused_until` count.
 struct NodeRate {
     cluster::Intermittence found = cluster::Intermittence::none;

@@ -15,9 +15,6 @@ using cluster::OutcomeWindow;
 /// A short span shows a heavy fault soon. A long span has enough requests for a light fault.
 constexpr milliseconds spans[] = {5s, 10s, 20s, 45s, 70s, 90s, 2min, 3min, OutcomeWindow::length};
 
-/// A fault without an alert is over after this time without a failure.
-constexpr milliseconds failed_lately = 20s;
-
 /// A service pages before its nodes would warn, so that one fault is one message.
 constexpr milliseconds page_after = 40s;
 constexpr milliseconds warning_after = 1min;
@@ -121,6 +118,34 @@ bool still_fails_mostly(Windows windows, Monotonic now) {
     });
     return 2 * failing > std::ssize(windows) &&
            (recent.share >= ends_below || pooled(windows, now, 20s).share >= ends_below);
+}
+
+Monotonic beginning_of_series(Windows windows, Monotonic now) {
+    // The best beginning has the most failed time above one half. So a light fault, or a restart
+    // some minutes before, is no part of the series.
+    auto beginning = now;
+    std::chrono::duration<double> most{};
+    for (const auto span : spans) {
+        std::vector<cluster::FailureRate> rates;
+        for (const auto* window : windows)
+            rates.push_back(window ? window->rate(now, span) : OutcomeWindow().rate(now, span));
+        std::ranges::sort(rates, {}, &cluster::FailureRate::first_failure);
+        const auto& median = rates[rates.size() / 2];
+        const auto excess =
+            pooled(windows, now, span).share * span - 0.5 * (now - median.first_failure);
+        if (excess <= most) continue;
+        most = excess;
+        beginning = std::min(now, median.first_failure_seen);
+    }
+    return beginning;
+}
+
+Monotonic end_of_series(Windows windows) {
+    std::vector<Monotonic> ends;
+    for (const auto* window : windows)
+        ends.push_back(window ? window->last_failed_at().mono : Monotonic());
+    std::ranges::sort(ends, std::greater());
+    return ends[ends.size() / 2];
 }
 
 Intermittence fails_often(const OutcomeWindow& window, Monotonic since, Monotonic now) {

@@ -96,7 +96,7 @@ FailureRate OutcomeWindow::rate(Monotonic now, Monotonic::duration span) const {
         int results = 0;
         bool is_restart = false;
     };
-    FailureRate rate{.first_failure = now};
+    FailureRate rate{.first_failure = now, .first_failure_seen = now};
     Failures all;
     Failures run;
     Failures longest_run;
@@ -112,7 +112,12 @@ FailureRate OutcomeWindow::rate(Monotonic now, Monotonic::duration span) const {
             run = {};
             continue;
         }
-        if (rate.runs == 0) rate.first_failure = period.end - from_seconds(time);
+        if (rate.runs == 0) {
+            const double of_one_result = time > 0 ? period.squares / period.weight : 0;
+            rate.first_failure = period.end - from_seconds(time);
+            rate.first_failure_seen =
+                period.end - from_seconds(std::min(time, period.weight - of_one_result));
+        }
         rate.runs += run.results == 0 ? 1 : 0;
         rate.restarts += period.is_restart && !run.is_restart ? 1 : 0;
         run = {run.time + time, run.results + period.results, run.is_restart || period.is_restart};

@@ -17,6 +17,8 @@ struct FailureRate {
     int runs = 0;
     int restarts = 0;           ///< the runs in which the process was gone, or was starting
     Monotonic first_failure{};  ///< the end of the span if there is none
+    /// When a request has found that failure, which stands for the time since the request before.
+    Monotonic first_failure_seen{};
 
     // These leave out the longest run, so that one restart or one outage is no rate.
     double repeated_share = 0;

@@ -8,6 +8,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/rates/failure_causes.hpp"
 #include "analysis/rates/rates.hpp"
+#include "base/human_time.hpp"
 #include "cluster/all_checks.hpp"
 #include "invariants/intermittent/service_states.hpp"
 
@@ -44,9 +45,10 @@ Verdict violation_of_node(const std::string& name, const NodeFailures& node, Mon
 }
 
 Verdict violation_of_service(const ProviderGroups& groups, const OutcomeWindow* outages,
-                             const Facts& facts) {
+                             bool fails_now, const Facts& facts) {
     std::vector<std::string> names;
-    Verdict verdict{.state = State::violated, .is_intermittent = true};
+    Verdict verdict{.state = State::violated,
+                    .series = series_of(facts, groups, outages, fails_now)};
     for (const auto& group : groups) {
         for (const auto& name : group.nodes) {
             const auto* node = facts.view.recent_failures.of(group.tier, name);
@@ -66,6 +68,9 @@ Verdict violation_of_service(const ProviderGroups& groups, const OutcomeWindow* 
                                    how_often(*outages, facts.now, recent_span),
                                    outages->last_failure().answer);
     }
+    if (const auto since = verdict.series->recovering_since)
+        verdict.text = fmt::format("Recovering: requests have worked since {}. Before that: {}",
+                                   human(*since), verdict.text);
     return std::move(verdict).blaming(std::move(names));
 }
 
@@ -139,9 +144,10 @@ void report_service(Drafts& drafts, Verdict& verdict, const Invariant& row, cons
                       .of(verdict.node);
     const bool is_total = verdict.state == State::violated && outages && outages->fails_steadily();
     if (fault == Intermittence::confirmed && !is_total)
-        verdict = violation_of_service(groups, outages.get(), facts)
-                      .after(row.shortest_hold.value_or(row.hold))
-                      .of(verdict.node);
+        verdict =
+            violation_of_service(groups, outages.get(), verdict.state == State::violated, facts)
+                .after(row.shortest_hold.value_or(row.hold))
+                .of(verdict.node);
     if (fault != Intermittence::none)
         make_symptoms_unknown(drafts, row, verdict.node, fault, facts);
 }

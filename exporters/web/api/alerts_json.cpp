@@ -31,6 +31,8 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
         object["over_since"] = rfc3339(alert.over->since);
         object["closes_at"] = rfc3339(alert.over->alert_closes);
     }
+    if (alert.is_recovering())
+        object["recovering_since"] = rfc3339(*alert.series->recovering_since);
     object["nodes"] = json::array(alert.nodes.begin(), alert.nodes.end());
     object["in_maintenance"] = alert.in_maintenance;
     object["summary"] = alert.summary;

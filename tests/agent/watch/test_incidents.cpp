@@ -391,4 +391,55 @@ TEST_CASE_METHOD(OnCall,
     }
 }
 
+TEST_CASE_METHOD(OnCall, "an outage that came and went lasts from its first to its last failure") {
+    during(1min);
+    const auto first_failure = now;
+    during(10s);
+    set(queries, broken);  // one of the stalls violates the rule
+    during(5s);
+    set(queries, proved);
+    during(25s);
+    lose_brokers();
+    auto& series = cluster.alerts.back().series;
+    series = analysis::Series{first_failure.mono, first_failure.mono + 40s};
+    CHECK(during(20s) == "[FIRING]");
+    series = analysis::Series{first_failure.mono, now.mono};
+    CHECK(during(20s).empty());
+    series =
+        analysis::Series{first_failure.mono, first_failure.mono + 1min, first_failure.wall + 1min};
+    CHECK(during(1min) == "[UPDATE]");
+    CHECK(last_text.contains("eu is recovering."));
+    CHECK(last_text.contains("Requests have worked since 2027-01-02 00:02:00 UTC."));
+
+    auto lasted = 60s;
+    SECTION("nothing else happens") { during(30s); }
+    SECTION("another fault comes meanwhile") {
+        fire(Tier::broker, "DataQueriesFail");
+        during(2s);
+        end("DataQueriesFail");
+        during(28s);
+        lasted = 141s;
+    }
+    SECTION("the proof of the end is missing for a minute") {
+        end("NoneServing");
+        set(queries, unknown);
+        during(1min);
+        repair_brokers();
+        during(1min);
+        CHECK(report().parts[queries].times.seconds_of(broken) == 140);
+        return;
+    }
+    repair_brokers();
+    CHECK(during(1min) == "[RESOLVED]");
+    CHECK(last_text.contains("The incident is over after " + human(lasted)));
+    CHECK(last_text.contains("queries for " + human(lasted)));
+    auto found = report();
+    CHECK(found.parts[queries].times[broken] == lasted);
+    REQUIRE(found.incidents.size() == 1);
+    const auto& incident = found.incidents.front().incident();
+    CHECK(incident.began == first_failure.wall);
+    CHECK(incident.ended == first_failure.wall + lasted);
+    CHECK(incident.impacts.front().broken_for == lasted);
+}
+
 }  // namespace test_incidents

@@ -70,6 +70,7 @@ const PHASES = {pending: "pending: fires if it lasts", firing: "", resolved: "re
 
 function drawSince(time, alert) {
   if (isKept(alert)) return setTime(time, alert.over_since, (ms) => `over since ${clockTime(ms)}`);
+  if (alert.recovering_since) return setTime(time, alert.recovering_since, (ms) => `recovering since ${clockTime(ms)}`);
   setTime(time, alert.since, (ms) => alert.state === "resolved"
     ? `since ${clockTime(ms)}, resolved at ${clockTime(Date.parse(alert.resolved_at))}`
     : `since ${clockTime(ms)} (${duration(clock.shown() - ms)})`);
