@@ -8,7 +8,7 @@ from pathlib import Path
 SIMULATION = Path(__file__).resolve().parents[1] / "simulation"
 
 # The judge is frozen. Lower these numbers when an excuse goes. Never raise them: mend the agent instead.
-MOST_ALLOWANCES = 30
+MOST_ALLOWANCES = 29
 MOST_PLACES_THAT_ALLOW = 36
 MOST_PLACES_THAT_EXCUSE = 12
 # Only the expectations of a new alert change these.

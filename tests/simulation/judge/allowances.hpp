@@ -14,7 +14,7 @@ BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_s
                         old_answer, old_proof, early_beginning, own_network, long_silence, event,
                         kept, unseen_node, unwatched_node, half_fails, filled_breaks, with_series,
                         unwatched_cause, outlasts_cause, two_outages, single_failure, series_break,
-                        recovering, between_samples, replay_timing)
+                        between_samples, replay_timing)
 
 struct AllowanceRow {
     double percent;  ///< of seeds 1 to 20,000 that use it. Lower it when fewer need it
@@ -54,7 +54,6 @@ inline constexpr auto allowances = std::to_array<AllowanceRow>({
     // The report differs.
     {4.0, "a failed request, or a short election, breaks a part until the next answer"},
     {0.1, "a service that fails most requests counts as broken for the whole time"},
-    {3.0, "the part stays broken until the alert about a series ends"},
     {0.8, "queries of real data may miss a Historical that Druid drops soon"},
     // A replay differs.
     {0.1, "the recording does not have the exact time of each answer"},

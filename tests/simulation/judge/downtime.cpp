@@ -132,10 +132,9 @@ void Downtime::check_broken(std::size_t part, std::size_t second, WallTime::dura
     const auto last_minutes = around(part, second, 3min, 0s);
     const auto may_break = [](const Second& one) { return one.has_fault || one.may_be_broken; };
     const bool is_in_series = any_of(last_minutes, &Second::is_in_series);
-    if (is_in_series && any_of(last_minutes, may_break)) {
-        const bool goes_on = any_of(around(part, second, 0s, 2min), may_break);
-        allowance = goes_on ? Allowance::series_break : Allowance::recovering;
-    }
+    if (is_in_series && any_of(last_minutes, may_break) &&
+        any_of(around(part, second, 0s, 2min), may_break))
+        allowance = Allowance::series_break;
     // The proof of a repair may need a request that is sent only every 30 s.
     for (const auto& one : around(part, second, detection + world_.setup.stretched(30s), 5s)) {
         if (one.has_fault && !allowance) allowance = Allowance::old_proof;
