@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "analysis/brokers.hpp"
 #include "analysis/historicals.hpp"
+#include "analysis/queries/brokers.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/standbys.hpp"
 

@@ -1,6 +1,6 @@
 #include "analysis/newest_results.hpp"
 
-#include "analysis/databases.hpp"
+#include "analysis/metadata/databases.hpp"
 #include "cluster/all_checks.hpp"
 
 namespace druidwatch::analysis {

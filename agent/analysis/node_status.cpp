@@ -2,8 +2,8 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/facts.hpp"
-#include "analysis/lost_databases.hpp"
 #include "analysis/lost_hosts.hpp"
+#include "analysis/metadata/lost_databases.hpp"
 #include "analysis/reported_processes.hpp"
 #include "cluster/all_checks.hpp"
 

@@ -4,11 +4,11 @@
 
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/latch_place.hpp"
+#include "analysis/masters/latch_place.hpp"
+#include "analysis/metadata/databases.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "analysis/reported_processes.hpp"
-#include "analysis/store_access.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/discovery/announced_names.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <unistd.h>
 
-#include "cli/open_counts_file.hpp"
+#include "cli/files/open_counts_file.hpp"
 #include "cli/startup.hpp"
 #include "cli/version.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cli/arguments/options.hpp"
-#include "cli/login_memory_file.hpp"
+#include "cli/files/login_memory_file.hpp"
 #include "stopping/adviser.hpp"
 #include "watch/local_agent.hpp"
 

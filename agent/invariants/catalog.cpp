@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "analysis/workers.hpp"
+#include "analysis/ingestion/workers.hpp"
 #include "invariants/addresses.hpp"
 #include "invariants/certificates.hpp"
 #include "invariants/data/room.hpp"

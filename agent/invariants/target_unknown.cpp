@@ -7,8 +7,8 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
-#include "analysis/leader_routes.hpp"
-#include "analysis/own_failures.hpp"
+#include "analysis/masters/leader_routes.hpp"
+#include "analysis/queries/own_failures.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/all_checks.hpp"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "analysis/brokers.hpp"
-#include "analysis/databases.hpp"
+#include "analysis/metadata/databases.hpp"
+#include "analysis/queries/brokers.hpp"
 #include "analysis/reported_processes.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/discovery/announced_names.hpp"

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/failover_manager.hpp"
+#include "analysis/metadata/failover_manager.hpp"
 #include "analysis/standbys.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "stopping/stop.hpp"

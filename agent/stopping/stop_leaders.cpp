@@ -1,9 +1,9 @@
 #include <algorithm>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/latch_place.hpp"
+#include "analysis/masters/latch_place.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "analysis/standbys.hpp"
-#include "analysis/store_access.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/metadata/metadata.hpp"

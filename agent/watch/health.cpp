@@ -5,13 +5,13 @@
 #include <fmt/format.h>
 
 #include "alerting/maintenance.hpp"
-#include "analysis/brokers.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/failover_manager.hpp"
 #include "analysis/historicals.hpp"
-#include "analysis/own_failures.hpp"
-#include "analysis/supervisors.hpp"
-#include "analysis/workers.hpp"
+#include "analysis/ingestion/supervisors.hpp"
+#include "analysis/ingestion/workers.hpp"
+#include "analysis/metadata/failover_manager.hpp"
+#include "analysis/queries/brokers.hpp"
+#include "analysis/queries/own_failures.hpp"
 #include "base/human_time.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/masters/role.hpp"

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "analysis/entry_points.hpp"
 #include "analysis/historicals.hpp"
-#include "analysis/latch_place.hpp"
+#include "analysis/masters/latch_place.hpp"
 #include "analysis/paths/to_data_servers.hpp"
+#include "analysis/queries/entry_points.hpp"
 #include "analysis/standbys.hpp"
 #include "exporters/rows/tier_rows.hpp"
 

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/failover_manager.hpp"
+#include "analysis/metadata/databases.hpp"
+#include "analysis/metadata/failover_manager.hpp"
 #include "exporters/rows/tier_rows.hpp"
 
 namespace druidwatch::exporters {

@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "analysis/brokers.hpp"
+#include "analysis/queries/brokers.hpp"
 #include "analysis/reported_processes.hpp"
 #include "cluster/discovery/announced_names.hpp"
 

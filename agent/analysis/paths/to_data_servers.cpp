@@ -2,7 +2,7 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
-#include "analysis/leader_routes.hpp"
+#include "analysis/masters/leader_routes.hpp"
 #include "cluster/samples/sampling.hpp"
 
 namespace druidwatch::analysis {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "analysis/brokers.hpp"
+#include "analysis/queries/brokers.hpp"
 #include "analysis/rates/failure_causes.hpp"
 #include "analysis/reported_processes.hpp"
 

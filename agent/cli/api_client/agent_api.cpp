@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "cli/api_client/reading.hpp"
-#include "cli/http_config_file.hpp"
+#include "cli/files/http_config_file.hpp"
 #include "cli/terminal.hpp"
 #include "watch/reload/credentials.hpp"
 

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "analysis/brokers.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/paths/to_brokers.hpp"
+#include "analysis/queries/brokers.hpp"
 #include "cli/audit/rules.hpp"
 #include "invariants/queries/balancer.hpp"
 

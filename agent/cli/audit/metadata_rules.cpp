@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/failover_manager.hpp"
+#include "analysis/metadata/databases.hpp"
+#include "analysis/metadata/failover_manager.hpp"
 #include "cli/audit/rules.hpp"
 
 namespace druidwatch::cli::auditing {

@@ -4,7 +4,7 @@
 #include <zlib.h>
 
 #include "cli/commands/commands.hpp"
-#include "cli/saved_recording.hpp"
+#include "cli/files/saved_recording.hpp"
 #include "cli/terminal.hpp"
 #include "recording/anonymizer.hpp"
 #include "recording/recording_folder.hpp"

@@ -2,7 +2,7 @@
 
 #include "cli/discover/address.hpp"
 #include "cli/discover/found.hpp"
-#include "cli/http_config_file.hpp"
+#include "cli/files/http_config_file.hpp"
 #include "probes/gate/gates.hpp"
 
 namespace druidwatch::cli::discovering {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/supervisors.hpp"
+#include "analysis/ingestion/supervisors.hpp"
 
 namespace druidwatch::invariants::ingestion {
 namespace {

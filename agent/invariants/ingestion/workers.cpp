@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/workers.hpp"
+#include "analysis/ingestion/workers.hpp"
 
 namespace druidwatch::invariants::ingestion {
 namespace {

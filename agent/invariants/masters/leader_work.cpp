@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "analysis/store_access.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"

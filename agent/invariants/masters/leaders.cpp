@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "analysis/latch_place.hpp"
+#include "analysis/masters/latch_place.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/standbys.hpp"
-#include "analysis/store_access.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/node_down.hpp"

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/latch_place.hpp"
-#include "analysis/leader_routes.hpp"
+#include "analysis/masters/latch_place.hpp"
+#include "analysis/masters/leader_routes.hpp"
 #include "analysis/reported_processes.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/metadata/connect_uri.hpp"

@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
-#include "analysis/leader_routes.hpp"
+#include "analysis/masters/leader_routes.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/standbys.hpp"
-#include "analysis/store_access.hpp"
 #include "invariants/masters/role.hpp"
 #include "invariants/masters/role_evidence.hpp"
 #include "invariants/outage.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/latch_place.hpp"
+#include "analysis/masters/latch_place.hpp"
 #include "invariants/verdict.hpp"
 
 namespace druidwatch::invariants::role {

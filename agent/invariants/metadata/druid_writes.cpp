@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/store_access.hpp"
+#include "analysis/metadata/databases.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "invariants/metadata/metadata.hpp"
 
 namespace druidwatch::invariants::metadata {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
-#include "analysis/failover_manager.hpp"
+#include "analysis/metadata/databases.hpp"
+#include "analysis/metadata/failover_manager.hpp"
 #include "invariants/metadata/metadata.hpp"
 
 namespace druidwatch::invariants::metadata {

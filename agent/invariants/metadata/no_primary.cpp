@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/failover_manager.hpp"
-#include "analysis/store_access.hpp"
+#include "analysis/metadata/databases.hpp"
+#include "analysis/metadata/failover_manager.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/outage.hpp"
 

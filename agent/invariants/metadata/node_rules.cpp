@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
+#include "analysis/metadata/databases.hpp"
 #include "cluster/metadata/druid_sessions.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/node_down.hpp"

@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/paths/to_brokers.hpp"
+#include "analysis/queries/entry_points.hpp"
 #include "invariants/node_down.hpp"
 #include "invariants/outage.hpp"
 #include "invariants/queries/broker.hpp"

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
+#include "analysis/queries/entry_points.hpp"
 #include "analysis/reported_processes.hpp"
 #include "invariants/outage.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "analysis/brokers.hpp"
+#include "analysis/queries/brokers.hpp"
 #include "invariants/verdict.hpp"
 
 namespace druidwatch::invariants::broker {

@@ -1,9 +1,9 @@
 // The rows about one Broker. Those about all Brokers together are in broker.cpp.
 #include <fmt/format.h>
 
-#include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/paths/to_data_servers.hpp"
+#include "analysis/queries/entry_points.hpp"
 #include "analysis/reported_processes.hpp"
 #include "invariants/queries/broker.hpp"
 

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "analysis/brokers.hpp"
-#include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/limited_brokers.hpp"
 #include "analysis/paths/to_brokers.hpp"
-#include "analysis/query_gaps.hpp"
+#include "analysis/queries/brokers.hpp"
+#include "analysis/queries/entry_points.hpp"
+#include "analysis/queries/limited_brokers.hpp"
+#include "analysis/queries/query_gaps.hpp"
 
 namespace druidwatch::invariants::data_sources {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "analysis/entry_points.hpp"
-#include "analysis/leader_routes.hpp"
+#include "analysis/masters/leader_routes.hpp"
+#include "analysis/queries/entry_points.hpp"
 #include "analysis/reported_processes.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "cluster/discovery/announced_names.hpp"

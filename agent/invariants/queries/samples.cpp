@@ -2,11 +2,11 @@
 
 #include <fmt/ranges.h>
 
-#include "analysis/brokers.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/paths/to_data_servers.hpp"
-#include "analysis/query_gaps.hpp"
+#include "analysis/queries/brokers.hpp"
+#include "analysis/queries/query_gaps.hpp"
 #include "base/text.hpp"
 #include "cluster/samples/sampling.hpp"
 #include "cluster/samples/virtual_storage.hpp"

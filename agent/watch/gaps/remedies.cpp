@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "analysis/leader_routes.hpp"
+#include "analysis/masters/leader_routes.hpp"
 #include "watch/gaps/suggested_sections.hpp"
 
 namespace druidwatch::watch {

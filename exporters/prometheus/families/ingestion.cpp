@@ -1,4 +1,4 @@
-#include "analysis/supervisors.hpp"
+#include "analysis/ingestion/supervisors.hpp"
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
 

@@ -1,4 +1,4 @@
-#include "analysis/latch_place.hpp"
+#include "analysis/masters/latch_place.hpp"
 #include "base/endpoint.hpp"
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"

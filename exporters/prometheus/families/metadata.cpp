@@ -1,4 +1,4 @@
-#include "analysis/databases.hpp"
+#include "analysis/metadata/databases.hpp"
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
 

@@ -2,7 +2,7 @@
 #include <set>
 
 #include "alerting/maintenance.hpp"
-#include "analysis/supervisors.hpp"
+#include "analysis/ingestion/supervisors.hpp"
 #include "cluster/all_checks.hpp"
 #include "exporters/rows/node_rows.hpp"
 #include "exporters/web/api/json_parts.hpp"

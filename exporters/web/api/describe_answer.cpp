@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "analysis/databases.hpp"
+#include "analysis/metadata/databases.hpp"
 
 namespace druidwatch::exporters {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "analysis/databases.hpp"
+#include "analysis/metadata/databases.hpp"
 #include "base/url.hpp"
 
 namespace druidwatch::exporters {

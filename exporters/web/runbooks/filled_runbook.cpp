@@ -6,7 +6,7 @@
 
 #include "alerting/runbooks.hpp"
 #include "analysis/evidence_lines.hpp"
-#include "analysis/supervisors.hpp"
+#include "analysis/ingestion/supervisors.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "exporters/web/runbooks/commands.hpp"

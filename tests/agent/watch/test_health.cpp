@@ -1,4 +1,4 @@
-#include "analysis/supervisors.hpp"
+#include "analysis/ingestion/supervisors.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"
 #include "watch/health.hpp"

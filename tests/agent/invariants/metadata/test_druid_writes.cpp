@@ -1,4 +1,4 @@
-#include "analysis/store_access.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "invariants/metadata/druid_writes.hpp"
 #include "support/catch.hpp"
 #include "support/scene.hpp"

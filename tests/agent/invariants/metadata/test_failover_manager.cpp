@@ -1,7 +1,7 @@
 #include <fstream>
 
 #include "../judged.hpp"
-#include "analysis/failover_manager.hpp"
+#include "analysis/metadata/failover_manager.hpp"
 #include "analysis/standbys.hpp"
 #include "cluster/record_answer.hpp"
 #include "invariants/metadata/metadata.hpp"

@@ -1,7 +1,7 @@
-#include "analysis/lost_databases.hpp"
+#include "analysis/metadata/lost_databases.hpp"
 
-#include "analysis/databases.hpp"
-#include "analysis/failover_manager.hpp"
+#include "analysis/metadata/databases.hpp"
+#include "analysis/metadata/failover_manager.hpp"
 
 namespace druidwatch::analysis {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/remembered_alerts.hpp"
+#include "cli/files/remembered_alerts.hpp"
 
 #include "alerting/delivery/alertmanager_payload.hpp"
 #include "alerting/remembered_json.hpp"

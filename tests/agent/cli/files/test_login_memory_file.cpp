@@ -1,6 +1,6 @@
 #include <fstream>
 
-#include "cli/login_memory_file.hpp"
+#include "cli/files/login_memory_file.hpp"
 #include "support/catch.hpp"
 #include "support/temporary_folder.hpp"
 

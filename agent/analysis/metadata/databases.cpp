@@ -1,11 +1,11 @@
-#include "analysis/databases.hpp"
+#include "analysis/metadata/databases.hpp"
 
 #include <functional>
 
 #include <fmt/format.h>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/failover_manager.hpp"
+#include "analysis/metadata/failover_manager.hpp"
 
 namespace druidwatch::analysis {
 namespace {

@@ -1,11 +1,11 @@
-#include "analysis/failover_manager.hpp"
+#include "analysis/metadata/failover_manager.hpp"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "analysis/databases.hpp"
 #include "analysis/evidence_lines.hpp"
+#include "analysis/metadata/databases.hpp"
 
 namespace druidwatch::analysis {
 

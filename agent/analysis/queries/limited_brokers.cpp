@@ -1,4 +1,4 @@
-#include "analysis/limited_brokers.hpp"
+#include "analysis/queries/limited_brokers.hpp"
 
 #include <fmt/format.h>
 

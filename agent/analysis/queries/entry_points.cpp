@@ -1,4 +1,4 @@
-#include "analysis/entry_points.hpp"
+#include "analysis/queries/entry_points.hpp"
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/paths/to_brokers.hpp"

@@ -1,10 +1,10 @@
-#include "cli/login_memory_file.hpp"
+#include "cli/files/login_memory_file.hpp"
 
 #include <algorithm>
 
 #include <boost/json.hpp>
 
-#include "cli/cache_file.hpp"
+#include "cli/files/cache_file.hpp"
 #include "recording/json_codec.hpp"
 
 namespace druidwatch::cli {

@@ -1,13 +1,13 @@
-#include "analysis/supervisors.hpp"
+#include "analysis/ingestion/supervisors.hpp"
 
 #include <map>
 
 #include <fmt/format.h>
 
 #include "analysis/evidence_lines.hpp"
+#include "analysis/ingestion/workers.hpp"
+#include "analysis/metadata/store_access.hpp"
 #include "analysis/reported_processes.hpp"
-#include "analysis/store_access.hpp"
-#include "analysis/workers.hpp"
 
 namespace druidwatch::analysis {
 namespace {

@@ -1,4 +1,4 @@
-#include "cli/http_config_file.hpp"
+#include "cli/files/http_config_file.hpp"
 
 #include <filesystem>
 

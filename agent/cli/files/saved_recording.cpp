@@ -1,4 +1,4 @@
-#include "cli/saved_recording.hpp"
+#include "cli/files/saved_recording.hpp"
 
 #include <cerrno>
 #include <fstream>

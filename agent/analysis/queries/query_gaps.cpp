@@ -1,4 +1,4 @@
-#include "analysis/query_gaps.hpp"
+#include "analysis/queries/query_gaps.hpp"
 
 #include <utility>
 

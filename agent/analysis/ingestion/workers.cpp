@@ -1,4 +1,4 @@
-#include "analysis/workers.hpp"
+#include "analysis/ingestion/workers.hpp"
 
 #include "analysis/evidence_lines.hpp"
 

@@ -1,4 +1,4 @@
-#include "analysis/own_failures.hpp"
+#include "analysis/queries/own_failures.hpp"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
-#include "cli/open_counts_file.hpp"
+#include "cli/files/open_counts_file.hpp"
 
 #include <boost/json/serialize.hpp>
 
 #include "base/json_fields.hpp"
-#include "cli/cache_file.hpp"
+#include "cli/files/cache_file.hpp"
 #include "recording/json_codec.hpp"
 
 namespace druidwatch::cli {

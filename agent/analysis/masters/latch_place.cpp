@@ -1,4 +1,4 @@
-#include "analysis/latch_place.hpp"
+#include "analysis/masters/latch_place.hpp"
 
 namespace druidwatch::analysis {
 namespace {

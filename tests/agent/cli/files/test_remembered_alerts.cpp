@@ -1,4 +1,4 @@
-#include "cli/remembered_alerts.hpp"
+#include "cli/files/remembered_alerts.hpp"
 #include "support/catch.hpp"
 #include "support/temporary_folder.hpp"
 

@@ -1,9 +1,9 @@
-#include "analysis/brokers.hpp"
+#include "analysis/queries/brokers.hpp"
 
 #include <fmt/format.h>
 
-#include "analysis/entry_points.hpp"
 #include "analysis/evidence_lines.hpp"
+#include "analysis/queries/entry_points.hpp"
 #include "analysis/reported_processes.hpp"
 
 namespace druidwatch::analysis {

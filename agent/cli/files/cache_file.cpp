@@ -1,4 +1,4 @@
-#include "cli/cache_file.hpp"
+#include "cli/files/cache_file.hpp"
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-#include "analysis/leader_routes.hpp"
+#include "analysis/masters/leader_routes.hpp"
 
 #include <fmt/format.h>
 

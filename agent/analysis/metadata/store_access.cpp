@@ -1,4 +1,4 @@
-#include "analysis/store_access.hpp"
+#include "analysis/metadata/store_access.hpp"
 
 #include <fmt/format.h>
 
