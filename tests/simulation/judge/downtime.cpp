@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "simulation/judge/users.hpp"
+#include "watch/health.hpp"
 #include "watch/stored_report.hpp"
 
 namespace druidwatch::simulation {
@@ -77,6 +78,11 @@ void Downtime::step(const watch::ClusterSnapshot* seen) {
         parts_[i].down.step(seen && !works_[i]);
         parts_[i].shown_broken.step(shown[i] == PartState::broken);
         parts_[i].shown_proved.step(shown[i] == PartState::proved);
+    }
+    if (!seen) return;
+    for (const auto& alert : seen->alerts) {
+        for (std::size_t i = 0; alert.series && i < parts_.size(); ++i)
+            parts_[i].is_dated_back |= watch::parts_broken_by(alert)[i];
     }
 }
 
@@ -167,16 +173,19 @@ void Downtime::note_difference(std::size_t part, std::size_t second, std::string
 
 void Downtime::compare_with_health() {
     auto reported = report_of(archive_, world_);
-    // The report dates a stopped stream back, so it differs from the page for ingestion.
+    // The report dates a stopped stream and both ends of a series back, so it must differ from the
+    // page. `compare_each_second` compares these parts with the model.
     for (std::size_t i = 0; i < history::ingestion_part; ++i) {
+        if (parts_[i].is_dated_back) continue;
         for (const auto& [state, shown] : {std::pair(PartState::broken, parts_[i].shown_broken),
                                            {PartState::proved, parts_[i].shown_proved}}) {
             const auto time = reported.parts[i].times[state];
             // A state goes on through a pause of up to 10 s.
             if (abs(time - shown.time) > 2s + 1s * shown.periods + 10s * paused_.periods)
-                report_.complain(world_.now, fmt::format("wrong report: {} was {} for {}, not {}",
-                                                         history::part_names[i], name_of(state),
-                                                         human(shown.time), human(time)));
+                report_.complain(world_.now,
+                                 fmt::format("wrong report: {} was shown as {} for {}, not {}",
+                                             history::part_names[i], name_of(state),
+                                             human(shown.time), human(time)));
         }
     }
 }

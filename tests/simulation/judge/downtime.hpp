@@ -46,6 +46,7 @@ class Downtime {
         Total down;  ///< in the model, while the agent ran
         Total shown_broken;
         Total shown_proved;
+        bool is_dated_back = false;  ///< the page has shown a series of failures
     };
 
     void note_second();
