@@ -1,6 +1,7 @@
 #include "simulation/runs.hpp"
 
 #include <atomic>
+#include <cmath>
 #include <mutex>
 #include <thread>
 
@@ -147,7 +148,13 @@ bool play_seeds(std::uint64_t first, std::uint64_t count, const RunOptions& opti
     out << fmt::format(
         "\n{} of {} seeds had a mistake. {} simulated hours took {} s of CPU time.\n", failed,
         count, tally.played / 1h, cpu_seconds());
-    return failed == 0 && has_demanded_all && keeps_shares;
+    // Other seeds have another number of mistakes by chance: two standard deviations are accepted.
+    const double usual = options.usual_percent / 100 * static_cast<double>(count);
+    const auto most = static_cast<std::size_t>(usual + 2 * std::sqrt(usual));
+    if (usual > 0)
+        out << fmt::format("At the rate of the last release, {:.0f} would. More than {} fail.\n",
+                           usual, most);
+    return failed <= most && has_demanded_all && keeps_shares;
 }
 
 bool play_with_secrets(std::uint64_t first, std::uint64_t count, const RunOptions& options,

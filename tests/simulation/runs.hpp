@@ -15,6 +15,7 @@ struct RunOptions {
     bool rewrites = false;  ///< the expected parts
     bool tells_stories = false;
     Traces traces = Traces::none;
+    double usual_percent = 0;  ///< of the seeds that had a mistake in the last release
 };
 
 /// Plays the cases, and prints how each one differs from its expected part. Returns whether none

@@ -38,7 +38,9 @@ options::options_description flags() {
         ("print", options::value<std::uint64_t>(), "print the scenario of this seed")       //
         ("story", options::value<std::uint64_t>(), "tell all that happens with this seed")  //
         ("jobs", number(std::max(1U, std::thread::hardware_concurrency())),
-         "how many to play at once")                                            //
+         "how many to play at once")  //
+        ("usual-percent", options::value<double>()->default_value(0),
+         "accept mistakes in this share of the seeds")                          //
         ("fail-fast", "stop at the first failure")                              //
         ("promises", "check the promised times of alerts")                      //
         ("discover", "let the seeds draw healthy clusters for `discover`")      //
@@ -64,7 +66,8 @@ bool run(const options::variables_map& given) {
                                  .tells_stories = given.contains("verbose"),
                                  .traces = given.contains("trace")       ? Traces::whole
                                            : given.contains("checksums") ? Traces::checksums
-                                                                         : Traces::none};
+                                                                         : Traces::none,
+                                 .usual_percent = given["usual-percent"].as<double>()};
     if (given.contains("promises")) return check_promises(std::cout);
     if (given.contains("discover"))
         return play_first_starts(number("first"), number("seeds"), run_options, std::cout);
