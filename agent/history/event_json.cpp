@@ -74,6 +74,7 @@ json::object json_of(const PartsChange& change) {
         if (const auto time = change.found_late[part]; time != 0s)
             object[key_of_late_finding(part)] = time.count();
     }
+    if (change.leaders_read_store) object["leaders_read_store"] = true;
     if (change.clock_jump != 0s) object["clock_jump"] = change.clock_jump.count();
     return object;
 }
@@ -135,7 +136,8 @@ AgentChange agent_change(const json::object& object, bool stopped) {
 ///     {"states": ["broken", "proved", ...], "description": "...", "incident": 1798919530000000,
 ///      "faults": [{"tier": "zookeeper", "name": "QuorumLost", "parts": 1, "critical": true, ...}]}
 PartsChange parts_change(const json::object& object) {
-    PartsChange change{.description = text(object, "description")};
+    PartsChange change{.description = text(object, "description"),
+                       .leaders_read_store = object.contains("leaders_read_store")};
     const auto& states = object.at("states").as_array();
     for (std::size_t i = 0; i < std::min(states.size(), change.states.size()); ++i)
         boost::describe::enum_from_string(states[i].as_string().c_str(), change.states[i]);

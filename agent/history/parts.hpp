@@ -15,6 +15,7 @@ namespace druidwatch::history {
 inline constexpr std::array<std::string_view, 7> part_names{
     "zookeeper", "metadata", "coordinator", "overlord", "queries", "data", "ingestion"};
 
+inline constexpr std::size_t metadata_part = 1;
 inline constexpr std::size_t ingestion_part = 6;
 
 template <class T>
@@ -69,6 +70,9 @@ struct PartsChange {
     /// For this time before the event, the part had its new state already. The proof takes minutes
     /// that a stream has stopped, and that a series of failures has begun or ended.
     ByPart<std::chrono::microseconds> found_late{};
+    /// The store is not watched, but a leader's read of it works. That read can break the part, so
+    /// it also ends the incident. It proves no write, so the time does not count as available.
+    bool leaders_read_store = false;
 
     bool operator==(const PartsChange&) const = default;
 };

@@ -143,7 +143,8 @@ void IncidentBuilder::revise(Impact& impact, Duration time) {
 void IncidentBuilder::take_states(const history::PartsChange& change) {
     auto& impacts = incident_.impacts;
     for (std::size_t part = 0; part < change.states.size(); ++part) {
-        const auto state = change.states[part];
+        const bool is_repaired = part == history::metadata_part && change.leaders_read_store;
+        const auto state = is_repaired ? PartState::proved : change.states[part];
         const auto known = std::ranges::find(impacts, part, &Impact::part);
         if (known == impacts.end() && state != PartState::broken) continue;
         auto& impact = known == impacts.end() ? impacts.emplace_back(part) : *known;

@@ -30,7 +30,7 @@ std::optional<history::Event> Tracker::observe(
 
     // A description is no change: it often has a duration, which grows each second.
     const auto essence = [](const history::PartsChange& one) {
-        return std::tie(one.states, one.faults, one.incident);
+        return std::tie(one.states, one.faults, one.incident, one.leaders_read_store);
     };
     if (essence(parts) == essence(stored_) &&
         parts.found_late == history::PartsChange().found_late &&

@@ -188,11 +188,10 @@ bool is_druid_user_unknown(const HealthInput& input) {
     });
 }
 
-/// A leader's read concerns the metadata store, also if the file does not name the store. nullopt
-/// if the agent can't have a leader read.
-std::optional<State> access_of_leaders(const HealthInput& input) {
+/// A leader's read concerns the metadata store, also if the file does not name the store.
+bool is_leaders_access_in_doubt(const HealthInput& input) {
     const auto* verdict = input.verdict_of(invariants::rows::leader_without_database);
-    return verdict ? std::optional(verdict->state) : std::nullopt;
+    return verdict && verdict->state == State::unknown;
 }
 
 /// A warning that ends the proof of this part; else nullptr.
@@ -220,13 +219,8 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
         // A new Coordinator proves at once that the data is there, but counts copies minutes later.
         is_proved = is_proved && (nodes.has_value() || tier == Tier::historical);
     }
-    const auto access = part.has(Tier::metadata) ? access_of_leaders(input) : std::nullopt;
-    if (access == State::unknown) return PartState::unknown;
-    if (!part.is_watched(input.view)) {
-        // The check that can break the part also proves it.
-        if (access != State::holds) return PartState::not_watched;
-        return is_proved ? PartState::proved : PartState::unknown;
-    }
+    if (part.has(Tier::metadata) && is_leaders_access_in_doubt(input)) return PartState::unknown;
+    if (!part.is_watched(input.view)) return PartState::not_watched;
     for (const auto id : part.proofs) {
         const auto* verdict = input.verdict_of(id);
         is_proved = is_proved && verdict && verdict->state == State::holds;

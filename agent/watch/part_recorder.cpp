@@ -17,8 +17,18 @@ void add_to(Fault& fault, const alerting::Alert& alert) {
     }
 }
 
+bool do_leaders_read_store(const ClusterSnapshot& cluster) {
+    return std::ranges::any_of(cluster.evaluated, [](const auto& row) {
+        return row.invariant->id == invariants::rows::leader_without_database &&
+               std::ranges::count(row.verdicts, invariants::State::holds,
+                                  &invariants::Verdict::state) > 0;
+    });
+}
+
 history::PartsChange current_parts(const ClusterSnapshot& cluster) {
     history::PartsChange parts{.states = cluster.recorded_states()};
+    parts.leaders_read_store = parts.states[history::metadata_part] == PartState::not_watched &&
+                               do_leaders_read_store(cluster);
     history::PartSet broken;
     for (std::size_t i = 0; i < broken.size(); ++i)
         broken[i] = parts.states[i] == PartState::broken;
