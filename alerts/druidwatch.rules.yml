@@ -2794,8 +2794,8 @@ groups:
           severity: critical
           tier: historical
         annotations:
-          summary: 'A Historical with the only loaded replica of some segments is down, so queries return less data.'
-          description: '{{ $labels.druid_cluster }} lacks segments because a Historical is down.'
+          summary: 'Segments were lost with a Historical that had their only replica, so queries return less data.'
+          description: '{{ $labels.druid_cluster }} lacks segments that were lost with a Historical.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnavailable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSegmentsUnderReplicated
         expr: |-
