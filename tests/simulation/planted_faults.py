@@ -66,7 +66,7 @@ FAULTS = {
     "a lost host pages for its database after the consequences": Fault(
         "agent/analysis/node_status.cpp", "is_host_lost(facts, node.database->node)", "false"),
     "one good answer ends an intermittent outage": Fault(
-        "agent/analysis/rates/rates.cpp", "still_fails_mostly(windows, now)", "false"),
+        "agent/analysis/rates/rates.cpp", "rate.stays_high |= still_fails_mostly(windows, now)", "false"),
     "a Router is blamed for Brokers that fail often": Fault(
         "agent/analysis/rates/rates.cpp", "has_other_cause(facts, check.first, name, check.second, just_down)", "false"),
     "the agent's own lossy network pages beside a peer": Fault(
