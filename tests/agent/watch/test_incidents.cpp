@@ -34,6 +34,7 @@ struct OnCall {
     WebhookOutbox outbox;
     SendResult answer;
     std::string last_text;
+    std::multiset<std::string> all_clears;  ///< the ids of their incidents
 
     OnCall() {
         cluster.view.name = "eu";
@@ -95,6 +96,10 @@ struct OnCall {
             last_text =
                 chat_text(config::WebhookFormat::slack, *message, {.external_url = "http://w"});
             words += last_text.substr(1, last_text.find(']'));
+            for (const auto& alert : message->news) {
+                if (alert.news && alert.state == AlertState::resolved)
+                    all_clears.insert(alert.news->incident.id());
+            }
         }
         return words;
     }
@@ -243,7 +248,8 @@ TEST_CASE_METHOD(
         restart();
         REQUIRE(during(40s).empty());
     }
-    CHECK(!words.contains("[RESOLVED][RESOLVED]"));
+    REQUIRE(!all_clears.empty());
+    CHECK(std::ranges::adjacent_find(all_clears) == all_clears.end());
 }
 
 TEST_CASE_METHOD(OnCall, "a clock that jumps by a week makes no incident longer") {
