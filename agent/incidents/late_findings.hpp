@@ -25,8 +25,8 @@ class LateFindings {
     std::optional<Monotonic> revisable_since_;
     std::optional<Monotonic> broken_since_;
     Monotonic failed_at_{};
-    std::optional<Monotonic>
-        calm_seen_at_;  ///< when an alert last said that nothing has failed since
+    /// When an alert last said that nothing has failed since `failed_at_`.
+    std::optional<Monotonic> calm_seen_at_;
 };
 
 }  // namespace druidwatch::incidents

@@ -46,8 +46,8 @@ class ChatIncident {
     std::string next_step_;
     std::optional<Monotonic> next_step_since_;
     WallTime critical_until_{};  ///< see `Incident::critical_until`; of all incidents
-    WallTime
-        newest_fault_{};  ///< when the last fault began that was seen during a critical incident
+    /// When the last fault began that was seen during a critical incident.
+    WallTime newest_fault_{};
     Monotonic quiet_until_{};
     std::map<AlertKey, Monotonic> held_since_;
 };

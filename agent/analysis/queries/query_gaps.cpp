@@ -26,9 +26,8 @@ Gap gap_of_refusal(std::string what, const cluster::DataQuery& refusal, Remedy f
     switch (refusal.obstacle) {
         case rights:
             return {std::move(what), for_rights, refusal.error};
-        case login:
-            return {std::move(what), Remedy::none,
-                    refusal.error};  // the other checks have the remedy
+        case login:  // the other checks have the remedy
+            return {std::move(what), Remedy::none, refusal.error};
         case blocklist:
             return {std::move(what), Remedy::unblock_queries, refusal.error};
         case unknown:

@@ -22,7 +22,7 @@ Verdicts data_servers_unreachable(const Facts& facts);
 Verdicts segments_unreadable(const Facts& facts);
 Verdicts queries_time_out(const Facts& facts);
 
-/// What no sample query proves, and why, for "Not watched: ..."; nullopt if there is nothing.
+/// What no sample query proves, and why, for "Not watched: ...".
 Gaps not_watched(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::samples
