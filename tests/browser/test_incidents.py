@@ -16,6 +16,13 @@ ALL_CARDS = """(() => {
     seen.state.showPast(doc);  // the story goes on without them
 })()"""
 
+# The first `%d` alerts are recovering.
+RECOVERING = """(() => {
+    const doc = structuredClone(seen.state.latest);
+    for (const alert of doc.alerts.slice(0, %d)) alert.recovering_since = doc.taken;
+    seen.state.showPast(doc);
+})()"""
+
 
 def await_text(page, selector, text):
     page.wait(f"document.querySelector({selector!r})?.checkVisibility() && "
@@ -40,6 +47,18 @@ class FirstScreen(unittest.TestCase):
             self.assertEqual(page.text("#notes-title"), "For your information (1)")
             page.resize(360, 740)
             self.assertLessEqual(page.run(BOXES % "#incident")[0]["bottom"], 740)
+
+    def test_asks_for_no_repair_while_each_outage_is_recovering(self):
+        with page_of("quorum-lost", 110) as (page, _):
+            await_text(page, "#loss", "New tasks can't start")
+            step_for_zookeeper = page.text("#first-step")
+            page.run(RECOVERING % 1)
+            await_text(page, "#wrong", "recovering since")
+            self.assertRegex(page.text("#first-step"), "^First: ")
+            self.assertNotEqual(page.text("#first-step"), step_for_zookeeper)
+            page.run(RECOVERING % 100)
+            await_text(page, "#loss", "Requests work again.")
+            self.assertNotIn("First:", page.text())
 
     def test_follows_the_fault_and_not_the_alert_that_is_kept_open(self):
         with page_of("two-leaders-repaired", 150) as (page, _):

@@ -143,8 +143,14 @@ function drawAlerts(list, trees, isConsequence = false) {
 }
 
 /** The fault of the cluster to repair first. */
-export const worstFault = (alerts) =>
-  asTrees(alerts.filter((each) => isFault(each) && each.druid_cluster && !each.in_maintenance))[0]?.alert;
+export function worstFault(alerts) {
+  const faults = alerts.filter((each) => isFault(each) && each.druid_cluster && !each.in_maintenance);
+  const outages = faults.filter((each) => each.severity === "critical" && !each.recovering_since);
+  return asTrees(outages.length ? faults.filter((each) => !each.recovering_since) : faults)[0]?.alert;
+}
+
+/** A fault that is recovering needs no repair. */
+export const firstStepOf = (alert) => !alert?.recovering_since && alert?.first_step;
 
 const alone = (alert) => ({alert, consequences: []});
 

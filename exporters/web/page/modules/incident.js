@@ -7,7 +7,7 @@ import {causeOf} from "./names.js";
 import {apiPath} from "./api.js";
 import {addressOf} from "./address.js";
 import {alertsOf, currentCluster, faultsOf} from "./state.js";
-import {titleOf, worstFault} from "./alerts.js";
+import {firstStepOf, titleOf, worstFault} from "./alerts.js";
 import {Lookup} from "./lookup.js";
 
 const NODES_SHOWN = 6;
@@ -29,7 +29,8 @@ export function followIncident(cluster) {
   });
 }
 
-function lossOf({impact}, {parts}) {
+function lossOf({impact}, {parts}, worst) {
+  if (worst?.recovering_since) return "Requests work again. The incident ends if that lasts.";
   const lost = impact.filter((each) => parts[each.part] === "broken").map((each) => each.text);
   if (lost.length) return [...new Set(lost)].join(" ");
   if (impact.length === 0) return "It is not known what users lose.";
@@ -50,12 +51,12 @@ export function drawIncident(cluster) {
   byId("incident").hidden = !incident && !worst;
   byId("incident-link").hidden = !incident;
   byId("incident-runbook").hidden = !worst;
-  showText(byId("first-step"), worst?.first_step && `First: ${worst.first_step}`);
+  showText(byId("first-step"), firstStepOf(worst) && `First: ${worst.first_step}`);
   if (!incident && !worst) return;
-  byId("incident").className = worst?.severity ?? "over";
+  byId("incident").className = worst && !worst.recovering_since ? worst.severity : "over";
   setText(byId("incident-title"), incident ? `Incident: ${causeOf(incident).replace(/\.$/, "")}` : titleOf(worst));
   setTime(byId("incident-since"), incident?.began ?? worst.since, (ms) => `since ${clockTime(ms)} (${duration(clock.shown() - ms)})`);
-  showText(byId("loss"), incident && lossOf(incident, cluster));
+  showText(byId("loss"), incident && lossOf(incident, cluster, worst));
   showText(byId("diagnosis"), worst && worst.description + (worst.node ? "" : nodesOf(worst)));
   if (incident) byId("incident-link").href = addressOf({incident: incident.id});
   if (worst) byId("incident-runbook").href = worst.runbook_url;

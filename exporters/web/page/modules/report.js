@@ -5,7 +5,7 @@ import {clockTime, duration} from "./time.js";
 import {PARTS, causeOf} from "./names.js";
 import {addressAfter, named, remember} from "./address.js";
 import {alertsOf, latest} from "./state.js";
-import {worstFault} from "./alerts.js";
+import {firstStepOf, worstFault} from "./alerts.js";
 import {Lookup} from "./lookup.js";
 
 const report = new Lookup(drawReport);
@@ -37,7 +37,7 @@ function drawReport() {
   const end = ended ? clockTime(Date.parse(ended)) : "now";
   const doubt = ended && !incident.is_end_proved ? ". The agent has no proof of the repair." : "";
   setText(byId("report-time"), `${clockTime(Date.parse(began))} to ${end} (${duration(1000 * incident.duration_seconds)})${doubt}`);
-  const step = !ended && worstFault(alertsOf({name}, latest))?.first_step;
+  const step = !ended && firstStepOf(worstFault(alertsOf({name}, latest)));
   showText(byId("report-step"), step && `First: ${step}`);
   setText(byId("report-cause"), incident.probable_cause?.description ?? "not known");
   setText(byId("report-nodes"), incident.nodes.join(", ") || "none named");
