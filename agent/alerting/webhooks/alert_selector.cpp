@@ -50,7 +50,7 @@ class Causes {
 }  // namespace
 
 std::set<AlertKey> AlertSelector::select(std::span<const Alert> alerts, Severity least,
-                                         Monotonic now) {
+                                         Monotonic now, bool is_cause_untold) {
     Causes causes(alerts, least);
     auto before = std::exchange(waits_, {});
     std::set<AlertKey> selected;
@@ -63,6 +63,7 @@ std::set<AlertKey> AlertSelector::select(std::span<const Alert> alerts, Severity
         if (causes.has(alert, AlertState::firing) ||
             (alert.basis == Basis::kept && now < wait.inhibited_until))
             wait.inhibited_until = now + recovery;
+        if (is_cause_untold && alert.severity == Severity::critical) wait.inhibited_until = {};
         if (now < wait.inhibited_until ||
             (now < wait.fired + cause_awaited && causes.has(alert, AlertState::pending)))
             continue;

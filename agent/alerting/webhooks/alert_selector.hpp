@@ -19,9 +19,10 @@ class AlertSelector {
     /// How long a consequence may outlast its cause. After that, it is a fault of its own.
     static constexpr milliseconds recovery = 30s;
 
-    /// Call it every second with all alerts of the cluster.
+    /// Call it every second with all alerts of the cluster. `is_cause_untold`: a cause was over
+    /// before its message, so the receiver gets none. Then no critical alert is inhibited.
     std::set<AlertKey> select(std::span<const Alert> alerts, invariants::Severity least,
-                              Monotonic now);
+                              Monotonic now, bool is_cause_untold);
 
   private:
     struct Wait {

@@ -48,7 +48,7 @@ bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> al
                            const LabelSet& own_labels, Monotonic now,
                            const incidents::Incident* incident) {
     auto& state = clusters_[cluster];
-    auto unsent = state.selector.select(alerts, settings_.least, now);
+    auto unsent = state.selector.select(alerts, settings_.least, now, state.owes_all_clear);
     std::map<AlertKey, const Alert*> current;
     for (const auto& alert : alerts) current[alert.key] = &alert;
     // Neither an inhibition nor a maintenance window resolves an alert that was sent.

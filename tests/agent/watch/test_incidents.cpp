@@ -397,6 +397,17 @@ TEST_CASE_METHOD(OnCall,
     }
 }
 
+TEST_CASE_METHOD(OnCall,
+                 "an outage is told at once if its cause is over before the first message") {
+    set(overlord, broken);
+    fire(Tier::overlord, "NoLeader");
+    auto& cause = fire(Tier::master, "NoneServing");
+    CHECK(during(3s).empty());
+    cause.over = FaultEnd{now.wall, now.wall + 5s};
+    CHECK(during(4s) == "[FIRING]");
+    CHECK(last_text.contains("No Overlord leads."));
+}
+
 TEST_CASE_METHOD(OnCall, "an outage that came and went lasts from its first to its last failure") {
     during(1min);
     const auto first_failure = now;
