@@ -12,10 +12,6 @@ std::chrono::microseconds LateFindings::take(PartState state, std::optional<Faul
     constexpr milliseconds proof_follows_within = 15s;
     // The estimate of a beginning varies a little.
     constexpr milliseconds least_correction = 2s;
-    if (state != PartState::proved && state != PartState::broken && state != PartState::unknown) {
-        *this = {};
-        return {};
-    }
     if (!revisable_since_) revisable_since_ = now;
     const auto earliest = std::max(*revisable_since_, now - history::PartsChange::latest_finding);
     if (calm_seen_at_ < now - proof_follows_within) calm_seen_at_.reset();
@@ -29,8 +25,10 @@ std::chrono::microseconds LateFindings::take(PartState state, std::optional<Faul
         calm_seen_at_ = failed_at_ < now ? std::optional(now) : std::nullopt;
     } else if (state != PartState::broken) {
         broken_since_.reset();
-        if (state == PartState::proved && std::exchange(calm_seen_at_, {}))
-            since = std::max(failed_at_, earliest);
+        // A witness such as a Router can break a part that is not watched, but never proves it.
+        const bool has_ended = state == PartState::proved || state == PartState::not_watched;
+        if (has_ended && std::exchange(calm_seen_at_, {})) since = std::max(failed_at_, earliest);
+        if (state != PartState::proved && state != PartState::unknown) *this = {};
     }
     return floor<std::chrono::microseconds>(now - since);
 }

@@ -437,6 +437,13 @@ TEST_CASE_METHOD(OnCall, "an outage that came and went lasts from its first to i
         during(28s);
         lasted = 141s;
     }
+    SECTION("only its alert has shown the part") {
+        end("NoneServing");
+        set(queries, not_watched);
+        during(1min);
+        CHECK(report().parts[queries].times[broken] == lasted);
+        return;
+    }
     SECTION("the proof of the end is missing for a minute") {
         end("NoneServing");
         set(queries, unknown);
