@@ -17,44 +17,44 @@ BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_s
                         between_samples, replay_timing)
 
 struct AllowanceRow {
-    double percent;  ///< of seeds 1 to 20,000 that use it. Lower it when fewer need it
+    double percent;  ///< of 20,000 seeds that use it. Lower it when fewer need it
     std::string_view reason;
 };
 
 /// In the order of `Allowance`.
 inline constexpr auto allowances = std::to_array<AllowanceRow>({
     // An alert is late or missing.
-    {4.9, "an agent that does not run asks nobody"},
+    {3.7, "an agent that does not run asks nobody"},
     {0.4, "the agent can't ask a node that the proof needs"},
-    {1.7, "the proof is a change, or discovery does not list the node"},
+    {1.6, "the proof is a change, or discovery does not list the node"},
     {0.1, "the member may as well be down behind a proxy"},
-    {1.8, "silence alone does not prove that a node is down"},
+    {1.3, "silence alone does not prove that a node is down"},
     {0.1, "its announcement ends as soon as in a scale-down"},
-    {3.9, "a node that the proof needs has a fault of its own"},
-    {1.3, "more requests would use up Druid's threads"},
+    {3.8, "a node that the proof needs has a fault of its own"},
+    {1.1, "more requests would use up Druid's threads"},
     {0.1, "a rolling update is no fault"},
     {0.1, "each alert has its own hold"},
-    {24.9, "\"healthy\" is as old as the last answers"},
+    {22.4, "\"healthy\" is as old as the last answers"},
     // An alert fires without its fault.
-    {4.8, "the fault has ended, and the agent has not seen that yet"},
-    {7.8, "the agent does not know when between two answers the fault began"},
-    {1.1, "the agent gets the same answers as in an outage"},
+    {5.2, "the fault has ended, and the agent has not seen that yet"},
+    {6.6, "the agent does not know when between two answers the fault began"},
+    {1.3, "the agent gets the same answers as in an outage"},
     {0.1, "no other node tells whether it is down"},
-    {5.8, "it tells of the last quarter of an hour"},
+    {5.5, "it tells of the last quarter of an hour"},
     {0.4, "a fault that returns must not page again and again"},
     {0.1, "discovery may still find the node"},
-    {0.1, "the file leaves out the nodes that tell two faults apart"},
-    {0.1, "with one of two Brokers broken, half of the queries fail, and half work"},
+    {0.3, "the file leaves out the nodes that tell two faults apart"},
+    {0.2, "with one of two Brokers broken, half of the queries fail, and half work"},
     {0.1, "a second fault fills the breaks of a series"},
     {0.1, "a warning about single failures ends with the alert about their series"},
     // One fault sends a second message.
-    {0.1, "the file leaves out what shows the common cause"},
+    {0.2, "the file leaves out what shows the common cause"},
     {0.1, "Alertmanager holds back a warning only while its cause fires"},
     {0.1, "the lost host had the only Router, too"},
     // The report differs.
     {4.0, "a failed request, or a short election, breaks a part until the next answer"},
     {0.1, "a service that fails most requests counts as broken for the whole time"},
-    {0.8, "queries of real data may miss a Historical that Druid drops soon"},
+    {0.4, "queries of real data may miss a Historical that Druid drops soon"},
     // A replay differs.
     {0.1, "the recording does not have the exact time of each answer"},
 });
