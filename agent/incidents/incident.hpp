@@ -79,8 +79,8 @@ class IncidentBuilder {
 
     /// The times of one part, counted from `origin_`.
     struct Course {
-        std::vector<std::pair<Duration, Duration>>
-            broken;  ///< what a late finding may still change
+        /// From when to when it was broken, as far as a late finding may still change that.
+        std::vector<std::pair<Duration, Duration>> broken;
         Duration proved_since{};
     };
 

@@ -77,8 +77,8 @@ class BlockingRequestPolicy {
     };
 
     std::vector<Request> open_;
-    std::vector<Monotonic>
-        taken_until_;                ///< for each place without an open request; earliest first
+    /// For each place that stays taken after a 504; earliest first.
+    std::vector<Monotonic> taken_until_;
     std::array<Pause, 2> pauses_{};  ///< by Sender
     milliseconds patience_ = first_patience;
     std::string last_given_up_;
