@@ -47,7 +47,7 @@ void add_gaps_of_zookeeper(NodeGaps& gaps, const Ensemble& ensemble, Monotonic n
                       "not "
                       "checked: set 4lw.commands.whitelist=srvr,mntr,conf,ruok, or `admin` in the "
                       "zookeeper section"),
-                 "some checks of ZooKeeper", Remedy::allow_commands});
+                 "some checks of ZooKeeper", Remedy::allow_commands, !member.has_allowed_mntr});
         }
     }
 }

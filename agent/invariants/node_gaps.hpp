@@ -13,6 +13,8 @@ struct NodeGap {
     cluster::Evidence evidence;
     std::string_view what;  ///< a literal that follows "Not watched: "
     Remedy remedy = Remedy::in_evidence;
+    /// The set-up has never allowed it, and no needed verdict depends on it. So it raises no alert.
+    bool is_limit_of_setup = false;
 };
 
 /// What the nodes do not tell although they answer, and which other nodes they name that are not

@@ -118,6 +118,12 @@ std::vector<std::string_view> nodes_to_evaluate(const ClusterView& view, const G
     return nodes;
 }
 
+/// ZooKeeper allows only `srvr` by default, and common charts add little. The quorum can be proved
+/// without `conf` and `ruok`, so these stand only in the list of what is not watched.
+bool is_optional_command(const cluster::CheckInfo& check) {
+    return &check == &cluster::checks::conf || &check == &cluster::checks::ruok;
+}
+
 GapsByNode refused_checks(const ClusterView& view, bool lacks_quorum, Monotonic now) {
     GapsByNode gaps;
     const bool has_historicals = view.druid && watches_historicals(*view.druid);
@@ -127,6 +133,7 @@ GapsByNode refused_checks(const ClusterView& view, bool lacks_quorum, Monotonic 
         if (asked.check.tier == Tier::router && is_switched_off(history.failure(now))) return;
         // They matter only to ViewDiverges, which says then that they are not known.
         if (&asked.check == &cluster::checks::broker_properties) return;
+        if (is_optional_command(asked.check) && !history.last_answer()) return;
         const auto reached = probe_status(history, now);
         // With a quorum, latches and announcements can be read through any member. After its start,
         // and after a lost session, the agent needs some seconds for that.
@@ -180,7 +187,9 @@ Verdicts target_unknown(const Facts& facts) {
     const auto now = facts.now;
     const bool lacks_quorum = quorum_is_lost(facts);
     auto gaps = refused_checks(view, lacks_quorum, now);
-    for (const auto& gap : gaps_of_nodes(facts)) gaps[gap.evidence.who].push_back(gap.evidence);
+    for (const auto& gap : gaps_of_nodes(facts)) {
+        if (!gap.is_limit_of_setup) gaps[gap.evidence.who].push_back(gap.evidence);
+    }
     const auto nodes = nodes_to_evaluate(view, gaps);
     Verdicts verdicts;
     verdicts.reserve(nodes.size());

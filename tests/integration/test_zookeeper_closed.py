@@ -110,7 +110,13 @@ class Closed(EnsembleStage):
             self.fail(f"{late}: {open_questions()}")
 
     def test_a_word_that_is_not_whitelisted_is_named_with_its_setting(self):
-        self.await_remedy("closed", "4lw.commands.whitelist")
+        def gaps():
+            (cluster,) = (one for one in self.agent.clusters() if one["name"] == "closed")
+            return {node for gap in cluster["not_watched"] for node in gap["nodes"] if "4lw.commands.whitelist" in gap["remedy"]}
+        members = {member.address for member in self.ensembles["closed"].members}
+        wait.until(lambda: gaps() == members, TWO_ROUNDS, "the setting is named for each member", poll=0.1)
+        self.nobody_is_accused("closed")
+        self.assertEqual(self.unknown("closed"), {})
         self.assertNotIn("unknown", [verdict["state"] for verdict in self.verdicts("closed", "QuorumLost").values()])
 
     def test_where_words_are_closed_an_admin_server_tells_all(self):

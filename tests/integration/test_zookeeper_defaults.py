@@ -51,12 +51,6 @@ class InstalledVersion(EnsembleStage):
                                sites={member: next(seats) for member in range(1, MEMBERS + 1)})
                 for kind, admin in (("admin", None), ("bare", "false"))}
 
-    @classmethod
-    def prepare(cls):
-        """Marks TargetUnknown as an alert that always fires, because the agent may not ask all words."""
-        cls.standing = frozenset(f"{name} agent TargetUnknown {member.address}"
-                                 for name, ensemble in cls.ensembles.items() for member in ensemble.members)
-
     def repair(self):
         self.network.heal()
         super().repair()
@@ -69,11 +63,12 @@ class InstalledVersion(EnsembleStage):
 
     def await_admin_servers(self):
         def known():
-            """Whether each member is watched whole, by ensemble."""
-            return {name: {verdict["state"] == "holds" for node, verdict in self.verdicts(name, "TargetUnknown", "agent").items()
-                           if node != "ensemble"} for name in self.ensembles}
+            """How many members have a gap, by ensemble."""
+            return {one["name"]: len({node for gap in one["not_watched"] for node in gap["nodes"]}) for one in self.agent.clusters()}
 
-        wait.until(lambda: known() == {"admin": {True}, "bare": {False}}, FOUND, "only members that have an AdminServer are watched whole")
+        wait.until(lambda: known() == {"admin": 0, "bare": MEMBERS}, FOUND, "only members that have an AdminServer are watched whole")
+        for name in self.ensembles:
+            self.assertEqual({verdict["state"] for verdict in self.verdicts(name, "TargetUnknown", "agent").values()}, {"holds"})
 
     def break_some(self, what, count, breaking, must, within):
         """Breaks `count` followers of each ensemble, and checks the alerts. `breaking` has the function that breaks a member, by the name

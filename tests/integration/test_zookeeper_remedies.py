@@ -77,9 +77,11 @@ class Remedies(EnsembleStage):
         """Does not wait until there are no alerts, because standalone servers always raise some."""
 
     def unknown(self, cluster):
-        """What the agent can't watch, by node."""
-        return {node: verdict["text"] for node, verdict in self.verdicts(cluster, "TargetUnknown", "agent").items()
-                if verdict["state"] != "holds"}
+        """What the agent can't watch, by node. A command that ZooKeeper has never allowed is only a gap."""
+        (gaps,) = (one["not_watched"] for one in self.agent.clusters() if one["name"] == cluster)
+        return {**{node: gap["remedy"] for gap in gaps for node in gap["nodes"] if "4lw" in gap["remedy"]},
+                **{node: verdict["text"] for node, verdict in self.verdicts(cluster, "TargetUnknown", "agent").items()
+                   if verdict["state"] != "holds"}}
 
     def follow(self, cluster, *words, restart=None, **section):
         """Waits until druidwatch names the remedy, with these `words`. Then restarts the server with the settings `restart`, and adds
@@ -110,6 +112,10 @@ class Remedies(EnsembleStage):
 
     def test_words_are_opened_by_the_whitelist(self):
         self.follow("words", "4lw.commands.whitelist", restart={"4lw.commands.whitelist": "srvr,mntr,conf,ruok"})
+        server = self.ensembles["words"][1]
+        server.settings["4lw.commands.whitelist"] = None
+        server.restart().await_ready()
+        self.await_or_tell("words", lambda: "only in part" in self.unknown("words").get(server.address, ""), "a lost command is a fault")
 
     def test_closed_words_are_replaced_by_the_admin_server(self):
         for cluster, settings in (("words-by-admin", {}), ("encrypted-words-by-admin", {"tls": self.tls_section()})):

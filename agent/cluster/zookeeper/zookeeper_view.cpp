@@ -79,6 +79,7 @@ bool ZooKeeperView::record_state(std::size_t index, Observation<ServerState> obs
                           now);
     if (observation.answer && observation.answer->mode != ServerMode::not_serving) {
         member.refuses_mntr = observation.answer->told_by == "srvr";
+        member.has_allowed_mntr |= !member.refuses_mntr;
     }
     if (observation.answer && observation.answer->local_sessions) {
         member.has_local_sessions = *observation.answer->local_sessions > 0;

@@ -53,6 +53,7 @@ struct ZooKeeperMember {
     /// It answers `srvr`, but not `mntr`. While it does not serve, nobody can tell that, so this is
     /// by its last answer before.
     bool refuses_mntr = false;
+    bool has_allowed_mntr = false;  ///< at some time since the agent's start
     std::optional<LogProgress> log;
 
     /// The server in the ensemble's list that this member was when it last answered. The list may

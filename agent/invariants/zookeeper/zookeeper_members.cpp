@@ -136,15 +136,19 @@ std::optional<cluster::Epoch> since_others_grant(const Ensemble& ensemble, const
 }
 
 /// Does what `evaluate_members` does for a rule that needs each member's list of servers. A member
-/// that can never tell its list gets no verdict.
+/// that can never tell its list, or may not, gets no verdict.
 template <class Evaluate>
 Verdicts evaluate_memberships(const Ensemble& ensemble, Evaluate evaluate) {
     Verdicts all;
     all.reserve(ensemble.members.size());
     for (const auto& member : ensemble.members) {
+        const auto& asked = *member.asked;
+        const auto* conf = asked.membership.newest();
+        const bool refuses_conf =
+            conf && !conf->answer && conf->answer.error().reason == Reason::not_allowed;
         if (member.belonging != MembershipStatus::unreported ||
-            !has_no_list_of_servers(*member.asked))
-            all.push_back(evaluate(member).of(member.asked->node));
+            !(refuses_conf || has_no_list_of_servers(asked)))
+            all.push_back(evaluate(member).of(asked.node));
     }
     return all;
 }

@@ -152,7 +152,8 @@ GapList gaps_of(const Snapshot& snapshot, const ClusterSnapshot& cluster) {
     const auto now = snapshot.taken.mono;
     GapList list;
     add_failed_checks(list, CheckResults(view, now), file);
-    for (const auto& [evidence, what, remedy] : invariants::gaps_of_nodes({view, now})) {
+    for (const auto& [evidence, what, remedy, is_limit_of_setup] :
+         invariants::gaps_of_nodes({view, now})) {
         add_to(list, {.unwatched = {std::string(what)},
                       .remedy = remedy == Remedy::in_evidence ? capitalised(evidence.said) + '.'
                                                               : remedy_text(remedy, view, file),
