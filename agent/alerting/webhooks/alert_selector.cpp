@@ -1,6 +1,7 @@
 #include "alerting/webhooks/alert_selector.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "invariants/catalog.hpp"
 
@@ -12,8 +13,10 @@ using invariants::Severity;
 
 /// An alert may fire without its fault: after a restart of the agent, or while it is kept open.
 /// Such an alert must not hide a new fault.
-AlertState state_as_cause(const Alert& cause, const Alert& alert) {
+AlertState state_as_cause(const Alert& cause, const Alert& alert, bool is_new) {
     if (cause.basis == Basis::remembered) return AlertState::pending;
+    // It may end before its message is due. Then nobody would hear of either alert.
+    if (is_new && cause.state == AlertState::firing) return AlertState::pending;
     const bool was_over = cause.over && !cause.over->may_return &&
                           cause.over->since + AlertSelector::recovery < alert.firing_since;
     return was_over ? AlertState::resolved : cause.state;
@@ -22,7 +25,9 @@ AlertState state_as_cause(const Alert& cause, const Alert& alert) {
 /// Finds the alerts that may have caused another one.
 class Causes {
   public:
-    Causes(std::span<const Alert> alerts, Severity least) {
+    /// `is_new` says whether an alert has not fired for `group_wait` yet.
+    Causes(std::span<const Alert> alerts, Severity least, std::function<bool(const Alert&)> is_new)
+        : is_new_(std::move(is_new)) {
         for (const auto& alert : alerts) {
             if (!alert.in_maintenance && alert.severity <= std::min(least, Severity::warning))
                 by_row_[{alert.key.tier, alert.key.name}].push_back(&alert);
@@ -36,7 +41,7 @@ class Causes {
                    const bool needs_same_node =
                        invariants::on_the_same_node(*row, *invariants::find(id));
                    return std::ranges::any_of(by_row_[id], [&](const Alert* cause) {
-                       return state_as_cause(*cause, alert) == state &&
+                       return state_as_cause(*cause, alert, is_new_(*cause)) == state &&
                               cause->severity <= alert.severity &&
                               (!needs_same_node || cause->key.node == alert.key.node);
                    });
@@ -44,6 +49,7 @@ class Causes {
     }
 
   private:
+    std::function<bool(const Alert&)> is_new_;
     std::map<invariants::InvariantId, std::vector<const Alert*>> by_row_;
 };
 
@@ -51,8 +57,12 @@ class Causes {
 
 std::set<AlertKey> AlertSelector::select(std::span<const Alert> alerts, Severity least,
                                          Monotonic now, bool is_cause_untold) {
-    Causes causes(alerts, least);
     auto before = std::exchange(waits_, {});
+    Causes causes(alerts, least, [&](const Alert& cause) {
+        const auto wait = before.find(cause.key);
+        return wait == before.end() ||
+               (!wait->second.is_over && now < wait->second.fired + group_wait);
+    });
     std::set<AlertKey> selected;
     std::set<AlertKey> batch;
     bool is_batch_due = false;
