@@ -5,6 +5,7 @@
 #include "analysis/historicals.hpp"
 #include "analysis/masters/latch_place.hpp"
 #include "analysis/paths/to_data_servers.hpp"
+#include "analysis/queries/brokers.hpp"
 #include "analysis/queries/entry_points.hpp"
 #include "analysis/standbys.hpp"
 #include "exporters/rows/tier_rows.hpp"
@@ -122,7 +123,7 @@ std::vector<NodeRow> broker_rows(const analysis::Facts& facts) {
         auto row = ready_row(broker.node, broker.ready, now);
         if (row.state == NodeState::up && answers_query(broker, now) == false) {
             row.state = NodeState::degraded;
-            row.note = "ready · SELECT 1 fails";
+            row.note = analysis::is_starting(broker, now) ? "starting" : "ready · SELECT 1 fails";
         } else if (row.state == NodeState::up && unusable.contains(broker.node)) {
             row.state = NodeState::degraded;
             row.note = analysis::data_faults(facts, broker).empty()

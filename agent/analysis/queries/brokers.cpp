@@ -47,6 +47,15 @@ std::optional<bool> serves(const Facts& facts, const Broker& broker) {
     return is_silent && was_cut_off ? std::nullopt : std::optional(false);
 }
 
+bool is_starting(const Broker& broker, Monotonic now) {
+    constexpr milliseconds longest_start = 2min;
+    const auto since_start =
+        broker.ready.timeline().since_restart() & cluster::Epoch(broker.added_at);
+    const auto* answered = broker.query.last_answer();
+    return !since_start.contains(now - longest_start) &&
+           !(answered && since_start.contains(*answered));
+}
+
 bool is_sql_off(const Broker& broker) {
     const auto* seen = broker.query.last_answer();
     return seen && *seen->answer != cluster::QueryResult::answered;

@@ -11,6 +11,11 @@ std::optional<bool> serves(const Facts& facts, const cluster::Broker& broker);
 /// at all.
 bool fails_query(const cluster::Broker& broker, Monotonic now);
 
+/// Whether the Broker has come up a moment ago, and has answered no query since. It says that it is
+/// ready as soon as it knows the segments, but its first query loads the SQL planner. On a busy
+/// host, that has taken 45 s.
+bool is_starting(const cluster::Broker& broker, Monotonic now);
+
 bool is_sql_off(const cluster::Broker& broker);
 
 /// Its readiness, and its answer to SELECT 1.

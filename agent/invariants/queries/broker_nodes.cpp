@@ -137,6 +137,9 @@ Verdicts query_fails(const ClusterView& view, Monotonic now) {
                 evidence_of(broker));
         }
         if (!*ready || !fails_query(broker, now)) return holds();
+        if (is_starting(broker, now))
+            return unknown(fmt::format("Broker {} is still starting.", broker.node),
+                           evidence_of(broker));
         const bool is_full = broker.query.failure(now)->reason == Reason::exhausted;
         return violated(fmt::format("Broker {} says that it is ready, but fails SELECT 1{}.",
                                     broker.node,
