@@ -38,10 +38,14 @@ class ReportedFaults {
              {cluster::whole_ensemble, cluster::KubernetesView::node, std::string("cluster")}) {
             if (nodes.contains(list)) tiers_.insert(Tier::master);
         }
-        // A master that was removed has no NodeDown. NoStandby tells if too few are left.
-        const auto was_removed = [&](const auto& one) { return has_ended_normally(view, one); };
-        if (view.druid && std::ranges::any_of(view.druid->masters, was_removed))
-            tiers_.insert(Tier::master);
+        // A process that was removed has no NodeDown. Other alerts tell if too few are left.
+        const auto note_removed = [&]<class Node>(const std::list<Node>& all) {
+            const auto was_removed = [&](const Node& one) {
+                return failing_since(one) && has_ended_normally(view, one);
+            };
+            if (std::ranges::any_of(all, was_removed)) tiers_.insert(Node::kind.tier);
+        };
+        if (view.druid) for_each_process_kind(*view.druid, note_removed);
         if (nodes.empty()) return;
         for_each_history(view, [&](const cluster::CheckId& asked, const auto&) {
             if (nodes.contains(asked.node))
