@@ -13,6 +13,7 @@
 #include "exporters/web/past_routes.hpp"
 #include "exporters/web/report_routes.hpp"
 #include "exporters/web/stop_adviser.hpp"
+#include "exporters/web/window_routes.hpp"
 
 namespace druidwatch::exporters {
 namespace {
@@ -48,6 +49,9 @@ constexpr std::array all_routes{
     Route{.path = "/api/v1/clusters/{name}/nodes/{node}", .answer = one_node, .has_past = true},
     Route{.path = "/api/v1/alerts", .answer = alerts, .has_past = true},
     Route{"/api/v1/ok-to-stop", ok_to_stop},
+    Route{"/api/v1/maintenance", list_windows},
+    Route{"/api/v1/maintenance/begin", begin_window, "POST"},
+    Route{"/api/v1/maintenance/end", end_window, "POST"},
     Route{"/api/v1/history", history_of},
     Route{"/api/v1/availability", availability},
     Route{"/api/v1/incidents", all_incidents},

@@ -23,6 +23,7 @@ class ProbeRunner;
 class RecordingLookup;
 class ReloadRequests;
 class StopAdviser;
+class WindowRequests;
 struct MetricsCache;
 
 /// The parts of an HTTP request that routes need. No request has a body.
@@ -35,6 +36,11 @@ struct Request {
     std::string scrape_timeout{};  ///< X-Prometheus-Scrape-Timeout-Seconds
     /// Whether the client has closed the connection, so that nobody waits for the answer.
     std::function<bool()> has_left = [] { return false; };
+
+    std::string user{};  ///< of the web configuration file, if the client has logged in
+    /// It has the header X-Requested-With. No other web site can make a browser send that.
+    bool has_custom_header = false;
+    bool is_from_administrator = false;  ///< see admin_socket.hpp
 
     /// The text after the question mark, still percent-encoded; empty if there is none.
     std::string_view query() const {
@@ -72,6 +78,7 @@ struct Context {
     const ReloadRequests* reload = nullptr;
     StopAdviser* adviser = nullptr;
     MetricsCache* metrics_cache = nullptr;
+    WindowRequests* windows = nullptr;  ///< nullptr: no maintenance window can be set
 
     /// Whether the snapshot is so old that the agent must have stopped watching. Then /-/healthy
     /// answers 503, and /metrics tells only about the agent itself.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <list>
 #include <stdexcept>
 #include <thread>
 
@@ -19,6 +20,7 @@
 #include "base/url.hpp"
 #include "exporters/prometheus/text_cache.hpp"
 #include "exporters/web/history_lookup.hpp"
+#include "exporters/web/http/admin_socket.hpp"
 #include "exporters/web/http/connection.hpp"
 #include "exporters/web/http/listen_address.hpp"
 #include "exporters/web/recording_lookup.hpp"
@@ -131,6 +133,7 @@ class WebServer::Impl {
         }
         for (auto& acceptor : acceptors_) {
             asio::co_spawn(io_, accept_from(acceptor), asio::detached);
+            if (settings_.windows) open_admin_socket(acceptor.local_endpoint());
         }
         asio::co_spawn(io_, feed_streams(), asio::detached);
         thread_ = std::thread([this] {
@@ -147,6 +150,7 @@ class WebServer::Impl {
         if (settings_.recording) settings_.recording->stop();
         service_.passwords.stop();
         acceptors_.clear();
+        admin_acceptors_.clear();
     }
 
     /// Called from the agent's thread.
@@ -180,7 +184,20 @@ class WebServer::Impl {
                 .recording = settings_.recording.get(),
                 .reload = settings_.reload.get(),
                 .adviser = settings_.adviser.get(),
-                .metrics_cache = &metrics_cache_};
+                .metrics_cache = &metrics_cache_,
+                .windows = settings_.windows.get()};
+    }
+
+    /// Watching matters more than this socket, so the agent also starts without it.
+    void open_admin_socket(const tcp::endpoint& port) {
+        try {
+            auto& acceptor = admin_acceptors_.emplace_back(io_, admin_socket_of(port));
+            asio::co_spawn(io_, serve_administrators(acceptor, service_.context), asio::detached);
+        } catch (const boost::system::system_error& error) {
+            settings_.log.warn(
+                "the agent can't open its Unix socket: `druidwatch maintenance` needs a login",
+                {{"error", error.code().message()}});
+        }
     }
 
     EventHub::Event joined(const EventFeed& feed) {
@@ -248,6 +265,7 @@ class WebServer::Impl {
     asio::io_context io_{1};
     asio::steady_timer next_event_{io_};
     std::vector<tcp::acceptor> acceptors_;
+    std::list<AdminAcceptor> admin_acceptors_;
     std::thread thread_;
 };
 

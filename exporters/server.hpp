@@ -18,6 +18,7 @@ class ProbeRunner;
 class StopAdviser;
 class RecordingLookup;
 class ReloadRequests;
+class WindowRequests;
 
 struct WebSettings {
     std::vector<std::string> listen_addresses{":19105"};
@@ -34,6 +35,7 @@ struct WebSettings {
     std::shared_ptr<HistoryLookup> history{};      ///< looks events up; stops with the server
     std::shared_ptr<RecordingLookup> recording{};  ///< tells what was known; stops with the server
     std::shared_ptr<const ReloadRequests> reload{};  ///< reads the configuration again
+    std::shared_ptr<WindowRequests> windows{};       ///< begins and ends maintenance windows
     /// In the format of exporter-toolkit; empty: plain HTTP without users.
     std::string config_file{};
     os::Log log{};

@@ -38,7 +38,8 @@ enum class Basis : std::uint8_t {
     /// It is from before a restart and was not proved since. It is not sent: the fault may have
     /// ended while this agent did not run. Alertmanager keeps the alert for some minutes.
     remembered,
-    none,  ///< its evidence is missing, only a peer proves it, or it has resolved
+    none,     ///< its evidence is missing, only a peer proves it, or it has resolved
+    removed,  ///< it has resolved because its node is not watched any more
 };
 
 /// The end of a fault whose alert still fires.
@@ -74,6 +75,10 @@ struct Alert {
     /// Set if the fault is proved to be over, and the alert is only kept open. Such an alert has no
     /// evidence and no nodes.
     std::optional<FaultEnd> over{};
+    /// A maintenance window with all these nodes covers the alert: see `AbsentNodes`. Sorted.
+    std::vector<std::string> absent_nodes{};
+    /// Set while it stays pending because of a normal restart: when it fires at the latest.
+    std::optional<WallTime> restart_awaited_until{};
 
     bool is_violated() const { return basis == Basis::violation; }
     bool is_recovering() const { return series && series->recovering_since; }

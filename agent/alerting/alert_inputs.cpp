@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "alerting/maintenance.hpp"
+#include "analysis/evidence_lines.hpp"
 
 namespace druidwatch::alerting {
 namespace {
@@ -98,6 +99,22 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
         }
     }
     return all;
+}
+
+void add_absent_nodes(std::vector<AlertInput>& inputs, invariants::AbsentNodes absent,
+                      milliseconds restart_grace) {
+    for (auto& input : inputs) {
+        if (input.state != State::violated) continue;
+        const auto& row = *invariants::find({input.key.tier, input.key.name});
+        auto& [nodes, restart_awaited_until] = input.absence;
+        nodes = absent.behind(row, input.key.node, input.nodes);
+        if (const auto ended = absent.restarting_since(row, input.key.node, nodes))
+            restart_awaited_until = *ended + restart_grace;
+        // A discovered process of Druid that has ended normally has no alert of its own.
+        const bool is_of_druid = row.id.tier != Tier::zookeeper && row.id.tier != Tier::metadata;
+        if (row.counts_spares && is_of_druid && input.cause.empty() && !nodes.empty())
+            input.text += fmt::format(" Out of service: {}.", analysis::enumerate_some(nodes));
+    }
 }
 
 void add_peer_verdicts(std::vector<AlertInput>& inputs, const PeerVerdicts& peers, Monotonic now) {

@@ -4,7 +4,7 @@
 
 #include "alerting/lifecycle.hpp"
 #include "config/config.hpp"
-#include "invariants/evaluation.hpp"
+#include "invariants/absent_nodes.hpp"
 
 namespace druidwatch::alerting {
 
@@ -15,6 +15,11 @@ namespace druidwatch::alerting {
 std::vector<AlertInput> make_alert_inputs(
     const std::string& cluster, const std::vector<invariants::EvaluatedInvariant>& evaluated,
     const std::vector<config::Override>& overrides, const Lifecycle* alerts = nullptr);
+
+/// Adds to each violation which stopped nodes explain it. A normal restart may take
+/// `restart_grace`.
+void add_absent_nodes(std::vector<AlertInput>& inputs, invariants::AbsentNodes absent,
+                      milliseconds restart_grace);
 
 /// Adds what other agents prove about the same invariants.
 void add_peer_verdicts(std::vector<AlertInput>& inputs, const PeerVerdicts& peers, Monotonic now);

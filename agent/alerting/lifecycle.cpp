@@ -21,6 +21,10 @@ std::size_t hash_of(const AlertKey& key) {
     return boost::hash_value(std::tie(key.cluster, key.tier, key.name, key.node));
 }
 
+std::string name_as_cause(const Alert* cause) {
+    return cause ? invariants::to_string({cause->key.tier, cause->key.name}) : "";
+}
+
 /// The old description would invite a second repair of a node that works.
 void blame_nobody(Alert& alert) {
     alert.description = fmt::format(
@@ -33,7 +37,8 @@ void blame_nobody(Alert& alert) {
 
 }  // namespace
 
-bool Lifecycle::step(std::span<const AlertInput> inputs, Instant now) {
+bool Lifecycle::step(std::span<const AlertInput> inputs, Instant now,
+                     const std::function<bool(const std::string&)>& is_removed) {
     bool changed = false;
     for (const auto& input : inputs) changed = apply(input, now) || changed;
     for (auto& [key, entry] : entries_) {
@@ -43,7 +48,9 @@ bool Lifecycle::step(std::span<const AlertInput> inputs, Instant now) {
         if (entry.unseen_until && now.mono - entry.proved_at >= 2 * settling)
             entry.needs_proof = true;
         if (entry.unseen_until && now.mono < *entry.unseen_until) continue;
-        changed = resolve(entry, now) || changed;
+        if (!resolve(entry, now)) continue;
+        changed = true;
+        if (is_removed && is_removed(key.node)) entry.alert.basis = Basis::removed;
     }
     const auto too_old = std::ranges::remove_if(
         last_unknown_, [&](const auto& one) { return now.mono - one.second > unknown_remembered; });
@@ -132,20 +139,25 @@ Lifecycle::Entry Lifecycle::begin(const AlertInput& input, Instant now) const {
     const auto unknown = last_unknown_.find(hash_of(input.key));
     const auto counted_from =
         unknown == last_unknown_.end() ? since.mono : std::max(since.mono, unknown->second);
-    auto past_cause = cause_in_the_past(input);
-    const auto cause_fired_at = past_cause.empty() ? std::nullopt : std::optional(now.mono);
-    return {.alert = {.key = input.key,
-                      .violated_since = since.wall,
-                      .probable_cause = std::move(past_cause)},
+    const auto* past_cause = cause_in_the_past(input);
+    const auto cause_fired_at = past_cause ? std::optional(now.mono) : std::nullopt;
+    Alert alert{.key = input.key,
+                .violated_since = since.wall,
+                .probable_cause = name_as_cause(past_cause)};
+    // A consequence may show only when the stopped nodes are back, as NoLeader after a lost quorum.
+    const auto* cause = past_cause ? past_cause : firing_cause(input.key.cluster, input.cause);
+    if (cause && input.absence.nodes.empty()) alert.absent_nodes = cause->absent_nodes;
+    return {.alert = std::move(alert),
             .violated = Hold(now.mono - counted_from),
             .last_step = now.mono,
-            .cause_fired_at = cause_fired_at};
+            .cause_fired_at = cause_fired_at,
+            .planned = PlannedWork(now.mono)};
 }
 
 /// Finds a cause that is not violated any more. A slow failover, for example, is reported only
 /// after it has ended, and its cause may have ended before.
-std::string Lifecycle::cause_in_the_past(const AlertInput& input) const {
-    if (!input.since || !input.cause.empty()) return {};
+const Alert* Lifecycle::cause_in_the_past(const AlertInput& input) const {
+    if (!input.since || !input.cause.empty()) return nullptr;
     for (const auto& id : input.possible_causes) {
         for (const auto& [key, entry] : entries_) {
             const bool is_it =
@@ -155,10 +167,10 @@ std::string Lifecycle::cause_in_the_past(const AlertInput& input) const {
                                     : entry.alert.state == AlertState::firing &&
                                           entry.proved_at >= input.since->mono &&
                                           input.looks_back > 0ms;
-            if (is_it && lasted) return to_string(id);
+            if (is_it && lasted) return &entry.alert;
         }
     }
-    return {};
+    return nullptr;
 }
 
 /// Call it before `happened_at` is updated.
@@ -169,7 +181,7 @@ void Lifecycle::update_cause(Entry& entry, const AlertInput& input, Monotonic no
     const bool is_event = input.looks_back > 0ms && input.since;
     if (input.is_event && is_event && alert.happened_at && alert.happened_at != input.since->wall) {
         // The next failover has its own cause.
-        alert.probable_cause = cause_in_the_past(input);
+        alert.probable_cause = name_as_cause(cause_in_the_past(input));
         entry.cause_fired_at = alert.probable_cause.empty() ? std::nullopt : std::optional(now);
     }
     if (entry.was_kept) entry.ruled_out.clear();  // the fault has ended, and is here again
@@ -183,16 +195,34 @@ void Lifecycle::update_cause(Entry& entry, const AlertInput& input, Monotonic no
     // A cause that fired stays the cause for `outlasts_cause`. A cause that was violated only for a
     // moment does not, as in every election of ZooKeeper.
     if (!cause.empty() || !entry.cause_fired_at) alert.probable_cause = cause;
-    if (fires(alert.key.cluster, cause)) entry.cause_fired_at = now;
+    if (firing_cause(alert.key.cluster, cause)) entry.cause_fired_at = now;
 }
 
 void Lifecycle::forget_ended_cause(Entry& entry, Monotonic now) const {
     auto& alert = entry.alert;
     if (!entry.cause_fired_at || alert.happened_at) return;
-    if (fires(alert.key.cluster, alert.probable_cause)) entry.cause_fired_at = now;
+    if (firing_cause(alert.key.cluster, alert.probable_cause)) entry.cause_fired_at = now;
     if (now - *entry.cause_fired_at < outlasts_cause) return;
     entry.cause_fired_at.reset();
     alert.probable_cause.clear();
+}
+
+/// Call it before `happened_at` is updated.
+void Lifecycle::follow_planned_work(Entry& entry, const AlertInput& input, Instant now) {
+    using enum PlannedWork::Kind;
+    auto& alert = entry.alert;
+    const bool is_next_event = input.is_event && input.since && alert.happened_at &&
+                               alert.happened_at != input.since->wall;
+    if (entry.was_kept || is_next_event) {
+        entry.planned = PlannedWork(now.mono);
+        alert.absent_nodes.clear();
+    }
+    const auto of_fault = input.severity == invariants::Severity::critical ? outage : warning;
+    entry.planned.follow(input.absence, input.is_event ? event : of_fault, alert.absent_nodes,
+                         now.mono);
+    alert.restart_awaited_until.reset();
+    if (alert.state == AlertState::pending && now.mono < entry.planned.waits_until())
+        alert.restart_awaited_until = (now + (entry.planned.waits_until() - now.mono)).wall;
 }
 
 bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant now) {
@@ -208,6 +238,7 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     alert.evidence = input.evidence;
     alert.nodes = input.nodes;
     update_cause(entry, input, now.mono);
+    follow_planned_work(entry, input, now);
     alert.happened_at.reset();
     if (input.looks_back > 0ms && input.since) alert.happened_at = input.since->wall;
     entry.evidence_until = input.since.value_or(now).mono + input.looks_back;
@@ -215,7 +246,8 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     const bool is_disputed = input.peers.state == State::holds || entry.stays_disputed;
     entry.stays_disputed |= is_disputed && input.if_disputed.stays && proved_for >= input.hold;
     entry.hold = is_disputed ? std::max(input.hold, input.if_disputed.hold) : input.hold;
-    const bool fires_now = alert.state != AlertState::firing && proved_for >= entry.hold;
+    const bool fires_now = alert.state != AlertState::firing && proved_for >= entry.hold &&
+                           !alert.restart_awaited_until;
     if (fires_now) {
         alert.state = AlertState::firing;
         alert.firing_since = now.wall;
@@ -243,12 +275,14 @@ bool Lifecycle::record_violation(Entry& entry, const AlertInput& input, Instant 
     return fires_now;
 }
 
-bool Lifecycle::fires(std::string_view cluster, std::string_view cause) const {
-    return !cause.empty() && std::ranges::any_of(entries_, [&](const auto& item) {
+const Alert* Lifecycle::firing_cause(std::string_view cluster, std::string_view cause) const {
+    if (cause.empty()) return nullptr;
+    const auto found = std::ranges::find_if(entries_, [&](const auto& item) {
         const auto& [key, entry] = item;
         return key.cluster == cluster && entry.alert.state == AlertState::firing &&
-               !entry.alert.over && invariants::to_string({key.tier, key.name}) == cause;
+               !entry.alert.over && name_as_cause(&entry.alert) == cause;
     });
+    return found == entries_.end() ? nullptr : &found->second.alert;
 }
 
 bool Lifecycle::resolve_if_due(Entry& entry, Instant now) {
@@ -311,6 +345,8 @@ std::optional<Monotonic> Lifecycle::next_deadline() const {
         // If the hold is over, the alert waits for an answer and not for a time.
         if (entry.is_pending() && entry.violated.counted() < entry.hold)
             consider(entry.last_step + (entry.hold - entry.violated.counted()));
+        if (entry.is_pending() && entry.alert.restart_awaited_until)
+            consider(entry.planned.waits_until());
         const bool kept = entry.alert.state == AlertState::firing && !entry.alert.is_violated() &&
                           !entry.unseen_until;
         if (kept && entry.keep_until && *entry.keep_until > entry.last_step) {

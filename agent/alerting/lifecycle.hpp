@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,6 +13,7 @@
 #include "alerting/alert.hpp"
 #include "alerting/flapping.hpp"
 #include "alerting/peer_verdicts.hpp"
+#include "alerting/planned_work.hpp"
 #include "alerting/remembered.hpp"
 #include "base/hold.hpp"
 #include "invariants/catalog.hpp"
@@ -43,6 +45,7 @@ struct AlertInput {
     std::optional<analysis::Series> series{};  ///< see `Verdict::series`
     std::vector<std::string> nodes{};          ///< see `Alert::nodes`
     bool is_event = false;                     ///< see `Invariant::is_event`
+    Absence absence{};
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.
@@ -75,7 +78,9 @@ class Lifecycle {
     /// Takes the verdicts of all invariants and updates the alerts. Verdicts with `State::holds`
     /// may be left out for rows that are not in `open_rows`. If the key of an alert is missing, its
     /// target does not exist any more, so the alert resolves. True when an alert fired or resolved.
-    bool step(std::span<const AlertInput> inputs, Instant now);
+    /// `is_removed` says whether the node of such an alert has left the view.
+    bool step(std::span<const AlertInput> inputs, Instant now,
+              const std::function<bool(const std::string& node)>& is_removed = {});
 
     /// Says that the agent could not listen for `time` since the last step, because it got no CPU
     /// time. That time does not count toward any hold.
@@ -131,18 +136,21 @@ class Lifecycle {
         std::optional<Monotonic> unseen_until;
         std::optional<Monotonic> forget_at;
         bool needs_proof = false;  ///< see RememberedAlert
+        PlannedWork planned{};
     };
 
     bool apply(const AlertInput& input, Instant now);
     Entry begin(const AlertInput& input, Instant now) const;
     static Basis next_basis(const Entry& entry, invariants::State verdict, Monotonic now);
     bool record_violation(Entry& entry, const AlertInput& input, Instant now);
+    static void follow_planned_work(Entry& entry, const AlertInput& input, Instant now);
     void note_end_of_fault(Entry& entry, const AlertInput& input, Instant now) const;
     void update_cause(Entry& entry, const AlertInput& input, Monotonic now) const;
     void forget_ended_cause(Entry& entry, Monotonic now) const;
     bool resolve_if_proved(Entry& entry, const AlertInput& input, Instant now);
-    bool fires(std::string_view cluster, std::string_view cause) const;
-    std::string cause_in_the_past(const AlertInput& input) const;
+    /// An alert of that row that fires with its fault; nullptr if there is none.
+    const Alert* firing_cause(std::string_view cluster, std::string_view cause) const;
+    const Alert* cause_in_the_past(const AlertInput& input) const;
     bool resolve_if_due(Entry& entry, Instant now);
     static bool resolve(Entry& entry, Instant now);
 

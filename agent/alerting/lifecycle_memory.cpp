@@ -56,7 +56,8 @@ void Lifecycle::restore(std::span<const RememberedAlert> remembered, Instant now
             .proved_at = now.mono,
             .cause_fired_at = alert.probable_cause.empty() ? std::nullopt : std::optional(now.mono),
             .keep_until = now.mono + settling,
-            .needs_proof = needs_proof};
+            .needs_proof = needs_proof,
+            .planned = PlannedWork(now.mono)};
         // An alert that is kept for a while needs no new proof until then.
         if (!keep_until || *keep_until <= now.wall) {
             entry.alert.basis = Basis::remembered;

@@ -47,6 +47,8 @@ Alert read_alert(const json::object& object) {
                       over->at("may_return").as_bool()};
     if (const auto* nodes = object.if_contains("nodes"))
         alert.nodes = json::value_to<std::vector<std::string>>(*nodes);
+    if (const auto* nodes = object.if_contains("absent_nodes"))
+        alert.absent_nodes = json::value_to<std::vector<std::string>>(*nodes);
     alert.basis = object.at("violated_now").as_bool() ? Basis::violation : Basis::none;
     alert.is_intermittent = object.contains("is_intermittent");
     alert.summary = text(object.at("summary"));
@@ -84,6 +86,8 @@ std::string to_json(const RememberedAlert& remembered) {
                           {"alert_closes", to_microseconds(over->alert_closes)},
                           {"may_return", over->may_return}};
     if (!alert.nodes.empty()) object["nodes"] = json::array(alert.nodes.begin(), alert.nodes.end());
+    if (const auto& absent = alert.absent_nodes; !absent.empty())
+        object["absent_nodes"] = json::array(absent.begin(), absent.end());
     if (remembered.keep_until) object["keep_until"] = to_microseconds(*remembered.keep_until);
     if (alert.is_intermittent) object["is_intermittent"] = true;
     if (remembered.needs_proof) object["needs_proof"] = true;

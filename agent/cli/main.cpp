@@ -82,6 +82,8 @@ int main(int argc, char** argv) {
             return audit(options);
         case Command::ok_to_stop:
             return ok_to_stop(options);
+        case Command::maintenance:
+            return maintenance(options);
         case Command::discover:
             return discover(options);
         case Command::drill:

@@ -76,9 +76,13 @@ Findings find(const watch::Snapshot& snapshot) {
     Findings findings;
     for (const auto& cluster : snapshot.clusters) {
         bool is_excused = false;  // the file tells `check` to ignore a finding
-        for (const auto& input : alerting::make_alert_inputs(
-                 cluster.view.name, cluster.evaluated.rows(), reported.overrides)) {
-            const alerting::Alert alert{.key = input.key, .severity = input.severity};
+        const auto& rows = cluster.evaluated.rows();
+        const analysis::Facts facts(cluster.view, snapshot.taken.mono);
+        auto inputs = alerting::make_alert_inputs(cluster.view.name, rows, reported.overrides);
+        alerting::add_absent_nodes(inputs, {facts, rows}, 0s);
+        for (const auto& input : inputs) {
+            const alerting::Alert alert{
+                .key = input.key, .severity = input.severity, .absent_nodes = input.absence.nodes};
             const bool in_maintenance =
                 alerting::in_maintenance(reported.maintenance, alert, snapshot.taken.wall);
             add(findings, input, in_maintenance);

@@ -20,6 +20,7 @@
 #include "exporters/web/recording_lookup.hpp"
 #include "exporters/web/reload_requests.hpp"
 #include "exporters/web/stop_adviser.hpp"
+#include "exporters/web/window_routes.hpp"
 #include "history/history_writer.hpp"
 #include "net/loop/keep_alive.hpp"
 #include "recording/recording_thread.hpp"
@@ -178,6 +179,7 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const os::Lo
       config_text_(std::move(startup.config_text)) {
     set_receivers(*settings_);
     agent_.restore(remembered_alerts(*archive_, loop_.now().wall));
+    agent_.restore_windows(archive_->remembered());
     webhooks_.restore(archive_->remembered());
 }
 
@@ -193,14 +195,16 @@ std::shared_ptr<probes::LoginMemory> RunningAgent::remembered_logins() {
 }
 
 watch::Listeners RunningAgent::listeners() {
-    watch::Listeners all{.alertmanagers = &alertmanagers_,
-                         .heartbeat = heartbeat_.get(),
-                         .webhooks = &webhooks_,
-                         .remember =
-                             [this](const auto& cluster, const auto& alerts) {
-                                 archive_->remember(documents_of(alerts), cluster);
-                             },
-                         .archive = archive_.get()};
+    watch::Listeners all{
+        .alertmanagers = &alertmanagers_,
+        .heartbeat = heartbeat_.get(),
+        .webhooks = &webhooks_,
+        .remember = [this](
+                        const auto& cluster,
+                        const auto& alerts) { archive_->remember(documents_of(alerts), cluster); },
+        .archive = archive_.get(),
+        .remember_windows =
+            [this](auto windows) { archive_->remember(std::move(windows), "/windows"); }};
     if (recording_) {
         all.record = std::bind_front(&recording::RecordingThread::add, recording_.get());
         all.is_recording_written = [this] { return recording_->is_written(); };
@@ -215,6 +219,8 @@ std::unique_ptr<exporters::WebServer> RunningAgent::serve() {
     settings.probes = probes_;
     settings.adviser =
         std::make_shared<exporters::StopAdviser>(gates_, board_, [this] { return settings_; });
+    settings.windows = std::make_shared<exporters::WindowRequests>(
+        loop_, settings.adviser->adviser(), agent_, board_);
     settings.history = std::make_shared<exporters::HistoryLookup>(archive_);
     settings.recording =
         std::make_shared<exporters::RecordingLookup>(recording_folder(settings_->config.storage));

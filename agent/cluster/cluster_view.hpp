@@ -33,6 +33,15 @@ struct LostHost {
     bool by_peer = false;                      ///< only other agents reach a node there
 };
 
+/// The last normal end of a Druid process.
+struct Restart {
+    Monotonic ended;
+    int in_a_row = 1;        ///< normal ends that have followed each other closely
+    bool is_awaited = true;  ///< it has not served again since, and has not ended again
+};
+
+using Restarts = std::map<std::string, Restart, std::less<>>;  ///< by node
+
 /// A verdict that is unknown, although no alert says why.
 struct UnknownVerdict {
     std::string row;  ///< "metadata EndpointNotPrimary"
@@ -55,6 +64,7 @@ struct ClusterView {
     /// announces names.
     std::map<std::string, std::string> same_hosts{};
     std::map<std::string, LostHost> lost_hosts{};  ///< by the name of the host
+    Restarts restarts{};
     RecentFailures recent_failures{};
     std::vector<UnknownVerdict> unknown_verdicts{};  ///< of the last evaluation
     CopyOnWrite<ServerList> servers{ServerList()};

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include <boost/describe/class.hpp>
+
 #include "base/endpoint.hpp"
 #include "base/time.hpp"
 
@@ -325,13 +327,29 @@ struct FlapDamping {
     bool operator==(const FlapDamping&) const = default;
 };
 
+/// A maintenance window. It is in the file, or `druidwatch maintenance` has set it.
 struct Maintenance {
     std::map<std::string, std::string> match;
     WallTime from;
     WallTime to;
+    /// Sorted. If there are any, it covers only the alerts that follow from their stop.
+    std::vector<std::string> nodes{};
+    std::string reason{};
 
+    // These have no key in the file.
+
+    std::string title{};   ///< what the command has named: "host data3"
+    std::string author{};  ///< who has run the command
+    std::string peer{};    ///< the agent that has this window; empty: this agent
+
+    bool is_open(WallTime at) const { return from <= at && at < to; }
+    bool may_concern(const std::string& cluster) const {
+        const auto named = match.find("druid_cluster");
+        return named == match.end() || named->second == cluster;
+    }
     bool operator==(const Maintenance&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Maintenance, (), (match, from, to, nodes, reason, title, author, peer))
 
 enum class WebhookFormat { alertmanager, slack, mattermost, discord, google_chat, teams };
 
@@ -341,6 +359,7 @@ struct Webhook {
     std::string min_severity = "warning";
     bool send_resolved = true;
     Client client{};
+    milliseconds repeat_interval{4h};  ///< 0: no reminder
 
     bool operator==(const Webhook&) const = default;
 };
@@ -359,6 +378,8 @@ struct Alerting {
     Labels external_labels{};
     std::vector<Webhook> webhooks{};
     milliseconds resolve_delay{0};
+    std::vector<std::string> maintenance_users{};  ///< of the web configuration file
+    milliseconds restart_grace{5min};
 
     bool operator==(const Alerting&) const = default;
 };

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "cluster/log_positions.hpp"
+#include "config/maintenance.hpp"
 
 namespace druidwatch::history {
 namespace {
@@ -41,9 +42,16 @@ std::string reported(const AgentChange& change) {
 
 std::string reported(const PartsChange& change) { return change.description; }
 
+std::string reported(const WindowChange& change) {
+    return change.ended ? fmt::format("The maintenance of {} ended.", title_of(change.window))
+                        : fmt::format("Maintenance of {}.", describe(change.window));
+}
+
 }  // namespace
 
 Kind kind_of(const Event& event) {
+    if (const auto* change = std::get_if<WindowChange>(&event.what))
+        return change->ended ? Kind::maintenance_ended : Kind::maintenance_began;
     if (std::holds_alternative<PartsChange>(event.what)) return Kind::parts;
     if (std::holds_alternative<LeaderChange>(event.what)) return Kind::leader_change;
     if (std::holds_alternative<Overlap>(event.what)) return Kind::overlap;
@@ -69,6 +77,10 @@ std::string_view name_of(Kind kind) {
             return "agent_stopped";
         case Kind::parts:
             return "parts";
+        case Kind::maintenance_began:
+            return "maintenance_began";
+        case Kind::maintenance_ended:
+            return "maintenance_ended";
     }
     std::unreachable();
 }

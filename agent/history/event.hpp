@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "cluster/evidence.hpp"
+#include "config/config.hpp"
 #include "history/parts.hpp"
 
 namespace druidwatch::history {
@@ -62,12 +63,21 @@ struct AgentChange {
     bool operator==(const AgentChange&) const = default;
 };
 
-/// One thing that happened. `cluster` and `tier` are empty for what the agent itself did.
+/// A maintenance window began or ended. Each run of the agent notes the beginning again.
+struct WindowChange {
+    bool ended = false;
+    config::Maintenance window;
+
+    bool operator==(const WindowChange&) const = default;
+};
+
+/// One thing that happened. `cluster` and `tier` are empty for what the agent itself did. A window
+/// has no tier, and no cluster if it is for all clusters.
 struct Event {
     WallTime at;  ///< kept to the microsecond
     std::string cluster{};
     std::string tier{};
-    std::variant<LeaderChange, Overlap, AlertChange, AgentChange, PartsChange> what;
+    std::variant<LeaderChange, Overlap, AlertChange, AgentChange, PartsChange, WindowChange> what;
 
     bool operator==(const Event&) const = default;
 };
@@ -80,12 +90,14 @@ enum class Kind {
     agent_started,
     agent_stopped,
     parts,
+    maintenance_began,
+    maintenance_ended,
 };
 
 /// The kinds that a `Query` finds. Only a `Scan` finds the changes of parts.
-inline constexpr Kind all_kinds[] = {Kind::leader_change, Kind::overlap,
-                                     Kind::alert_fired,   Kind::alert_resolved,
-                                     Kind::agent_started, Kind::agent_stopped};
+inline constexpr Kind all_kinds[] = {
+    Kind::leader_change, Kind::overlap,       Kind::alert_fired,       Kind::alert_resolved,
+    Kind::agent_started, Kind::agent_stopped, Kind::maintenance_began, Kind::maintenance_ended};
 
 Kind kind_of(const Event& event);
 std::string_view name_of(Kind kind);

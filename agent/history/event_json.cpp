@@ -5,6 +5,8 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value_to.hpp>
 
+#include "config/maintenance.hpp"
+
 namespace druidwatch::history {
 namespace {
 
@@ -47,6 +49,8 @@ json::object json_of(const AlertChange& alert) {
 json::object json_of(const AgentChange& change) {
     return {{"agent", change.agent}, {"version", change.version}, {"cut_off", change.cut_off}};
 }
+
+json::object json_of(const WindowChange& change) { return config::json_of(change.window); }
 
 /// Release 0.4.0 has written only that of ingestion.
 std::string key_of_late_finding(std::size_t part) {
@@ -198,6 +202,11 @@ std::optional<Event> parse_event(WallTime at, Kind kind, std::string_view cluste
             case Kind::agent_started:
             case Kind::agent_stopped:
                 event.what = agent_change(object, kind == Kind::agent_stopped);
+                break;
+            case Kind::maintenance_began:
+            case Kind::maintenance_ended:
+                event.what =
+                    WindowChange{kind == Kind::maintenance_ended, config::read_window(value)};
                 break;
         }
         return event;

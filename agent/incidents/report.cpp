@@ -4,6 +4,7 @@
 
 #include <fmt/ranges.h>
 
+#include "config/maintenance.hpp"
 #include "incidents/tracker.hpp"
 
 namespace druidwatch::incidents {
@@ -120,7 +121,10 @@ void ReportBuilder::take(const history::Event& event) {
                          {.incident = cluster.parts.incident});
         return;
     }
-    if (event.cluster.empty() || (query.cluster && event.cluster != *query.cluster)) return;
+    if (!event.cluster.empty() && query.cluster && event.cluster != *query.cluster) return;
+    if (const auto* change = std::get_if<history::WindowChange>(&event.what))
+        return take_window(event, change->window);
+    if (event.cluster.empty()) return;
     auto& cluster = clusters_[event.cluster];
     if (const auto* parts = std::get_if<PartsChange>(&event.what))
         return change_parts(event.cluster, cluster, event.at, *parts);
@@ -139,6 +143,21 @@ bool ReportBuilder::is_wanted(const Cluster& cluster, WallTime at) const {
     return query.content >= Content::list &&
            (at - PartsChange::latest_finding <= query.to ||
             (cluster.open && cluster.open->incident().began <= query.to));
+}
+
+void ReportBuilder::take_window(const history::Event& event, const config::Maintenance& window) {
+    const auto& query = report_.query;
+    if (query.content < Content::list) return;
+    if (window.from <= query.to && window.to >= query.from) {
+        report_.windows.insert_or_assign(id_of(window), window);
+    } else {
+        report_.windows.erase(id_of(window));  // it has ended early, before the period
+    }
+    if (query.content != Content::timeline) return;
+    for (auto& [name, cluster] : clusters_) {
+        if ((event.cluster.empty() || event.cluster == name) && is_wanted(cluster, event.at))
+            cluster.report.timeline.push_back({event.at, sentence(event)});
+    }
 }
 
 void ReportBuilder::take_alert(Cluster& cluster, const history::Event& event) const {

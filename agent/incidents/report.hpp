@@ -72,6 +72,8 @@ struct Report {
     ReportQuery query;
     std::map<std::string, ClusterReport> clusters{};
     bool from_memory = false;  ///< see `history::Found`
+    /// The maintenance windows that began or ended in the period, by their ids.
+    std::map<std::string, config::Maintenance> windows{};
 
     /// Adds a cluster of which nothing may be recorded.
     void include(const std::string& cluster);
@@ -119,6 +121,7 @@ class ReportBuilder {
     void count(Cluster& cluster, WallTime until) const;
     void count(PartReport& part, PartReport::Span span) const;
     void keep_incident(Cluster& cluster) const;
+    void take_window(const history::Event& event, const config::Maintenance& window);
     void take_alert(Cluster& cluster, const history::Event& event) const;
     bool is_wanted(const Cluster& cluster, WallTime at) const;
 

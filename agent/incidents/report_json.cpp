@@ -4,6 +4,8 @@
 
 #include <boost/json.hpp>
 
+#include "config/maintenance.hpp"
+
 namespace druidwatch::incidents {
 namespace {
 
@@ -156,6 +158,10 @@ std::string incidents_document(const Report& report, std::size_t limit) {
                 failovers.push_back({one.at, [&] { return failover_json(one, name); }});
         }
     }
+    std::vector<Element> windows;
+    windows.reserve(report.windows.size());
+    for (const auto& [id, window] : report.windows)
+        windows.push_back({window.from, [&] { return config::json_of(window); }});
     auto head = period_json(report);
     head["more"] = incidents.size() > limit;
     auto document = json::serialize(head);
@@ -164,6 +170,7 @@ std::string incidents_document(const Report& report, std::size_t limit) {
     document.reserve(std::min(incidents.size(), limit) * usual_bytes);
     append_newest(document, "incidents", incidents, limit);
     append_newest(document, "failovers", failovers, limit);
+    append_newest(document, "windows", windows, limit);
     document += '}';
     return document;
 }

@@ -82,6 +82,9 @@ struct Invariant {
     bool of_a_node = false;      ///< its verdicts and its alert are about single nodes
     bool of_a_host = false;      ///< it is violated if all nodes on a host are down
     bool counts_spares = false;  ///< it is violated if the next failure stops the tier
+    /// The stop of nodes of this tier can violate the row, so their maintenance window covers its
+    /// alert. Warnings about a node and about spares need not say that: see `AbsentNodes`.
+    std::optional<Tier> follows_stop_of{};
     /// For a warning: while it is violated, the part of this tier is not proved to work.
     std::optional<Tier> ends_proof_of{};
     /// The first of these that is violated is named as the cause.

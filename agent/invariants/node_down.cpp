@@ -6,6 +6,7 @@
 #include "analysis/historicals.hpp"
 #include "analysis/lost_hosts.hpp"
 #include "analysis/reported_processes.hpp"
+#include "analysis/restarts.hpp"
 
 namespace druidwatch::invariants {
 namespace {
@@ -39,14 +40,15 @@ std::string lost_roles(const cluster::DruidView& druid, const NodeStatus& master
 template <class Node>
 Verdict process_down(const Facts& facts, const Node& process) {
     const auto status = facts.status_of(process);
-    if (status.status == Status::answers ||
-        (status.status == Status::down && has_ended_normally(facts.view, process)))
+    if (status.status == Status::answers || (status.status == Status::down && !process.configured &&
+                                             has_ended_normally(facts.view, process)))
         return holds();
     if (status.status == Status::reached_by_peer) return reached_by_peer(status);
     if (status.status == Status::down) {
         std::string kind(name_of(Node::kind.tier));
         kind.front() = static_cast<char>(std::toupper(kind.front()));
         auto text = fmt::format("{} {} is down.", kind, status.node);
+        if (restarting_since(facts.view, process.node)) text += " It has ended normally.";
         if (Node::kind.tier == Tier::master) text += lost_roles(facts.druid(), status);
         return violated(std::move(text), status.evidence());
     }

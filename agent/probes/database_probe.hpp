@@ -43,6 +43,10 @@ class DatabaseProbe : public Probe {
     /// The probe leaves out each round in which `is_needed` is false.
     void ask_only_if(std::function<bool()> is_needed) { is_needed_ = std::move(is_needed); }
 
+    bool pauses_logins() const override {
+        return logins_->holds_back(login_, loop().now().mono).has_value();
+    }
+
     /// Counts the sessions of this user as Druid's from now on.
     virtual void set_druid_user(std::string user) = 0;
 

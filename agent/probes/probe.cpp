@@ -15,6 +15,7 @@ Probe::Probe(ProbeContext context, Tier tier, std::string target)
       target_(context_.node.empty() ? std::move(target) : context_.node) {}
 
 void Probe::start() {
+    if (started_) return;
     on_start();
     started_ = true;
     for (auto& poller : pollers_) poller.start(weak_from_this());

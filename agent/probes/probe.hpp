@@ -56,6 +56,7 @@ class Probe : public std::enable_shared_from_this<Probe> {
     Probe(const Probe&) = delete;
     Probe& operator=(const Probe&) = delete;
 
+    /// A second call does nothing.
     void start();
 
     /// Stops the probe. From now on its sink is not called. Checks in progress end in the next
@@ -64,6 +65,9 @@ class Probe : public std::enable_shared_from_this<Probe> {
 
     /// Changes all checks to their fast interval, or back to the normal one.
     void set_fast(bool so);
+
+    /// Whether it waits before it repeats a login that has failed. A new probe would not wait.
+    virtual bool pauses_logins() const { return false; }
 
     std::uint64_t missed_rounds() const;
     const std::string& target() const { return target_; }

@@ -66,6 +66,8 @@ json::value json_of(const T& value, Monotonic start = {}) {
         return pairs;
     } else if constexpr (std::same_as<T, Monotonic>) {
         return microseconds_of(value - start);
+    } else if constexpr (std::same_as<T, WallTime>) {
+        return microseconds_of(value);
     } else if constexpr (HasNames<T>) {
         return boost::describe::enum_to_string(value, "");
     } else if constexpr (IsDuration<T>) {
@@ -106,6 +108,8 @@ void read_json(const json::value& value, T& into, Monotonic start = {}) {
         }
     } else if constexpr (std::same_as<T, Monotonic>) {
         into = start + duration_of(value);
+    } else if constexpr (std::same_as<T, WallTime>) {
+        into = wall_time_of(value);
     } else if constexpr (HasNames<T>) {
         boost::describe::enum_from_string(std::string(text_of(value)).c_str(), into);
     } else if constexpr (IsGtid<T>) {

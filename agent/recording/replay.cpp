@@ -166,7 +166,8 @@ void Replay::begin(const Beginning& beginning) {
     config_ = std::make_shared<const config::Config>(std::move(config));
     take_clusters([&](Cluster& cluster, Cluster* old) {
         if (old && goes_on) {
-            cluster.known.take_over(old->known, old->described, cluster.described, *config_);
+            cluster.known = std::move(old->known);
+            cluster.known.reconfigure(old->described, cluster.described, *config_);
         } else if (old && is_restart) {
             // The agent remembers its alerts, too. The first line of a file does not have their
             // holds.
@@ -270,11 +271,12 @@ watch::Snapshot Replay::snapshot() {
                              .agent = agent_,
                              .version = version_,
                              .config = config_};
-    if (config_) {
-        snapshot.maintenance = alerting::open_windows(config_->alerting.maintenance, now_.wall);
-    }
     for (const auto& cluster : clusters_) {
         snapshot.clusters.push_back(cluster.evaluated);
+        for (auto& window : alerting::open_windows(cluster.known.windows(), now_.wall)) {
+            if (std::ranges::count(snapshot.maintenance, window) == 0)
+                snapshot.maintenance.push_back(std::move(window));
+        }
     }
     return snapshot;
 }

@@ -1,5 +1,8 @@
 #include "stopping/adviser.hpp"
 
+#include <fmt/ranges.h>
+
+#include "base/text.hpp"
 #include "net/loop/off_loop.hpp"
 #include "stopping/details_reader.hpp"
 #include "stopping/stop.hpp"
@@ -16,6 +19,11 @@ Advice without_fresh_view() {
     return {{.objections = {{Outcome::unknown, "The agent has no fresh answers."}}}};
 }
 
+bool needs_all_nodes_for(const Request& request, const std::vector<Subject>& subjects) {
+    return request.plan || !request.hosts.empty() || !request.zones.empty() ||
+           !unmatched_names(request, subjects).empty();
+}
+
 }  // namespace
 
 Adviser::Readings::Readings(Adviser& adviser, const std::string& cluster)
@@ -30,8 +38,7 @@ net::Task<Advice> Adviser::advise(Request request) {
     const auto snapshot = board_.latest();
     DetailsByCluster details;
     const auto subjects = subjects_of(request, *snapshot, details);
-    const bool needs_all_nodes = request.plan || !request.hosts.empty() || !request.zones.empty() ||
-                                 !unmatched_names(request, subjects).empty();
+    const bool needs_all_nodes = needs_all_nodes_for(request, subjects);
     for (const auto& subject : subjects)
         co_await add_cheap_details(request, subject, needs_all_nodes, deadline);
 
@@ -44,6 +51,29 @@ net::Task<Advice> Adviser::advise(Request request) {
     }
     for (const auto& subject : subjects) co_await add_segments(request, subject, deadline);
     co_return co_await judge_now(request, details, judge);
+}
+
+net::Task<std::expected<FoundNodes, std::string>> Adviser::find_nodes(Request request) {
+    // A window is often set during a fault. Then the nodes of the view must do.
+    const auto deadline = gates_.loop().in(5s);
+    const auto snapshot = board_.latest();
+    if (!snapshot) co_return std::unexpected("The agent has not begun to watch.");
+    DetailsByCluster details;
+    const auto subjects = subjects_of(request, *snapshot, details);
+    if (needs_all_nodes_for(request, subjects)) {
+        for (const auto& subject : subjects) co_await add_places(request, subject, true, deadline);
+    }
+    if (const auto mistakes = unmatched_names(request, subjects); !mistakes.empty())
+        co_return std::unexpected(
+            fmt::format("{} `druidwatch status` has the names.", fmt::join(mistakes, " ")));
+    FoundNodes found{.nodes = {}, .cluster = request.cluster};
+    for (const auto& subject : subjects) {
+        const auto nodes = subject.named_by(request);
+        if (!nodes.empty()) found.cluster = found.nodes.empty() ? subject.view.name : "";
+        for (const auto& node : nodes) found.nodes.push_back(node.name);
+    }
+    sort_without_doubles(found.nodes);
+    co_return found;
 }
 
 net::Task<std::vector<Part>> Adviser::advise_on_losses() {
@@ -61,8 +91,8 @@ net::Task<std::vector<Part>> Adviser::advise_on_losses() {
     co_return losses;
 }
 
-net::Task<void> Adviser::add_cheap_details(const Request& request, const Subject& subject,
-                                           bool needs_all_nodes, Monotonic deadline) {
+net::Task<void> Adviser::add_places(const Request& request, const Subject& subject,
+                                    bool needs_all_nodes, Monotonic deadline) {
     const auto& [view, config, details, now] = subject;
     if (needs_all_nodes && view.druid && view.druid->looks_for_masters) {
         auto listed = co_await readings_of(view.name).nodes.next(deadline);
@@ -80,6 +110,13 @@ net::Task<void> Adviser::add_cheap_details(const Request& request, const Subject
     if (!is_watched(view)) co_return;
     DetailsReader reader(gates_, board_, settings_(), view.name, details);
     if (needs_all_nodes || needs_pods) co_await reader.read_places(request);
+}
+
+net::Task<void> Adviser::add_cheap_details(const Request& request, const Subject& subject,
+                                           bool needs_all_nodes, Monotonic deadline) {
+    co_await add_places(request, subject, needs_all_nodes, deadline);
+    if (!is_watched(subject.view)) co_return;
+    DetailsReader reader(gates_, board_, settings_(), subject.view.name, subject.details);
     const auto nodes = subject.named_by(request);
     if (has_kind(nodes, Kind::broker) || has_kind(nodes, Kind::router))
         co_await reader.read_balancers(nodes);

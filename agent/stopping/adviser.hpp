@@ -11,6 +11,13 @@ namespace druidwatch::stopping {
 /// The longest time for reading the details.
 inline constexpr seconds longest_reading{120};
 
+/// The nodes that a request names.
+struct FoundNodes {
+    std::vector<std::string> nodes;  ///< sorted, as on the page
+    std::string
+        cluster;  ///< that the request names, or the only one that has such a node; or empty
+};
+
 /// Answers the requests of `ok-to-stop` beside an agent, on its loop. It reads what the agent's
 /// view lacks, the cheap things first. Requests that come at the same time share these readings.
 ///
@@ -23,6 +30,8 @@ class Adviser {
         : gates_(gates), board_(board), settings_(std::move(settings)) {}
 
     net::Task<Advice> advise(Request request);
+    /// The error has a sentence for each name that no cluster has.
+    net::Task<std::expected<FoundNodes, std::string>> find_nodes(Request request);
     /// Judges the loss of each host and each zone.
     net::Task<std::vector<Part>> advise_on_losses();
 
@@ -40,6 +49,8 @@ class Adviser {
     net::Task<Details> read_nodes(std::string cluster);
     net::Task<Details> read_pods(std::string cluster);
     net::Task<Details> read_segments(std::string cluster, ListBudget& budget);
+    net::Task<void> add_places(const Request& request, const Subject& subject, bool needs_all_nodes,
+                               Monotonic deadline);
     net::Task<void> add_cheap_details(const Request& request, const Subject& subject,
                                       bool needs_all_nodes, Monotonic deadline);
     net::Task<void> add_segments(const Request& request, const Subject& subject,

@@ -42,20 +42,24 @@ std::string add_parameter(Request& request, const std::string& key, const std::s
 
 std::string_view name_of(Risk risk) { return risk_names.at(static_cast<std::size_t>(risk)); }
 
+std::string add_to_request(Request& request, const std::string& key, const std::string& list) {
+    if (list.empty() && !key.empty()) return key + " has no value";
+    for (const auto item : std::views::split(list, ',')) {
+        auto wrong = item.empty() ? key + " has an empty item"
+                                  : add_parameter(request, key, {item.begin(), item.end()});
+        if (!wrong.empty()) return wrong;
+    }
+    return {};
+}
+
 std::expected<Request, std::string> parse_request(std::string_view query) {
     const auto parameters = boost::urls::parse_query(query);
     if (!parameters) return std::unexpected("the query can't be read");
     Request request;
     for (const auto& parameter : *parameters) {
-        const auto key = parameter.key.decode();
-        const auto list = parameter.value.decode();
-        if (list.empty() && !key.empty()) return std::unexpected(key + " has no value");
-        for (const auto item : std::views::split(list, ',')) {
-            const auto wrong = item.empty()
-                                   ? key + " has an empty item"
-                                   : add_parameter(request, key, {item.begin(), item.end()});
-            if (!wrong.empty()) return std::unexpected(wrong);
-        }
+        const auto wrong =
+            add_to_request(request, parameter.key.decode(), parameter.value.decode());
+        if (!wrong.empty()) return std::unexpected(wrong);
     }
     const bool names_any =
         !request.nodes.empty() || !request.hosts.empty() || !request.zones.empty();

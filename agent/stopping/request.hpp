@@ -33,6 +33,10 @@ struct Request {
     bool is_failure = false;  ///< nobody can choose the order in which the nodes stop
 };
 
+/// Adds one decoded parameter, whose value may be a list. Returns what is wrong with it; else an
+/// empty text.
+std::string add_to_request(Request& request, const std::string& key, const std::string& list);
+
 /// Reads the query of the API. A parameter may be repeated, or have a list:
 ///
 ///     node=zk1:2181,b1:8082&host=h3&accept=single-copy&remove=true

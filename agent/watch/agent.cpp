@@ -1,7 +1,6 @@
 #include "watch/agent.hpp"
 
 #include "alerting/agent_alerts.hpp"
-#include "alerting/maintenance.hpp"
 #include "cluster/peer_reach.hpp"
 #include "watch/stored_report.hpp"
 
@@ -55,19 +54,20 @@ Agent::Agent(probes::Gates& gates, net::HttpClient& http, SettingsPtr settings, 
 
 Agent::~Agent() = default;
 
-void Agent::add(const config::Cluster& cluster, Instant starts, ClusterMonitor* before) {
+void Agent::add(const config::Cluster& cluster, Instant starts) {
     clusters_.emplace_back(cluster,
                            ClusterMonitor::Dependencies{
                                loop_, http_, gates_, settings_, first_rounds_within(*settings_),
                                [this](const auto& report) { count(report); },
                                std::bind_front(&Agent::take_evaluation, this),
                                listeners_.record ? &unrecorded_ : nullptr},
-                           starts, before);
+                           starts);
 }
 
 void Agent::start() {
     for (auto& cluster : clusters_) cluster.start();
     set_peers();
+    pass_windows_to_clusters();
     note_maintenance(loop_.now().wall);
     publish(true);
     next_second_.plan(loop_.in(ClusterMonitor::renewal), net::Job::urgent);
@@ -109,8 +109,7 @@ std::vector<alerting::Alert> Agent::other_alerts() const {
     auto alerts = own_alerts_.alerts();
     std::ranges::copy(alerts_of_removed_clusters_, std::back_inserter(alerts));
     const auto all_windows = windows();
-    for (auto& alert : alerts)
-        alert.in_maintenance = alerting::in_maintenance(all_windows, alert, loop_.now().wall);
+    for (auto& alert : alerts) alerting::apply_windows(all_windows, alert, loop_.now().wall);
     return alerts;
 }
 
@@ -133,7 +132,8 @@ void Agent::publish(bool changed) {
                                             .peers = peers_.status(),
                                             .config = {settings_, &settings_->config},
                                             .other_certificates = loop_.certificates().of_others(),
-                                            .is_overloaded = overload_.has_lasted()});
+                                            .is_overloaded = overload_.has_lasted(),
+                                            .command_windows = command_windows_.all()});
     snapshot->clusters.reserve(clusters_.size());
     for (auto& cluster : clusters_) {
         // A pause must be recorded before the time that follows it, or a replay lets the holds run.
@@ -205,9 +205,9 @@ void Agent::take_peer_report(const std::string& peer, const PeerReport& report, 
     if (std::exchange(windows_of_peers_[peer], report.maintenance) != report.maintenance)
         pass_windows_to_clusters();
     alerts_of_peers_.hear(peer, report.sends, asked.mono);
-    const bool other_windows = note_maintenance(loop_.now().wall);
-    if (note_sent_by_peers() || other_windows) distribute_alerts();
-    if (other_windows) publish(true);
+    const bool have_windows_changed = note_maintenance(loop_.now().wall);
+    if (note_sent_by_peers() || have_windows_changed) distribute_alerts();
+    if (have_windows_changed) publish(true);
     for (auto& cluster : clusters_) {
         const auto now = loop_.now();
         PeerUpdate update{peer, now.mono - asked.mono};
@@ -250,31 +250,6 @@ void Agent::remember(const std::string& cluster, const alerting::Lifecycle& life
     if (!alerting::worth_remembering(alerts, before)) return;
     listeners_.remember(cluster, alerts);
     before = std::move(alerts);
-}
-
-void Agent::pass_windows_to_clusters() {
-    const auto all = windows();
-    for (auto& cluster : clusters_) {
-        cluster.known().set_maintenance(all);
-        cluster.renew_snapshot();
-    }
-}
-
-/// The maintenance windows of this agent and of its peers. If only one agent kept an alert back,
-/// the others would still send it.
-std::vector<config::Maintenance> Agent::windows() const {
-    auto all = settings_->config.alerting.maintenance;
-    for (const auto& [peer, its] : windows_of_peers_) all.insert(all.end(), its.begin(), its.end());
-    return all;
-}
-
-/// Updates the list of open maintenance windows. True if it has changed.
-bool Agent::note_maintenance(WallTime now) {
-    auto open = alerting::open_windows(windows(), now);
-    if (open == open_windows_) return false;
-    open_windows_ = std::move(open);
-    pass_windows_to_clusters();
-    return true;
 }
 
 /// Updates what is known of the alerts that other agents send. True if it has changed.
@@ -331,8 +306,10 @@ void Agent::work_every_second() {
         std::erase_if(alerts_of_removed_clusters_, [now](const alerting::Alert& alert) {
             return now.wall - alert.resolved_at > alerting::Lifecycle::resolved_stays;
         });
-    const bool other_windows = note_maintenance(now.wall);
-    const bool news = own_alerts_.step(own_alert_inputs(), now) || other_windows || forgotten > 0;
+    if (command_windows_.forget_old(now.wall)) take_changed_windows();
+    const bool have_windows_changed = note_maintenance(now.wall);
+    const bool news =
+        own_alerts_.step(own_alert_inputs(), now) || have_windows_changed || forgotten > 0;
     note_sent_by_peers();
     distribute_alerts();
     publish(news);

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "alerting/agent_alerts.hpp"
+#include "alerting/command_windows.hpp"
 #include "alerting/delivery/alertmanager.hpp"
 #include "alerting/delivery/heartbeat.hpp"
 #include "alerting/delivery/sent_by_peers.hpp"
@@ -44,6 +45,8 @@ struct Listeners {
     std::function<void(SnapshotPtr, InputEvents)> record = nullptr;
     /// Whether the recording can be written. Empty: nothing is recorded.
     std::function<bool()> is_recording_written = nullptr;
+    /// Gets the maintenance windows that the agent needs after a restart. Must not block.
+    std::function<void(history::Documents)> remember_windows = nullptr;
 };
 
 /// Runs the whole watch: starts the probes of every cluster, evaluates a cluster when an answer
@@ -65,10 +68,17 @@ class Agent {
     /// Takes over the alerts and incidents from before a restart. Call it before `start`.
     void restore(std::vector<alerting::RememberedAlert> remembered);
 
+    /// Takes over the maintenance windows among these documents. Call it before `start`.
+    void restore_windows(const history::Documents& remembered);
+
     void start();
 
-    /// Uses other settings from now on. A cluster whose description is the same goes on untouched.
-    /// If a cluster's description has changed, what is known of it and its alerts stay. If a
+    /// See `CommandWindows::begin` and `end`.
+    std::expected<void, std::string> begin_window(config::Maintenance window);
+    alerting::Windows end_windows(std::string_view name);
+
+    /// Uses other settings from now on. What is known of a cluster stays, and so do its alerts, and
+    /// the probes whose own settings are the same. If a
     /// cluster is gone, its alerts resolve here; in Alertmanager they expire. `heartbeat` replaces
     /// the old one. The caller must set the new Alertmanagers before.
     void use_settings(SettingsPtr next, alerting::Heartbeat* heartbeat);
@@ -81,7 +91,7 @@ class Agent {
     void reload_failed(std::vector<std::string> why);
 
   private:
-    void add(const config::Cluster& cluster, Instant starts, ClusterMonitor* before = nullptr);
+    void add(const config::Cluster& cluster, Instant starts);
     void set_config_status(ConfigStatus status);
     void set_peers();
     void replace_clusters(const ReloadPlan& plan);
@@ -101,7 +111,9 @@ class Agent {
     void update_webhooks();
     void remember(const std::string& cluster, const alerting::Lifecycle& lifecycle);
     void pass_windows_to_clusters();
-    std::vector<config::Maintenance> windows() const;
+    void take_changed_windows();
+    alerting::Windows other_windows() const;
+    alerting::Windows windows() const;
     bool note_maintenance(WallTime now);
     bool note_sent_by_peers();
     void work_every_second();
@@ -122,8 +134,9 @@ class Agent {
     /// Resolved alerts of clusters that were removed.
     std::vector<alerting::Alert> alerts_of_removed_clusters_;
     alerting::Lifecycle own_alerts_;
-    std::vector<config::Maintenance> open_windows_;
-    std::map<std::string, std::vector<config::Maintenance>> windows_of_peers_;
+    alerting::CommandWindows command_windows_;
+    alerting::Windows open_windows_;
+    std::map<std::string, alerting::Windows> windows_of_peers_;
     alerting::SentByPeers alerts_of_peers_;
     alerting::PeerAlerts sent_by_peers_;
     std::map<std::string, std::vector<alerting::RememberedAlert>> remembered_;  ///< by cluster

@@ -42,48 +42,94 @@ std::map<std::string, Endpoint> servers_of(const cluster::ClusterView& view,
     return all;
 }
 
+/// What the probes of Druid's nodes are made from, apart from `global` and the node itself.
+auto origin_of_druid(const config::Cluster& cluster, const Secrets& secrets) {
+    const auto druid = cluster.druid.value_or(config::Druid());
+    std::vector<std::string> its_secrets;
+    for (const auto& file : secret_files(druid.client))
+        its_secrets.push_back(secret(secrets, file));
+    return std::tuple(cluster.druid.has_value(), cluster.zookeeper.has_value(), druid.discovery,
+                      druid.client, druid.data_sources, druid.sample_queries, its_secrets);
+}
+
+auto origin_of_pods(const config::Cluster& cluster) {
+    return std::pair(cluster.kubernetes, probes::kubernetes::wanted_pods(cluster));
+}
+
 }  // namespace
 
-ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shared, Instant starts,
-                               ClusterMonitor* before)
-    : config_(cluster),
-      shared_(std::move(shared)),
+ClusterMonitor::ClusterMonitor(const config::Cluster& cluster, Dependencies shared, Instant starts)
+    : shared_(std::move(shared)),
       known_(std::make_shared<ClusterState>(cluster, shared_.settings->config.global,
                                             shared_.settings->config.alerting, starts)),
-      setup_(setup()),
+      setup_(setup(cluster)),
       evaluated_at_(starts.mono),
-      pauses_noted_until_(before ? before->pauses_noted_until_ : starts.mono) {
-    if (before) {
-        missed_before_ = before->missed_rounds();  // a counter never goes down
-        snapshot_ = before->snapshot_;
-        renewed_at_ = before->renewed_at_;
-        known_->take_over(*before->known_, before->config_, config_, shared_.settings->config);
-        const auto& [old_druid, druid] = std::tie(before->setup_.druid, setup_.druid);
-        if (old_druid && druid) druid->caller.query_timeout = old_druid->caller.query_timeout;
-        if (old_druid && old_druid->samples && druid && druid->samples)
-            druid->samples->take_samples_of(*old_druid->samples);
-    }
+      pauses_noted_until_(starts.mono) {
     known_->record_into(shared_.recorded);
-    // The recording repeats the last list in each new file, so it must learn of this one.
-    if (before && *before->known_->view().servers != *known_->view().servers)
-        known_->apply(*known_->view().servers, shared_.loop.now());
-    if (config_.asks_kubernetes()) {
-        kubernetes_ = probes::make_probe<probes::kubernetes::ApiProbe>(
-            setup_.context, shared_.http, config_, [this] { evaluate_soon(); });
-    }
-    if (config_.druid) {
-        auto nodes = node_list(*known_->view().druid);
-        nodes.unresolved = unresolved_names(*config_.druid, shared_.loop.resolver());
-        known_->apply(std::move(nodes), shared_.loop.now());
-    }
-    add_zookeeper_probes(setup_, probes_);
-    add_metadata_probes(setup_, probes_);
-    add_druid_probes(setup_, probes_);
+    make_probes();
     probes_.shrink_to_fit();
     renew_snapshot();
 }
 
-ProbeSetup ClusterMonitor::setup() {
+void ClusterMonitor::use_settings(const config::Cluster& cluster, SettingsPtr next) {
+    const auto before = std::exchange(shared_.settings, std::move(next));
+    const auto& settings = *shared_.settings;
+    const auto& was = *std::exchange(setup_.cluster, &cluster);
+    setup_.secrets = &settings.secrets;
+    setup_.context.timeout = settings.config.global.poll_timeout;
+    setup_.context.poll = {shared_.settings, &settings.config.global.poll};
+
+    const bool are_all_old = before->config.global != settings.config.global;
+    // A person may reload after a repair, so failed logins are repeated at once.
+    std::set<std::shared_ptr<const ProbeOrigin>> paused;
+    for (const auto& one : probes_) {
+        if (one.probe->pauses_logins()) paused.insert(one.origin);
+    }
+    stop_probes([&](const TierProbe& one) { return are_all_old || paused.contains(one.origin); });
+    if (are_all_old || origin_of_pods(was) != origin_of_pods(cluster)) kubernetes_.reset();
+    if (are_all_old ||
+        origin_of_druid(was, before->secrets) != origin_of_druid(cluster, settings.secrets)) {
+        stop_probes([](const TierProbe& one) { return !one.origin; });
+        const auto old = std::exchange(
+            setup_.druid, druid_dependencies(cluster, known_, settings, shared_.gates));
+        const auto& druid = setup_.druid;
+        if (old && druid) druid->caller.query_timeout = old->caller.query_timeout;
+        if (old && old->samples && druid && druid->samples)
+            druid->samples->take_samples_of(*old->samples);
+    }
+
+    const auto servers = known_->view().servers;
+    known_->reconfigure(was, cluster, settings.config);
+    // The recording repeats the last list in each new file, so it must learn of this one.
+    if (*servers != *known_->view().servers)
+        known_->apply(*known_->view().servers, shared_.loop.now());
+    // Discovery compares all names anew.
+    nodes_as_of_.reset();
+    half_compared_.reset();
+    doubles_found_ = false;
+    hosts_compared_at_ = {};
+    certificates_as_of_.reset();
+    make_probes();
+    renew_snapshot();
+}
+
+/// Makes the probes fit the configuration and the view, and starts none.
+void ClusterMonitor::make_probes() {
+    if (config().asks_kubernetes() && !kubernetes_) {
+        kubernetes_ = probes::make_probe<probes::kubernetes::ApiProbe>(
+            setup_.context, shared_.http, config(), [this] { evaluate_soon(); });
+    }
+    if (config().druid) {
+        auto nodes = node_list(*known_->view().druid);
+        nodes.unresolved = unresolved_names(*config().druid, shared_.loop.resolver());
+        stop_probes_not_in(nodes);
+        known_->apply(std::move(nodes), shared_.loop.now());
+    }
+    renew_server_probes();
+    add_druid_probes(setup_, probes_);
+}
+
+ProbeSetup ClusterMonitor::setup(const config::Cluster& cluster) {
     return {.context = {.loop = shared_.loop,
                         .timeout = shared_.settings->config.global.poll_timeout,
                         .first_rounds_within = shared_.first_rounds_within,
@@ -99,27 +145,22 @@ ProbeSetup ClusterMonitor::setup() {
                         .sink = [this](cluster::Answer answer) { take_answer(std::move(answer)); },
                         .rounds = std::make_shared<net::JobGroup>()},
             .http = shared_.http,
-            .cluster = config_,
-            .secrets = shared_.settings->secrets,
+            .cluster = &cluster,
+            .secrets = &shared_.settings->secrets,
             .view = known_->view(),
-            .druid = druid_dependencies(config_, known_, *shared_.settings, shared_.gates)};
+            .druid = druid_dependencies(cluster, known_, *shared_.settings, shared_.gates)};
 }
 
 void ClusterMonitor::start() {
     if (kubernetes_) kubernetes_->start();
-    for (auto& one : probes_) one.probe->start();
+    start_probes();
     // After a reload, the view has the properties from before.
-    react_to({.properties_reported = true, .endpoint_changed = true});
+    react_to({.properties_reported = true});
     wait_for_deadline();
 }
 
-void ClusterMonitor::stop() {
-    missed_before_ = missed_rounds();
-    evaluation_.cancel();
-    next_deadline_.cancel();
-    kubernetes_.reset();
-    of_reported_endpoint_.clear();
-    probes_.clear();
+void ClusterMonitor::start_probes() {
+    for (auto& one : probes_) one.probe->start();
 }
 
 void ClusterMonitor::take_answer(cluster::Answer answer) {
@@ -131,18 +172,12 @@ void ClusterMonitor::take_answer(cluster::Answer answer) {
 }
 
 void ClusterMonitor::react_to(const cluster::Effects& effects) {
-    for (const auto* probes : {&probes_, &of_reported_endpoint_}) {
-        for (const auto& one : *probes) {
-            if (one.react) one.react(effects);
-        }
+    for (const auto& one : probes_) {
+        if (one.react) one.react(effects);
     }
     if (!effects.endpoint_changed) return;
-    for (const auto& one : of_reported_endpoint_) missed_before_ += one.probe->missed_rounds();
-    of_reported_endpoint_.clear();
-    const auto& store = known_->view().metadata;
-    if (!store || !store->endpoint || !store->endpoint->reported_by_druid) return;
-    of_reported_endpoint_ = probes_of_reported_endpoint(setup_);
-    for (auto& one : of_reported_endpoint_) one.probe->start();
+    renew_server_probes();
+    start_probes();
 }
 
 void ClusterMonitor::evaluate_soon() {
@@ -270,7 +305,7 @@ void ClusterMonitor::compare_hosts() {
 void ClusterMonitor::look_for_nodes() {
     if (kubernetes_) look_at_pods();
     look_for_servers();
-    if (config_.druid) look_for_processes();
+    if (config().druid) look_for_processes();
 }
 
 bool ClusterMonitor::look_at_certificates() {
@@ -278,7 +313,7 @@ bool ClusterMonitor::look_at_certificates() {
     const auto version = handshakes.version();
     if (version == 0 || std::exchange(certificates_as_of_, version) == version) return false;
     const auto& view = known_->view();
-    auto found = handshakes.of_cluster(servers_of(view, config_));
+    auto found = handshakes.of_cluster(servers_of(view, config()));
     if (view.certificates ? found == *view.certificates : found.ends.empty()) return false;
     known_->apply(std::move(found), shared_.loop.now());
     has_new_answers_ = true;
@@ -296,33 +331,29 @@ void ClusterMonitor::look_at_pods() {
             {{"cluster", name()}, {"error", seen.error}});
     if (is_new) known_->apply(std::move(seen), now);
     has_new_answers_ |= is_new;
-    if (!has_pods(config_.druid)) return;
+    if (!has_pods(config().druid)) return;
     const auto* list = analysis::last_reported_processes(view);
     const auto as_of = list ? list->answered.mono : Monotonic{};
     if (std::exchange(nodes_as_of_, as_of) == as_of && !is_new) return;
     set_nodes(with_pods(node_list(*view.druid), *view.kubernetes,
                         analysis::reported_processes(view, now.mono),
-                        config_.druid->client.tls.has_value()));
+                        config().druid->client.tls.has_value()));
 }
 
-/// The probes of an ensemble or a store work together, so all of them start anew.
 void ClusterMonitor::look_for_servers() {
     const auto known = known_->view().servers;
-    const auto found = discovered_servers(known_->view(), config_, shared_.loop.resolver(),
+    const auto found = discovered_servers(known_->view(), config(), shared_.loop.resolver(),
                                           shared_.loop.now().mono);
     if (found == *known) return;
-    replace_probes(
-        [&](const TierProbe& one) {
-            return one.node.empty() &&
-                   (one.tier == Tier::metadata ? found.databases != known->databases
-                                               : found.members != known->members);
-        },
-        found);
+    known_->apply(found, shared_.loop.now());
+    certificates_as_of_.reset();
+    renew_server_probes();
+    start_probes();
     react_to({.properties_reported = true});
 }
 
 void ClusterMonitor::look_for_processes() {
-    const auto& druid = config_.druid;
+    const auto& druid = config().druid;
     learn_addresses();
     const auto& view = known_->view();
     const auto& nodes = *view.druid;
@@ -369,37 +400,47 @@ void ClusterMonitor::look_for_processes() {
 /// Whether it is known which names belong to one process. False while `look_for_nodes` waits for a
 /// name server or a first answer.
 bool ClusterMonitor::are_names_compared() const {
-    return !config_.druid || known_->view().druid->names_compared;
+    return !config().druid || known_->view().druid->names_compared;
 }
 
 /// If the list differs from the view: applies it, and starts and stops probes accordingly.
 void ClusterMonitor::set_nodes(cluster::NodeList nodes) {
     if (nodes == node_list(*known_->view().druid)) return;
-    replace_probes(
-        [&](const TierProbe& one) {
-            const auto* node = nodes.find(one.tier, one.node);
-            return !one.node.empty() && (!node || node->roles != one.roles || node->url != one.url);
-        },
-        nodes);
+    stop_probes_not_in(nodes);
+    known_->apply(std::move(nodes), shared_.loop.now());
+    certificates_as_of_.reset();
+    add_druid_probes(setup_, probes_);
+    start_probes();
 }
 
-/// Stops the old probes, applies the new list of nodes, and starts the probes that are missing.
-void ClusterMonitor::replace_probes(const std::function<bool(const TierProbe&)>& is_old,
-                                    Input input) {
+void ClusterMonitor::stop_probes(const std::function<bool(const TierProbe&)>& is_old) {
     std::erase_if(probes_, [&](const TierProbe& one) {
         if (!is_old(one)) return false;
         missed_before_ += one.probe->missed_rounds();
         return true;
     });
-    known_->apply(std::move(input), shared_.loop.now());
-    certificates_as_of_.reset();
-    const auto before = probes_.size();
-    if (std::ranges::count(probes_, Tier::zookeeper, &TierProbe::tier) == 0)
-        add_zookeeper_probes(setup_, probes_);
-    if (std::ranges::count(probes_, Tier::metadata, &TierProbe::tier) == 0)
-        add_metadata_probes(setup_, probes_);
-    add_druid_probes(setup_, probes_);
-    for (auto i = before; i < probes_.size(); ++i) probes_[i].probe->start();
+}
+
+void ClusterMonitor::stop_probes_not_in(cluster::NodeList& nodes) {
+    stop_probes([&](const TierProbe& one) {
+        const auto* node = one.origin ? nullptr : nodes.find(one.tier, one.node);
+        return !one.origin && (!node || node->roles != one.roles || node->url != one.url);
+    });
+}
+
+/// Makes the probes of ZooKeeper and the metadata store fit the view, and starts none.
+void ClusterMonitor::renew_server_probes() {
+    TierProbes needed;
+    add_zookeeper_probes(setup_, needed);
+    add_metadata_probes(setup_, needed);
+    const auto is_among = [](const TierProbes& all, const TierProbe& one) {
+        return std::ranges::any_of(all, [&](const TierProbe& other) {
+            return other.origin && *other.origin == *one.origin;
+        });
+    };
+    stop_probes([&](const TierProbe& one) { return one.origin && !is_among(needed, one); });
+    std::erase_if(needed, [&](const TierProbe& one) { return is_among(probes_, one); });
+    std::ranges::move(needed, std::back_inserter(probes_));
 }
 
 /// Updates the masters' own names, and what the name server says about the names in the file.
@@ -415,8 +456,8 @@ void ClusterMonitor::learn_addresses() {
         if (const auto named = with_new_own_name(view, master, shared_.loop.now().mono))
             change([&](auto& nodes) { *nodes.find(Tier::master, master.node) = *named; });
     }
-    if (const auto names = unresolved_names(*config_.druid, resolver);
-        names != view.unresolved && !has_pods(config_.druid))
+    if (const auto names = unresolved_names(*config().druid, resolver);
+        names != view.unresolved && !has_pods(config().druid))
         change([&](auto& nodes) { nodes.unresolved = names; });
     for (const auto& balancer : view.balancers) {
         const auto endpoint = endpoint_of_url(balancer.url);
@@ -432,20 +473,16 @@ void ClusterMonitor::learn_addresses() {
 void ClusterMonitor::update_intervals() {
     const auto now = shared_.loop.now().mono;
     std::map<Tier, bool> is_fast;
-    for (const auto* probes : {&probes_, &of_reported_endpoint_}) {
-        for (const auto& one : *probes) {
-            const auto [tier, is_new] = is_fast.try_emplace(one.tier);
-            if (is_new) tier->second = known_->polls_fast(one.tier, now);
-            one.probe->set_fast(tier->second);
-        }
+    for (const auto& one : probes_) {
+        const auto [tier, is_new] = is_fast.try_emplace(one.tier);
+        if (is_new) tier->second = known_->polls_fast(one.tier, now);
+        one.probe->set_fast(tier->second);
     }
 }
 
 std::uint64_t ClusterMonitor::missed_rounds() const {
     auto missed = missed_before_;
-    for (const auto* probes : {&probes_, &of_reported_endpoint_}) {
-        for (const auto& one : *probes) missed += one.probe->missed_rounds();
-    }
+    for (const auto& one : probes_) missed += one.probe->missed_rounds();
     return missed;
 }
 

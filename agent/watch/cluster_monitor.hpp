@@ -40,22 +40,21 @@ class ClusterMonitor {
         InputEvents* recorded;  ///< gets every input; nullptr if nothing is recorded
     };
 
-    /// `cluster` must belong to the settings. `before` is the same cluster under the old settings,
-    /// if there was one. It must be stopped already. What it knows is taken over. Its first
-    /// questions come after `starts`.
-    ClusterMonitor(const config::Cluster& cluster, Dependencies shared, Instant starts,
-                   ClusterMonitor* before = nullptr);
+    /// `cluster` must belong to the settings. Its first questions come after `starts`.
+    ClusterMonitor(const config::Cluster& cluster, Dependencies shared, Instant starts);
     ClusterMonitor(const ClusterMonitor&) = delete;
     ClusterMonitor& operator=(const ClusterMonitor&) = delete;
 
-    const std::string& name() const { return config_.name; }
+    const std::string& name() const { return config().name; }
     ClusterState& known() { return *known_; }
     const ClusterState& known() const { return *known_; }
 
+    /// Starts the probes that do not run yet.
     void start();
 
-    /// Stops all probes. Answers that are still on their way are dropped.
-    void stop();
+    /// Uses another description of the cluster, which must belong to `next`. The probes stay whose
+    /// own settings are the same. The others end now, and `start` starts the new ones.
+    void use_settings(const config::Cluster& cluster, SettingsPtr next);
 
     /// Evaluates what is known now.
     void evaluate();
@@ -70,7 +69,9 @@ class ClusterMonitor {
     void renew_snapshot();
 
   private:
-    ProbeSetup setup();
+    const config::Cluster& config() const { return *setup_.cluster; }
+    ProbeSetup setup(const config::Cluster& cluster);
+    void make_probes();
     void compare_hosts();
     void look_for_nodes();
     void look_at_pods();
@@ -78,7 +79,10 @@ class ClusterMonitor {
     bool look_at_certificates();
     void look_for_servers();
     void look_for_processes();
-    void replace_probes(const std::function<bool(const TierProbe&)>& is_old, Input input);
+    void stop_probes(const std::function<bool(const TierProbe&)>& is_old);
+    void stop_probes_not_in(cluster::NodeList& nodes);
+    void renew_server_probes();
+    void start_probes();
     bool are_names_compared() const;
     void update_intervals();
     void limit_evaluations(Monotonic last_began);
@@ -92,12 +96,10 @@ class ClusterMonitor {
     void log(const std::vector<Change>& changes) const;
     void log_failure(const probes::ProbeReport& report) const;
 
-    const config::Cluster& config_;
     Dependencies shared_;
     std::shared_ptr<ClusterState> known_;
     ProbeSetup setup_;
     TierProbes probes_;
-    TierProbes of_reported_endpoint_;
     std::shared_ptr<probes::kubernetes::ApiProbe> kubernetes_;  ///< nullptr without pods
     /// The time of the answer that last reported which nodes exist.
     std::optional<Monotonic> nodes_as_of_;

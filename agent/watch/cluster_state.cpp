@@ -1,10 +1,11 @@
 #include "watch/cluster_state.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
-#include "alerting/maintenance.hpp"
 #include "analysis/lost_hosts.hpp"
+#include "analysis/restarts.hpp"
 #include "base/masking.hpp"
 #include "cluster/all_checks.hpp"
 #include "cluster/cluster_view.hpp"
@@ -28,11 +29,9 @@ const std::vector<double> failover_bounds{0.1, 0.5, 1, 2, 5, 10, 20, 40, 60, 120
 
 ClusterState::ClusterState(const config::Cluster& cluster, const config::Global& global,
                            const config::Alerting& alerting, Instant now)
-    : global_(global),
-      view_(cluster::empty_view(cluster, global, now)),
-      overrides_(alerting.overrides),
-      maintenance_(alerting.maintenance),
-      lifecycle_(alerting.flap_damping) {}
+    : global_(global), view_(cluster::empty_view(cluster, global, now)) {
+    use_settings(alerting);
+}
 
 cluster::Effects ClusterState::apply(Input input, Instant at) {
     std::visit([](auto& one) { mask_texts(one); }, input);  // an `Answer` is masked already
@@ -89,9 +88,23 @@ cluster::Effects ClusterState::take(const Certificates& certificates, Instant) {
     return {.changed = true};
 }
 
+cluster::Effects ClusterState::take(const OtherWindows& others, Instant) {
+    windows_.resize(windows_of_file_);
+    std::ranges::copy(others.windows, std::back_inserter(windows_));
+    return {.changed = true};
+}
+
+/// Whether `node` is a host:port that the view does not have. Other alerts name a supervisor.
+bool ClusterState::is_removed(const std::string& node) const {
+    bool is_watched = false;
+    for_each_node(view_, [&](const auto& one) { is_watched |= one.node == node; });
+    return node.contains(':') && !is_watched;
+}
+
 bool ClusterState::evaluate(Instant now) {
     const analysis::Facts facts(view_, now.mono);
     view_.lost_hosts = analysis::lost_hosts(facts);
+    view_.restarts = analysis::follow_restarts(facts);
     if (view_.metadata) invariants::metadata::note_end_of_outage(*view_.metadata, facts);
     auto drafts = invariants::apply_rules(facts);
     for (const auto id : invariants::ServiceStates(view_.recent_failures, facts).step(drafts))
@@ -108,7 +121,9 @@ bool ClusterState::evaluate(Instant now) {
     };
     view_.unknown_verdicts = follow_unknown_verdicts(evaluated_, facts, is_turned_off);
     alerting::add_peer_verdicts(inputs, peers_, now.mono);
-    const bool changed = lifecycle_.step(inputs, now);
+    alerting::add_absent_nodes(inputs, {facts, evaluated_.rows()}, restart_grace_);
+    const bool changed =
+        lifecycle_.step(inputs, now, [this](const auto& node) { return is_removed(node); });
     fast_polling_.note_pending(lifecycle_.pending(), now.mono);
     count_failovers();
     return changed;
@@ -137,17 +152,19 @@ void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered
 
 void ClusterState::use_settings(const config::Alerting& alerting) {
     overrides_ = alerting.overrides;
-    maintenance_ = alerting.maintenance;
+    restart_grace_ = alerting.restart_grace;
+    auto windows = alerting.maintenance;
+    std::ranges::copy(windows_ | std::views::drop(windows_of_file_), std::back_inserter(windows));
+    windows_ = std::move(windows);
+    windows_of_file_ = alerting.maintenance.size();
     lifecycle_.set_flap_damping(alerting.flap_damping);
 }
 
-void ClusterState::take_over(ClusterState& before, const config::Cluster& was,
-                             const config::Cluster& is, const config::Config& config) {
-    *this = before;
-    before.lifecycle_ = alerting::Lifecycle();
+void ClusterState::reconfigure(const config::Cluster& was, const config::Cluster& is,
+                               const config::Config& config) {
     global_ = config.global;
     fast_polling_ = {};
-    reconfigure(view_, was, is, global_);
+    cluster::reconfigure(view_, was, is, global_);
     use_settings(config.alerting);
 }
 
@@ -177,11 +194,10 @@ bool ClusterState::complete() const {
 ClusterSnapshot ClusterState::snapshot(Instant now) const {
     auto headroom = invariants::headroom({view_, now.mono});
     auto its_alerts = alerts();
-    for (auto& alert : its_alerts)
-        alert.in_maintenance = alerting::in_maintenance(maintenance_, alert, now.wall);
+    for (auto& alert : its_alerts) alerting::apply_windows(windows_, alert, now.wall);
     auto health = health_of(view_, evaluated_.rows(), headroom, its_alerts, now);
-    const auto in_maintenance = parts_in_maintenance(
-        view_.name, health, its_alerts, alerting::open_windows(maintenance_, now.wall));
+    const auto in_maintenance = parts_in_maintenance(view_.name, health, its_alerts,
+                                                     alerting::open_windows(windows_, now.wall));
     return {.view = view_,
             .evaluated = evaluated_,
             .headroom = std::move(headroom),

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "alerting/alert_inputs.hpp"
+#include "alerting/maintenance.hpp"
 #include "cluster/record_answer.hpp"
 #include "config/config.hpp"
 #include "probes/probe.hpp"
@@ -54,16 +55,14 @@ class ClusterState {
     /// Uses another section `alerting` from the next evaluation on.
     void use_settings(const config::Alerting& alerting);
 
-    /// Uses these windows instead of those in the settings, because peers have some, too.
-    void set_maintenance(std::vector<config::Maintenance> windows) {
-        maintenance_ = std::move(windows);
-    }
+    /// The maintenance windows that may concern this cluster: first those of the file.
+    const alerting::Windows& windows() const { return windows_; }
+    bool has_other_windows() const { return windows_.size() > windows_of_file_; }
 
-    /// Takes over from `before`, which watched this cluster until the configuration was reloaded.
-    /// `was` and `is` are the old and the new description of the cluster. The alerts stay, and all
-    /// that is known of the nodes that stay. Call it before the first probe is made.
-    void take_over(ClusterState& before, const config::Cluster& was, const config::Cluster& is,
-                   const config::Config& config);
+    /// Uses a reloaded configuration. `was` and `is` are the old and the new description of the
+    /// cluster. The alerts stay, and all that is known of the nodes that stay.
+    void reconfigure(const config::Cluster& was, const config::Cluster& is,
+                     const config::Config& config);
 
     bool polls_fast(Tier tier, Monotonic now) const { return fast_polling_.is_fast(tier, now); }
 
@@ -83,13 +82,17 @@ class ClusterState {
     cluster::Effects take(const cluster::ServerList& servers, Instant at);
     cluster::Effects take(const cluster::KubernetesView& kubernetes, Instant at);
     cluster::Effects take(const Certificates& certificates, Instant at);
+    cluster::Effects take(const OtherWindows& others, Instant at);
+    bool is_removed(const std::string& node) const;
     void count_failovers();
 
     config::Global global_;
     cluster::ClusterView view_;
     InputEvents* recorded_ = nullptr;
     std::vector<config::Override> overrides_;
-    std::vector<config::Maintenance> maintenance_;
+    alerting::Windows windows_;
+    std::size_t windows_of_file_ = 0;
+    milliseconds restart_grace_{};
     invariants::Evaluation evaluated_;
     alerting::PeerVerdicts peers_;
     alerting::Lifecycle lifecycle_;

@@ -111,7 +111,7 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
 }
 
 void add_druid_probes(const ProbeSetup& setup, TierProbes& probes) {
-    if (!setup.cluster.druid) return;
+    if (!setup.cluster->druid) return;
     std::set<std::pair<Tier, std::string>> asked;
     for (const auto& one : probes) asked.emplace(one.tier, one.node);
     for_each_kind(*setup.view.druid, [&](const auto& nodes) {

@@ -75,6 +75,7 @@ EventDetector::EventDetector(const std::vector<Alert>& reported) {
 
 std::vector<Event> EventDetector::new_events(const Snapshot& snapshot) {
     Events events;
+    note_windows(snapshot, events);
     const auto before = std::exchange(clusters_before_, snapshot.clusters);
     for (std::size_t i = 0; i < snapshot.clusters.size(); ++i) {
         const auto& cluster = snapshot.clusters[i];
@@ -209,6 +210,25 @@ void EventDetector::note_alerts(const std::vector<Alert>& alerts, Events& events
             events.push_back(event_of(alert, true, alert.resolved_at));
         }
     }
+}
+
+void EventDetector::note_windows(const Snapshot& snapshot, Events& events) {
+    if (open_windows_ == snapshot.maintenance) return;
+    const auto now = snapshot.taken.wall;
+    const auto add_those_missing = [&](const auto& windows, const auto& others, bool ended) {
+        for (const auto& window : windows) {
+            if (std::ranges::count(others, window) > 0) continue;
+            history::WindowChange change{ended, window};
+            if (ended) change.window.to = std::min(window.to, now);
+            const auto cluster = window.match.find("druid_cluster");
+            events.push_back({.at = ended ? change.window.to : now,
+                              .cluster = cluster == window.match.end() ? "" : cluster->second,
+                              .what = std::move(change)});
+        }
+    };
+    add_those_missing(open_windows_, snapshot.maintenance, true);
+    add_those_missing(snapshot.maintenance, open_windows_, false);
+    open_windows_ = snapshot.maintenance;
 }
 
 /// In a replay, an alert may have ended while nothing was recorded.

@@ -49,9 +49,11 @@ class EventDetector {
     static void note_overlaps(const ClusterSnapshot& known, Monotonic now, cluster::Role role,
                               RoleSeen& seen, Events& events);
     void note_alerts(const std::vector<alerting::Alert>& alerts, Events& events);
+    void note_windows(const Snapshot& snapshot, Events& events);
     void forget_missing(const ClusterSnapshot& cluster);
 
     std::map<std::string, ClusterSeen> clusters_;
+    std::vector<config::Maintenance> open_windows_;
     ClusterSnapshots clusters_before_;  ///< of the last snapshot
     /// By cluster: the alerts whose beginning was reported, and not yet their end.
     std::map<std::string, std::set<alerting::AlertKey>> firing_;

@@ -468,8 +468,10 @@ history::PartSet parts_in_maintenance(const std::string& cluster, const Health& 
     }
     const auto has_window = [&](Tier tier) {
         return std::ranges::any_of(open_windows, [&](const auto& window) {
-            return alerting::has_labels(
-                {{"druid_cluster", cluster}, {"tier", std::string(name_of(tier))}}, window.match);
+            return window.nodes.empty() &&
+                   alerting::has_labels(
+                       {{"druid_cluster", cluster}, {"tier", std::string(name_of(tier))}},
+                       window.match);
         });
     };
     for (std::size_t i = 0; i < health.parts.size(); ++i) {

@@ -37,10 +37,17 @@ struct Pause {
 };
 BOOST_DESCRIBE_STRUCT(Pause, (), (length))
 
+/// The maintenance windows that are not in the agent's file: those of commands and of peers.
+struct OtherWindows {
+    std::vector<config::Maintenance> windows;
+};
+BOOST_DESCRIBE_STRUCT(OtherWindows, (), (windows))
+
 /// Everything that can change what is known of a cluster. So a replay of these gives the same
 /// alerts.
-using Input = std::variant<cluster::Answer, cluster::NodeList, HostNames, PeerUpdate, Pause,
-                           cluster::ServerList, cluster::KubernetesView, Certificates>;
+using Input =
+    std::variant<cluster::Answer, cluster::NodeList, HostNames, PeerUpdate, Pause,
+                 cluster::ServerList, cluster::KubernetesView, Certificates, OtherWindows>;
 
 struct InputEvent {
     std::string cluster;

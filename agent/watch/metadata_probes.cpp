@@ -25,7 +25,7 @@ Target target_of(const ProbeSetup& setup, const config::DatabaseTarget& line,
                  const cluster::ServerAddress& server) {
     return {.endpoint = line.endpoint,
             .parameters = line.parameters,
-            .password = secret(setup.secrets, setup.cluster.metadata_store->password_file),
+            .password = secret(*setup.secrets, setup.cluster->metadata_store->password_file),
             .address = server.host == line.endpoint.host ? "" : server.host};
 }
 
@@ -73,13 +73,31 @@ bool needs_login(const ProbeSetup& setup, const std::string& name) {
     return node->new_session.failing_since() || !does_endpoint_lead_to(store, *state, now);
 }
 
+/// Has only the line of this server, so that a change of another node leaves its sessions open.
+ProbeOrigin origin_of(const ProbeSetup& setup, const config::DatabaseTarget& line,
+                      const cluster::ServerAddress& server, std::string_view purpose) {
+    const auto& store = *setup.cluster->metadata_store;
+    return {config::MetadataStore{.kind = store.kind, .nodes = {line}},
+            {{.node = server.node, .host = server.host, .port = server.port}},
+            {secret(*setup.secrets, store.password_file)},
+            purpose};
+}
+
+std::string_view purpose_of(Kind kind) {
+    if (kind == Kind::endpoint) return "endpoint";
+    return kind == Kind::login ? "login" : "node";
+}
+
 TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target, Kind kind,
                    const cluster::ServerAddress& server = {}) {
-    const bool mysql = setup.cluster.metadata_store->kind == config::DatabaseKind::mysql;
+    const bool mysql = setup.cluster->metadata_store->kind == config::DatabaseKind::mysql;
     const auto make = mysql ? probe_of_product<probes::mysql::NodeProbe>
                             : probe_of_product<probes::postgresql::NodeProbe>;
     auto probe = make(setup, target, kind, server);
-    TierProbe made{.tier = Tier::metadata, .probe = probe};
+    TierProbe made{.tier = Tier::metadata,
+                   .probe = probe,
+                   .origin = std::make_shared<ProbeOrigin>(
+                       origin_of(setup, target, server, purpose_of(kind)))};
     if (kind == Kind::endpoint) {
         made.react = [probe](const cluster::Effects& effects) {
             if (effects.primary_found) probe->look_for_primary();
@@ -103,18 +121,30 @@ TierProbe probe_of(const ProbeSetup& setup, const config::DatabaseTarget& target
     return made;
 }
 
+ProbeOrigin origin_of_manager(const ProbeSetup& setup, config::FailoverManager manager,
+                              const cluster::ServerAddress& server) {
+    auto origin =
+        origin_of(setup, setup.cluster->metadata_store->nodes[server.line], server, "manager");
+    for (const auto& file : secret_files(manager.client))
+        origin.secrets.push_back(secret(*setup.secrets, file));
+    manager.urls = {url_of_patroni(manager, server)};
+    std::get<config::MetadataStore>(origin.section).failover_manager = std::move(manager);
+    return origin;
+}
+
 TierProbe probe_of_manager(const ProbeSetup& setup, const config::FailoverManager& manager,
-                           std::size_t index) {
+                           const cluster::ServerAddress& server) {
     using probes::postgresql::ManagerProbe;
-    const auto& store = *setup.cluster.metadata_store;
-    const auto& server = setup.view.servers->databases[index];
+    const auto& store = *setup.cluster->metadata_store;
     const auto is = [&setup](config::ManagerKind kind) {
         return setup.view.metadata->manager == kind;
     };
-    auto repmgr_database = [&setup, is, index, named = manager.dbname,
+    auto repmgr_database = [&setup, is, name = server.node, named = manager.dbname,
                             shown = std::string("repmgr")]() mutable {
+        const auto& nodes = setup.view.metadata->nodes;
+        const auto node = std::ranges::find(nodes, name, &cluster::DatabaseNode::node);
         const auto* state =
-            setup.view.metadata->nodes[index].state.current(setup.context.loop.now().mono);
+            node == nodes.end() ? nullptr : node->state.current(setup.context.loop.now().mono);
         if (!state || !is(config::ManagerKind::repmgr)) return std::string();
         if (!state->repmgr_database.empty()) shown = state->repmgr_database;
         return named.empty() ? shown : named;
@@ -123,36 +153,52 @@ TierProbe probe_of_manager(const ProbeSetup& setup, const config::FailoverManage
         context_for(setup, server),
         ManagerProbe::Settings{
             .patroni = {setup.http, url_of_patroni(manager, server),
-                        credentials_of(manager.client, setup.secrets)},
+                        credentials_of(manager.client, *setup.secrets)},
             .node = target_of<net::PostgresTarget>(setup, store.nodes[server.line], server),
             .has_patroni = [is] { return is(config::ManagerKind::patroni); },
             .repmgr_database = std::move(repmgr_database),
             .is_session_in_the_way =
                 [&setup, node = server.node] { return is_session_in_the_way(setup, node); }});
-    return {
-        .tier = Tier::metadata, .probe = probe, .react = [probe](const cluster::Effects& effects) {
-            if (effects.manager_wanted) probe->ask_now();
-        }};
+    return {.tier = Tier::metadata,
+            .probe = probe,
+            .react =
+                [probe](const cluster::Effects& effects) {
+                    if (effects.manager_wanted) probe->ask_now();
+                },
+            .origin = std::make_shared<ProbeOrigin>(origin_of_manager(setup, manager, server))};
+}
+
+/// One probe for each host in Druid's connectURI. The agent does not use the login there. It uses
+/// the user and the TLS settings of the first configured node.
+void add_probes_of_reported_endpoint(const ProbeSetup& setup, TierProbes& probes) {
+    const auto& endpoint = setup.view.metadata->endpoint;
+    if (!endpoint || !endpoint->reported_by_druid) return;
+    auto target = setup.cluster->metadata_store->nodes.front();
+    if (!endpoint->database.empty()) target.parameters["dbname"] = endpoint->database;
+    for (const auto& host : endpoint->hosts) {
+        target.endpoint = *parse_endpoint(host.node);  // `follow_connect_uri` wrote it
+        probes.push_back(probe_of(setup, target, Kind::endpoint));
+    }
 }
 
 }  // namespace
 
 void add_metadata_probes(const ProbeSetup& setup, TierProbes& probes) {
-    if (!setup.cluster.metadata_store) return;
-    const auto& store = *setup.cluster.metadata_store;
+    if (!setup.cluster->metadata_store) return;
+    const auto& store = *setup.cluster->metadata_store;
     const auto& servers = setup.view.servers->databases;
     for (const auto& server : servers) {
         for (const auto kind : {Kind::node, Kind::login})
             probes.push_back(probe_of(setup, store.nodes[server.line], kind, server));
     }
     if (store.endpoint) probes.push_back(probe_of(setup, *store.endpoint, Kind::endpoint));
+    add_probes_of_reported_endpoint(setup, probes);
     const auto manager = store.failover_manager.value_or(config::FailoverManager{});
     if (store.kind == config::DatabaseKind::mysql ||
         manager.kind == config::ManagerKind::external ||
         manager.kind == config::ManagerKind::provider)
         return;
-    for (std::size_t i = 0; i < servers.size(); ++i)
-        probes.push_back(probe_of_manager(setup, manager, i));
+    for (const auto& server : servers) probes.push_back(probe_of_manager(setup, manager, server));
 }
 
 std::string url_of_patroni(const config::FailoverManager& manager,
@@ -160,20 +206,6 @@ std::string url_of_patroni(const config::FailoverManager& manager,
     if (!manager.urls.empty()) return manager.urls[node.line];
     return (manager.client.tls ? "https://" : "http://") +
            to_string(Endpoint{node.host, static_cast<std::uint16_t>(manager.port)});
-}
-
-TierProbes probes_of_reported_endpoint(const ProbeSetup& setup) {
-    // The agent does not use the login in the connectURI. It uses the user and the TLS settings of
-    // the first configured node.
-    auto target = setup.cluster.metadata_store->nodes.front();
-    const auto& database = setup.view.metadata->endpoint->database;
-    if (!database.empty()) target.parameters["dbname"] = database;
-    TierProbes probes;
-    for (const auto& host : setup.view.metadata->endpoint->hosts) {
-        target.endpoint = *parse_endpoint(host.node);  // `follow_connect_uri` wrote it
-        probes.push_back(probe_of(setup, target, Kind::endpoint));
-    }
-    return probes;
 }
 
 }  // namespace druidwatch::watch

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "net/http/http.hpp"
@@ -17,9 +18,9 @@ struct ProbeSetup {
     probes::ProbeContext context;
     net::HttpClient& http;  ///< not for Druid
 
-    const config::Cluster& cluster;
-
-    const Secrets& secrets;
+    /// A reload changes these two. So a probe keeps no reference into them.
+    const config::Cluster* cluster;
+    const Secrets* secrets;
     const cluster::ClusterView& view;
     std::shared_ptr<probes::druid::Dependencies> druid;
 };
@@ -28,6 +29,17 @@ struct ProbeSetup {
 std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
     const config::Cluster& cluster, const std::shared_ptr<const ClusterState>& known,
     const Settings& settings, probes::Gates& gates);
+
+/// All that a probe of ZooKeeper or the metadata store is made from, apart from `global`. While
+/// that is the same, the probe stays with its sessions: a new login may be slow or refused.
+struct ProbeOrigin {
+    std::variant<config::ZooKeeper, config::MetadataStore> section;  ///< without unused keys
+    std::vector<cluster::ServerAddress> servers;
+    std::vector<std::string> secrets;
+    std::string_view purpose{};  ///< tells the probes of one database apart
+
+    bool operator==(const ProbeOrigin&) const = default;
+};
 
 /// A probe with its tier. While the tier is suspicious, the probe asks in its short interval.
 struct TierProbe {
@@ -38,11 +50,12 @@ struct TierProbe {
     std::string url{};                   ///< for Druid: where it asks
     /// Called when an answer of any node concerns other probes.
     std::function<void(const cluster::Effects&)> react{};
+    std::shared_ptr<const ProbeOrigin> origin{};  ///< nullptr for Druid
 };
 
 using TierProbes = std::vector<TierProbe>;
 
-/// Add the probes of one watched system.
+/// Add all probes that one watched system needs, and start none.
 void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes);
 void add_metadata_probes(const ProbeSetup& setup, TierProbes& probes);
 /// Adds a probe for each node of the view that has none in `probes`.
@@ -50,9 +63,5 @@ void add_druid_probes(const ProbeSetup& setup, TierProbes& probes);
 
 std::string url_of_patroni(const config::FailoverManager& manager,
                            const cluster::ServerAddress& node);
-
-/// Makes one probe for each host in Druid's connectURI. Call it only if the configuration names no
-/// endpoint.
-TierProbes probes_of_reported_endpoint(const ProbeSetup& setup);
 
 }  // namespace druidwatch::watch

@@ -142,6 +142,8 @@ struct Snapshot {
     std::shared_ptr<const config::Config> config{};  ///< the configuration in use
     Certificates other_certificates{};               ///< of servers outside of the clusters
     bool is_overloaded = false;  ///< checks have waited for CPU time for a while
+    /// Those that commands have set at this agent, also if they have ended lately.
+    std::vector<config::Maintenance> command_windows{};
 
     /// All alerts, worst first. Too slow for the loop during a large outage.
     std::vector<std::reference_wrapper<const alerting::Alert>> alerts() const;

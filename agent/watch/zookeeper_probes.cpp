@@ -46,11 +46,11 @@ struct Ensemble {
 };
 
 std::vector<Member> members_of(const ProbeSetup& setup) {
-    const auto& zookeeper = *setup.cluster.zookeeper;
+    const auto& zookeeper = *setup.cluster->zookeeper;
     std::optional<net::Digest> digest;
     if (zookeeper.digest) {
         digest = net::Digest{zookeeper.digest->username,
-                             secret(setup.secrets, zookeeper.digest->password_file)};
+                             secret(*setup.secrets, zookeeper.digest->password_file)};
     }
     std::vector<Member> members;
     for (const auto& server : setup.view.servers->members) {
@@ -66,7 +66,7 @@ std::vector<Member> members_of(const ProbeSetup& setup) {
 }
 
 AdminLocation::Places admin_of(const ProbeSetup& setup, const Endpoint& member, std::size_t index) {
-    const auto& zookeeper = *setup.cluster.zookeeper;
+    const auto& zookeeper = *setup.cluster->zookeeper;
     std::shared_ptr<net::HttpCredentials> credentials;
     if (const auto files = zookeeper.tls.transform(files_of)) {
         credentials = std::make_shared<net::HttpCredentials>(net::HttpCredentials{.tls = *files});
@@ -81,6 +81,17 @@ AdminLocation::Places admin_of(const ProbeSetup& setup, const Endpoint& member, 
         .usual = at(config::usual_admin_of(zookeeper, member))};
 }
 
+/// The probes of an ensemble work together, so they have one origin.
+std::shared_ptr<const ProbeOrigin> origin_of_ensemble(const ProbeSetup& setup) {
+    auto section = *setup.cluster->zookeeper;
+    section.max_outstanding_requests = 0;
+    section.max_latency = {};
+    const auto password =
+        section.digest ? secret(*setup.secrets, section.digest->password_file) : "";
+    return std::make_shared<ProbeOrigin>(
+        ProbeOrigin{std::move(section), setup.view.servers->members, {password}});
+}
+
 }  // namespace
 
 void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes) {
@@ -89,7 +100,7 @@ void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes) {
     const auto ensemble = std::make_shared<Ensemble>(
         Ensemble{.loop = setup.context.loop, .view = *setup.view.zookeeper});
     for (const auto& member : members) ensemble->endpoints.push_back(member.endpoint);
-    const auto& base_path = setup.cluster.zookeeper->base_path;
+    const auto& base_path = setup.cluster->zookeeper->base_path;
     // The probes stop when the Ensemble is destroyed, and call nobody after that.
     auto& all = *ensemble;
     auto context = setup.context;
@@ -97,13 +108,13 @@ void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes) {
         sink(answer);
         all.react_to(answer);
     };
-    all.sessions = probes::make_probe<HandshakeProbe>(context, setup.cluster.name, members);
+    all.sessions = probes::make_probe<HandshakeProbe>(context, setup.cluster->name, members);
     // After a reload, the view may know this from before. The first `mntr` would tell it too late:
     // a local session that is granted before would end a QuorumLost that still lasts.
     all.sessions->demand_commits(all.view.has_local_sessions());
     if (!base_path.empty())
         all.tree =
-            probes::make_probe<EnsembleProbe>(context, setup.cluster.name, members, base_path);
+            probes::make_probe<EnsembleProbe>(context, setup.cluster->name, members, base_path);
     for (std::size_t i = 0; i < members.size(); ++i) {
         const MemberProbe::Listener listener{
             .on_lost =
@@ -115,15 +126,16 @@ void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes) {
             context, members[i], admin_of(setup, members[i].endpoint, i), base_path, listener));
     }
     // Each of its probes keeps the Ensemble alive.
-    const auto add = [&](Tier its_tier, druidwatch::probes::Probe* probe) {
-        probes.push_back({its_tier, std::shared_ptr<druidwatch::probes::Probe>(ensemble, probe)});
+    const auto add = [&, origin = origin_of_ensemble(setup)](Tier its_tier,
+                                                             druidwatch::probes::Probe* probe) {
+        probes.push_back({.tier = its_tier, .probe = {ensemble, probe}, .origin = origin});
     };
     add(Tier::zookeeper, ensemble->sessions.get());
     for (const auto& member : ensemble->members) add(Tier::zookeeper, member.get());
     if (!ensemble->tree) return;
     add(Tier::coordinator, ensemble->tree.get());
     probes.back().react = [&tree = *ensemble->tree, &view = setup.view,
-                           &base_path](const cluster::Effects& effects) {
+                           base_path](const cluster::Effects& effects) {
         if (!effects.properties_reported) return;
         if (!view.druid) return;
         const auto path = view.druid->coordinator_path(base_path);

@@ -19,6 +19,8 @@ class StopAdviser {
     boost::asio::awaitable<Response> answer(stopping::Request request,
                                             std::function<bool()> has_left);
 
+    stopping::Adviser& adviser() { return adviser_; }
+
   private:
     net::Task<stopping::Advice> advise(stopping::Request request);
 

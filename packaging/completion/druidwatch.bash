@@ -2,7 +2,7 @@
 
 _druidwatch() {
     local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}
-    local commands="run check status audit discover drill report replay record ok-to-stop test-alert runbook rules version"
+    local commands="run check status audit discover drill report replay record ok-to-stop maintenance test-alert runbook rules version"
     local every="--log.level= --log.format= --version --help"
     local configured="--config.file= --config.check --config.syntax-only"
     local served="--config.auto-reload --web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
@@ -46,6 +46,7 @@ _druidwatch() {
         replay) words+=" --url= --config.file= --http.config.file= --format= --from= --to=" ;;
         record) words+=" --url= --http.config.file= --from= --to= --out= --anonymous" ;;
         ok-to-stop) words+=" --config.file= --url= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;
+        maintenance) words+=" $asking --cluster.name= --host= --zone= --alert= --for= --reason= --end" ;;
         test-alert) words+=" --config.file= --cluster.name= --severity= --largest" ;;
         runbook) words+=" --url= $searching" ;;
         rules) words+=" $configured --rules.format= --rules.runbooks=" ;;

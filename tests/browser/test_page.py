@@ -97,6 +97,11 @@ class Tiers(unittest.TestCase):
             self.assertEqual(page.run("document.querySelector('[aria-label=Broker] .node use')"
                                       ".getAttribute('href')"), "#shape-paused")
 
+    def test_a_maintenance_window_has_its_author_and_its_reason_as_text(self):
+        with page_of("maintenance") as (page, _):
+            self.assertRegex(page.text("#windows"), r"^Maintenance of all alerts with tier=broker until .+, set by alice: <b>new</b> disks$")
+            self.assertIn("1 window", page.text("#window-lane"))
+
 
 class WhatIsWrong(unittest.TestCase):
     def test_an_alert_has_severity_since_evidence_runbook_and_silence(self):

@@ -56,6 +56,8 @@ TEST_CASE("every route that an error names has an answer") {
                                                        {"/api/v1/incidents", 503},
                                                        {"/api/v1/incidents/production", 404},
                                                        {"/config", 503},
+                                                       {"/api/v1/maintenance/begin", 405},
+                                                       {"/api/v1/maintenance/end", 405},
                                                        {"/-/reload", 405}};
         const auto other = others.find(path);
         CHECK(get(path).status == (other == others.end() ? 200 : other->second));

@@ -223,7 +223,11 @@ watch::Snapshot Story::snapshot() const {
 }
 
 Story& Story::in_maintenance(std::map<std::string, std::string> match) {
-    maintenance_.push_back({.match = std::move(match)});
+    maintenance_.push_back({.match = std::move(match),
+                            .from = now().wall,
+                            .to = now().wall + 2h,
+                            .reason = "<b>new</b> disks",
+                            .author = "alice"});
     return *this;
 }
 

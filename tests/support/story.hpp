@@ -28,7 +28,7 @@ class Story {
     /// Adds another cluster to the snapshot, which is always healthy.
     Story& beside_a_healthy_one(const std::string& name);
 
-    /// Adds a maintenance window that never ends.
+    /// Adds a maintenance window of two hours.
     Story& in_maintenance(std::map<std::string, std::string> match);
 
     watch::Snapshot snapshot() const;

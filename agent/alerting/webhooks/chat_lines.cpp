@@ -25,7 +25,8 @@ std::string harmless(std::string_view text, std::size_t most_bytes = 900) {
 std::string title_of(const NotifiedAlert& alert, const Notification& message) {
     const auto* end = message.is_during_incident ? "ENDED" : "RESOLVED";
     if (alert.is_withdrawn) end = "CLOSED";
-    return fmt::format("[{}] {}: {}", alert.state == AlertState::firing ? "FIRING" : end,
+    const auto* open = alert.is_reminder ? "REMINDER" : "FIRING";
+    return fmt::format("[{}] {}: {}", alert.state == AlertState::firing ? open : end,
                        alert.key.cluster.empty() ? "druidwatch" : alert.key.cluster, alert.summary);
 }
 
@@ -46,7 +47,10 @@ void add_lines(const NotifiedAlert& alert, const Notification& message, const Ag
     if (alert.state == AlertState::resolved) {
         lines.push_back({.plain = identity_of(alert)});
         if (alert.is_withdrawn)
-            lines.back().plain += ". The configuration has changed. The fault may still be there.";
+            lines.back().plain +=
+                fmt::format(". {}. The fault may still be there.",
+                            alert.basis == Basis::removed ? "The node is not watched any more"
+                                                          : "The configuration has changed");
         return;
     }
     if (!message.is_brief) lines.push_back({.quoted = harmless(alert.description)});
@@ -100,7 +104,7 @@ std::vector<Alert> by_runbook(const std::vector<Alert>& faults) {
 void add_open_incident(const NotifiedAlert& alert, bool is_brief, const AgentLinks& links,
                        std::vector<ChatLine>& lines) {
     const auto& news = *alert.news;
-    if (news.is_update && is_recovering(news.faults)) {
+    if (news.is_update && !alert.is_reminder && is_recovering(news.faults)) {
         const auto& fault = *std::ranges::find_if(news.faults, &Alert::is_recovering);
         lines.push_back({.bold = fmt::format("[UPDATE] {} is recovering.", alert.key.cluster)});
         return lines.push_back(
@@ -110,9 +114,10 @@ void add_open_incident(const NotifiedAlert& alert, bool is_brief, const AgentLin
     }
     const auto faults = by_runbook(news.faults);
     const bool awaits_proof = news.is_update && (faults.empty() || faults.front().over);
-    lines.push_back(
-        {.bold = fmt::format("[{}] {}: {}", news.is_update ? "UPDATE" : "FIRING", alert.key.cluster,
-                             awaits_proof ? "The incident is not over yet." : alert.summary)});
+    const auto* word = news.is_update ? "UPDATE" : "FIRING";
+    lines.push_back({.bold = fmt::format(
+                         "[{}] {}: {}", alert.is_reminder ? "REMINDER" : word, alert.key.cluster,
+                         awaits_proof ? "The incident is not over yet." : alert.summary)});
     add_current_impact(news.incident, lines);
     if (faults.empty() || awaits_proof)
         return lines.push_back({.plain = "This fault has ended: " + alert.summary});

@@ -40,6 +40,7 @@ struct NotifiedAlert : Alert {
     /// The alert resolves because the configuration has changed. Its fault may still be there.
     bool is_withdrawn = false;
     std::optional<IncidentNews> news{};  ///< set if it stands for an incident: see `ChatIncident`
+    bool is_reminder = false;            ///< the receiver has been told all of it before
 };
 
 /// One message to a webhook, about one cluster.

@@ -15,6 +15,14 @@ bool is_urgent(const Alert& alert) {
     return alert.state == AlertState::firing && alert.severity == invariants::Severity::critical;
 }
 
+/// Whether a critical fault lasts that no maintenance window covers.
+bool needs_person(const NotifiedAlert& alert) {
+    const auto lasts = [](const Alert& one) {
+        return is_urgent(one) && is_present(one) && !one.in_maintenance;
+    };
+    return alert.news ? std::ranges::any_of(alert.news->faults, lasts) : lasts(alert);
+}
+
 /// 1 s, 2 s, 4 s, and so on.
 milliseconds pause_after(int failures) {
     return std::min<milliseconds>(1s * (1 << std::min(failures - 1, 5)),
@@ -38,6 +46,7 @@ void shorten(std::vector<NotifiedAlert>& list, std::ptrdiff_t least, const auto&
 
 void WebhookOutbox::Entry::resolve(WallTime at, bool is_withdrawn) {
     is_held = false;
+    alert.is_reminder = false;
     if (alert.state == AlertState::resolved) return;
     alert.state = AlertState::resolved;
     alert.resolved_at = at;
@@ -78,10 +87,24 @@ bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> al
         const auto* alert = current[entry.alert.key];
         const bool has_resolved = alert && alert->state == AlertState::resolved;
         const bool has_other_labels = alert && alert->state == AlertState::firing;
-        entry.resolve(has_resolved ? alert->resolved_at : ends_when_sent, has_other_labels);
+        const bool is_removed = alert && alert->basis == Basis::removed;
+        entry.resolve(has_resolved ? alert->resolved_at : ends_when_sent,
+                      has_other_labels || is_removed);
+        if (is_removed) entry.alert.basis = Basis::removed;
     }
     if (settings_.tells_incidents) join_ends_of_warnings(state, now);
+    plan_reminders(state, now);
     return forget_finished(state) || has_forgotten;
+}
+
+void WebhookOutbox::plan_reminders(Cluster& cluster, Monotonic now) const {
+    for (auto& [labels, entry] : cluster.entries) {
+        if (!entry.told_at) entry.told_at = now;
+        entry.alert.is_reminder = settings_.reminds_after > 0ms &&
+                                  now - *entry.told_at >= settings_.reminds_after &&
+                                  entry.at_receiver != AlertState::resolved &&
+                                  !entry.needs_update() && needs_person(entry.alert);
+    }
 }
 
 /// After one repair, the warnings of a fault end one by one. A chat gets these ends together.
@@ -256,6 +279,8 @@ void WebhookOutbox::report(const Notification& sent, const SendResult& result, M
         if (outcome == delivered) {
             entry.at_receiver = alert.state;
             if (alert.news) entry.told = alert.news->topics;
+            entry.told_at = now;
+            entry.alert.is_reminder = false;
             attempts = {.most_alerts = attempts.most_alerts};
         } else if (outcome == content_refused && attempts.most_alerts > 0) {
             attempts.most_alerts = sent.news.size() / (sent.still_firing.empty() ? 2 : 1);

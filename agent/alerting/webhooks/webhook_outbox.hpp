@@ -43,6 +43,7 @@ class WebhookOutbox {
         milliseconds spacing{0};      ///< the service's rate, as the time between two requests
         std::function<bool(const Notification&)> fits;  ///< the service's size limit
         bool tells_incidents = false;                   ///< instead of their single alerts
+        milliseconds reminds_after{0};                  ///< of a critical fault; 0: never
     };
 
     /// An alert that may be open at the receiver.
@@ -99,12 +100,15 @@ class WebhookOutbox {
         Topics told{};         ///< of an incident
         bool is_held = false;  ///< its end waits for a broken part, or for related warnings
         Monotonic fired_until{};
+        std::optional<Monotonic> told_at{};  ///< after a restart: the first update
 
         bool needs_update() const {
             return alert.news && alert.state == AlertState::firing &&
                    !told.covers(alert.news->topics);
         }
-        bool differs() const { return at_receiver != alert.state || needs_update(); }
+        bool differs() const {
+            return at_receiver != alert.state || needs_update() || alert.is_reminder;
+        }
         bool may_be_open() const { return is_being_sent || at_receiver != AlertState::resolved; }
         void resolve(WallTime at, bool is_withdrawn);
     };
@@ -119,6 +123,7 @@ class WebhookOutbox {
 
     static bool update_incident(Cluster& cluster);
     static void join_ends_of_warnings(Cluster& cluster, Monotonic now);
+    void plan_reminders(Cluster& cluster, Monotonic now) const;
     std::optional<Monotonic> due_at(const Entry& entry) const;
     std::vector<const Entry*> most_urgent(Monotonic now) const;
     Notification compose(const std::vector<const Entry*>& entries) const;

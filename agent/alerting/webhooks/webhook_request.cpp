@@ -125,7 +125,8 @@ WebhookOutbox::Settings outbox_settings(const WebhookTarget& target, const Agent
             .repeats_firing = !is_chat,
             .spacing = spacing_of(format),
             .fits = fits,
-            .tells_incidents = is_chat};
+            .tells_incidents = is_chat,
+            .reminds_after = is_chat ? target.settings.repeat_interval : 0ms};
 }
 
 net::HttpRequest webhook_request(const WebhookTarget& target, const Notification& message,

@@ -37,17 +37,30 @@ AgentApi::AgentApi(net::HttpClient& client, std::string url,
 
 net::Task<std::expected<std::string, std::string>> AgentApi::get(std::string path,
                                                                  milliseconds max_wait) {
-    net::HttpRequest request{.url = url_ + path,
-                             .deadline = max_wait,
-                             .max_body = max_document,
-                             .credentials = credentials_};
+    return send({.url = url_ + path, .deadline = max_wait});
+}
+
+net::Task<std::expected<std::string, std::string>> AgentApi::post(std::string path,
+                                                                  milliseconds max_wait) {
+    return send({.method = "POST",
+                 .url = url_ + path,
+                 .headers = {"X-Requested-With: druidwatch"},
+                 .deadline = max_wait});
+}
+
+net::Task<std::expected<std::string, std::string>> AgentApi::send(net::HttpRequest request) {
+    request.max_body = max_document;
+    request.credentials = credentials_;
+    // The query of a POST only repeats the command line.
+    const auto url =
+        request.url.substr(0, request.method == "POST" ? request.url.find('?') : std::string::npos);
     auto response = co_await client_.send(std::move(request));
     if (!response) {
         co_return std::unexpected(fmt::format(
             "{}: is an agent running there? Give its URL with --url", to_string(response.error())));
     }
     if (response->status != 200) {
-        co_return std::unexpected(fmt::format("{}{}: {}", url_, path, refusal(*response)));
+        co_return std::unexpected(fmt::format("{}: {}", url, refusal(*response)));
     }
     co_return std::move(response->body);
 }

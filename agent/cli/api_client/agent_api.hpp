@@ -23,11 +23,17 @@ class AgentApi {
     net::Task<std::expected<std::string, std::string>> get(std::string path,
                                                            milliseconds max_wait = 5s);
 
+    /// The same for a request that changes something.
+    net::Task<std::expected<std::string, std::string>> post(std::string path,
+                                                            milliseconds max_wait);
+
     /// Returns what the agent knows now. Fails if the agent answers but does not watch any more.
     /// With `at`, returns what the agent knew at that time, by its recording.
     net::Task<std::expected<AgentView, std::string>> view(std::optional<WallTime> at = {});
 
   private:
+    net::Task<std::expected<std::string, std::string>> send(net::HttpRequest request);
+
     net::HttpClient& client_;
     std::string url_;
     std::shared_ptr<const net::HttpCredentials> credentials_;

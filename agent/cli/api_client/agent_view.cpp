@@ -45,16 +45,19 @@ ApiAlert read_alert(const json::object& object) {
             .runbook_url = text_of(object, "runbook_url"),
             .evidence = each_of(object, "evidence", read_witness),
             .first_step = object.contains("first_step") ? text_of(object, "first_step") : "",
-            .over_since = maybe_time_of(object, "over_since")};
+            .over_since = maybe_time_of(object, "over_since"),
+            .restart_awaited_until = maybe_time_of(object, "restart_awaited_until")};
 }
 
 ApiNode read_node(const json::object& object) {
-    ApiNode node{.node = text_of(object, "node"),
-                 .state = text_of(object, "state"),
-                 .note = text_of(object, "note"),
-                 .lag_seconds = maybe_number_of(object, "lag_seconds"),
-                 .lag_bytes = maybe_count_of(object, "lag_bytes"),
-                 .last_answer = maybe_time_of(object, "last_answer_at")};
+    ApiNode node{
+        .node = text_of(object, "node"),
+        .state = text_of(object, "state"),
+        .note = text_of(object, "note"),
+        .lag_seconds = maybe_number_of(object, "lag_seconds"),
+        .lag_bytes = maybe_count_of(object, "lag_bytes"),
+        .last_answer = maybe_time_of(object, "last_answer_at"),
+        .in_maintenance = object.contains("in_maintenance") && object.at("in_maintenance") == true};
     for (const auto& tier : object.at("leads").as_array()) {
         node.leads.emplace_back(tier.as_string());
     }
@@ -82,6 +85,10 @@ ApiSupervisor read_supervisor(const json::object& object) {
             maybe_time_of(object, "last_answer_at"),
             maybe_time_of(object, "proved_at"),
             maybe_time_of(object, "stalled_at")};
+}
+
+ApiWindow read_window(const json::object& object) {
+    return {text_of(object, "id"), text_of(object, "text")};
 }
 
 ApiRefusal read_refusal(const json::object& object) {
@@ -115,6 +122,7 @@ ApiCluster read_cluster(const json::object& object) {
                        .tiers = each_of(object, "tiers", read_tier),
                        .refusals = each_of(object, "refused_questions", read_refusal)};
     cluster.gaps = read_gaps(object, cluster.refusals);
+    if (object.contains("windows")) cluster.windows = each_of(object, "windows", read_window);
     if (object.contains("supervisors"))
         cluster.supervisors = each_of(object, "supervisors", read_supervisor);
     if (const auto& healthy = object.at("stands"); !healthy.is_null()) {

@@ -38,6 +38,7 @@ struct ApiAlert {
     std::vector<ApiWitness> evidence;
     std::string first_step{};              ///< empty from an older agent
     std::optional<WallTime> over_since{};  ///< set if the alert is only kept open
+    std::optional<WallTime> restart_awaited_until{};
 
     /// `cause` in words.
     std::string related() const;
@@ -53,6 +54,7 @@ struct ApiNode {
     std::optional<double> lag_seconds;
     std::optional<std::int64_t> lag_bytes;
     std::optional<WallTime> last_answer;
+    bool in_maintenance = false;
 };
 
 /// One of Druid's tiers of Historicals.
@@ -101,6 +103,12 @@ struct ApiGap {
     std::string remedy;
 };
 
+/// An open maintenance window.
+struct ApiWindow {
+    std::string id;
+    std::string text;  ///< what it covers, until when, who has set it, and why
+};
+
 struct ApiCluster {
     std::string name;
     std::optional<bool> healthy;
@@ -110,6 +118,7 @@ struct ApiCluster {
     std::vector<ApiRefusal> refusals;
     std::vector<ApiSupervisor> supervisors{};
     std::vector<ApiGap> gaps{};  ///< only those that nodes show
+    std::vector<ApiWindow> windows{};
 };
 
 /// An Alertmanager that does not take what is sent to it.

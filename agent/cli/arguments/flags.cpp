@@ -18,6 +18,7 @@ constexpr auto watching = on(Command::run, Command::check);
 constexpr auto serving = on(Command::run);
 constexpr auto asking = on(Command::status, Command::drill, Command::report);
 constexpr auto advising = on(Command::ok_to_stop);
+constexpr auto planning = on(Command::maintenance);
 constexpr auto searching = watching | on(Command::audit, Command::discover);
 constexpr auto configured = watching | on(Command::audit, Command::rules);
 
@@ -81,6 +82,16 @@ constexpr std::array commands{
         "asks the clusters of the configuration, or the agent at --url. It is advice, not a lock. "
         "Exit status: 0 yes, 1 not now, 2 no, 3 unknown or a mistake.",
         3},
+    NamedCommand{
+        "maintenance", Command::maintenance,
+        "Begins, lists and ends maintenance windows at a running agent.", "[NODE...] [FLAGS]",
+        "Example: druidwatch maintenance broker1:8082 --for=30m --reason=upgrade. The window "
+        "covers "
+        "what follows from stopping these nodes, and no second failure. With only --cluster.name, "
+        "it covers every alert of that cluster. Without any of these, the command lists the open "
+        "windows. Run it on the agent's host as root, or log in as one of "
+        "alerting.maintenance_users. Exit status: 0, or 1 if the agent refuses or does not "
+        "answer."},
     NamedCommand{"test-alert", Command::test_alert,
                  "Sends a test alert to each receiver, and resolves it.", "[FLAGS]",
                  "The alert DruidHaTest has the labels of a cluster. It goes to every Alertmanager "
@@ -132,11 +143,12 @@ constexpr std::array known_flags{
     Flag{"url", "URL",
          "The agent to ask. Default http://localhost:19105. For ok-to-stop and runbook, there is "
          "no default.",
-         asking | on(Command::replay, Command::record, Command::runbook) | advising},
+         asking | on(Command::replay, Command::record, Command::runbook) | advising | planning},
     Flag{"http.config.file", "FILE",
          "TLS and login for the agent or for Druid at ADDRESS, with keys of Prometheus's HTTP "
          "clients.",
-         asking | searching | advising | on(Command::replay, Command::record, Command::runbook)},
+         asking | searching | advising | planning |
+             on(Command::replay, Command::record, Command::runbook)},
     Flag{"watch", "", "Updates the table every second, until Ctrl-C.", on(Command::status)},
     Flag{"at", "TIME",
          "Shows what the agent knew at that time, such as 2026-12-23T03:12:00Z, or 30m for half an "
@@ -159,10 +171,18 @@ constexpr std::array known_flags{
          on(Command::drill, Command::check) | advising},
     Flag{"cluster.name", "NAME",
          "The name of the cluster in the configuration. Default druid; for test-alert, the first "
-         "one; for ok-to-stop and report, all; for runbook, the one with the alert.",
-         searching | on(Command::report, Command::test_alert, Command::runbook) | advising},
-    Flag{"host", "HOST", "Every process on this host, or on this Kubernetes node.", advising, true},
-    Flag{"zone", "NAME", "Every process in this zone.", advising, true},
+         "one; for ok-to-stop, maintenance and report, all; for runbook, the one with the alert.",
+         searching | on(Command::report, Command::test_alert, Command::runbook) | advising |
+             planning},
+    Flag{"host", "HOST", "Every process on this host, or on this Kubernetes node.",
+         advising | planning, true},
+    Flag{"zone", "NAME", "Every process in this zone.", advising | planning, true},
+    Flag{"alert", "NAME", "Only this alert, such as ReplicationLag.", planning},
+    Flag{"for", "DURATION", "How long the window lasts, from now on. At most 7d.", planning},
+    Flag{"reason", "TEXT", "What people see beside the window. At most 200 bytes.", planning},
+    Flag{"end", "",
+         "Ends the window that the same words have begun. Its id works in the place of NODE.",
+         planning},
     Flag{"remove", "", "The nodes will not come back. The others must have room, and a spare.",
          advising},
     Flag{"wait", "DURATION", "Asks again until the answer is yes, for this time at most.",
@@ -178,7 +198,7 @@ constexpr std::array known_flags{
          "Pads the message for each webhook to the largest size that the agent sends.",
          on(Command::test_alert)},
     Flag{"format", "FORMAT", "text or json; for `report`, also markdown. Default text.",
-         asking | on(Command::audit, Command::replay) | advising},
+         asking | on(Command::audit, Command::replay) | advising | planning},
     Flag{"rules.format", "FORMAT",
          "What `rules` prints: prometheus, alertmanager or kubernetes. Default prometheus.",
          on(Command::rules)},

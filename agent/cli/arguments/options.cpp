@@ -16,7 +16,7 @@
 #include "config/values.hpp"
 #include "config/yaml/nearest.hpp"
 #include "incidents/incident.hpp"
-#include "stopping/request.hpp"
+#include "stopping/window_request.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -393,21 +393,42 @@ std::string remedy_for(const std::string& word, Command command) {
     return "remove it";
 }
 
-std::optional<std::string> read_stop(const po::variables_map& flags,
-                                     std::span<const std::string> nodes, Options& options) {
-    const auto add = [&query = options.stop_query](std::string_view key, const std::string& value) {
+/// The nodes, and all flags with a value that `keys` names, as the query of the API.
+std::string query_of(const po::variables_map& flags, std::span<const std::string> nodes,
+                     std::initializer_list<const char*> keys) {
+    std::string query;
+    const auto add = [&](std::string_view key, const std::string& value) {
         query += fmt::format("{}{}={}", query.empty() ? "" : "&", key,
                              boost::urls::encode(value, boost::urls::unreserved_chars));
     };
     for (const auto& node : nodes) add("node", node);
-    for (const auto* name : {"host", "zone", "accept"}) {
-        if (!flags.contains(name)) continue;
-        for (const auto& value : flags[name].as<std::vector<std::string>>()) add(name, value);
-    }
-    for (const auto* name : {"remove", "plan"}) {
-        if (flags[name].as<bool>()) add(name, "true");
+    for (const auto* key : keys) {
+        const auto& value = flags[key].value();
+        if (const auto* text = boost::any_cast<std::string>(&value)) add(key, *text);
+        if (const auto* is_set = boost::any_cast<bool>(&value); is_set && *is_set) add(key, "true");
+        if (const auto* list = boost::any_cast<std::vector<std::string>>(&value)) {
+            for (const auto& item : *list) add(key, item);
+        }
     }
     if (flags.contains("cluster.name")) add("cluster", given(flags, "cluster.name"));
+    return query;
+}
+
+std::optional<std::string> read_window(const po::variables_map& flags,
+                                       std::span<const std::string> nodes, Options& options) {
+    using enum stopping::WindowRequest::Action;
+    const bool ends = flags["end"].as<bool>();
+    const auto query = query_of(flags, nodes, {"host", "zone", "alert", "for", "reason"});
+    if (query.empty() && !ends) return {};
+    if (const auto request = stopping::parse_window_request(query, ends ? end : begin); !request)
+        return request.error();
+    options.window_change = (ends ? "/end?" : "/begin?") + query;
+    return {};
+}
+
+std::optional<std::string> read_stop(const po::variables_map& flags,
+                                     std::span<const std::string> nodes, Options& options) {
+    options.stop_query = query_of(flags, nodes, {"host", "zone", "accept", "remove", "plan"});
     if (const auto request = stopping::parse_request(options.stop_query); !request)
         return request.error();
     options.has_url = flags.contains("url");
@@ -419,8 +440,11 @@ std::optional<std::string> read_stop(const po::variables_map& flags,
 }
 
 /// Reads the words after the command's name.
-std::optional<std::string> read_words(std::span<const std::string> words, Command command,
+std::optional<std::string> read_words(const po::variables_map& flags,
+                                      std::span<const std::string> words, Command command,
                                       Options& options) {
+    if (command == Command::ok_to_stop) return read_stop(flags, words, options);
+    if (command == Command::maintenance) return read_window(flags, words, options);
     const bool is_empty = words.empty() || words.front().empty();
     if (command == Command::discover && is_empty) {
         return "discover needs an ADDRESS, such as zk1:2181 or http://master1:8081";
@@ -471,10 +495,8 @@ std::expected<Options, UsageError> parse_options(const std::vector<std::string>&
     const bool helped = flags["help"].as<bool>();
     if (!helped) {
         const auto behind = std::span(words).subspan(std::min<std::size_t>(words.size(), 1));
-        if (auto wrong = command == Command::ok_to_stop ? read_stop(flags, behind, options)
-                                                        : read_words(behind, command, options)) {
+        if (auto wrong = read_words(flags, behind, command, options))
             return Usage({*std::move(wrong), command});
-        }
         if (auto wrong = not_its_own(flags, command, options))
             return Usage({*std::move(wrong), command});
         if (command == Command::runbook && !flags.contains("url") &&

@@ -55,7 +55,9 @@ struct Options {
     std::optional<std::string> cluster_name{};
     invariants::Severity severity = invariants::Severity::warning;  ///< for `test-alert`
     bool is_largest = false;                                        ///< its message
-    std::string stop_query{};        ///< the question of `ok-to-stop`, as the API takes it
+    std::string stop_query{};  ///< the question of `ok-to-stop`, as the API takes it
+    /// The path and query of the API by which `maintenance` changes a window; empty: it lists them.
+    std::string window_change{};
     std::string runbook = "README";  ///< the name of the runbook to print
     bool has_url = false;
     milliseconds wait{};

@@ -56,4 +56,8 @@ int runbook(const Options& options);
 /// Says whether nodes may stop now. Exit status: 0 yes, 1 not now, 2 no, 3 unknown.
 int ok_to_stop(const Options& options);
 
+/// Begins, ends or lists maintenance windows at a running agent. Exit status: 0, or 1 with the
+/// reason.
+int maintenance(const Options& options);
+
 }  // namespace druidwatch::cli

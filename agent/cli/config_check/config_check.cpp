@@ -72,6 +72,8 @@ std::string describe(const config::Maintenance& window, WallTime now) {
     for (const auto& [label, value] : window.match) {
         labels += fmt::format("{}{}={}", labels.empty() ? " with " : ", ", label, value);
     }
+    if (!window.nodes.empty())
+        labels += fmt::format(" about the stop of {}", fmt::join(window.nodes, ", "));
     return fmt::format("  {} until {}: no alerts{} are sent\n",
                        window.from <= now ? "now" : config::print_wall_time(window.from),
                        config::print_wall_time(window.to), labels);

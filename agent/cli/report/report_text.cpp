@@ -66,6 +66,17 @@ Rows failover_rows(const json::object& object) {
     return rows;
 }
 
+Rows window_rows(const json::object& object) {
+    Rows rows{{"maintenance of", "from", "to", "set by", "reason"}};
+    if (!object.contains("windows")) return rows;  // an older agent
+    for (const auto& one : objects_in(object, "windows")) {
+        const auto author = text_of(one, "set_by");
+        rows.push_back({text_of(one, "title"), time_at(one, "from"), time_at(one, "to"),
+                        author.empty() ? "the configuration" : author, text_of(one, "reason")});
+    }
+    return rows;
+}
+
 std::string period_of_incident(const json::object& incident) {
     const auto began = time_at(incident, "began");
     const auto duration = duration_at(incident, "duration_seconds");
@@ -121,6 +132,10 @@ std::string incident_list_text(const json::object& incidents, OutputFormat forma
     auto changes = failover_rows(incidents);
     document.heading(2, fmt::format("Failovers: {}", changes.size() - 1));
     if (changes.size() > 1) document.table(std::move(changes));
+    if (auto windows = window_rows(incidents); windows.size() > 1) {
+        document.heading(2, fmt::format("Maintenance windows: {}", windows.size() - 1));
+        document.table(std::move(windows));
+    }
     return std::move(document).text();
 }
 

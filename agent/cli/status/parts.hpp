@@ -15,6 +15,9 @@ std::string tier_table(const ApiCluster& cluster, WallTime now, const Look& look
 /// What is wrong in a cluster, causes before their consequences; empty if nothing is.
 std::string alert_list(const AgentView& view, std::string_view cluster, const Look& look);
 
+/// The open maintenance windows; empty if there is none.
+std::string window_list(const ApiCluster& cluster, const Look& look);
+
 /// What could not be checked, with each reason only once; empty if everything could be.
 std::string unknown_list(const ApiCluster& cluster, const Look& look);
 

@@ -68,13 +68,17 @@ json::object json_of(const ApiCluster& cluster) {
     for (const auto& one : cluster.supervisors)
         supervisors.push_back(
             json::object{{"id", one.id}, {"state", one.state}, {"note", one.note}});
+    json::array windows;
+    for (const auto& [id, text] : cluster.windows)
+        windows.push_back(json::object{{"id", id}, {"text", text}});
     return {{"name", cluster.name},
             {"stands", or_null(cluster.healthy)},
             {"sentence", cluster.sentence},
             {"tiers", std::move(tiers)},
             {"unknown", std::move(unknown)},
             {"refused_questions", std::move(refused)},
-            {"supervisors", std::move(supervisors)}};
+            {"supervisors", std::move(supervisors)},
+            {"windows", std::move(windows)}};
 }
 
 }  // namespace

@@ -58,8 +58,10 @@ std::string age_of(const std::optional<WallTime>& answer, WallTime now) {
 }
 
 Row row_of(const ApiNode& node, WallTime now) {
-    return {{"", "", without_control_characters(node.node), describe_state(node),
-             without_control_characters(node.note), age_of(node.last_answer, now)},
+    auto note = without_control_characters(node.note);
+    if (node.in_maintenance) note += note.empty() ? "in maintenance" : " · in maintenance";
+    return {{"", "", without_control_characters(node.node), describe_state(node), note,
+             age_of(node.last_answer, now)},
             shape_of(node.state).colour};
 }
 

@@ -20,7 +20,10 @@ std::string headline(const ApiAlert& alert, WallTime now) {
     if (!alert.node.empty()) place += " " + alert.node;
     const auto end = alert.resolved_at.value_or(now);
     const auto for_how_long = human(std::max(end - alert.since, WallTime::duration::zero()));
-    const auto* maintenance = alert.in_maintenance ? ", in maintenance" : "";
+    std::string maintenance = alert.in_maintenance ? ", in maintenance" : "";
+    if (alert.restart_awaited_until)
+        maintenance =
+            ", a normal restart: not sent before " + rfc3339(*alert.restart_awaited_until);
     return without_control_characters(fmt::format(
         "{} {} {}, {}, {}; fault since {}, for {}{}", mark_of(alert), alert.severity, alert.name,
         place, alert.state, rfc3339(alert.since), for_how_long, maintenance));
@@ -86,6 +89,15 @@ std::string alert_list(const AgentView& view, std::string_view cluster, const Lo
     auto text = faults.empty() ? "" : painted("What is wrong", Colour::bold, look) + "\n";
     for (const auto& [urgency, lines] : faults) text += lines;
     return over.empty() ? text : text + painted("What is over", Colour::bold, look) + "\n" + over;
+}
+
+std::string window_list(const ApiCluster& cluster, const Look& look) {
+    std::string text;
+    for (const auto& window : cluster.windows) {
+        const auto line = fmt::format("{} (id {})", window.text, window.id);
+        text += "⏸ " + wrapped(without_control_characters(line), 2, look.columns) + "\n";
+    }
+    return text.empty() ? text : painted("Maintenance", Colour::bold, look) + "\n" + text;
 }
 
 std::string unknown_list(const ApiCluster& cluster, const Look& look) {

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include "base/text.hpp"
+#include "config/maintenance.hpp"
 #include "config/sections/sections.hpp"
 #include "config/yaml/codecs.hpp"
 #include "config/yaml/section.hpp"
@@ -54,7 +56,10 @@ Codec<Webhook> webhook_section() {
                  {{"critical", "critical"}, {"warning", "warning"}, {"info", "info"}}),
              "The least severity that is sent."),
          key("send_resolved", &Webhook::send_resolved, boolean(),
-             "Whether the webhook gets a message when an alert resolves.")}};
+             "Whether the webhook gets a message when an alert resolves."),
+         key("repeat_interval", &Webhook::repeat_interval, duration(0s, 24h * 7),
+             "How long after the last message a chat is reminded of a critical fault that still "
+             "lasts. With 0s, there is no reminder.")}};
     return map_of(with_keys(std::move(section), &Webhook::client, client_keys()));
 }
 
@@ -91,17 +96,27 @@ Codec<FlapDamping> flap_damping_section() {
 }
 
 Codec<Maintenance> maintenance_section() {
-    auto check = [](const Maintenance& window, const Value& map, Problems& problems) {
+    auto check = [](Maintenance& window, const Value& map, Problems& problems) {
+        sort_without_doubles(window.nodes);
+        if (map.find("nodes") && window.nodes.empty())
+            problems.add(map.find("nodes")->place, "the list is empty",
+                         "name a node, or remove `nodes` to cover all alerts");
         if (window.from < window.to) return;
         problems.add(map.find("to")->place, "the maintenance ends before it begins",
                      "write a time after `from`");
     };
+    const auto reason = scalar_codec<std::string>("one line of at most 200 bytes", parse_reason,
+                                                  [](const std::string& text) { return text; });
     return map_of(Section<Maintenance>{
         "a map with match, from and to",
         {key("match", &Maintenance::match, label_match(),
              "Alerts with these labels are not sent. Without `match`, no alert is sent."),
          required(key("from", &Maintenance::from, wall_time(), "When it begins.")),
-         required(key("to", &Maintenance::to, wall_time(), "When it ends."))},
+         required(key("to", &Maintenance::to, wall_time(), "When it ends.")),
+         key("nodes", &Maintenance::nodes, list_of(one_line(), std::identity()),
+             "Nodes as the status page names them. Then the window covers only the alerts that "
+             "follow from the stop of these nodes."),
+         key("reason", &Maintenance::reason, reason, "What people see beside the window.")},
         check});
 }
 
@@ -116,6 +131,7 @@ Codec<Alerting> alerting_section() {
     const auto by_when_it_is = [](const Maintenance& window) {
         auto text = print_wall_time(window.from) + " to " + print_wall_time(window.to);
         for (const auto& [label, value] : window.match) text += " " + label + "=" + value;
+        for (const auto& node : window.nodes) text += " " + node;
         return text;
     };
     return map_of(Section<Alerting>{
@@ -149,7 +165,14 @@ Codec<Alerting> alerting_section() {
              "Changes the severity or the hold of alerts. If several overrides match an alert, the "
              "last one counts. So write the general ones first."),
          key("maintenance", &Alerting::maintenance, list_of(maintenance_section(), by_when_it_is),
-             "Times at which some alerts are not sent."),
+             "Times at which some alerts are not sent. `druidwatch maintenance` adds more."),
+         key("maintenance_users", &Alerting::maintenance_users,
+             list_of(one_line(), std::identity()),
+             "The users of --web.config.file who may begin and end maintenance windows over the "
+             "network."),
+         key("restart_grace", &Alerting::restart_grace, duration(0s, 1h),
+             "How long the warnings about a Druid process wait after it has ended normally. With "
+             "0s, a normal end is told like a crash."),
          key("flap_damping", &Alerting::flap_damping, flap_damping_section(),
              "Keeps an alert firing if it fires and resolves again and again.")}});
 }

@@ -14,6 +14,8 @@ struct WantedPods {
     std::string selector{};       ///< empty: those with the labels of a known chart or operator
     std::uint16_t port = 0;       ///< of a database
     std::string pod_namespace{};  ///< empty: that of the section `kubernetes`
+
+    bool operator==(const WantedPods&) const = default;
 };
 
 enum class PodKind { unwanted, wanted, druid_without_role };

@@ -26,6 +26,8 @@ class EnsembleProbe final : public Probe {
     /// Avoids members that are not in the ensemble: they would show another tree.
     void avoid(std::vector<Endpoint> members);
 
+    bool pauses_logins() const override { return session_ && session_->refusal(); }
+
   private:
     net::Task<void> ask_latch(cluster::Role role, Round& round);
     net::Task<void> ask_announcements(Round& round);

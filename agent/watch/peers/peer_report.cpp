@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/json_fields.hpp"
-#include "config/values.hpp"
+#include "config/maintenance.hpp"
 
 namespace druidwatch::watch {
 namespace {
@@ -107,14 +107,13 @@ std::set<alerting::LabelSet> alerts_of_older_agent(const PeerReport& report) {
     return alerts;
 }
 
-std::vector<config::Maintenance> windows_in(const json::value& maintenance) {
-    std::vector<config::Maintenance> windows;
-    for (const auto& window : maintenance.as_array()) {
-        windows.push_back({.match = labels_in(window.at("match")),
-                           .from = time(window.at("from")).value(),
-                           .to = time(window.at("to")).value()});
+/// Older agents do not tell their windows, or have none for nodes.
+void add_windows(PeerReport& report, const json::object& root) {
+    for (const auto* key : {"maintenance", "maintenance_of_nodes"}) {
+        if (!root.contains(key)) continue;
+        for (const auto& window : root.at(key).as_array())
+            report.maintenance.emplace_back(config::read_window(window)).peer = report.agent;
     }
-    return windows;
 }
 
 }  // namespace
@@ -135,10 +134,7 @@ std::expected<PeerReport, std::string> read_peer_report(std::string_view documen
         }
         const auto* sends = root.if_contains("sends");
         report.sends = sends ? alerts_in(*sends) : alerts_of_older_agent(report);
-        // Older agents do not tell their windows.
-        if (const auto* windows = root.if_contains("maintenance")) {
-            report.maintenance = windows_in(*windows);
-        }
+        add_windows(report, root);
         return report;
     } catch (const std::exception&) {
         return std::unexpected("its answer is not from a druidwatch agent");

@@ -24,7 +24,8 @@ struct PeerReport {
     std::map<std::string, alerting::PeerVerdicts::Proved> proved{};
     /// The labels of the alerts that it sends to Alertmanager as firing.
     std::set<alerting::LabelSet> sends{};
-    std::vector<config::Maintenance> maintenance{};  ///< the windows in its own file
+    std::vector<config::Maintenance>
+        maintenance{};  ///< its own windows, without those of its peers
 };
 
 /// Reads the answer of /api/v1/clusters. Returns an error text if it can't be read. A node counts

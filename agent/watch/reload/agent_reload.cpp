@@ -14,7 +14,8 @@ void Agent::use_settings(SettingsPtr next, alerting::Heartbeat* heartbeat) {
     own_alerts_.set_flap_damping(settings_->config.alerting.flap_damping);
     set_peers();
     replace_clusters(plan);
-    if (!note_maintenance(loop_.now().wall)) pass_windows_to_clusters();
+    pass_windows_to_clusters();
+    note_maintenance(loop_.now().wall);
     own_alerts_.step(own_alert_inputs(), loop_.now());
     for (auto& cluster : clusters_) cluster.evaluate();
     distribute_alerts();
@@ -49,40 +50,38 @@ void Agent::set_peers() {
 void Agent::replace_clusters(const ReloadPlan& plan) {
     std::list<ClusterMonitor> before;
     before.swap(clusters_);
-    const auto stays = [&](const std::string& name) {
-        return std::ranges::find(plan.kept, name) != plan.kept.end();
-    };
-    // A server has only one probe that watches its connection. So all old probes must end before
-    // the first new one starts, also if a node has moved to another cluster.
-    for (auto& cluster : before) {
-        if (!stays(cluster.name())) cluster.stop();
-    }
+    std::vector<ClusterMonitor*> with_new_probes;
     for (const auto& cluster : settings_->config.clusters) {
-        const auto old = std::ranges::find_if(
-            before, [&](const ClusterMonitor& one) { return one.name() == cluster.name; });
-        if (stays(cluster.name)) {
-            // Moved by splice, so that its address stays the same: its probes refer to it.
-            clusters_.splice(clusters_.end(), before, old);
-            old->known().use_settings(settings_->config.alerting);
+        const auto old = std::ranges::find(before, cluster.name, &ClusterMonitor::name);
+        if (old == before.end()) {
+            std::erase_if(alerts_of_removed_clusters_, [&](const alerting::Alert& alert) {
+                return alert.key.cluster == cluster.name;
+            });
+            add(cluster, loop_.now());
+            with_new_probes.push_back(&clusters_.back());
             continue;
         }
-        std::erase_if(alerts_of_removed_clusters_, [&](const alerting::Alert& alert) {
-            return alert.key.cluster == cluster.name;
-        });
-        add(cluster, loop_.now(), old == before.end() ? nullptr : &*old);
-        clusters_.back().start();
+        // Moved by splice, so that its address stays the same: its probes refer to it.
+        clusters_.splice(clusters_.end(), before, old);
+        if (std::ranges::count(plan.kept, cluster.name) > 0) {
+            old->known().use_settings(settings_->config.alerting);
+        } else {
+            old->use_settings(cluster, settings_);
+            with_new_probes.push_back(&*old);
+        }
     }
+    // A server has only one probe that watches its connection. So all old probes must end before
+    // the first new one starts, also if a node has moved to another cluster.
     retire(std::move(before));
+    for (auto* cluster : with_new_probes) cluster->start();
 }
 
+/// The probes of these clusters end when the call returns.
 void Agent::retire(std::list<ClusterMonitor> clusters) {
     for (auto& cluster : clusters) {
-        const bool goes_on = std::ranges::any_of(
-            clusters_, [&](const auto& one) { return one.name() == cluster.name(); });
         // The counter of all clusters never goes down.
-        if (!goes_on) counters_.missed_rounds += cluster.snapshot()->counters.missed_rounds;
-        if (!goes_on) remember(cluster.name(), alerting::Lifecycle());
-        // If another cluster took its alerts over, there are none left.
+        counters_.missed_rounds += cluster.snapshot()->counters.missed_rounds;
+        remember(cluster.name(), alerting::Lifecycle());
         resolve_removed_alerts(cluster.known().alerts());
     }
 }

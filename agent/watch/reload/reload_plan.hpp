@@ -11,7 +11,7 @@ namespace druidwatch::watch {
 /// configuration.
 struct ReloadPlan {
     std::vector<std::string> kept;     ///< its description is the same, so it goes on untouched
-    std::vector<std::string> changed;  ///< its probes start anew, and what is known of it stays
+    std::vector<std::string> changed;  ///< see `ClusterMonitor::use_settings`
     std::vector<std::string> added;
     std::vector<std::string> removed;
 

@@ -148,7 +148,7 @@ Subject availability_metrics() {
                  .unit = "0 or 1",
                  .labels = {"druid_cluster", "invariant", "node", "tier"},
                  .help = "Whether a pending or firing alert is not sent because of a maintenance "
-                         "window.",
+                         "window or a normal restart.",
                  .absent = "if there is no alert",
                  .sample = maintenance},
                 {.name = "druid_ha_alert_kept",

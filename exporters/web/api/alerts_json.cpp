@@ -35,6 +35,8 @@ json::object alert_json(const alerting::Alert& alert, const std::string& alertma
         object["recovering_since"] = rfc3339(*alert.series->recovering_since);
     object["nodes"] = json::array(alert.nodes.begin(), alert.nodes.end());
     object["in_maintenance"] = alert.in_maintenance;
+    if (alert.restart_awaited_until)
+        object["restart_awaited_until"] = rfc3339(*alert.restart_awaited_until);
     object["summary"] = alert.summary;
     object["description"] = alert.description;
     object["probable_cause"] = alert.probable_cause;

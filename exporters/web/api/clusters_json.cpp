@@ -54,8 +54,15 @@ bool in_maintenance(const watch::Snapshot& snapshot, const std::string& cluster,
     const std::map<std::string, std::string> labels{
         {"druid_cluster", cluster}, {"tier", std::string(name_of(tier))}, {"node", node}};
     return std::ranges::any_of(snapshot.maintenance, [&](const auto& window) {
-        return alerting::has_labels(labels, window.match);
+        return (window.nodes.empty() || std::ranges::binary_search(window.nodes, node)) &&
+               alerting::has_labels(labels, window.match);
     });
+}
+
+json::array windows_of_cluster(const watch::Snapshot& snapshot, const std::string& cluster) {
+    auto windows = snapshot.maintenance;
+    std::erase_if(windows, [&](const auto& one) { return !one.may_concern(cluster); });
+    return windows_json(windows);
 }
 
 void add_data_tiers(json::object& historicals, const analysis::Facts& facts) {
@@ -211,6 +218,7 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
             {"certificates", certificates_json(cluster.view)},
             {"invariants", invariants_json(cluster)},
             {"refused_questions", refused_questions_json(snapshot, cluster)},
+            {"windows", windows_of_cluster(snapshot, cluster.view.name)},
             {"not_watched", gaps_json(gaps_of(snapshot, cluster))}};
 }
 

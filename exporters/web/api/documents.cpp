@@ -3,7 +3,9 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value_from.hpp>
 
+#include "alerting/maintenance.hpp"
 #include "base/url.hpp"
+#include "config/maintenance.hpp"
 #include "exporters/web/api/json_parts.hpp"
 
 namespace druidwatch::exporters {
@@ -26,24 +28,33 @@ boost::json::array sends_json(const watch::Snapshot& snapshot) {
     return array;
 }
 
-/// The maintenance windows in this agent's own file, for its peers. If it also reported the windows
-/// of its peers, two agents would keep a deleted window alive.
-boost::json::array maintenance_json(const watch::Snapshot& snapshot) {
-    // An alert about something that is over needs the window that was open when it happened.
-    constexpr milliseconds still_needed = 1h;
+/// Adds this agent's own maintenance windows, for its peers. If it also reported the windows of its
+/// peers, two agents would keep a deleted window alive.
+///
+/// Windows for nodes have a list of their own. A peer of 0.4.0 does not know their nodes, and would
+/// take them for windows of the whole cluster.
+void add_own_windows(boost::json::object& document, const watch::Snapshot& snapshot) {
+    auto own = snapshot.command_windows;
+    if (snapshot.config)
+        std::ranges::copy(snapshot.config->alerting.maintenance, std::back_inserter(own));
     const auto now = snapshot.taken.wall;
-    boost::json::array array;
-    if (!snapshot.config) return array;
-    for (const auto& [match, from, to] : snapshot.config->alerting.maintenance) {
-        if (now < from || to + still_needed < now) continue;
-        array.push_back(boost::json::object{{"match", boost::json::value_from(match)},
-                                            {"from", rfc3339(from)},
-                                            {"to", rfc3339(to)}});
+    alerting::Windows of_labels;
+    alerting::Windows of_nodes;
+    for (auto& window : own) {
+        if (window.from <= now && now <= window.to + alerting::ended_window_needed)
+            (window.nodes.empty() ? of_labels : of_nodes).push_back(std::move(window));
     }
-    return array;
+    document["maintenance"] = windows_json(of_labels);
+    document["maintenance_of_nodes"] = windows_json(of_nodes);
 }
 
 }  // namespace
+
+boost::json::array windows_json(const alerting::Windows& windows) {
+    boost::json::array array;
+    for (const auto& window : windows) array.push_back(config::json_of(window));
+    return array;
+}
 
 boost::json::array evidence_json(const cluster::EvidenceList& evidence) {
     boost::json::array array;
@@ -59,7 +70,7 @@ std::string clusters_document(const watch::Snapshot& snapshot) {
     document["config_file"] = snapshot.config_file;
     document["clusters"] = clusters_json(snapshot);
     document["sends"] = sends_json(snapshot);
-    document["maintenance"] = maintenance_json(snapshot);
+    add_own_windows(document, snapshot);
     return boost::json::serialize(document);
 }
 

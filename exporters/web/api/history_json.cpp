@@ -1,5 +1,6 @@
 #include "exporters/web/api/history_json.hpp"
 
+#include "config/maintenance.hpp"
 #include "exporters/web/api/json_parts.hpp"
 #include "invariants/catalog.hpp"
 
@@ -39,6 +40,10 @@ void add_fields(const history::AgentChange& change, json::object& object) {
     object["agent"] = change.agent;
     object["version"] = change.version;
     if (change.stopped) object["cut_off"] = change.cut_off;
+}
+
+void add_fields(const history::WindowChange& change, json::object& object) {
+    object["window"] = config::json_of(change.window);
 }
 
 void add_fields(const history::PartsChange&, json::object&) {}  // no query finds them

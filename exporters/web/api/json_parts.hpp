@@ -8,6 +8,7 @@
 
 namespace druidwatch::exporters {
 
+boost::json::array windows_json(const std::vector<config::Maintenance>& windows);
 boost::json::array evidence_json(const cluster::EvidenceList& evidence);
 boost::json::array clusters_json(const watch::Snapshot& snapshot);
 boost::json::object cluster_json(const watch::Snapshot& snapshot,

@@ -74,7 +74,8 @@ Request request_of(const RequestParser& parser) {
             .accept_encoding = message[http::field::accept_encoding],
             .if_none_match = message[http::field::if_none_match],
             .accept = message[http::field::accept],
-            .scrape_timeout = message["X-Prometheus-Scrape-Timeout-Seconds"]};
+            .scrape_timeout = message["X-Prometheus-Scrape-Timeout-Seconds"],
+            .has_custom_header = message.count("X-Requested-With") > 0};
 }
 
 /// The status line and the headers of an answer. The headers of the web configuration file replace
@@ -176,9 +177,10 @@ class Session {
         co_return co_await answer(std::move(response), head_only, parser.get().keep_alive());
     }
 
-    asio::awaitable<Response> response_to(const Request& request, std::string_view authorization) {
+    asio::awaitable<Response> response_to(Request& request, std::string_view authorization) {
         auto refusal = co_await rejection_of(authorization, access_, service_);
         if (refusal) co_return std::move(*refusal);
+        if (!access_->config.users.empty()) request.user = parse_basic_auth(authorization)->user;
         auto response = respond(request, service_.context());
         // The page loads all its modules at once. They must not use up the burst.
         if (request.target.starts_with(service_.context().route_prefix + "/modules/"))

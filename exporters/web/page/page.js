@@ -10,7 +10,7 @@ import {drawTiers} from "./modules/tiers.js";
 import {drawWrong} from "./modules/alerts.js";
 import {drawUnchecked} from "./modules/unchecked.js";
 import {followHistory, redrawTimeline} from "./modules/timeline.js";
-import {announce, drawClusters, drawLiveness, drawTab, drawVerdict} from "./modules/summary.js";
+import {announce, drawClusters, drawLiveness, drawTab, drawVerdict, drawWindows} from "./modules/summary.js";
 import {drawParts} from "./modules/parts.js";
 import {drawIncident, followIncident} from "./modules/incident.js";
 import {followMonth} from "./modules/month.js";
@@ -32,6 +32,7 @@ function draw() {
   lookUp();
   drawVerdict(cluster);
   drawParts(cluster);
+  drawWindows(cluster);
   drawIncident(cluster);
   drawTiers(cluster, alerts);
   drawWrong(cluster, alerts);

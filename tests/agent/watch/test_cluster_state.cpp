@@ -183,9 +183,8 @@ TEST_CASE("if the description of a cluster changes, its alerts stay, with their 
 
     auto described = test::small_cluster();
     described.druid->brokers.pop_back();
-    Watched after;
-    after.watch.take_over(before.watch, test::small_cluster(), described, {});
-    CHECK(before.watch.alerts().empty());
+    auto& after = before;
+    after.watch.reconfigure(test::small_cluster(), described, {});
     after.watch.evaluate(before.scene.at(21s).instant());
     CHECK(after.firing().size() == 3);
     auto alerts = after.watch.alerts();
@@ -211,12 +210,13 @@ TEST_CASE("an alert ends if the new description does not have its node") {
 
     auto described = test::small_cluster();
     described.druid->brokers.pop_back();
-    ClusterState after(described, {}, {}, before.scene.instant());
-    after.take_over(before.watch, test::small_cluster(), described, {});
+    auto& after = before.watch;
+    after.reconfigure(test::small_cluster(), described, {});
     CHECK(after.evaluate(before.scene.at(21s).instant()));
     for (const auto& alert : after.alerts()) {
         const bool of_the_node = alert.key.name == "NodeDown";
         CHECK((alert.state == alerting::AlertState::resolved) == of_the_node);
+        CHECK((alert.basis == alerting::Basis::removed) == of_the_node);
     }
 }
 

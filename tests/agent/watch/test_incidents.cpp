@@ -354,6 +354,38 @@ TEST_CASE_METHOD(OnCall,
     CHECK(covered({{"tier", "broker"}}).none());
 }
 
+TEST_CASE_METHOD(OnCall, "a chat is reminded of a critical incident every four hours") {
+    lose_brokers();
+    fire(Tier::agent, "TargetUnknown");
+    CHECK(during(1min) == "[FIRING]");
+    CHECK(during(3h + 58min, 10s) == "[FIRING]");  // the warning, which gets no reminder
+    CHECK(during(2min) == "[REMINDER]");
+    CHECK(last_text.contains("No Broker serves."));
+    CHECK(last_text.contains("First:"));
+    SECTION("the fault lasts") { CHECK(during(8h + 1min, 10s) == "[REMINDER][REMINDER]"); }
+    SECTION("a window covers it for a time") {
+        cluster.alerts.front().in_maintenance = true;
+        cluster.in_maintenance.set(queries);
+        CHECK(during(9h, 10s).empty());
+        cluster.alerts.front().in_maintenance = false;
+        cluster.in_maintenance.reset();
+        CHECK(during(1min) == "[REMINDER]");
+    }
+    SECTION("the operator wants none") {
+        outbox.configure(outbox_settings(
+            {.settings = {.format = config::WebhookFormat::slack, .repeat_interval = 0s}}, {}));
+        CHECK(during(9h, 10s).empty());
+    }
+    SECTION("a reminder that has failed does not follow the repair") {
+        answer = {SendResult::Outcome::not_delivered};
+        CHECK(during(4h + 1min, 10s).empty());
+        repair_brokers();
+        during(1min);
+        answer = {};
+        CHECK(during(1min) == "[RESOLVED]");
+    }
+}
+
 TEST_CASE_METHOD(OnCall, "a fault just after an all-clear is told as soon as at any other time") {
     lose_brokers();
     CHECK(during(1min) == "[FIRING]");

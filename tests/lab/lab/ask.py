@@ -54,9 +54,9 @@ def post(url, document, timeout=5.0, context=None):
     return _request("POST", url, json.dumps(document), {"Content-Type": "application/json"}, timeout, context)
 
 
-def post_nothing(url, timeout=30.0):
+def post_nothing(url, timeout=30.0, headers=None):
     """Sends a POST request without a body, for example to make a server read its configuration again."""
-    return _request("POST", url, None, {}, timeout, None)
+    return _request("POST", url, None, headers or {}, timeout, None)
 
 
 def delete(url, timeout=30.0):

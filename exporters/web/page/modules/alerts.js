@@ -76,6 +76,12 @@ function drawSince(time, alert) {
     : `since ${clockTime(ms)} (${duration(clock.shown() - ms)})`);
 }
 
+function phaseOf(alert) {
+  const restartEnds = alert.restart_awaited_until;
+  if (restartEnds) return `normal restart: not sent before ${clockTime(Date.parse(restartEnds))}`;
+  return alert.in_maintenance ? "in maintenance: not sent" : PHASES[alert.state];
+}
+
 function drawAlert(item, tree, isConsequence) {
   const {alert} = tree;
   item.className = `alert ${isKept(alert) ? "over" : alert.severity} ${alert.state}`;
@@ -83,7 +89,7 @@ function drawAlert(item, tree, isConsequence) {
   setShape(part(item, "shape"), isKept(alert) ? "check" : SEVERITY_SHAPES[alert.severity] || "info");
   setText(part(item, "severity"), isKept(alert) ? "over" : alert.severity);
   setText(part(item, "title"), title);
-  setText(part(item, "phase"), alert.in_maintenance ? "⏸ in maintenance: not sent" : PHASES[alert.state]);
+  setText(part(item, "phase"), phaseOf(alert));
   drawSince(item.querySelector(".since time"), alert);
   setLink(part(item, "runbook"), alert.runbook_url, title);
   setLink(part(item, "silence"), alert.silence_url, title);

@@ -32,6 +32,13 @@ export function alertSpans(events, alerts, to) {
   return [...spans.values()].sort((a, b) => a.from - b.from);
 }
 
+/** The maintenance windows until `to`. The last event of a window has its true end. */
+export function windowSpans(events, openWindows, to) {
+  const all = [...events.map((event) => event.window).filter(Boolean), ...openWindows];
+  return [...new Map(all.map((each) => [each.id, each])).values()].map(
+    (each) => ({...each, from: Date.parse(each.from), to: Math.min(Date.parse(each.to), to)}));
+}
+
 /** Intervals that touch become one. */
 function merged(intervals) {
   const all = [...intervals].sort((a, b) => a.from - b.from);

@@ -8,7 +8,7 @@ import {apiPath} from "./api.js";
 import {addressAfter} from "./address.js";
 import {isStale} from "./live.js";
 import {Lookup} from "./lookup.js";
-import {NOBODY_LEADS, alertSpans, laneOf, laneWords, leaderNow, seenPart, stateWords, statesOf, unseenSpans, within} from "./lanes.js";
+import {NOBODY_LEADS, alertSpans, laneOf, laneWords, leaderNow, seenPart, stateWords, statesOf, unseenSpans, windowSpans, within} from "./lanes.js";
 
 export const HOUR = 3600000;
 const DAY = 24 * HOUR;
@@ -36,14 +36,15 @@ export function redrawTimeline() {
   if (cluster) drawTimeline(cluster, alertsOf(cluster, latest));
 }
 
-/** Asks again when leaders, parts or alerts are others than before. */
+/** Asks again when leaders, parts, alerts or maintenance windows are others than before. */
 export function followHistory() {
   const cluster = latest && currentCluster(latest);
   if (!cluster) return;
   const {from, to, now, isEarlier} = zoomWindow();
   const when = {subject: [cluster.name, isEarlier && [from, to]].join(), maxAgeMs: HISTORY_RENEWED_MS};
   const period = {cluster: cluster.name, to: isEarlier ? to : null};
-  pastEvents.follow({...when, state: cluster.tiers.map(leaderNow) + faultsOf(cluster, alertsOf(cluster, latest)),
+  const windows = cluster.windows.map((each) => each.id);
+  pastEvents.follow({...when, state: cluster.tiers.map(leaderNow) + faultsOf(cluster, alertsOf(cluster, latest)) + windows,
                      path: apiPath("history", {...period, limit: "1000", from: isEarlier ? from - BEFORE_EARLIER_DAY : null})});
   pastStates.follow({...when, state: faultsOf(cluster, []),
                      path: apiPath("availability", {...period, details: "true", from: isEarlier ? from : now - DAY})});
@@ -162,6 +163,14 @@ function drawAlertLane(spans, view) {
   setText(byId("alert-words"), count === 0 ? "no alerts" : count === 1 ? "1 alert" : `${count} alerts`);
 }
 
+function drawWindowLane(spans, view) {
+  const count = within(spans, view.from, view.to).length;
+  byId("window-lane").hidden = count === 0;
+  drawSpans(byId("window-track"), spans.map(
+    (each) => ({...each, kind: "band leader0", text: each.title, title: each.text})), view);
+  setText(byId("window-words"), count === 1 ? "1 window" : `${count} windows`);
+}
+
 const hourAndMinute = (ms) => new Date(ms).toLocaleTimeString(
   [], {hourCycle: "h23", hour: "2-digit", minute: "2-digit"});
 
@@ -213,7 +222,7 @@ function drawTable() {
     setTime(row.firstChild.firstChild, event.at, clockTime);
     row.querySelector("a").setAttribute(
       "aria-label", `Show what was known at ${clockTime(Date.parse(event.at))}`);
-    setText(row.children[1], TIERS[event.tier] || "Agent");
+    setText(row.children[1], event.window ? "Maintenance" : TIERS[event.tier] || "Agent");
     setText(row.children[2], event.text);
   });
 }
@@ -252,6 +261,7 @@ function drawTimeline(cluster, alerts) {
     drawLane(item, tier && laneOf(name, leads(tier), known, from, to), known, view);
   });
   drawAlertLane(spans, view);
+  drawWindowLane(windowSpans(events, cluster.windows, to), view);
   drawAxis(view);
   drawZoom(view);
   placeMoment(view);

@@ -95,8 +95,10 @@ TEST_CASE("a peer tells its maintenance windows") {
                             "to":"2026-11-24T09:15:00.000Z"}]})");
     REQUIRE(report);
     const WallTime from{std::chrono::seconds{1'795'508'100}};
-    CHECK(report->maintenance ==
-          std::vector{config::Maintenance{{{"tier", "broker"}}, from, from + 1h}});
+    CHECK(
+        report->maintenance ==
+        std::vector{config::Maintenance{
+            .match = {{"tier", "broker"}}, .from = from, .to = from + 1h, .peer = report->agent}});
 }
 
 TEST_CASE("an older peer sends what it proves, with any severity") {

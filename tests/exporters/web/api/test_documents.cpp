@@ -143,7 +143,10 @@ TEST_CASE("the document lists the maintenance windows of this agent's own file")
     watch::Snapshot snapshot{.taken = {{}, hour(10)},
                              .maintenance = {{{{"tier", "metadata"}}, hour(9), hour(11)}},
                              .config = std::make_shared<config::Config>(config)};
-    const auto reported = json::parse(clusters_document(snapshot)).at("maintenance");
+    auto reported = json::parse(clusters_document(snapshot)).at("maintenance").as_array();
+    for (auto& window : reported)
+        window = {
+            {"match", window.at("match")}, {"from", window.at("from")}, {"to", window.at("to")}};
     CHECK(reported == json::parse(R"([
         {"match": {"tier": "broker"}, "from": "1970-01-01T09:00:00.000Z", "to": "1970-01-01T11:00:00.000Z"},
         {"match": {"tier": "router"}, "from": "1970-01-01T08:00:00.000Z", "to": "1970-01-01T10:00:00.000Z"}])"));

@@ -1,0 +1,103 @@
+#include "config/maintenance.hpp"
+
+#include <cstdlib>
+
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+#include <fmt/format.h>
+#include <pwd.h>
+#include <unistd.h>
+
+#include "analysis/evidence_lines.hpp"
+#include "cli/api_client/agent_api.hpp"
+#include "cli/api_client/reading.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/terminal.hpp"
+#include "exporters/web/http/admin_socket.hpp"
+
+namespace druidwatch::cli {
+namespace {
+
+using AgentAnswer = std::expected<std::string, std::string>;
+
+constexpr milliseconds window_awaited = 30s;
+const std::string windows_path = "/api/v1/maintenance";
+
+/// The person behind sudo, if there is one. A container may have no name for its user.
+std::string name_of_user() {
+    if (const auto* name = std::getenv("SUDO_USER")) return name;
+    const auto* user = getpwuid(geteuid());
+    return user ? user->pw_name : fmt::format("user {}", geteuid());
+}
+
+/// nullopt if the agent must be asked over HTTP.
+std::optional<AgentAnswer> ask_on_this_host(const Options& options) {
+    const auto agent = endpoint_of_url(options.url);
+    if (!agent || !options.http_config_file.empty()) return {};
+    const auto& change = options.window_change;
+    const auto author = "&by=" + boost::urls::encode(name_of_user(), boost::urls::unreserved_chars);
+    const auto answer = exporters::ask_as_administrator(
+        *agent, change.empty() ? "GET" : "POST",
+        windows_path + (change.empty() ? "" : change + author), window_awaited);
+    if (!answer) return {};
+    return answer->status == 200 ? AgentAnswer(answer->body)
+                                 : std::unexpected(error_in(answer->body));
+}
+
+net::Task<void> ask_over_http(net::Loop& loop, AgentApi& agent, std::string change,
+                              std::optional<AgentAnswer>& answer) {
+    auto request = change.empty() ? agent.get(windows_path)
+                                  : agent.post(windows_path + change, window_awaited);
+    answer = co_await std::move(request);
+    loop.stop();
+}
+
+/// Throws if the answer is not that of an agent.
+std::vector<std::string> describe_windows(const boost::json::value& answer,
+                                          const std::string& change) {
+    const bool begins = change.starts_with("/begin");
+    const auto* before = begins ? "Maintenance of " : "Ended: ";
+    std::vector<std::string> lines;
+    for (const auto& written : answer.at("windows").as_array()) {
+        const auto window = config::read_window(written);
+        lines.push_back(change.empty() ? fmt::format("{}  {}", id_of(window), describe(window))
+                                       : before + describe(window));
+        if (!begins) continue;
+        if (!window.nodes.empty())
+            lines.push_back(fmt::format("It covers what follows from stopping {}.",
+                                        analysis::enumerate_some(window.nodes)));
+        lines.push_back("To end it early: druidwatch maintenance --end " + id_of(window));
+        if (!answer.at("survives_restart").as_bool())
+            lines.emplace_back("The agent stores nothing on disk, so its restart ends the window.");
+    }
+    if (lines.empty())
+        lines.emplace_back(begins ? "No node runs there, so no window is needed."
+                                  : "No maintenance window is open.");
+    return lines;
+}
+
+}  // namespace
+
+int maintenance(const Options& options) {
+    auto answer = ask_on_this_host(options);
+    if (!answer)
+        ask_agent(options, [&](net::Loop& loop, AgentApi& agent) {
+            return ask_over_http(loop, agent, options.window_change, answer);
+        });
+    if (!answer) return 1;
+    if (!answer->has_value()) {
+        print_message(without_control_characters(answer->error()));
+        return 1;
+    }
+    try {
+        auto lines = describe_windows(parse_answer(**answer), options.window_change);
+        if (options.format == OutputFormat::json) lines = {**answer};
+        for (const auto& line : lines) fmt::print("{}\n", without_control_characters(line));
+        return 0;
+    } catch (const std::exception&) {
+        print_message(options.url + " is no agent of druidwatch");
+        return 1;
+    }
+}
+
+}  // namespace druidwatch::cli

@@ -1,0 +1,147 @@
+#include "stopping/window_request.hpp"
+
+#include <boost/url/parse_query.hpp>
+#include <fmt/ranges.h>
+
+#include "base/text.hpp"
+#include "base/utf8.hpp"
+#include "config/maintenance.hpp"
+#include "config/yaml/nearest.hpp"
+#include "watch/agent.hpp"
+
+namespace druidwatch::stopping {
+namespace {
+
+using Action = WindowRequest::Action;
+using config::Complaint;
+using config::Parsed;
+
+/// Takes the name with or without DruidHa.
+Parsed<std::string> parse_alert(std::string_view text) {
+    std::vector<std::string_view> names;
+    for (const auto& row : invariants::catalog()) names.push_back(row.id.name);
+    for (const auto& one : invariants::agent_alerts()) {
+        if (one.sent_by_agent && one.severity != invariants::Severity::none)
+            names.push_back(one.name);
+    }
+    const auto prefix = invariants::alert_name("");
+    const auto name = text.substr(text.starts_with(prefix) ? prefix.size() : 0);
+    if (std::ranges::count(names, name) > 0) return invariants::alert_name(name);
+    const auto meant = config::nearest(name, names);
+    return std::unexpected(Complaint{
+        fmt::format("no window can cover `{}`", text),
+        meant ? fmt::format("did you mean {}?", *meant) : "`druidwatch runbook` lists the alerts"});
+}
+
+Parsed<milliseconds> parse_length(std::string_view text) {
+    constexpr auto longest = alerting::CommandWindows::longest;
+    const auto length = config::parse_duration(text);
+    if (!length || (*length >= 1s && *length <= longest)) return length;
+    return std::unexpected(
+        Complaint{fmt::format("a window can't last for {}", text),
+                  fmt::format("write a time from 1s to {} days", longest / 24h)});
+}
+
+Parsed<std::string> parse_author(std::string_view text) {
+    constexpr std::size_t longest = 64;
+    return without_control_characters(text.substr(0, longest));
+}
+
+/// Returns what is wrong with the parameter; else an empty text.
+std::string add_parameter(WindowRequest& request, const std::string& key,
+                          const std::string& value) {
+    const auto read = [&](auto parse, auto& into) {
+        auto parsed = parse(value);
+        if (!parsed)
+            return fmt::format("{}: {}: {}", key, parsed.error().message, parsed.error().remedy);
+        into = *std::move(parsed);
+        return std::string();
+    };
+    if (key == "alert") return read(parse_alert, request.alert);
+    if (key == "for") return read(parse_length, request.length);
+    if (key == "reason") return read(config::parse_reason, request.reason);
+    if (key == "by") return read(parse_author, request.author);
+    if (key == "node" || key == "host" || key == "zone" || key == "cluster")
+        return add_to_request(request.nodes, key, value);
+    return fmt::format("unknown parameter `{}`", key);
+}
+
+/// Says where an open window of this name comes from, if no command at this agent has set it.
+std::string why_none_has_ended(const std::string& name, const watch::Snapshot& snapshot) {
+    for (const auto& window : snapshot.maintenance) {
+        if (title_of(window) != name && id_of(window) != name) continue;
+        if (!window.peer.empty())
+            return fmt::format("The agent {} has this window. End it there.", window.peer);
+        return "This window is in the configuration. Remove it there, and reload the agent.";
+    }
+    return fmt::format(
+        "No window is open for {}. `druidwatch maintenance` lists the windows with their ids.",
+        name);
+}
+
+}  // namespace
+
+std::string WindowRequest::title() const {
+    constexpr std::size_t longest = 500;
+    auto names = nodes.nodes;
+    for (const auto& host : nodes.hosts) names.push_back("host " + host);
+    for (const auto& zone : nodes.zones) names.push_back("zone " + zone);
+    sort_without_doubles(names);
+    auto text = fmt::format("{}", fmt::join(names, ", "));
+    if (text.size() > longest)
+        text = fmt::format("{} and {} more", names.front().substr(0, longest), names.size() - 1);
+    if (!alert.empty()) text = alert + (text.empty() ? "" : " of " + text);
+    if (!nodes.cluster.empty()) text += (text.empty() ? "cluster " : " in ") + nodes.cluster;
+    return without_control_characters(text);
+}
+
+std::expected<WindowRequest, std::string> parse_window_request(std::string_view query,
+                                                               Action action) {
+    const auto parameters = boost::urls::parse_query(query);
+    if (!parameters) return std::unexpected("the query can't be read");
+    boost::urls::encoding_opts as_in_forms;
+    as_in_forms.space_as_plus = true;
+    WindowRequest request;
+    for (const auto& parameter : *parameters) {
+        if (parameter.key.empty()) continue;
+        const auto wrong =
+            add_parameter(request, parameter.key.decode(), parameter.value.decode(as_in_forms));
+        if (!wrong.empty()) return std::unexpected(wrong);
+    }
+    if (request.title().empty())
+        return std::unexpected("name a node, a host, a zone, an alert or a cluster");
+    if (action == Action::begin && request.length == 0ms)
+        return std::unexpected("a window needs an end: give `for`, such as --for=30m");
+    if (action == Action::end && (request.length > 0ms || !request.reason.empty()))
+        return std::unexpected("the end of a window takes neither `for` nor `reason`");
+    return request;
+}
+
+net::Task<ChangedWindows> begin_window(WindowRequest request, Adviser& adviser, watch::Agent& agent,
+                                       net::Loop& loop) {
+    auto found = co_await adviser.find_nodes(request.nodes);
+    if (!found) co_return std::unexpected(std::move(found.error()));
+    if (request.names_nodes() && found->nodes.empty()) co_return alerting::Windows();
+    const WallTime now = floor<milliseconds>(loop.now().wall);  // as peers and the disk have it
+    config::Maintenance window{.match = {},
+                               .from = now,
+                               .to = now + request.length,
+                               .nodes = std::move(found->nodes),
+                               .reason = request.reason,
+                               .title = request.title(),
+                               .author = request.author};
+    if (!found->cluster.empty()) window.match["druid_cluster"] = found->cluster;
+    if (!request.alert.empty()) window.match["alertname"] = request.alert;
+    if (auto begun = agent.begin_window(window); !begun)
+        co_return std::unexpected(std::move(begun.error()));
+    co_return alerting::Windows{std::move(window)};
+}
+
+ChangedWindows end_windows(const WindowRequest& request, watch::Agent& agent,
+                           const watch::Snapshot& snapshot) {
+    auto ended = agent.end_windows(request.title());
+    if (ended.empty()) return std::unexpected(why_none_has_ended(request.title(), snapshot));
+    return ended;
+}
+
+}  // namespace druidwatch::stopping

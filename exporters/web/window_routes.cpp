@@ -1,0 +1,85 @@
+#include "exporters/web/window_routes.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include "config/maintenance.hpp"
+#include "exporters/on_agent_loop.hpp"
+#include "exporters/web/api/json_parts.hpp"
+
+namespace druidwatch::exporters {
+namespace {
+
+using Action = stopping::WindowRequest::Action;
+
+Response response_with(const alerting::Windows& windows, const watch::Snapshot& snapshot) {
+    const bool is_stored = snapshot.history && snapshot.history->ok;
+    return json_response(serialize(
+        boost::json::object{{"windows", windows_json(windows)}, {"survives_restart", is_stored}}));
+}
+
+/// Why the client may not change a window; empty if it may. A request from loopback proves nothing:
+/// a proxy on this host passes on the requests of everybody.
+std::string refusal_of(const Request& request, const config::Alerting& alerting) {
+    if (request.is_from_administrator) return {};
+    if (request.user.empty() || std::ranges::count(alerting.maintenance_users, request.user) == 0)
+        return "you may not change maintenance windows: run the command on the agent's host or "
+               "in its container, as root or as the agent's user. Or log in as one of "
+               "alerting.maintenance_users";
+    // A browser adds a stored login to the requests that any web site makes it send.
+    return request.has_custom_header ? "" : "add the header `X-Requested-With: druidwatch`";
+}
+
+Response change_window(const Request& request, const Context& context, Action action) {
+    if (!context.windows || !context.snapshot || !context.snapshot->config)
+        return error_response(503, "nothing has been watched yet");
+    if (const auto why = refusal_of(request, context.snapshot->config->alerting); !why.empty())
+        return error_response(403, why);
+    auto asked = stopping::parse_window_request(request.query(), action);
+    if (!asked) return error_response(400, asked.error());
+    if (!request.is_from_administrator) asked->author = request.user;
+    if (asked->author.empty()) asked->author = "the administrator";
+    return {.later = [windows = context.windows, asked, action, has_left = request.has_left] {
+        return windows->answer(*asked, action, has_left);
+    }};
+}
+
+}  // namespace
+
+boost::asio::awaitable<Response> WindowRequests::answer(stopping::WindowRequest request,
+                                                        Action action,
+                                                        std::function<bool()> has_left) {
+    const auto work = std::bind_front(&WindowRequests::change, this, request, action);
+    auto response = co_await on_agent_loop<Response>(loop_, work, has_left);
+    co_return response ? *std::move(response)
+                       : error_response(503, "the agent could not finish the answer");
+}
+
+net::Task<Response> WindowRequests::change(stopping::WindowRequest request, Action action) {
+    stopping::ChangedWindows changed;
+    if (action == Action::begin) {
+        changed = co_await stopping::begin_window(request, adviser_, agent_, loop_);
+    } else {
+        changed = stopping::end_windows(request, agent_, *board_.latest());
+    }
+    if (!changed) co_return error_response(400, changed.error());
+    for (const auto& window : *changed)
+        loop_.log().info(action == Action::begin ? "a maintenance window begins"
+                                                 : "a maintenance window ends early",
+                         {{"window", describe(window)}, {"by", request.author}});
+    co_return response_with(*changed, *board_.latest());
+}
+
+Response list_windows(const Request&, const Context& context, std::string_view) {
+    if (!context.snapshot) return error_response(503, "nothing has been watched yet");
+    return response_with(context.snapshot->maintenance, *context.snapshot);
+}
+
+Response begin_window(const Request& request, const Context& context, std::string_view) {
+    return change_window(request, context, Action::begin);
+}
+
+Response end_window(const Request& request, const Context& context, std::string_view) {
+    return change_window(request, context, Action::end);
+}
+
+}  // namespace druidwatch::exporters
