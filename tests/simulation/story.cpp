@@ -252,6 +252,7 @@ class Story {
             note_change(name, alert);
             if (!alert.fires() || !play_.is_judged) continue;
             judge_.check_new(name, alert);
+            if (faults_ == 1) judge_.check_planned(name, alert);
             if (notifications_) notifications_->check_page(name, alert, now);
         }
         if (!play_.is_judged) return;

@@ -11,7 +11,7 @@ void Chat::take(std::string_view body, Time now) {
     report_.tell(now, "    chat: " + text);
     const auto& word = first_words_.emplace_back(text.substr(2, text.find(']') - 2));
     if (text.contains("The incident began"))
-        has_open_incident_ = word == "FIRING" || word == "UPDATE";
+        has_open_incident_ = word == "FIRING" || word == "UPDATE" || word == "REMINDER";
     if (word == "RESOLVED" && !text.contains("] druidwatch:")) all_clear_at_ = now;
 }
 

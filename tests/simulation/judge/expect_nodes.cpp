@@ -18,9 +18,9 @@ void expect_of_process(Expectations& alerts, Server& server) {
     alerts.must(alert, 20s,
                 {.about = {&server},
                  .needs_past = setup.discovery != Discovery::fixed,
-                 .needs_sign_of_crash = !setup.lists(server.kind)},
-                [&] {
-                    return server.is_stopped() && server.has_crashed &&
+                 .needs_sign_of_crash = true},
+                [&, is_missed = setup.discovery == Discovery::fixed] {
+                    return server.is_stopped() && (server.has_crashed || is_missed) &&
                            server.defect != Defect::not_in_file;
                 });
     Proof by_list{.about = {&server},

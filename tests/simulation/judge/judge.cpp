@@ -50,6 +50,7 @@ Judge::Judge(const World& world, const Past& past, const Alertmanager& alertmana
 
 void Judge::step() {
     const auto now = world_.now;
+    planned_.step();
     for (auto& one : all_) {
         const bool was_true = std::exchange(one.is_true_now, one.is_true());
         if (!one.is_true_now) continue;
@@ -65,6 +66,7 @@ void Judge::step() {
 
 void Judge::check_deadline(Watched& one) {
     const auto now = world_.now;
+    if (one.breaks.none() && planned_.explains(one.alert)) one.planned_until = now;
     // While a server fails again and again, one alert tells of all its failures.
     const auto fails_often = [&](const Server* its) {
         return past_.is_recent(past_.losses().of(*its).often_at, 2min);
@@ -77,7 +79,7 @@ void Judge::check_deadline(Watched& one) {
     if (const auto silent = count_if(one.proof.about, &Server::is_silent);
         std::exchange(one.silent_servers, silent) != silent)
         one.cause_changed_at = now;
-    if (now - one.periods.back().from <= one.within) return;
+    if (now - std::max(one.periods.back().from, one.planned_until) <= one.within) return;
     const auto waited = now - one.provable_since;
     const bool is_due = waited > one.within &&
                         (now - one.cause_changed_at > one.within || waited > 2 * *one.within);
@@ -126,6 +128,13 @@ void Judge::check_new(const std::string& name, const Alertmanager::Alert& alert)
     if (past_.blind_at() >= since) return report_.excuse(now, name, Allowance::out_of_sight);
     report_.complain(
         now, fmt::format("wrong beginning: {}: all was right at {}", name, clock_time(since)));
+}
+
+void Judge::check_planned(const std::string& name, const Alertmanager::Alert& alert) {
+    // A cluster without spares has warnings before the window.
+    const bool is_new = alert.violated_since > story_begins + scenario_begins + 5s;
+    if (is_new && alert.severity <= invariants::Severity::warning && planned_.is_all_planned())
+        report_.complain(world_.now, "sent in its maintenance window: " + name);
 }
 
 history::ByPart<Judge::Ground> Judge::grounds_to_break() const {

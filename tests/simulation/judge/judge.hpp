@@ -3,6 +3,7 @@
 #include "history/parts.hpp"
 #include "simulation/judge/alertmanager.hpp"
 #include "simulation/judge/expectations.hpp"
+#include "simulation/judge/planned_work.hpp"
 #include "simulation/judge/report.hpp"
 
 namespace druidwatch::simulation {
@@ -19,6 +20,8 @@ class Judge {
     void step();
     /// Call it when an alert begins to fire.
     void check_new(const std::string& name, const Alertmanager::Alert& alert);
+    /// Call it, too, if the story has only one fault.
+    void check_planned(const std::string& name, const Alertmanager::Alert& alert);
     /// Whether an alert fires whose end is still to come.
     bool is_any_left() const;
     /// Call it when these have had enough time to end.
@@ -42,6 +45,7 @@ class Judge {
         std::vector<Period> periods{};  ///< in which it was true, oldest first
         bool is_true_now = false;
         Time provable_since{0};
+        Time planned_until{0};              ///< its deadline begins when the planned work is over
         std::ptrdiff_t silent_servers = 0;  ///< of those that the proof is about
         Time cause_changed_at{0};           ///< when that number changed
 
@@ -65,6 +69,7 @@ class Judge {
     const Past& past_;
     const Alertmanager& alertmanager_;
     Report& report_;
+    PlannedWork planned_{world_};
     std::vector<Watched> all_;
     std::set<std::pair<std::string, Allowance>> excused_for_staying_;
 };

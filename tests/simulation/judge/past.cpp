@@ -103,7 +103,9 @@ void Past::follow(Succession& succession, const Server* leader, Kind kind) {
     succession.last = leader;
     succession.last_gap = 0ms;
     if (seen_term < 5s) return;
-    if (succession.last_seen && succession.last_seen != leader)
+    // A failover in the old leader's maintenance window is never told.
+    if (succession.last_seen && succession.last_seen != leader &&
+        succession.changed_at >= succession.last_seen->window_until)
         succession.seen_changes.push_back(*succession.changed_at);
     succession.last_seen = leader;
 }

@@ -18,7 +18,7 @@ struct Proof {
     bool needs_mntr_of_leader = false;
     /// When the quorum returns, a Broker may learn of a lost Historical just after the agent.
     bool needs_current_brokers = false;
-    bool needs_sign_of_crash = false;  ///< a normal end of this process would be no fault
+    bool needs_sign_of_crash = false;  ///< a normal end of this process would not be told now
 
     bool has_witness = true;  ///< false if the file or the cluster has none at all
     bool is_warning_about_pods = false;
