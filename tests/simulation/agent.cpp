@@ -3,6 +3,7 @@
 #include "cli/first_view.hpp"
 #include "config/load.hpp"
 #include "exporters/prometheus/probe/probe_request.hpp"
+#include "stopping/window_request.hpp"
 
 namespace druidwatch::simulation {
 
@@ -35,12 +36,14 @@ Agent::Agent(World& world, int number, Network::Monitoring monitoring, Memory me
               .remember = [this](const auto& cluster,
                                  const auto& alerts) { memory_.alerts[cluster] = alerts; },
               .archive = memory_.archive,
-              .record = std::move(record)}) {
+              .record = std::move(record),
+              .remember_windows = [this](auto windows) { memory_.windows = std::move(windows); }}) {
     std::vector<alerting::RememberedAlert> remembered;
     for (const auto& [cluster, alerts] : memory_.alerts)
         remembered.insert(remembered.end(), alerts.begin(), alerts.end());
     agent_.restore(std::move(remembered));
     for (const auto& [group, documents] : std::map(memory_.of_chat)) webhooks_.restore(documents);
+    agent_.restore_windows(memory_.windows);
     agent_.start();
 }
 
@@ -83,6 +86,14 @@ net::Task<void> Agent::advise(stopping::Request request,
                               std::function<void(stopping::Answer)> take) {
     auto advice = co_await adviser_.advise(std::move(request));
     take(std::move(advice.answer));
+}
+
+void Agent::begin_window(const std::string& query) { loop_.spawn(ask_for_window(query)); }
+
+net::Task<void> Agent::ask_for_window(std::string query) {
+    auto request = parse_window_request(query, stopping::WindowRequest::Action::begin).value();
+    const auto begun = co_await stopping::begin_window(std::move(request), adviser_, agent_, loop_);
+    if (!begun) network_.world.harm = "the agent refuses a window: " + begun.error();
 }
 
 void Agent::probe(const std::string& query, std::function<void(bool)> take) {

@@ -21,6 +21,7 @@ class Agent {
         std::map<std::string, std::vector<alerting::RememberedAlert>> alerts;
         std::map<std::string, history::Documents> of_chat;
         history::HistoryWriter* archive;  ///< an agent without one has no chat either
+        history::Documents windows;
     };
     using Recorder = std::function<void(watch::SnapshotPtr, watch::InputEvents)>;
 
@@ -42,12 +43,16 @@ class Agent {
     /// it drops the handle.
     net::TaskHandle ask_whether_may_stop(const std::string& query,
                                          std::function<void(stopping::Answer)> take);
+    /// Begins a maintenance window with a query of the API. The scenario fails if the agent
+    /// refuses.
+    void begin_window(const std::string& query);
     /// Asks `/probe` with this query. A later step calls `take` with `probe_success`.
     void probe(const std::string& query, std::function<void(bool)> take);
 
   private:
     watch::SettingsPtr read_file();
     net::Task<void> advise(stopping::Request request, std::function<void(stopping::Answer)> take);
+    net::Task<void> ask_for_window(std::string query);
     net::Task<void> run_probe(std::string query, std::function<void(bool)> take);
 
     Network network_;

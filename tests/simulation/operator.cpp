@@ -7,8 +7,8 @@
 namespace druidwatch::simulation {
 
 bool Operator::is_command(const Step& step) {
-    constexpr std::string_view commands[] = {"status", "explain", "check", "ok-to-stop",
-                                             "rolling-restart"};
+    constexpr std::string_view commands[] = {"status",     "explain",         "check",
+                                             "ok-to-stop", "rolling-restart", "maintenance"};
     return std::ranges::count(commands, step.verb) > 0;
 }
 
@@ -29,6 +29,8 @@ void Operator::run(const Step& command, Agent* agent, const std::function<void()
         tell(command.verb, "the agent does not run", world_.now);
     } else if (command.verb == "status") {
         tell("status", agent->snapshot()->clusters.front().health.sentence, world_.now);
+    } else if (command.verb == "maintenance") {
+        begin_window(command, *agent);
     } else {
         ask_whether_may_stop(command.words, *agent);
     }
@@ -56,6 +58,17 @@ void Operator::explain(const Words& alerts) {
         if (alert.fires() && (alerts.empty() || std::ranges::count(alerts, alert.key.name) > 0))
             tell(name, alert.description, world_.now);
     }
+}
+
+void Operator::begin_window(const Step& command, Agent& agent) {
+    const auto length = command.lasts.value_or(1h);
+    auto query = fmt::format("by=alice&reason=upgrade&for={}ms", length.count());
+    for (auto* server : servers_named(command.words, world_)) {
+        query += "&node=" + agent.label_of(*server);
+        server->window_until = world_.now + length;
+    }
+    report_.tell(world_.now, "maintenance: " + query);
+    agent.begin_window(query);
 }
 
 /// A word such as `--accept=failover` is a flag of the command. The others name servers.

@@ -32,6 +32,7 @@ class Operator {
   private:
     void tell(std::string kind, std::string text, Time asked);
     void explain(const Words& alerts);
+    void begin_window(const Step& command, Agent& agent);
     void ask_whether_may_stop(const Words& words, Agent& agent);
 
     World& world_;

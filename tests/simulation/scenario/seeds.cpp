@@ -381,7 +381,7 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {1, 1min, happens("fail-queries", broker)},
         {1, 1min, happens("fail-queries", these("brokers"))},
         {1, 1min, happens("fail-queries", these("routers"))},
-        {1, 90s, happens("start-never-ready", broker), discovers_by<Discovery::fixed>},
+        {1, 7min, happens("start-never-ready", broker), discovers_by<Discovery::fixed>},
         {1, 3min, happens("miss-historical", broker)},
         {1, 1min, followed_by(happens("freeze", broker), {{0s}, "skip-balancer-checks"}, true),
          enters_by<Kind::balancer>},
@@ -521,6 +521,27 @@ class Planner {
         insert({{15s}, "rolling-restart", names_of(servers)});
     }
 
+    /// A server with a spare stops in a maintenance window, and may outlast the window. Another
+    /// fault, or a restart of the agent, may come meanwhile.
+    void add_planned_work() {
+        const auto& setup = world_.setup;
+        auto servers = world_.servers;
+        std::erase_if(servers, [&](const Server* its) {
+            return its->kind > Kind::historical || its->name == "db1" ||
+                   !setup.watches(its->kind) || setup.count(its->kind) == 1 ||
+                   (its->kind == Kind::historical && (setup.copies == 1 || setup.has_supervisor));
+        });
+        const Words names{random_.one_of(servers)->name};
+        const auto begins = after_calm() + 30s;  // discovery has found all nodes
+        const auto length = draw_time(random_, 20s, 3min);
+        insert({{begins}, "maintenance", names, length + draw_time(random_, 0s, 3min)});
+        add(begins + 2s, {{{0s}, random_.one_in(3) ? "kill" : "stop", names, length}});
+        const auto meanwhile = begins + draw_time(random_, 3s, length);
+        if (!random_.one_in(3)) add_any(meanwhile);
+        if (random_.one_in(5))
+            insert({{meanwhile}, random_.one_in(2) ? "reload" : "restart-agent"});
+    }
+
   private:
     /// From the end of a fault until the server is as before: it starts, joins, and is asked.
     static constexpr milliseconds recovery = 20s;
@@ -587,8 +608,10 @@ Scenario draw_scenario(std::uint64_t seed) {
     const auto number = seed % seeds_of_a_round;
     const auto* alone = number < kinds_of_faults().size() ? &kinds_of_faults()[number] : nullptr;
     const bool is_rolling_restart = !alone && random.one_in(25);
-    Scenario scenario{draw_setup(random, alone || is_rolling_restart, alone ? alone->fits : always),
-                      {.timing = seed}};
+    const bool is_planned = !alone && seed % 12 == 6;
+    Scenario scenario{
+        draw_setup(random, alone || is_rolling_restart || is_planned, alone ? alone->fits : always),
+        {.timing = seed}};
     Planner planner(scenario, random);
     if (alone) {
         planner.add_alone(*alone);
@@ -596,6 +619,8 @@ Scenario draw_scenario(std::uint64_t seed) {
         planner.add_rolling_restart();
     } else if (seed % (2 * seeds_of_a_round) == seeds_of_a_round - 1) {
         planner.add_half_hour();
+    } else if (is_planned) {
+        planner.add_planned_work();
     } else if (seed % 12 == 0) {
         planner.add_partial();
     } else {
