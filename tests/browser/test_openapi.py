@@ -92,11 +92,12 @@ class TheDescription(unittest.TestCase):
         for reference in references(document):
             self.assertTrue(self.described.meant_by({"$ref": reference}), reference)
         for path, methods in document["paths"].items():
-            known = map(self.described.meant_by, methods["get"].get("parameters", []))
-            parameters = {each["name"] for each in known if each["in"] == "path"}
-            self.assertEqual(parameters, {part[1:-1] for part in path.split("/") if part.startswith("{")}, path)
-            self.assertIn("200", methods["get"]["responses"], path)
-        operations = [methods["get"]["operationId"] for methods in document["paths"].values()]
+            for method in methods.values():
+                known = map(self.described.meant_by, method.get("parameters", []))
+                parameters = {each["name"] for each in known if each["in"] == "path"}
+                self.assertEqual(parameters, {part[1:-1] for part in path.split("/") if part.startswith("{")}, path)
+                self.assertIn("200", method["responses"], path)
+        operations = [method["operationId"] for methods in document["paths"].values() for method in methods.values()]
         self.assertEqual(len(operations), len(set(operations)))
 
 

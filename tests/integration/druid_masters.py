@@ -60,6 +60,8 @@ class Masters:
                 print(f"{fault}: no {role} for {measured:.3f} s by the lab's clock, for {told:.3f} s by druidwatch's", flush=True)
                 if measured + at_most > BUDGET:
                     may.extend(of_a_slow_failover(self.cluster, role))
+            if not expected:
+                wait.let_pass(within)  # a warning would fire in this time
             return touched
 
         expected = must(node(old))
@@ -83,8 +85,8 @@ class Masters:
         self.fail_over("leader", self.without, HOLD + POLL + TIMEOUT + TAKE_OVER)
 
     @extended
-    def test_a_terminated_leader_hands_over_at_once(self):
-        self.fail_over("leader-terminated", self.without, HOLD + POLL + TIMEOUT)
+    def test_a_terminated_leader_hands_over_at_once_and_raises_no_warning(self):
+        self.fail_over("leader-terminated", lambda _: {}, HOLD + POLL + TIMEOUT)
 
     @extended
     def test_a_frozen_leader_is_down_once_another_leads_and_thawed_it_is_no_second_leader(self):

@@ -6,10 +6,14 @@ import json
 import subprocess
 import unittest
 
-from lab import ask, wait
+from lab import ask, wait, yaml
+from lab.agent import Agent, password_file
 from lab.ok_to_stop import NO, NOT_NOW, YES, document, expect, sources_of
 from lab.rolling_restart import WAIT, ask_first, load_rows, redundant_cluster, restart_all, servers_of
+from lab.webhook import Webhook
 
+INSTALLS = 20  # seconds between the end of a process and its start; longer than the holds of its warnings
+GRACE = 300  # seconds; the default of alerting.restart_grace
 FIXED_DELAY = 2  # seconds; less than a Historical needs to start
 
 
@@ -95,6 +99,39 @@ class RealCluster(unittest.TestCase):
         losses = json.loads(done.stdout)["clusters"][0]["losses"]
         self.assertEqual({loss["name"]: loss["survives"] for loss in losses},
                          {"host 127.0.0.1": "no", "zone east": "no", "zone west": "yes"}, losses)
+
+    def agent_with_chat(self, name, file):
+        chat = self.enterContext(Webhook(self.cluster.lab, name + "-chat"))
+        url_file = password_file(self.cluster.lab.root, chat.url, name + ".url")
+        alerting = yaml.dump({"alerting": {"webhooks": [{"url_file": str(url_file), "format": "slack"}]}})
+        agent = Agent(self.cluster.lab, file + alerting, name=name).start().await_ready()
+        self.addCleanup(agent.kill)
+        wait.for_server(lambda: agent.clusters()[0]["stands"], f"{name} says healthy", poll=1)
+        return chat
+
+    def test_an_upgrade_sends_no_message_until_a_process_stays_away(self):
+        cluster = self.cluster
+        found = subprocess.run([self.agent.binary, "discover", cluster.routers[0].url], capture_output=True, text=True, check=True)
+        listed = {"druid": {"discovery": "static", "historicals": [one.url for one in cluster.historicals]}}
+        chats = [self.agent_with_chat("discovered", found.stdout),
+                 self.agent_with_chat("listed", cluster.druidwatch_config(cluster=listed))]
+        for step in document(YES, self.by_url, "--plan", WAIT)["steps"]:
+            for server in (self.servers[node] for node in step["nodes"] if self.servers[node] in cluster.druids):
+                self.await_yes(server.address)
+                server.terminate()
+                wait.let_pass(INSTALLS)
+                server.start().await_ready()
+        missing = cluster.brokers[0]
+        self.await_yes(missing.address)
+        missing.terminate()
+        self.addCleanup(missing.start)
+        wait.let_pass(GRACE - 10)
+        self.assertEqual([one.json["text"] for chat in chats for one in chat.received], [])
+        wait.let_pass(60)
+        for chat in chats:
+            texts = [one.json["text"] for one in chat.received]
+            self.assertEqual(len(texts), 1, texts)
+            self.assertRegex(texts[0], rf"(?s)^\*\[FIRING\].*:{missing.port}")
 
     def check_restart(self, source):
         processes = {server.name: server.process for server in self.servers.values()}

@@ -59,7 +59,7 @@ class DemoIncidents(unittest.TestCase):
         messages = [one.json["text"] for one in chat.received]
         print(f"\n== {name}: {len(incidents())} incidents, {len(messages)} messages, {time.monotonic() - began:.0f} s", *messages,
               sep="\n\n", flush=True)
-        self.assertIn(len(messages), range(1, MOST_MESSAGES.get(name, 4) + 1))
+        self.assertIn(len(messages), [0] if name == "leader-terminated" else range(1, MOST_MESSAGES.get(name, 4) + 1))
         self.assertIn(len(incidents()), (1,) if has_paged else (0, 1), incidents())
         if has_paged:
             self.assertEqual(sum("The incident is over" in text for text in messages), 1)

@@ -15,7 +15,8 @@ def masters(cluster):
     return kill(*cluster.masters)
 
 
-@fault("leader-terminated", "The leading master ends in good order: another leads at once.", "NodeDown", "master")
+@fault("leader-terminated", "The leading master ends in good order: another leads at once, and no warning comes for five minutes.",
+       "FailedOver", "coordinator")
 def leader_terminated(cluster):
     leader = cluster.leader().terminate()
     return [leader.name]
