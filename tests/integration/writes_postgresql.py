@@ -16,6 +16,7 @@ from stage import Lab, extended, invariant
 from writes_stage import PAGES_WITHIN, WRITES_BLOCKED, WritesStage, store_section
 
 RIGHTS = "INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public"
+TAKE_LOCK = "INSERT INTO druid_tasklocks (version) VALUES (0)"
 # PgBouncer itself sets application_name for each client.
 STATE_OF_SESSION = """SELECT pg_backend_pid(), (SELECT count(*) FROM pg_prepared_statements), (SELECT count(*) FROM pg_cursors),
     pg_my_temp_schema(), (SELECT string_agg(name, ' ') FROM pg_settings WHERE source = 'session' AND name <> 'application_name')"""
@@ -84,6 +85,20 @@ class PostgreSQL(WritesStage):
         self.primary.query(f"GRANT {RIGHTS} TO druid", "druid")
         self.expect_recovery()
 
+    def expect_page_for_a_sequence_without_rights(self):
+        self.primary.query("CREATE SEQUENCE lock_ids START 2; ALTER TABLE druid_tasklocks ALTER id SET DEFAULT nextval('lock_ids')",
+                           "druid")
+        with self.assertRaisesRegex(ConnectionError, "permission denied for sequence"):
+            self.session("druid").run(TAKE_LOCK)
+        self.await_alert("metadata RightsMissing", "critical", PAGES_WITHIN, ["USAGE on the sequence lock_ids"])
+        self.primary.query("GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO druid", "druid")
+        self.session("druid").run(TAKE_LOCK)
+        self.expect_recovery()
+
+    def test_a_sequence_without_rights_pages(self):
+        self.start()
+        self.expect_page_for_a_sequence_without_rights()
+
     @extended
     def test_the_oldest_version_shows_locks_disks_and_rights(self):
         self.expect_alerts_of_version("10.6")
@@ -98,6 +113,9 @@ class PostgreSQL(WritesStage):
         self.await_alert(WRITES_BLOCKED, "critical", PAGES_WITHIN, [rf"session {blocker}\b"])
         table_locks.unlock(self.primary)
         self.expect_recovery()
+
+        self.begin()
+        self.expect_page_for_a_sequence_without_rights()
 
         self.begin()
         self.primary.site.stall()

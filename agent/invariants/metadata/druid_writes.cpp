@@ -96,7 +96,7 @@ Verdicts rights_missing(const MetadataView& view, Monotonic now) {
         if (state.missing_rights.empty()) return holds();
         return violated(fmt::format("Druid's user {} lacks rights at {}: {}.", user.name, node.node,
                                     state.missing_rights),
-                        evidence_from(node, "has_table_privilege or has_schema_privilege is false"))
+                        evidence_from(node, "a right on a table, sequence or schema is missing"))
             .blaming({node.node});
     };
     return evaluate_primaries(view, now, &DatabaseState::shows_rights, evaluate);

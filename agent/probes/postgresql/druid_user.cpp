@@ -37,7 +37,8 @@ FROM (SELECT * FROM pg_stat_get_activity(NULL),
 // A database may have the tables of several clusters, with other prefixes or in other schemas. So
 // rights are missing only if the user can write to none of these sets. The user may also change to
 // another role at its login. If all of its sessions are in other databases, these are not its
-// tables.
+// tables. An INSERT also needs the sequence that gives the row its id, and a grant on the table
+// does not include that sequence.
 constexpr std::string_view account_of_user = R"sql(
 WITH sessions AS (SELECT datid, client_addr, state, query_start, backend_start
                     FROM pg_stat_get_activity(NULL)
@@ -54,12 +55,21 @@ WITH sessions AS (SELECT datid, client_addr, state, query_start, backend_start
 SELECT (SELECT nullif(rolconnlimit, -1) FROM pg_roles WHERE rolname = $1 AND NOT rolsuper)
          AS connection_limit,
        (SELECT array_to_string(ARRAY(
-                 SELECT action || ' on ' || relname
-                   FROM needed JOIN pg_class ON relname = (prefix || suffix)::name
+                 SELECT lacks.what
+                   FROM needed JOIN pg_class ON relname = (prefix || suffix)::name, LATERAL (
+                     SELECT action || ' on ' || relname FROM roles
+                     HAVING NOT bool_or(has_table_privilege(roles.oid, pg_class.oid, action)
+                                    AND has_schema_privilege(roles.oid, relnamespace, 'USAGE'))
+                     UNION ALL
+                     SELECT 'USAGE on the sequence ' || seqrelid::regclass
+                       FROM pg_attrdef
+                            JOIN pg_depend ON classid = 'pg_attrdef'::regclass
+                                          AND objid = pg_attrdef.oid
+                            JOIN pg_sequence ON seqrelid = refobjid, roles
+                      WHERE action = 'INSERT' AND adrelid = pg_class.oid GROUP BY seqrelid
+                     HAVING NOT bool_or(has_sequence_privilege(roles.oid, seqrelid, 'USAGE, UPDATE'))
+                     ) AS lacks(what)
                   WHERE relnamespace = sets.relnamespace
-                    AND NOT (SELECT bool_or(has_table_privilege(roles.oid, pg_class.oid, action)
-                                        AND has_schema_privilege(roles.oid, relnamespace, 'USAGE'))
-                               FROM roles)
                   ORDER BY suffix <> 'segments', 1), ', ')
           FROM sets
          WHERE (SELECT bool_or(datname = current_database())
