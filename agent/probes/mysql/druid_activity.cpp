@@ -46,17 +46,25 @@ std::vector<WaitingStatement> long_statements(const net::Rows& activity) {
     return all;
 }
 
-/// While the disk hangs, an INSERT of a few rows stays in the state "update". An UPDATE has the
-/// state "updating", whether it works or waits (seen with MariaDB 10.11 and MySQL 8.4).
+/// While the disk hangs, an INSERT of a few rows stays in the state "update", or in "Opening
+/// tables" (seen with MariaDB 10.11 and MySQL 8.4).
 bool is_at_disk(const WaitingStatement& statement) {
-    constexpr std::string_view states[] = {"commit", "query end", "update", "writing to binlog",
-                                           "waiting for handler commit"};
+    constexpr std::string_view states[] = {
+        "commit", "opening tables",    "query end",
+        "update", "writing to binlog", "waiting for handler commit"};
     return std::ranges::count(states, lower_case(statement.reason)) > 0;
 }
 
-bool has_state_of_waiting(const WaitingStatement& statement) {
-    return statement.verb == "COMMIT" || lower_case(statement.reason).starts_with("waiting") ||
-           is_at_disk(statement);
+/// Whether the state names work that grows with the data, or that depends on the client. Each other
+/// step of a statement takes milliseconds, so a statement that stays there waits. An UPDATE has the
+/// state "updating", whether it works or waits. Only a lock or an open fsync shows the difference.
+bool has_state_of_work(const WaitingStatement& statement) {
+    constexpr std::string_view beginnings[] = {
+        "converting", "copying",  "creating sort", "deleting",      "executing", "optimizing",
+        "preparing",  "removing", "rollback",      "searching",     "sending",   "sorting",
+        "statistics", "updating", "user sleep",    "writing to net"};
+    const auto state = lower_case(statement.reason);
+    return std::ranges::any_of(beginnings, [&](auto words) { return state.starts_with(words); });
 }
 
 /// The session whose lock this session waits for: 0 if the server does not name it, and nullopt if
@@ -102,7 +110,7 @@ void take_activity(cluster::DatabaseState& state, const NodeAnswers& reported) {
     state.activity = activity_by_host(*activity);
     for (auto& statement : long_statements(*activity)) {
         const auto holder = holder_for(statement.session, reported.rows_of(Part::blockers));
-        if (!holder && !has_state_of_waiting(statement)) continue;
+        if (!holder && statement.verb != "COMMIT" && has_state_of_work(statement)) continue;
         if (holder && !lower_case(statement.reason).contains("lock"))
             statement.reason = "LOCK WAIT";
         if (is_at_disk(statement)) statement.reason += " (the disk may hang or be full)";

@@ -35,6 +35,20 @@ TEST_CASE("the state of a session shows most waits of MySQL and MariaDB") {
     CHECK(waits_of("ALTER TABLE drui", "Waiting for table metadata lock").empty());
 }
 
+TEST_CASE("a statement of MySQL or MariaDB waits unless its state names work") {
+    CHECK(waits_of("INSERT INTO drui", "Opening tables").at(0).reason ==
+          "Opening tables (the disk may hang or be full)");
+    for (const auto* state : {"closing tables", "System lock", "a state of the next release"}) {
+        CHECK(waits_of("INSERT INTO drui", state).at(0).reason == state);
+        CHECK(waits_of("SELECT payload F", state).size() == 1);
+    }
+    for (const auto* state : {"executing", "Searching rows for update", "Creating sort index",
+                              "statistics", "Sending to client", "Writing to net"}) {
+        CHECK(waits_of("DELETE FROM drui", state).empty());
+        CHECK(waits_of("SELECT payload F", state).empty());
+    }
+}
+
 TEST_CASE("only a lock or a pending fsync tells an UPDATE that waits from one that works") {
     CHECK(waits_of("UPDATE druid_seg", "Updating").empty());
     CHECK(waits_of("UPDATE druid_seg", "updating", "1", "5", "412")
