@@ -5,6 +5,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/metadata/databases.hpp"
 #include "analysis/metadata/failover_manager.hpp"
+#include "base/human_bytes.hpp"
 #include "exporters/rows/tier_rows.hpp"
 
 namespace druidwatch::exporters {
@@ -23,7 +24,9 @@ void describe_standby(NodeRow& row, const DatabaseNode& node, const cluster::Met
     const auto& state = *node.state.newest()->answer;
     row.lag = node.lag;
     row.note = "standby";
-    if (node.lag.time) {
+    if (const auto bytes = static_cast<double>(node.divergence.bytes()); bytes > 0) {
+        row.note += fmt::format(" · {} that the primary lacks", human_bytes(bytes));
+    } else if (node.lag.time) {
         row.note += fmt::format(" · lag {}", *node.lag.time == 0ms ? "0 s" : human(*node.lag.time));
     }
     row.said = analysis::description(state);

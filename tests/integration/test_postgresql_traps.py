@@ -157,13 +157,16 @@ class PostgreSQLTraps(PostgreSQLStage):
 
     @on("diverged", store(), max_lag={"time": "1h"})
     def test_a_diverged_old_primary_that_was_made_a_standby_is_broken(self):
+        told = []
         def diverge():
             self.path.black_hole()
             self.primary.write(1)
             self.primary.kill()
-            self.standby.promote().write(0.1)
+            self.standby.promote().write(2)  # so the new primary's position is the higher one
             self.primary.follow_as_it_is(self.standby).await_ready()
-        self.provoke("diverge", diverge, {of("ReplicationBroken", self.primary): "", NO_CANDIDATE: ""}, may=[NO_PRIMARY])
+        self.provoke("diverge", diverge, {of("ReplicationBroken", self.primary): "", NO_CANDIDATE: ""}, may=[NO_PRIMARY],
+                     healing=lambda: told.extend(self.agent.alerts(alert="DruidHaReplicationBroken")) or self.store.repair())
+        self.assertRegex(told[0]["description"], r"at least 1(\.0\d)? MB of log that the primary lacks")
 
     @on("failover", store(standbys=2))
     def test_a_failover_tells_what_was_lost_and_is_over_at_once(self):

@@ -304,6 +304,7 @@ std::optional<std::vector<std::string>> obstacles_to_promotion(const Facts& fact
         obstacles.push_back(
             fmt::format("replicates from {}, which gets no changes itself", node.source));
     }
+    if (node.divergence.bytes() > 0) obstacles.emplace_back("has log that the primary lacks");
     if (const auto errant = view.errant_transactions(node, now); errant && !errant->empty()) {
         obstacles.push_back(fmt::format("has transactions of its own ({})", errant->description()));
     }

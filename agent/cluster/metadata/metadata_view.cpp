@@ -155,12 +155,8 @@ const DatabaseState* answer_before(const ObservationHistory<DatabaseState>& hist
 }
 
 void note_loss(DatabaseFailover& failover, const DatabaseState& old, const DatabaseState& now) {
-    // A promoted server still tells how far it had received the old log: there the new timeline
-    // begins.
-    if (old.current && now.received && now.timeline > old.timeline) {
-        failover.lost_bytes = std::max<std::int64_t>(
-            0, static_cast<std::int64_t>(*old.current) - static_cast<std::int64_t>(*now.received));
-    }
+    if (old.current && old.lineage == now.lineage)
+        failover.lost_bytes = bytes_missing_at(now, old.timeline, *old.current);
     if (old.executed && now.executed) {
         failover.lost_transactions =
             static_cast<std::int64_t>(old.executed->minus(*now.executed).size());
@@ -238,7 +234,8 @@ bool MetadataView::record(std::size_t index, Observation<DatabaseState> observat
         const auto* previous = node.state.newest();
         if (state.writable && previous && (!previous->answer || !previous->answer->writable))
             activity.resumed_at = now;
-        if (state.standby && primary(now)) node.lag = lag_of(state, now);
+        note_divergence(node, state, now);
+        if (state.standby && primary(now)) node.lag = lag_of(node, state, now);
     }
     note_interruption(node, observation);
     const bool changed = node.state.record(std::move(observation));
@@ -461,7 +458,7 @@ bool MetadataView::exceeds_retention(const DatabaseState& state, const Slot& slo
 /// something new.
 MetadataView::CrossedLimits MetadataView::figures_of(const DatabaseNode& node) const {
     CrossedLimits crossed{node.lag.time.has_value(), lags(node, 1), lags(node, severe_factor),
-                          node.commits_are_stopped()};
+                          node.commits_are_stopped(), node.divergence.bytes() > 0};
     if (const auto* newest = node.state.newest(); newest && newest->answer) {
         for (const auto& slot : newest->answer->slots) {
             crossed.push_back(exceeds_retention(*newest->answer, slot));
@@ -567,11 +564,22 @@ void MetadataView::note_failover(const DatabaseNode& node,
     if (failovers.size() > failovers_kept) failovers.pop_back();
 }
 
-Lag MetadataView::lag_of(const DatabaseState& standby, Monotonic now) const {
+void MetadataView::note_divergence(DatabaseNode& node, const DatabaseState& state,
+                                   Monotonic now) const {
+    node.divergence.follow(state);
+    const auto* leader = primary(now);
+    if (!leader) return;
+    if (const auto* earlier = answer_before(node.state, leader->state.newest()->asked.mono))
+        node.divergence.compare(*earlier, *leader->state.current(now));
+}
+
+Lag MetadataView::lag_of(const DatabaseNode& node, const DatabaseState& standby,
+                         Monotonic now) const {
     if (!head_) return {};
     const auto position = reached(head_->state, standby);
     if (!position) return {.time = reported_by_channels(standby)};
-    const auto behind = positions.behind(now, *position);
+    const auto behind =
+        positions.behind(now, *position - static_cast<LogPosition>(node.divergence.bytes()));
     Lag lag{.time = behind.time, .is_at_least = behind.is_at_least};
     if (standby.product == Product::postgresql) {
         lag.bytes = behind.distance;

@@ -11,6 +11,7 @@
 #include "cluster/claims.hpp"
 #include "cluster/metadata/connect_uri.hpp"
 #include "cluster/metadata/database_state.hpp"
+#include "cluster/metadata/divergence.hpp"
 #include "cluster/metadata/druid_usage.hpp"
 #include "cluster/metadata/manager_answers.hpp"
 #include "cluster/peer_observation.hpp"
@@ -43,6 +44,7 @@ struct DatabaseNode {
     /// replica of MySQL says that it accepts writes.
     ObservationHistory<DatabaseState> state;
     Lag lag{};
+    Divergence divergence{};
     Boxed<PeerObservation> peer_observation{};
     std::optional<Monotonic> received_at{};  ///< when it last reported that it receives changes
     std::string source{};  ///< the node that streams to it, as that node or this one last reported
@@ -279,7 +281,8 @@ struct MetadataView {
     bool may_provider_have_failed_over(const Observation<DatabaseState>& observation) const;
     void confirm_guessed_primary(Monotonic now);
     void note_failover(const DatabaseNode& node, const Observation<DatabaseState>& observation);
-    Lag lag_of(const DatabaseState& standby, Monotonic now) const;
+    void note_divergence(DatabaseNode& node, const DatabaseState& state, Monotonic now) const;
+    Lag lag_of(const DatabaseNode& node, const DatabaseState& standby, Monotonic now) const;
     using CrossedLimits = std::vector<bool>;
     CrossedLimits figures_of(const DatabaseNode& node) const;
 

@@ -3,21 +3,13 @@
 #include <cmath>
 
 #include "analysis/evidence_lines.hpp"
+#include "base/human_bytes.hpp"
 
 namespace druidwatch::invariants::data {
 
 namespace {
 
 constexpr double nearly_full = 0.90;
-
-/// With powers of 1000, as in Druid's console.
-std::string describe_bytes(double bytes) {
-    for (const auto* unit : {"bytes", "kB", "MB", "GB", "TB"}) {
-        if (bytes < 999.5) return fmt::format("{:.3g} {}", bytes, unit);
-        bytes /= 1000;
-    }
-    return fmt::format("{:.3g} PB", bytes);
-}
 
 std::string how_full(const std::string& tier, const TierRoom& room) {
     return fmt::format(" The tier {} is {} % full.", tier,
@@ -50,8 +42,8 @@ Verdicts judge_tiers(const cluster::ClusterView& view, Monotonic now, auto fault
         text += fault;
         evidence.push_back(
             said(leader->node, *leader->servers.newest(),
-                 fmt::format("{}: {} of {} used; Historicals: {}", tier, describe_bytes(room.used),
-                             describe_bytes(room.capacity), room.servers)));
+                 fmt::format("{}: {} of {} used; Historicals: {}", tier, human_bytes(room.used),
+                             human_bytes(room.capacity), room.servers)));
     }
     return {text.empty() ? holds() : violated(text.substr(1), std::move(evidence))};
 }
@@ -114,7 +106,7 @@ Verdicts no_room_to_heal(const cluster::ClusterView& view, Monotonic now) {
         return room.lacking == 0
                    ? ""
                    : fmt::format("{} If {} is lost, the others lack {} for its replicas.",
-                                 how_full(tier, room), room.largest, describe_bytes(room.lacking));
+                                 how_full(tier, room), room.largest, human_bytes(room.lacking));
     });
 }
 

@@ -2,6 +2,7 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/metadata/databases.hpp"
+#include "base/human_bytes.hpp"
 #include "cluster/metadata/druid_sessions.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/node_down.hpp"
@@ -206,6 +207,14 @@ Verdicts replication_broken(const MetadataView& view, Monotonic now) {
             return replication_is_hidden(node, *state);
         }
         if (&node == read_only_primary(view, now)) return holds();
+        if (const auto bytes = node.divergence.bytes(); bytes > 0) {
+            return violated(
+                fmt::format("Standby {} can't follow the primary: it has at least {} of log that "
+                            "the primary lacks. For Druid, the commits in that log are lost. Save "
+                            "the standby's data before you rebuild it.",
+                            node.node, human_bytes(static_cast<double>(bytes))),
+                beside_the_primary(view, node, fmt::format("{} bytes of its own", bytes), now));
+        }
         if (needs_no_receiver(*state)) return gets_its_log(view, node);
         if (state->channels.empty()) {
             return violated(fmt::format("Standby {} has no source to replicate from.", node.node),

@@ -232,10 +232,10 @@ Result<DatabaseState> parse_node_state(const net::Rows& rows) {
     state.timeline = cells.integer("timeline").value_or(0);
     state.address = address_of(cells);
     state.current = cells.position("current");
-    state.replayed = cells.position("replayed");
+    if (state.standby) state.replayed = cells.position("replayed");
     // After a restart, the receiver's position is the start of a segment, which is behind what was
     // replayed.
-    state.received = std::max(cells.position("received"), state.replayed);
+    state.received = std::max(cells.position("received"), cells.position("replayed"));
     state.druid_sessions = cells.integer("druid_sessions");
     state.may_have_clients = cells.integer("other_sessions") > 0;
     state.druid_origins = cluster::parse_origins(cells.text("druid_origins").value_or(""));

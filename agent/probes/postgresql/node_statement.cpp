@@ -44,7 +44,7 @@ SELECT {}, {},
        END AS timeline,
        CASE WHEN NOT standby THEN pg_current_wal_lsn() END AS current,
        pg_last_wal_receive_lsn() AS received,
-       CASE WHEN standby THEN pg_last_wal_replay_lsn() END AS replayed,
+       pg_last_wal_replay_lsn() AS replayed,
        CASE WHEN standby THEN pg_is_wal_replay_paused() END AS replay_paused,
        CASE WHEN receiver.pid IS NOT NULL THEN json_build_object(
                    'status', status,

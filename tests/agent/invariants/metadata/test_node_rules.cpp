@@ -558,6 +558,52 @@ TEST_CASE("a failover is reported with how long it took and what it lost") {
     CHECK(store(scene, "FailedOver").state == State::holds);
 }
 
+TEST_CASE("a standby that is ahead of its primary has lost commits, also after the log grew") {
+    auto scene = healthy();
+    const auto text_at = [&](milliseconds when, cluster::LogPosition primary,
+                             cluster::LogPosition standby) {
+        scene.at(when).is_standby("pg2", standby, "");
+        scene.at(when + 500ms).is_primary("pg1", primary);
+        scene.at(when + 1s).is_standby("pg2", standby, "");
+        return store(scene, "ReplicationBroken", "pg2").text;
+    };
+    CHECK(text_at(2s, 0x3000000, 0x3300000)
+              .contains("at least 3.15 MB of log that the primary lacks"));
+    CHECK(text_at(4s, 0x3400000, 0x3300000).contains("Save the standby's data"));
+    CHECK(scene.view().metadata->nodes[1].lag.bytes == 0x400000);
+    CHECK(text_at(6s, 0x3400000, 0x3000000).contains("does not stream"));  // after pg_rewind
+}
+
+TEST_CASE("a standby that is ahead of the primary's older answer has lost nothing") {
+    auto scene = healthy();
+    scene.at(1s).is_primary("pg1", 0x3000000);
+    scene.at(2s).is_standby("pg2", 0x3300000, "");
+    scene.at(3s).is_standby("pg2", 0x3300000, "");
+    CHECK(store(scene, "ReplicationBroken", "pg2").text.contains("does not stream"));
+}
+
+TEST_CASE(
+    "log after the beginning of the primary's timeline is lost, unless it is of that timeline") {
+    const bool has_followed = GENERATE(false, true);
+    auto scene = healthy();
+    auto promoted = primary_state("pg1", 0x5000000, 2);
+    promoted.received = 0x3000000;
+    if (has_followed) scene.at(1s).is_standby("pg2", 0x3100000, "streaming", 2);
+    scene.at(2s).is_standby("pg2", 0x3100000, "", 1);
+    scene.at(3s).says_database("pg1", promoted);
+    scene.at(4s).is_standby("pg2", 0x3100000, "", 1);
+    CHECK(store(scene, "ReplicationBroken", "pg2").text.contains("1.05 MB of log") ==
+          !has_followed);
+}
+
+TEST_CASE("a failover to a shorter log with the same timeline number has lost the difference") {
+    auto scene = healthy();
+    scene.at(1s).is_primary("pg1", 0x4000100);
+    scene.at(3s).fails_database("pg1", Reason::refused);
+    scene.at(9s).is_primary("pg2", 0x4000000);
+    CHECK(store(scene, "FailedOver").text.contains("256 bytes were lost"));
+}
+
 TEST_CASE("a promotion behind one address names no other node") {
     auto scene = healthy();
     scene.view().metadata->nodes.pop_back();
