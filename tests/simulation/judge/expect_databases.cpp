@@ -140,8 +140,10 @@ void expect_of_databases(Expectations& alerts) {
     const auto has_no_candidate = [&, can_be_promoted] { return none_of(nodes, can_be_promoted); };
     const auto is_slow = [](const Server* its) { return its->has(Defect::slow_replay); };
     alerts.must("metadata NoFailoverCandidate", 30s,
-                {.about = servers, .is_warning_about_pods = true},
-                [=] { return has_no_candidate() && all_reply() && none_of(servers, is_slow); });
+                {.about = servers, .is_warning_about_pods = true}, [=] {
+                    return primaries() > 0 && has_no_candidate() && all_reply() &&
+                           none_of(servers, is_slow);
+                });
     alerts.may("metadata NoFailoverCandidate", [=, &databases] {
         return has_no_candidate() || databases.is_cut || databases.is_store_lost;
     });
