@@ -103,7 +103,7 @@ class Masters:
         primary, standby = (f"127.0.0.1:{node.port}" for node in self.cluster.replication.nodes)
         old, (new,) = self.cluster.leader(), self.cluster.standbys()
         cause = "metadata NoPrimary"
-        must = {cause: "", "metadata EndpointNotPrimary": cause, "metadata NoFailoverCandidate": cause,
+        must = {cause: "", "metadata EndpointNotPrimary": cause,
                 f"metadata NodeDown {primary}": cause, f"metadata ReplicationBroken {standby}": cause,
                 f"master NodeDown {node(old)}": "", "coordinator NoStandby": "master NodeDown"}
         # Which role gets a leader differs from run to run. test_druid_outages.cpp checks that with captured outages.

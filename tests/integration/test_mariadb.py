@@ -38,12 +38,12 @@ class MariaDBTraps(StoreStage):
     def path(self):
         return self.store.paths[self.replica.name]
 
-    def broken(self, cause=""):
+    def broken(self):
         """The alerts if the only replica does not replicate."""
-        return {of("ReplicationBroken", self.replica): cause, NO_CANDIDATE: cause}
+        return {of("ReplicationBroken", self.replica): "", NO_CANDIDATE: ""}
 
     def without_a_primary(self):
-        return {NO_PRIMARY: "", of("NodeDown", self.primary): NO_PRIMARY, **self.broken(NO_PRIMARY)}
+        return {NO_PRIMARY: "", of("NodeDown", self.primary): NO_PRIMARY, of("ReplicationBroken", self.replica): NO_PRIMARY}
 
     @on("killed", store())
     def test_a_killed_primary_is_no_primary_and_the_cause_of_all_else(self):

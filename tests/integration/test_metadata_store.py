@@ -24,8 +24,7 @@ class MetadataStore(Stage):
     def without_a_primary(self):
         cause = "metadata NoPrimary"
         return {"metadata NoPrimary": "", f"metadata NodeDown {self.primary}": cause,
-                f"metadata ReplicationBroken {self.standby}": cause, "metadata NoFailoverCandidate": cause,
-                "metadata EndpointNotPrimary": cause}
+                f"metadata ReplicationBroken {self.standby}": cause, "metadata EndpointNotPrimary": cause}
 
     def test_a_killed_primary_is_no_primary_and_the_cause_of_all_else(self):
         self.provoke("primary", self.without_a_primary(), 15 + POLL + TIMEOUT)

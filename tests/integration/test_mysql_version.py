@@ -80,7 +80,7 @@ class MySQL(StoreStage):
                      healing=lambda: replica.hang_up("druid"))
         cause = "metadata NoPrimary"
         self.provoke("freeze the primary", primary.freeze,
-                     {cause: "", of("NodeDown", primary): cause, of("ReplicationBroken", replica): cause, NO_CANDIDATE: cause},
+                     {cause: "", of("NodeDown", primary): cause, of("ReplicationBroken", replica): cause},
                      within=15 + 4, may=[silent(primary)])
 
     @on("without-gtids", lambda lab, prefix: PlainMySQLReplication(lab, prefix=prefix), max_lag={"time": "3s"})

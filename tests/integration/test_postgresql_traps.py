@@ -44,7 +44,7 @@ class PostgreSQLTraps(PostgreSQLStage):
             (self.primary.data / "recovery.signal").touch()
             self.primary.start()
         self.provoke("start without end", start_up_without_end,
-                     {NO_PRIMARY: "", of("ReplicationBroken", self.standby): NO_PRIMARY, NO_CANDIDATE: NO_PRIMARY},
+                     {NO_PRIMARY: "", of("ReplicationBroken", self.standby): NO_PRIMARY},
                      healing=self.let_it_start)
 
     def let_it_start(self):
@@ -229,7 +229,7 @@ class PostgreSQLTraps(PostgreSQLStage):
                      poll=ENDPOINT_POLL, healing=lambda: self.store.pool.point_at(self.primary))
         self.provoke("kill the primary of a pool", self.primary.kill,
                      {NO_PRIMARY: "", of("NodeDown", self.primary): NO_PRIMARY, of("ReplicationBroken", self.standby): NO_PRIMARY,
-                      NO_CANDIDATE: NO_PRIMARY, "metadata EndpointNotPrimary": NO_PRIMARY})
+                      "metadata EndpointNotPrimary": NO_PRIMARY})
 
     # The crowd is not Druid. While Druid has sessions, the verdict would be unknown.
     @on("exhausted", lambda lab, prefix: Exhaustible(lab, prefix), endpoint=lambda store: store.endpoint)

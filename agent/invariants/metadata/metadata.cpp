@@ -121,6 +121,19 @@ bool may_follow_unseen(const Facts& facts, const DatabaseNode& node) {
            !streams_only_to_known(facts.store(), *primary->state.current(facts.now), facts.now);
 }
 
+/// Whether a standby has stopped streaming only because the primary is gone. If the agent has
+/// started later, nothing shows another reason.
+bool has_only_lost_its_primary(const Facts& facts, const DatabaseNode& node) {
+    constexpr milliseconds answers_differ_by = 15s;
+    const auto* state = node.state.current(facts.now);
+    const auto& loss = facts.store().interruption;
+    return state && state->standby && !state->channels.empty() && !is_streaming(*state) &&
+           !needs_no_receiver(*state) &&
+           std::ranges::none_of(state->channels, &cluster::Channel::is_stopped) &&
+           (!loss || node.received_at >= loss->since - answers_differ_by) &&
+           is_primary_missing(facts);
+}
+
 }  // namespace
 
 Verdict split_brain(const Facts& facts) {
@@ -223,6 +236,12 @@ Verdict no_failover_candidate(const Facts& facts) {
             continue;
         }
         const auto obstacles = obstacles_to_promotion(facts, node);
+        if (obstacles->size() == 1 && has_only_lost_its_primary(facts, node)) {
+            return unknown(fmt::format("The primary is missing, so it is not known which commits "
+                                       "{} lacks. Nothing else speaks against its promotion.",
+                                       node.node),
+                           evidence_from_all(view));
+        }
         reasons.push_back(fmt::format("{} {}", node.node, enumerate(*obstacles)));
     }
     if (!unclear.empty()) {

@@ -604,6 +604,15 @@ TEST_CASE("a failover to a shorter log with the same timeline number has lost th
     CHECK(store(scene, "FailedOver").text.contains("256 bytes were lost"));
 }
 
+TEST_CASE("without a primary, only a standby that was broken before is no candidate") {
+    const bool was_broken = GENERATE(false, true);
+    auto scene = healthy();
+    scene.at(30s).is_primary("pg1").is_standby("pg2", 0x3000000, was_broken ? "" : "streaming");
+    scene.at(31s).fails_database("pg1", Reason::refused).is_standby("pg2", 0x3000000, "");
+    CHECK(store(scene, "NoFailoverCandidate").state ==
+          (was_broken ? State::violated : State::unknown));
+}
+
 TEST_CASE("a promotion behind one address names no other node") {
     auto scene = healthy();
     scene.view().metadata->nodes.pop_back();
