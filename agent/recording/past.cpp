@@ -249,8 +249,13 @@ std::expected<Happened, std::string> what_happened(const Lines& lines, WallTime 
     bool was_before = true;
     Replay replay(
         [&](const watch::Snapshot& snapshot) {
-            for (auto& event : detector.new_events(snapshot))
-                report.take(happened.events.emplace_back(std::move(event)));
+            for (auto& event : detector.new_events(snapshot)) {
+                report.take(event);
+                // Events of the same moment keep their order.
+                const auto place =
+                    std::ranges::upper_bound(happened.events, event.at, {}, &history::Event::at);
+                happened.events.insert(place, std::move(event));
+            }
             for (const auto& event : parts.new_events(snapshot)) report.take(event);
             if (std::exchange(was_before, snapshot.taken.wall < from) && !was_before) {
                 happened.firing = firing_before(from, snapshot);
@@ -263,7 +268,6 @@ std::expected<Happened, std::string> what_happened(const Lines& lines, WallTime 
     if (!played) return std::unexpected(played.error());
     happened.coverage = played->within({from, to});
     if (happened.coverage.recorded.empty()) return std::unexpected(nothing_recorded(*played));
-    std::ranges::sort(happened.events, {}, &history::Event::at);
     const auto last = replay.snapshot();
     happened.end = last.taken.wall;
     happened.report = std::move(report).finish(happened.end);
