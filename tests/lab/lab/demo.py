@@ -4,6 +4,7 @@
     break FAULT    causes a fault, and shows the alerts as they fire
     heal           repairs everything, and shows the alerts as they resolve
     status         shows the alerts that druidwatch and Alertmanager have now
+    maintenance …  runs `druidwatch maintenance …` in the agent's network namespace
     faults         lists the faults
     down           ends all servers
 """
@@ -68,6 +69,7 @@ next:  {me} break leader     kill the leading master and watch what happens
        {me} break historical lose a part of the data
        {me} break stream     freeze Kafka, and see the rows stop
        {me} heal             put it back
+       {me} maintenance {cluster.brokers[0].address} --for=10m    a maintenance window for a Broker
        {me} faults           what else can be broken
        {me} status           the alerts, with evidence and cause
        {me} down             end it all""")
@@ -247,6 +249,15 @@ def status():
     show_alertmanager(alertmanager)
 
 
+def maintenance(arguments):
+    """The agent has its own network namespace, as in a container. Only there does the command reach the agent's Unix socket."""
+    _, agent, _ = servers()
+    must_watch(agent)
+    command = [str(agent.binary), "maintenance", f"--url={agent.url}", *arguments]
+    command = agent.viewpoint.inside(command) if agent.viewpoint else command
+    os.execvp(command[0], command)
+
+
 def down():
     if (folder() / STATE).exists():
         Lab(folder(), lasting=True).end()
@@ -257,14 +268,14 @@ def down():
 
 def main():
     parser = argparse.ArgumentParser(prog="demo", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("verb", nargs="?", default="up", choices=["up", "break", "heal", "status", "faults", "down"])
+    parser.add_argument("verb", nargs="?", default="up", choices=["up", "break", "heal", "status", "maintenance", "faults", "down"])
     parser.add_argument("fault", nargs="?", help="for break")
-    options = parser.parse_args()
+    options = parser.parse_args(sys.argv[1:2] if sys.argv[1:2] == ["maintenance"] else None)
     if options.verb == "break" and not options.fault:
         parser.error(f"break what? {', '.join(FAULTS)}")
     try:
         {"up": up, "break": lambda: break_(options.fault), "heal": heal, "status": status, "faults": lambda: faults(None),
-         "down": down}[options.verb]()
+         "maintenance": lambda: maintenance(sys.argv[2:]), "down": down}[options.verb]()
     except KeyboardInterrupt:
         sys.exit(130)
     except (ValueError, NotPossible, NotInTime, Unavailable, OSError, RuntimeError) as trouble:
