@@ -25,8 +25,7 @@ class Divergence {
 
   private:
     std::optional<LogPosition> replayed_;
-    /// Without a receiver, a standby tells the timeline of its last restart point, which may be
-    /// old.
+    /// Without a receiver, a standby may tell an older timeline than the one that it has replayed.
     int streamed_timeline_ = 0;
     std::int64_t bytes_ = 0;
 };

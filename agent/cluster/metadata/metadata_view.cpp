@@ -578,6 +578,7 @@ Lag MetadataView::lag_of(const DatabaseNode& node, const DatabaseState& standby,
     if (!head_) return {};
     const auto position = reached(head_->state, standby);
     if (!position) return {.time = reported_by_channels(standby)};
+    // Log that only the standby has is no part of the primary's log.
     const auto behind =
         positions.behind(now, *position - static_cast<LogPosition>(node.divergence.bytes()));
     Lag lag{.time = behind.time, .is_at_least = behind.is_at_least};

@@ -121,8 +121,8 @@ bool may_follow_unseen(const Facts& facts, const DatabaseNode& node) {
            !streams_only_to_known(facts.store(), *primary->state.current(facts.now), facts.now);
 }
 
-/// Whether a standby has stopped streaming only because the primary is gone. If the agent has
-/// started later, nothing shows another reason.
+/// Whether a standby has stopped streaming only because the primary is gone. An agent that has
+/// started after the primary's end knows no other reason, and assumes this one.
 bool has_only_lost_its_primary(const Facts& facts, const DatabaseNode& node) {
     constexpr milliseconds answers_differ_by = 15s;
     const auto* state = node.state.current(facts.now);

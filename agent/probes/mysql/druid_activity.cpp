@@ -46,8 +46,8 @@ std::vector<WaitingStatement> long_statements(const net::Rows& activity) {
     return all;
 }
 
-/// While the disk hangs, an INSERT of a few rows stays in the state "update", or in "Opening
-/// tables" (seen with MariaDB 10.11 and MySQL 8.4).
+/// While the disk hangs, an INSERT of a few rows stays in the state "update" (seen with MariaDB
+/// 10.11 and MySQL 8.4), or in "Opening tables" (seen with MariaDB 10.11).
 bool is_at_disk(const WaitingStatement& statement) {
     constexpr std::string_view states[] = {
         "commit", "opening tables",    "query end",
