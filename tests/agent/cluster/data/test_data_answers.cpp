@@ -45,8 +45,9 @@ TEST_CASE("clones, decommissioning servers, workers and autoscalers are read") {
 
 TEST_CASE("no check asks for what is too expensive or misleading") {
     for_each_check([](const CheckInfo& check) {
-        for (const auto* text : {"sys.segments", "servers?full", "ClusterView",
-                                 "coordinator/v1/datasources", "httpServerInventoryView"}) {
+        for (const auto* text :
+             {"sys.segments", "servers?full", "ClusterView", "coordinator/v1/datasources/",
+              "datasources?full", "httpServerInventoryView"}) {
             CHECK(!check.request.path.contains(text));
             CHECK(!check.request.sql.contains(text));
         }
