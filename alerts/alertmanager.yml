@@ -167,7 +167,7 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|LeadersDisagree|LatchMismatch|RedirectBroken|StandbyNotCandidate|LeaderFlapping|FailoverSlow|NoWorkers|NoWorkersEnabled|WorkerUnreachable|TasksNotStarted|IngestionStopped)"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|LeadersDisagree|LatchMismatch|RedirectBroken|StandbyNotCandidate|LeaderFlapping|FailoverSlow|NoWorkers|NoWorkersEnabled|WorkerUnreachable|TasksNotStarted|TasksFail|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -258,7 +258,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|TasksNotStarted|RowsNotPublished|IngestionStopped)"
+      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -359,7 +359,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(TasksNotStarted|RowsNotPublished|IngestionStopped)"
+      - alertname =~ "DruidHa(TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -383,7 +383,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(RowsNotPublished|IngestionStopped)"
+      - alertname =~ "DruidHa(TasksFail|RowsNotPublished|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -423,7 +423,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(LeaderNotInitialized|TasksNotStarted|RowsNotPublished|IngestionStopped)"
+      - alertname =~ "DruidHa(LeaderNotInitialized|TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -455,7 +455,7 @@ inhibit_rules:
       - tier = "master"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|IngestionStopped)"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|TasksFail|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -601,7 +601,7 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(RedirectBroken|NoStandby|IngestionStopped)"
+      - alertname =~ "DruidHa(RedirectBroken|NoStandby|TasksFail|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -667,7 +667,7 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(WorkerUnreachable|IngestionStopped)"
+      - alertname =~ "DruidHa(WorkerUnreachable|TasksFail|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -683,7 +683,7 @@ inhibit_rules:
       - tier = "overlord"
       - severity !~ "info|none"
     target_matchers:
-      - alertname = "DruidHaTasksNotStarted"
+      - alertname =~ "DruidHa(TasksNotStarted|TasksFail)"
       - tier = "overlord"
       - severity != "critical"
     equal: [druid_cluster]
@@ -717,6 +717,22 @@ inhibit_rules:
       - severity = "critical"
     target_matchers:
       - alertname =~ "DruidHa(DataQueriesFail|DataSourceDown)"
+      - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataVanished"
+      - tier = "historical"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataSourceShrank"
+      - tier = "historical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataVanished"
+      - tier = "historical"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataSourceDown"
       - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
@@ -809,6 +825,14 @@ inhibit_rules:
       - tier = "broker"
       - severity = "critical"
     target_matchers:
+      - alertname = "DruidHaDataSourceShrank"
+      - tier = "historical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataSourceDown"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
       - alertname = "DruidHaDataSourceFails"
       - tier = "broker"
     equal: [druid_cluster]
@@ -882,6 +906,15 @@ inhibit_rules:
       - tier = "router"
       - severity != "critical"
     equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaViewDiverges"
+      - tier = "broker"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaDataSourceFails"
+      - tier = "broker"
+      - severity != "critical"
+    equal: [druid_cluster, node]
   - source_matchers:
       - alertname = "DruidHaNoneServing"
       - tier = "router"

@@ -123,6 +123,7 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
         })) {
         view.data.edit() = {};
         view.ingestion.edit() = {};
+        view.batch_tasks.edit() = {};
         view.had_workers = false;
     }
     view.ingestion.edit().interval = global.poll.supervisors.interval;

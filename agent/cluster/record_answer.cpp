@@ -76,6 +76,13 @@ struct AnswerRecorder {
         return node.own_failures.record(seen);
     }
 
+    template <class Node>
+    bool record(Node& node, const Check<Node, ClockOffset>&,
+                const Observation<ClockOffset>& seen) const {
+        effects.suspect.reset();
+        return node.clock.record(seen);
+    }
+
     bool record(Broker& broker, const Check<Broker, SampleCoverage>&,
                 const Observation<SampleCoverage>& seen) const {
         effects.suspect.reset();
@@ -187,6 +194,10 @@ struct AnswerRecorder {
         data.is_last_run_current = is_last_run_current(master, seen.answered);
         data.has_run_lately = has_run_lately(master, seen.answered);
         data.take(*seen.answer, seen.asked);
+        if constexpr (std::same_as<T, LoadedShares> || std::same_as<T, LoadedSizes>) {
+            // A replay may begin with the sizes.
+            if (data.counted_at) data.compare_sizes(view.druid->data_sources, seen.asked.wall);
+        }
         if (!std::same_as<T, Duties>) effects.suspect.reset();  // the master itself is well
     }
 
@@ -204,6 +215,15 @@ struct AnswerRecorder {
 
     void conclude(const Master&, const Observation<FailedWorkers>&) const {
         effects.suspect.reset();  // the master itself is well
+    }
+
+    void conclude(const Master&, const Observation<TaskList>& seen) const {
+        effects.suspect.reset();
+        if (!seen.answer) return;
+        const auto has_segments = [&](const std::string& name) {
+            return view.druid->data->sources.contains(name);
+        };
+        view.druid->batch_tasks.edit().take(*seen.answer, has_segments, seen.answered.mono);
     }
 
     void conclude(const Master& master, const Observation<PendingTasks>& seen) const {

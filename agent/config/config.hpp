@@ -72,6 +72,8 @@ struct Poll {
     /// The longest time between two counts of segments. `cluster::due_data_check` decides when to
     /// count.
     PollInterval segments{2h, 2h};
+    /// The longest time between two lists of tasks. `MasterProbe::ask_tasks` decides when to ask.
+    PollInterval tasks{10min, 10min};
 
     bool operator==(const Poll&) const = default;
 };

@@ -10,8 +10,10 @@
 #include "analysis/ingestion/workers.hpp"
 #include "invariants/addresses.hpp"
 #include "invariants/certificates.hpp"
+#include "invariants/clocks.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
+#include "invariants/data/sizes.hpp"
 #include "invariants/ingestion/ingestion.hpp"
 #include "invariants/ingestion/workers.hpp"
 #include "invariants/intermittent/service_states.hpp"
@@ -63,6 +65,7 @@ constexpr InvariantId host_of_broker{Tier::broker, "HostDown"};
 constexpr InvariantId host_of_router{Tier::router, "HostDown"};
 constexpr InvariantId host_of_historical{Tier::historical, "HostDown"};
 constexpr InvariantId segments_lost{Tier::historical, "SegmentsUnavailable"};
+constexpr InvariantId data_vanished{Tier::historical, "DataVanished"};
 constexpr InvariantId not_loaded{Tier::coordinator, "SegmentsUnavailable"};
 constexpr InvariantId stuck_queue{Tier::historical, "LoadQueueStuck"};
 constexpr InvariantId under_replicated{Tier::historical, "SegmentsUnderReplicated"};
@@ -98,6 +101,7 @@ bool needs_standby(const ClusterView& view) {
     return view.metadata && !view.metadata->has_standby_at_provider();
 }
 bool has_endpoint(const ClusterView& view) { return view.metadata && view.metadata->endpoint; }
+bool has_druid_section(const ClusterView& view) { return static_cast<bool>(view.druid); }
 bool has_druid(const ClusterView& view) {
     return view.druid && (!view.druid->masters.empty() || view.zookeeper);
 }
@@ -165,13 +169,16 @@ Invariant data_source_fails_row(std::string_view node) {
     return {.id = {Which, "DataSourceFails"},
             .severity = warning,
             .hold = 2min,
+            .shortest_hold = Which == Tier::broker
+                                 ? std::optional(data_sources::lacked_sources_hold)
+                                 : std::nullopt,
             .longest_hold = data_sources::timeout_hold,
             .of_a_node = true,
-            .because_of = Which == Tier::broker
-                              ? std::vector{data_source_down, data_queries_fail, cut_from_data}
-                              : std::vector{data_source_down,
-                                            {Tier::broker, "DataSourceFails"},
-                                            data_queries_fail},
+            .because_of = Which == Tier::broker ? std::vector{data_source_down, data_queries_fail,
+                                                              cut_from_data, view_diverges}
+                                                : std::vector{data_source_down,
+                                                              {Tier::broker, "DataSourceFails"},
+                                                              data_queries_fail},
             .shared_runbook = "broker/DataSourceFails",
             .summary = fmt::format("A data source can't be queried through a {}.", node),
             .phrase = fmt::format("has a {} that fails queries of a data source", node),
@@ -233,6 +240,14 @@ std::vector<Invariant> of_cluster() {
          .phrase = "needs a new TLS certificate",
          .applies_to = has_certificates,
          .rule = rule<certificate_expiring>},
+        // If somebody sets the agent's clock, the hold outlasts the next answers of all nodes.
+        {.id = {Tier::cluster, "ClocksDiffer"},
+         .severity = warning,
+         .hold = 1min,
+         .summary = "The clocks of Druid's processes differ.",
+         .phrase = "has clocks that differ",
+         .applies_to = has_druid_section,
+         .rule = rule<clocks_differ>},
     };
 }
 
@@ -847,6 +862,18 @@ std::vector<Invariant> of_overlord() {
                     .summary = "Tasks wait although the workers have free slots.",
                     .phrase = "has tasks that do not start",
                     .rule = rule<ingestion::tasks_not_started>});
+    // After an outage of the Overlord or the metadata store, tasks go on within the hold.
+    rows.push_back({.id = tasks_fail,
+                    .severity = warning,
+                    .hold = 1min,
+                    .found_after = cluster::BatchTasks::fails_for,
+                    .looks_back = 10min,  // after a start, the next task must fail first
+                    .because_of = {quorum_lost, no_primary, leader_without_database, writes_blocked,
+                                   rights_missing, no_master, no_overlord, no_workers, lost_worker},
+                    .summary = "The batch tasks of several data sources all fail or hang.",
+                    .phrase = "has batch tasks that all fail or hang",
+                    .applies_to = has_role<Role::overlord>,
+                    .rule = rule<ingestion::tasks_fail>});
     rows.push_back(
         {.id = not_published,
          .severity = warning,
@@ -906,6 +933,26 @@ std::vector<Invariant> of_historical() {
          .phrase = "lacks segments that were lost with a Historical",
          .applies_to = has_role<Role::coordinator>,
          .rule = rule<data::segments_lost>},
+        {.id = data_vanished,
+         .severity = critical,
+         .hold = 5s,
+         .found_after = cluster::SizeHistory::confirmed_after,
+         .summary = "Nearly all data sources have lost most of their data.",
+         .phrase = "has lost most of its data",
+         .applies_to = has_role<Role::coordinator>,
+         .rule = rule<data::data_vanished>},
+        // Historicals drop one data source after the other, so DataVanished may come a bit later.
+        {.id = {Tier::historical, "DataSourceShrank"},
+         .severity = warning,
+         .hold = 45s,
+         .longest_hold = data_sources::timeout_hold,
+         .found_after = cluster::SizeHistory::confirmed_after,
+         .ends_proof_of = Tier::historical,
+         .because_of = {data_vanished, data_source_down},
+         .summary = "A data source has lost most of its data.",
+         .phrase = "has a data source that has lost most of its data",
+         .applies_to = has_role<Role::coordinator>,
+         .rule = rule<data::data_source_shrank>},
         {.id = under_replicated,
          .severity = warning,
          .hold = 15min,
@@ -1020,7 +1067,7 @@ std::vector<Invariant> of_broker() {
          .hold = cluster::default_session_timeout + 5s + data_sources::after_failover,
          .shortest_hold = data_sources::lost_tables_hold,
          .longest_hold = data_sources::timeout_hold,
-         .because_of = {no_broker, segments_lost, data_queries_fail},
+         .because_of = {no_broker, segments_lost, data_vanished, data_queries_fail},
          .summary = "A data source can't be queried through any Broker.",
          .phrase = "has a data source that can't be queried",
          .impact = "Queries of a data source fail.",

@@ -39,6 +39,7 @@ inline constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
 inline constexpr InvariantId other_stream_stopped{Tier::overlord, "IngestionStopped"};
 inline constexpr InvariantId not_published{Tier::overlord, "RowsNotPublished"};
 inline constexpr InvariantId tasks_wait{Tier::overlord, "TasksNotStarted"};
+inline constexpr InvariantId tasks_fail{Tier::overlord, "TasksFail"};
 inline constexpr InvariantId lost_worker{Tier::overlord, "WorkerUnreachable"};
 inline constexpr InvariantId lost_supervisor{Tier::ingestion, "SupervisorLost"};
 inline constexpr InvariantId no_broker{Tier::broker, "NoneServing"};

@@ -31,6 +31,9 @@ std::string FrameWriter::begin_file(const watch::Snapshot& snapshot) {
         // A node must be known before its oldest answer.
         for (const auto& [name, event] : cluster.lasting)
             cluster.others.emplace_back(event).at = snapshot.started;
+        // The sizes are compared with a time before this file.
+        if (const auto& druid = known.view.druid; druid && !druid->data->sizes->is_empty())
+            cluster.others.push_back({known.view.name, snapshot.taken, *druid->data->sizes});
     }
     json::array alerts;
     for (const alerting::Alert& alert : snapshot.alerts()) {
@@ -56,7 +59,8 @@ void FrameWriter::add(watch::InputEvents events) {
             continue;
         }
         if (!std::holds_alternative<watch::PeerUpdate>(input) &&
-            !std::holds_alternative<watch::Pause>(input))
+            !std::holds_alternative<watch::Pause>(input) &&
+            !std::holds_alternative<cluster::SizeHistory>(input))
             cluster.lasting.insert_or_assign(input_names[input.index()], event);
         cluster.others.push_back(std::move(event));
     }

@@ -45,6 +45,7 @@ class ClusterMonitor {
     ClusterMonitor(const ClusterMonitor&) = delete;
     ClusterMonitor& operator=(const ClusterMonitor&) = delete;
 
+    const config::Cluster& config() const { return *setup_.cluster; }
     const std::string& name() const { return config().name; }
     ClusterState& known() { return *known_; }
     const ClusterState& known() const { return *known_; }
@@ -69,7 +70,6 @@ class ClusterMonitor {
     void renew_snapshot();
 
   private:
-    const config::Cluster& config() const { return *setup_.cluster; }
     ProbeSetup setup(const config::Cluster& cluster);
     void make_probes();
     void compare_hosts();

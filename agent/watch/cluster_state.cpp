@@ -94,6 +94,11 @@ cluster::Effects ClusterState::take(const OtherWindows& others, Instant) {
     return {.changed = true};
 }
 
+cluster::Effects ClusterState::take(const cluster::SizeHistory& sizes, Instant) {
+    if (view_.druid) view_.druid->data.edit().sizes.edit() = sizes;
+    return {.changed = true};
+}
+
 /// Whether `node` is a host:port that the view does not have. Other alerts name a supervisor.
 bool ClusterState::is_removed(const std::string& node) const {
     bool is_watched = false;

@@ -83,6 +83,7 @@ class ClusterState {
     cluster::Effects take(const cluster::KubernetesView& kubernetes, Instant at);
     cluster::Effects take(const Certificates& certificates, Instant at);
     cluster::Effects take(const OtherWindows& others, Instant at);
+    cluster::Effects take(const cluster::SizeHistory& sizes, Instant at);
     bool is_removed(const std::string& node) const;
     void count_failovers();
 

@@ -80,6 +80,13 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
                 return leader ? due_data_check(*known->view().druid, *leader, loop.now().mono)
                               : nullptr;
             },
+        .due_check_of_sizes =
+            [known, &loop, leader_called,
+             is_awaited = settings.is_awaited()](const std::string& node) {
+                const auto* leader = is_awaited ? nullptr : leader_called(node);
+                return leader ? due_check_of_sizes(*known->view().druid, *leader, loop.now().mono)
+                              : nullptr;
+            },
         .had_workers = [known] { return known->view().druid->had_workers; },
         .has_lost_primary = [known,
                              &loop] { return known->view().has_lost_primary(loop.now().mono); },

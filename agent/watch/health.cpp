@@ -263,7 +263,8 @@ PartState state_of_ingestion(const HealthInput& input) {
     if (has(stopped) || has(lost) || has(not_publishing) || has_alert(is_critical_now) ||
         is_violated(invariants::rows::tasks_wait))
         return PartState::broken;
-    if (has(unknown) || has_alert(awaits_proof) || is_violated(invariants::rows::lost_worker))
+    if (has(unknown) || has_alert(awaits_proof) || is_violated(invariants::rows::lost_worker) ||
+        is_violated(invariants::rows::tasks_fail))
         return PartState::unknown;
     const auto& druid = input.view.druid;
     constexpr auto overlord = cluster::Role::overlord;
@@ -284,7 +285,7 @@ std::string why_ingestion_is_not_proved(const HealthInput& input) {
         const auto id = invariant->id;
         const bool is_of_streams =
             id.tier == Tier::ingestion || id == other_stream_stopped || id == not_published;
-        if (!is_of_streams && id != tasks_wait && id != lost_worker) continue;
+        if (!is_of_streams && id != tasks_wait && id != lost_worker && id != tasks_fail) continue;
         for (const auto& verdict : verdicts) {
             if (verdict.state == State::violated ||
                 (is_of_streams && verdict.state == State::unknown))

@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "alerting/peer_verdicts.hpp"
+#include "cluster/data/size_history.hpp"
 #include "cluster/discovery/node_list.hpp"
 #include "cluster/discovery/server_list.hpp"
 #include "cluster/peer_reach.hpp"
@@ -45,9 +46,9 @@ BOOST_DESCRIBE_STRUCT(OtherWindows, (), (windows))
 
 /// Everything that can change what is known of a cluster. So a replay of these gives the same
 /// alerts.
-using Input =
-    std::variant<cluster::Answer, cluster::NodeList, HostNames, PeerUpdate, Pause,
-                 cluster::ServerList, cluster::KubernetesView, Certificates, OtherWindows>;
+using Input = std::variant<cluster::Answer, cluster::NodeList, HostNames, PeerUpdate, Pause,
+                           cluster::ServerList, cluster::KubernetesView, Certificates, OtherWindows,
+                           cluster::SizeHistory>;
 
 struct InputEvent {
     std::string cluster;

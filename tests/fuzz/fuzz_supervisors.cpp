@@ -1,6 +1,7 @@
 #include "cluster/ingestion/publishing.hpp"
 #include "cluster/ingestion/stream.hpp"
 #include "cluster/ingestion/task_answers.hpp"
+#include "cluster/ingestion/task_list.hpp"
 #include "fuzz/target.hpp"
 
 namespace druidwatch::fuzz {
@@ -14,6 +15,12 @@ void examine(std::string_view bytes) {
     if (const auto failed =
             parsed([&] { return cluster::parse_failed_workers(200, bytes); }, http_failures)) {
         for (const auto& worker : failed->workers) require_one_line(worker.name);
+    }
+    if (auto list = parsed([&] { return cluster::parse_task_list(200, bytes); }, http_failures)) {
+        cluster::WorkerNames names;
+        names.take_workers(bytes);
+        names.put_into(*list);
+        for (const auto& task : list->tasks) require_one_line(task.id + task.worker + task.error);
     }
     require(!cluster::was_terminated(404, bytes));
     const auto report =

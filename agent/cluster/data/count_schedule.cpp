@@ -75,17 +75,44 @@ bool is_list_due(const DruidView& view, const Master& leader, Monotonic now) {
            });
 }
 
+/// For the sizes, the Coordinator goes over all replicas several times. So the agent asks rarely,
+/// and at once only if the Historicals have dropped enough bytes for a large data source to shrink.
+bool are_sizes_due(const DataState& data, const Master& leader, Monotonic now) {
+    // The sizes take several times as long as this count. They must not reach `count_timeout`.
+    if (cost_of(leader.loaded) > 1s || data.sources.empty()) return false;
+    // Only a count after the last change shows which segments are merely not loaded.
+    if (!data.uncounted.empty() || data.changed_at > asked_at(leader.loaded)) return false;
+    if (!leader.sizes.newest()) return true;
+    const auto waited = now - leader.sizes.newest()->answered.mono;
+    const auto cost = cost_of(leader.sizes);
+    if (waited < std::max<Duration>(15s, pause_per_cost * cost)) return false;
+    double loaded = 0;
+    for (const auto& [name, server] : data.servers) loaded += static_cast<double>(server.bytes);
+    const bool may_be_back = data.gained_bytes > loaded / 100 &&
+                             !data.sizes->to_tell(leader.loaded.newest()->asked.wall).empty();
+    const bool has_changed = data.dropped_bytes > loaded / 100 || may_be_back;
+    return (has_changed && leader.sizes.newest()->answer) ||
+           waited >= std::max<Duration>(2min, pause_while_well * cost);
+}
+
+bool is_rule_change_due(const DataState& data, const Master& leader) {
+    const auto* shrink = data.sizes->unconfirmed();
+    const auto* last = leader.rule_change.newest();
+    return shrink && (!last || last->asked.wall < shrink->second.since);
+}
+
 }  // namespace
 
 Duration count_interval(const DataState& data, const Master& leader) {
     const auto cost =
         cost_of(leader.loaded) + cost_of(leader.unavailable) + cost_of(leader.missing_copies);
     const auto sources = data.sources | std::views::values;
-    const bool has_fault = std::ranges::any_of(sources, [](const DataSource& source) {
-        return source.loss.has_cause() || source.is_share_outdated ||
-               source.unloaded_segments.is_suspect() || source.unloaded_copies.is_stalled() ||
-               (source.unloaded_share.is_suspect() && !source.may_have_cold_segments());
-    });
+    const bool has_fault =
+        data.sizes->unconfirmed() || std::ranges::any_of(sources, [](const DataSource& source) {
+            return source.loss.has_cause() || source.is_share_outdated ||
+                   source.unloaded_segments.is_suspect() || source.unloaded_copies.is_stalled() ||
+                   (source.unloaded_share.is_suspect() && !source.may_have_cold_segments());
+        });
     // Only the next runs tell a hand-off from copies that stay missing.
     const bool are_copies_in_doubt = std::ranges::any_of(sources, [](const DataSource& source) {
         return source.unloaded_copies.is_suspect() ||
@@ -135,6 +162,12 @@ bool is_last_run_current(const Master& leader, Instant now) {
     const auto* servers = leader.servers.current(now.mono);
     return servers && leader.load_queues.current(now.mono) && !servers->historicals.empty() &&
            servers->empty.empty() && leader.queue_mismatches.empty() && has_run_lately(leader, now);
+}
+
+const CheckInfo* due_check_of_sizes(const DruidView& view, const Master& leader, Monotonic now) {
+    if (!leader.loaded.current(now)) return nullptr;
+    if (are_sizes_due(*view.data, leader, now)) return &checks::loaded_sizes;
+    return is_rule_change_due(*view.data, leader) ? &checks::rule_change : nullptr;
 }
 
 std::optional<std::pair<LoadedShares, UnavailableSegments>> counts_implied_by(

@@ -17,6 +17,9 @@ inline constexpr int pause_per_cost = 150;
 /// counts when that changes, and else waits in proportion to the time that the last counts took.
 const CheckInfo* due_data_check(const DruidView& view, const Master& leader, Monotonic now);
 
+/// The same for the checks that `SizeHistory` needs. Commands have no past, and leave them out.
+const CheckInfo* due_check_of_sizes(const DruidView& view, const Master& leader, Monotonic now);
+
 /// The time between two counts while nothing changes.
 Monotonic::duration count_interval(const DataState& data, const Master& leader);
 

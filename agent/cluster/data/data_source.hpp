@@ -3,6 +3,7 @@
 #include "cluster/data/backlog.hpp"
 #include "cluster/data/data_answers.hpp"
 #include "cluster/data/loss.hpp"
+#include "cluster/data/size_history.hpp"
 
 namespace druidwatch::cluster {
 
@@ -17,6 +18,8 @@ struct DataSource {
     std::optional<ByDruidTier<std::int64_t>> missing_by_tier;  ///< copies, as Druid reports them
     std::optional<std::int64_t>
         missing_copies;  ///< of available segments, in tiers that ever had enough servers
+
+    Amount measured;  ///< by the last sizes, with the share that was loaded then
 
     // What the next counts are compared with.
     double baseline = 100;           ///< the last percent that no departure can have changed

@@ -129,10 +129,14 @@ void DataState::take(const ServersSeen& list, Instant asked) {
         server.bytes = 0;
     }
 
+    double change = 0;
     for (std::size_t i = 0; i < list.historicals.size(); ++i) {
         const auto& name = list.historicals[i];
         const auto bytes = list.bytes_at(i);
         auto& server = servers.try_emplace(name, DataServer{.is_listed = false}).first->second;
+        if (server.is_listed)
+            change += static_cast<double>(bytes) - static_cast<double>(server.bytes);
+        if (server.is_listed && bytes > server.bytes) is_loading_stopped = false;
         if (!std::exchange(server.is_listed, true) && listed_at) {
             server.listing_changed_at = now;
             note_change(now);
@@ -150,6 +154,7 @@ void DataState::take(const ServersSeen& list, Instant asked) {
             note_change(now);
         }
     }
+    follow_bytes(change);
 
     std::erase_if(servers, [&](const auto& one) {
         const auto& server = one.second;
@@ -389,6 +394,7 @@ void DataState::take(const MissingCopies& missing, Instant asked) {
         is_whole = is_whole && !source.loss.has_cause() &&
                    (source.replicated_at == asked.mono || source.has_only_cold_segments());
     }
+    follow_stop_of_loading(asked.mono);
     if (!missing.copies.empty()) copies_counted_at = asked;
     if (!is_whole) return;
     for (auto& [name, server] : servers) server.absence.reset();

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "base/copy_on_write.hpp"
 #include "cluster/data/data_source.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/releases.hpp"
@@ -76,6 +77,15 @@ struct DataState {
     std::optional<Monotonic> loaded_since;
     std::set<std::string> uncounted;  ///< servers that have left since the last count
 
+    /// While segments wait, and no Historical has loaded any segment for minutes.
+    bool is_loading_stopped = false;
+
+    CopyOnWrite<SizeHistory> sizes{SizeHistory()};
+    /// Since the last sizes: by how many bytes the Historicals are below their peak, and how many
+    /// bytes they have gained in all. A Historical that leaves changes neither number.
+    double dropped_bytes = 0;
+    double gained_bytes = 0;
+
     /// As `cluster::is_last_run_current` said for the last answer. Only `check` asks for the proof.
     bool is_last_run_current = false;
     bool has_run_lately = false;  ///< as `cluster::has_run_lately` said for the last answer
@@ -91,6 +101,11 @@ struct DataState {
     void take(const Rules& new_rules, Instant asked);
     void take(const DynamicConfig& new_config, Instant asked);
     void take(const Duties& duties, Instant asked);
+    void take(const LoadedSizes& loaded, Instant asked);
+    void take(const RuleChange& change, Instant asked);
+    /// Call it after each count of the shares, and after new sizes. `named`: the data sources of
+    /// the file.
+    void compare_sizes(const std::vector<std::string>& named, WallTime now);
 
     /// Whether a whole run of the duties came after the last change. Until then, and during a
     /// pause, `loadstatus?simple` and `?full` repeat old numbers (DruidCoordinator.java).
@@ -122,6 +137,8 @@ struct DataState {
     void end_loss_if_back(DataSource& source) const;
     void follow_unavailable(DataSource& source, std::int64_t count, Monotonic asked) const;
     void follow_copies(DataSource& source, Monotonic asked) const;
+    void follow_bytes(double change);
+    void follow_stop_of_loading(Monotonic asked);
 
     bool may_count_cold_segments(const DataSource& source) const;
     std::optional<std::int64_t> without_cold_segments(DataSource& source,

@@ -14,6 +14,26 @@ void DataState::follow_queues(const SharedList<std::string>& loading, Monotonic 
     }
 }
 
+/// A Historical may load one segment and drop another one between two lists. So only sizes that do
+/// not change at all show the stop. A drop does not end the stop.
+void DataState::follow_stop_of_loading(Monotonic asked) {
+    const auto all = sources | std::views::values;
+    if (std::ranges::none_of(all, &DataSource::is_stalled)) is_loading_stopped = false;
+    const auto is_still = [&](const DataServer& one) {
+        return asked - one.resized_at >= patience();
+    };
+    // No rule wants a replica of an overshadowed segment, and no further segment gets overshadowed
+    // while nothing is loaded.
+    const auto lacks_wanted_segments = [&](const DataSource& one) {
+        return one.is_stalled() && one.unavailable > 0 &&
+               (one.reported_copies > 0 ||
+                static_cast<double>(*one.unavailable) > one.unloaded_segments.lowest({}, asked));
+    };
+    if (std::ranges::any_of(all, lacks_wanted_segments) && !has_loss() &&
+        std::ranges::all_of(servers | std::views::values, is_still))
+        is_loading_stopped = true;
+}
+
 bool DataState::takes_segments(const std::string& name) const {
     const auto& server = servers.at(name);
     const bool is_full =

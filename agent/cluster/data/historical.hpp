@@ -21,6 +21,7 @@ struct Historical : Process {
     /// busy Historical says at once that it lacks a segment.
     std::optional<Monotonic> read_segment_at{};
     ObservationHistory<OwnFailures> own_failures{};
+    ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
 
     const PeerObservation* reached_by(Monotonic now) const {
@@ -62,6 +63,6 @@ inline constexpr Check<Historical, SampleRound> historical_samples{
 template <>
 inline constexpr auto checks_of<Historical> =
     std::tie(checks::historical_readiness, checks::historical_storage, checks::historical_samples,
-             checks::own_failures<Historical>);
+             checks::own_failures<Historical>, checks::clock<Historical>);
 
 }  // namespace druidwatch::cluster

@@ -8,6 +8,12 @@
 
 namespace druidwatch::cluster {
 
+/// The data sources that other Brokers of the same service know, and one Broker does not.
+struct LackedSources {
+    SharedList<std::string> once{};   ///< in its last answer; a data source may just be new
+    SharedList<std::string> twice{};  ///< also in the answer before
+};
+
 struct Broker : Process {
     static constexpr NodeKind kind{
         .tier = Tier::broker, .urls = &config::Druid::brokers, .announced_as = {"BROKER"}};
@@ -18,12 +24,14 @@ struct Broker : Process {
     ObservationHistory<ServersSeen> servers{};
     ObservationHistory<BrokerSettings> settings{};
     ObservationHistory<Tables> tables{};
+    LackedSources lacked{};
     ObservationHistory<DataQueries> data_queries{};
     ObservationHistory<SegmentStorage> storage{};  ///< of the Historicals, by this Broker's version
     ObservationHistory<SampleCoverage> sample_search{};
     ObservationHistory<SampleRound> sample_queries{};
     FailedPaths failed_paths{};
     ObservationHistory<OwnFailures> own_failures{};
+    ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
 
     /// druid.service, as it announces it or as its properties have it; empty if not known.
@@ -111,6 +119,6 @@ inline constexpr auto checks_of<Broker> =
     std::tie(checks::broker_readiness, checks::broker_query, checks::broker_servers,
              checks::broker_properties, checks::broker_tables, checks::broker_data_sources,
              checks::broker_storage, checks::sample_search, checks::broker_samples,
-             checks::own_failures<Broker>);
+             checks::own_failures<Broker>, checks::clock<Broker>);
 
 }  // namespace druidwatch::cluster

@@ -21,6 +21,11 @@ struct Tables {
 
     std::size_t size() const { return known.size() + missing.size() + without_rows.size(); }
     bool is_empty() const { return size() == 0; }
+    bool has(const std::string& name) const {
+        using std::ranges::binary_search;
+        return binary_search(known, name) || binary_search(missing, name) ||
+               binary_search(without_rows, name);
+    }
     bool operator==(const Tables&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Tables, (), (known, missing, without_rows))

@@ -61,6 +61,41 @@ void note_whether_it_leads(RoleAnswers& answers, const Observation<bool>& observ
     did_not_lead->last.to = std::max(did_not_lead->last.from, observation.asked.mono);
 }
 
+UsableCopies usable_by(const Broker& broker) {
+    const auto* settings = broker.settings.last_answer();
+    return settings ? settings->answer->usable : UsableCopies();
+}
+
+/// Users get either Broker by chance. Brokers with other tiers are kept apart on purpose.
+bool are_peers(const Broker& one, const Broker& other) {
+    if (one.service_name().empty() || one.service_name() != other.service_name()) return false;
+    const auto a = usable_by(one);
+    const auto b = usable_by(other);
+    return a.watched_tiers == b.watched_tiers && a.ignored_tiers == b.ignored_tiers;
+}
+
+/// Sorted. A data source that the Coordinator does not know is only left over at the other Broker.
+std::vector<std::string> lacked_by(const Broker& broker, const Tables& own, const DruidView& view,
+                                   Monotonic now) {
+    // An empty list may also mean that this Broker does not let the agent read.
+    if (own.is_empty() && usable_by(broker).watched_data_sources.empty()) return {};
+    const auto& data = *view.data;
+    std::set<std::string> lacked;
+    const Tables* compared = &own;
+    for (const auto& other : view.brokers) {
+        const auto* seen =
+            data.counted_at ? other.tables.last_answer() : other.tables.evidence(now);
+        if (!seen || !seen->answer || *seen->answer == *compared || !are_peers(broker, other))
+            continue;
+        compared = &*seen->answer;
+        for (const auto& name : compared->known) {
+            if (!own.has(name) && (!data.counted_at || data.sources.contains(name)))
+                lacked.insert(name);
+        }
+    }
+    return {lacked.begin(), lacked.end()};
+}
+
 }  // namespace
 
 Monotonic::duration Failover::gap() const {
@@ -129,7 +164,12 @@ Monotonic::duration DruidView::proved_gap(Role role, std::string_view old_leader
 bool DruidView::record_tables(Broker& broker, Observation<Tables> observation) {
     const bool changed = broker.tables.record(std::move(observation));
     const auto& tables = broker.tables.newest()->answer;
-    if (!changed || !tables) return changed;
+    if (!tables) return changed;
+    auto lacked = lacked_by(broker, *tables, *this, broker.tables.newest()->answered.mono);
+    std::vector<std::string> twice;
+    std::ranges::set_intersection(lacked, broker.lacked.once, std::back_inserter(twice));
+    broker.lacked = {std::move(lacked), std::move(twice)};
+    if (!changed) return !broker.lacked.twice.empty();
     auto& seen = seen_tables.edit();
     seen.insert(tables->known.begin(), tables->known.end());
     std::erase_if(seen, [&](const std::string& name) {

@@ -14,6 +14,7 @@
 #include "cluster/druid/broker.hpp"
 #include "cluster/druid/master.hpp"
 #include "cluster/druid/router.hpp"
+#include "cluster/ingestion/batch_tasks.hpp"
 #include "cluster/ingestion/ingestion_state.hpp"
 #include "cluster/probe_status.hpp"
 
@@ -105,6 +106,7 @@ struct DruidView : DiscoveryState {
     std::list<Historical> historicals;
     CopyOnWrite<DataState> data{DataState()};
     CopyOnWrite<IngestionState> ingestion{IngestionState()};
+    CopyOnWrite<BatchTasks> batch_tasks{BatchTasks()};
     std::vector<std::string>
         names_in_file;  ///< of data sources or supervisors: `druid.data_sources`
     std::vector<std::string> data_sources;  ///< for which these names stand
@@ -128,7 +130,7 @@ struct DruidView : DiscoveryState {
     /// must be a node of this view. True if the answer means something else than the one before.
     bool record_claim(Master& master, Role role, Observation<bool> observation);
 
-    /// Does the same for a Broker's tables, and updates `seen_tables`.
+    /// Does the same for a Broker's tables, and updates `seen_tables` and `Broker::lacked`.
     bool record_tables(Broker& broker, Observation<Tables> observation);
 
     /// Updates `data_sources`. The id of a supervisor may differ from the name of its data source.

@@ -1,12 +1,13 @@
 #pragma once
 
-#include "cluster/data/data_answers.hpp"
+#include "cluster/data/size_answers.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/master_answers.hpp"
 #include "cluster/druid/properties.hpp"
 #include "cluster/druid/store_read.hpp"
 #include "cluster/ingestion/supervisor_answers.hpp"
 #include "cluster/ingestion/task_answers.hpp"
+#include "cluster/ingestion/task_list.hpp"
 
 namespace druidwatch::cluster {
 
@@ -67,16 +68,20 @@ struct Master : Process {
     ObservationHistory<LoadedShares> loaded{};
     ObservationHistory<UnavailableSegments> unavailable{};
     ObservationHistory<MissingCopies> missing_copies{};
+    ObservationHistory<LoadedSizes> sizes{};
+    ObservationHistory<RuleChange> rule_change{};
     ObservationHistory<bool> autoscales{};  ///< of the leading Overlord, while its workers are gone
     // Of the leading Overlord. `IngestionState` has what follows from them.
     ObservationHistory<SupervisorList> supervisors{};
     ObservationHistory<SupervisorReport> supervisor_status{};
     ObservationHistory<PendingTasks> pending_tasks{};
     ObservationHistory<FailedWorkers> failed_workers{};
+    ObservationHistory<TaskList> tasks{};  ///< `BatchTasks` has what follows from them
     std::vector<DutyProgress> duty_progress{};
     ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
     std::vector<QueueMismatch> queue_mismatches{};
     ObservationHistory<OwnFailures> own_failures{};
+    ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
 
     const RoleAnswers* role(Role which) const {
@@ -286,6 +291,31 @@ inline constexpr Check<Master, MissingCopies> missing_copies{
     count_of_segments("loadstatus_full", "missing copies", "/druid/coordinator/v1/loadstatus?full"),
     stored_in<&Master::missing_copies>, parse_missing_copies};
 
+/// It reads the Coordinator's view of the servers, and needs no poll of the metadata store.
+inline constexpr Check<Master, LoadedSizes> loaded_sizes{
+    {.tier = Tier::coordinator,
+     .id = "datasources",
+     .title = "sizes of the data sources",
+     .interval = &config::Poll::segments,
+     .request = {.path = "/druid/coordinator/v1/datasources?simple",
+                 .max_body = data_answer_limit,
+                 .cost = Cost::grows_with_data},
+     .schedule = Schedule::by_probe,
+     .answers_kept = 2},
+    stored_in<&Master::sizes>,
+    parse_loaded_sizes};
+
+/// The probe adds the name of the rules to the path.
+inline constexpr Check<Master, RuleChange> rule_change{
+    {.tier = Tier::coordinator,
+     .id = "rule_history",
+     .title = "last change of the rules",
+     .interval = &config::Poll::segments,
+     .request = {.path = "/druid/coordinator/v1/rules/", .cost = Cost::reads_store},
+     .schedule = Schedule::by_probe},
+    stored_in<&Master::rule_change>,
+    parse_rule_change};
+
 inline constexpr Check<Master, bool> autoscaling{
     {.tier = Tier::overlord,
      .id = "worker_capacity",
@@ -296,14 +326,15 @@ inline constexpr Check<Master, bool> autoscaling{
     stored_in<&Master::autoscales>,
     parse_autoscaling};
 
-/// Only a status reads the metadata store. The other answers come from memory, but are asked in the
-/// same round, so they wait while a status hangs.
-constexpr CheckInfo about_ingestion(std::string_view id, std::string_view title,
-                                    std::string_view path = supervisors_path) {
+/// Only a status and the list of tasks read the metadata store. The other answers come from memory,
+/// but are asked in the same round, so they wait while a status hangs.
+constexpr CheckInfo about_ingestion(
+    std::string_view id, std::string_view title, std::string_view path = supervisors_path,
+    config::PollInterval config::Poll::* interval = &config::Poll::supervisors) {
     return {.tier = Tier::overlord,
             .id = id,
             .title = title,
-            .interval = &config::Poll::supervisors,
+            .interval = interval,
             .request = {.path = path, .max_body = leader_request_limit, .cost = Cost::reads_store},
             .schedule = Schedule::by_probe};
 }
@@ -327,6 +358,12 @@ inline constexpr Check<Master, FailedWorkers> failed_workers{
                     "/druid-internal/v1/httpRemoteTaskRunner/workerSyncerDebugInfo"),
     stored_in<&Master::failed_workers>, parse_failed_workers};
 
+/// Druid reads the active tasks and the 50 newest others, both by an index of its table of tasks
+/// (SQLMetadataStorageActionHandler.java). So old tasks cost nothing.
+inline constexpr Check<Master, TaskList> task_list{
+    about_ingestion("tasks", "batch tasks", "/druid/indexer/v1/tasks?max=50", &config::Poll::tasks),
+    stored_in<&Master::tasks>, parse_task_list};
+
 }  // namespace checks
 
 template <>
@@ -338,6 +375,7 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::coordinator_processes, checks::dynamic_config, checks::rules, checks::loaded_shares,
     checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues,
     checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
-    checks::failed_workers, checks::own_failures<Master>);
+    checks::failed_workers, checks::own_failures<Master>, checks::loaded_sizes, checks::rule_change,
+    checks::task_list, checks::clock<Master>);
 
 }  // namespace druidwatch::cluster

@@ -3,6 +3,7 @@
 #include <array>
 #include <vector>
 
+#include "cluster/druid/clock_offset.hpp"
 #include "cluster/druid/own_failures.hpp"
 #include "cluster/peer_observation.hpp"
 

@@ -71,6 +71,15 @@ std::string idle_servers(const ClusterView& view, Monotonic now, auto is_concern
                        name_servers(view, idle));
 }
 
+/// " on the Historicals h1:8083 and h2:8083"; empty if none takes segments.
+std::string on_listed_servers(const ClusterView& view) {
+    std::set<std::string> names;
+    for (const auto& [name, server] : view.druid->data->servers) {
+        if (view.druid->data->takes_segments(name)) names.insert(name);
+    }
+    return names.empty() ? "" : " on " + name_servers(view, std::move(names));
+}
+
 std::string age_of_count(std::optional<Instant> count, Monotonic now) {
     return count ? fmt::format("The last count is {} old.",
                                human(std::chrono::ceil<seconds>(now - count->mono)))
@@ -378,6 +387,13 @@ Verdict segments_not_loaded(const ClusterView& view, Monotonic now) {
                    fmt::format("Segments of {} are not loaded.{} {}", stalled, full, short_results),
                    evidence_of_counts(view, now))
             .after(full_tier_hold);
+    if (data.is_loading_stopped)
+        return violated(
+                   fmt::format("Segments of {} wait, and no segment at all is loaded{}. Deep "
+                               "storage may be unreadable, or the segment caches may be full. {}",
+                               stalled, on_listed_servers(view), short_results),
+                   evidence_of_counts(view, now))
+            .after(stopped_loading_hold);
     if (may_be_overshadowed(view, now))
         return unknown(fmt::format(
             "Segments of {} are not loaded, but they may only be overshadowed.", stalled));
@@ -438,13 +454,15 @@ Verdicts load_queue_stuck(const ClusterView& view, Monotonic now) {
     if (!role.request.current(now, role.term()))
         return {unknown("The leading Coordinator does not report its load queues.")};
     const auto names = name_servers(view, stuck);
-    return {violated(fmt::format("Segments wait for {}, and none is loaded there. The Coordinator "
-                                 "{} can't reach {}, or the download from deep storage hangs.",
-                                 names, leader->node,
-                                 stuck.size() == 1 ? "that Historical" : "these Historicals"),
-                     {said(leader->node, *role.request.newest(),
-                           "has segments in the load queue of " + names)})
-                .proved_by(role.request)};
+    return {
+        violated(
+            fmt::format(
+                "Segments wait for {}, and none is loaded there. The Coordinator "
+                "{} can't reach {}, the download from deep storage hangs, or the disk is full.",
+                names, leader->node, stuck.size() == 1 ? "that Historical" : "these Historicals"),
+            {said(leader->node, *role.request.newest(),
+                  "has segments in the load queue of " + names)})
+            .proved_by(role.request)};
 }
 
 std::vector<DataTier> data_tiers(const Facts& facts) {

@@ -6,6 +6,8 @@ namespace druidwatch::invariants::data {
 
 /// The hold of missing replicas if no Historical is absent. An absent one gets time to restart.
 inline constexpr milliseconds unloaded_copies_hold = 10min;
+/// The hold of waiting segments if no Historical has loaded anything for minutes.
+inline constexpr milliseconds stopped_loading_hold = 15s;
 
 /// SegmentsUnavailable of the Historicals: segments went with one of them, or none is left.
 Verdict segments_lost(const Facts& facts);

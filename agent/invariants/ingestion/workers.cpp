@@ -66,6 +66,21 @@ Verdicts by_task_runner(const ClusterView& view, Monotonic now,
                 .proved_by(leader->*check)};
 }
 
+std::string describe_trouble(const cluster::BatchTasks::Trouble& trouble) {
+    const auto& sources = trouble.data_sources;
+    std::vector<std::string> counts;
+    if (trouble.failed > 0) counts.push_back(fmt::format("{} have failed", trouble.failed));
+    if (trouble.hanging > 0)
+        counts.push_back(fmt::format("{} run far longer than usual", trouble.hanging));
+    return fmt::format(
+        "No batch task of {} succeeds {}: {}. {}", enumerate_some({sources.begin(), sources.end()}),
+        trouble.worker.empty() ? "in the cluster" : "on the worker " + trouble.worker,
+        enumerate(counts),
+        trouble.error.empty()
+            ? fmt::format("See the log of the task {}.", trouble.last_task)
+            : fmt::format("The task {} says \"{}\".", trouble.last_task, trouble.error));
+}
+
 }  // namespace
 
 Verdicts no_workers(const ClusterView& view, Monotonic now) {
@@ -108,6 +123,33 @@ Verdicts tasks_not_started(const ClusterView& view, Monotonic now) {
             "The task {} waits at the Overlord {}, although each enabled worker has a free slot{}.",
             oldest->first, leader.node, why.empty() ? "" : ": " + why);
     });
+}
+
+Verdicts tasks_fail(const ClusterView& view, Monotonic now) {
+    const auto* leader = view.druid->sole_leader(Role::overlord, now);
+    const auto troubles = view.druid->batch_tasks->troubles(now);
+    if (troubles.empty()) {
+        const auto* last = leader ? leader->tasks.newest() : nullptr;
+        if (!last || (last->answer && !last->answer->is_known)) return {};
+        if (last->answer) return {holds()};
+        return {unknown("It is not known whether batch tasks succeed." +
+                        last_error(leader->node, leader->tasks, now))};
+    }
+    std::vector<std::string> workers;
+    for (const auto& one : troubles) {
+        if (!one.worker.empty()) workers.push_back(one.worker);
+    }
+    auto text = describe_trouble(troubles.front());
+    if (workers.size() > 1)
+        text = fmt::format("Tasks fail on {}. {}", enumerate_some(workers), text);
+    cluster::EvidenceList evidence;
+    if (leader)
+        add_evidence(evidence, leader->node, leader->tasks,
+                     [](const auto& list) { return describe(list); });
+    const auto* list = leader ? leader->tasks.last_answer() : nullptr;
+    return {violated(std::move(text), std::move(evidence))
+                .blaming(std::move(workers))
+                .proved_at(list ? list->answered.mono : Monotonic())};
 }
 
 }  // namespace druidwatch::invariants::ingestion

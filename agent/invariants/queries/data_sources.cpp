@@ -64,6 +64,23 @@ Verdict lacks_tables(const Facts& facts, const Broker& broker) {
         .proved_by(broker.tables);
 }
 
+Verdict lacks_data_sources(const Facts& facts, const Broker& broker) {
+    const auto& lacked = broker.lacked.twice;
+    if (lacked.empty() || !broker.ready.current(facts.now) || !tables_of(broker, facts.now))
+        return holds();
+    const auto* settings = broker.settings.last_answer();
+    const bool has_own_list = settings && !settings->answer->usable.watched_data_sources.empty();
+    return violated(
+               fmt::format(
+                   "Broker {} has no segment of {}, unlike other Brokers of the service {}. "
+                   "Native queries there return no rows, and SQL queries fail.{}",
+                   broker.node, enumerate_some(lacked.items()), broker.service_name(),
+                   has_own_list ? " This Broker has druid.broker.segment.watchedDataSources." : ""),
+               {evidence_of_tables(broker)})
+        .after(lacked_sources_hold)
+        .proved_by(broker.tables);
+}
+
 /// Violated if no Broker has any table, or a table that the file names. If they have lost another
 /// table, queries are not proved. That is no page, because nobody may need that data source.
 Verdict all_lack_tables(const Facts& facts) {
@@ -265,6 +282,27 @@ const DataQuery* refused_everywhere(const std::string& name, const DruidView& dr
     return are_refused ? queries.front() : nullptr;
 }
 
+/// Sentences after a space, if Druid has no used segment of a named data source. Else empty.
+std::string advice_if_dropped(const DruidView& druid, std::span<const QueriedNode> nodes,
+                              Monotonic now) {
+    const auto& data = *druid.data;
+    auto dropped = druid.data_sources;
+    std::erase_if(dropped, [&](const std::string& name) {
+        const auto finds_no_segment = [&](const QueriedNode& at) {
+            const auto query = last_query(at, name, now);
+            return query && query->outcome == Outcome::no_segments;
+        };
+        return data.sources.contains(name) || std::ranges::none_of(nodes, finds_no_segment);
+    });
+    if (!data.counted_at || dropped.empty()) return {};
+    const bool had_segments = std::ranges::any_of(
+        dropped, [&](const std::string& name) { return data.sizes->shrunk.contains(name); });
+    return fmt::format(
+        " Druid has no used segment of {}{}. If that is intended, remove the name from "
+        "`data_sources`.",
+        enumerate_some(dropped), had_segments ? " any more: the data was dropped" : "");
+}
+
 }  // namespace
 
 Verdict down(const Facts& facts) {
@@ -275,13 +313,16 @@ Verdict down(const Facts& facts) {
     for (const auto& one : druid.brokers) nodes.push_back(queried(facts, one));
     for (const auto& one : druid.routers) nodes.push_back(queried(facts, one));
     for (const auto& one : druid.balancers) nodes.push_back(queried(facts, one));
-    return worse(std::move(of_tables),
-                 fail_at_all(druid.data_sources, nodes, "through all Brokers",
-                             failover_budget(facts.view) + after_failover, facts.now));
+    auto of_queries = fail_at_all(druid.data_sources, nodes, "through all Brokers",
+                                  failover_budget(facts.view) + after_failover, facts.now);
+    if (of_queries.state == State::violated)
+        of_queries.text += advice_if_dropped(druid, nodes, facts.now);
+    return worse(std::move(of_tables), std::move(of_queries));
 }
 
 Verdict fails_at(const Facts& facts, const Broker& broker) {
-    return worse(lacks_tables(facts, broker), queries_fail_at(facts, broker));
+    return worse(worse(lacks_tables(facts, broker), lacks_data_sources(facts, broker)),
+                 queries_fail_at(facts, broker));
 }
 
 Verdicts fails(const Facts& facts, Tier tier) {

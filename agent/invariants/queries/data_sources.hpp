@@ -12,6 +12,8 @@ inline constexpr milliseconds lost_tables_hold = 15s;
 /// The same if no Broker has ever had them. A Broker looks for new data sources once a minute
 /// (druid.sql.planner.metadataRefreshPeriod).
 inline constexpr milliseconds new_tables_hold = 3min;
+/// The hold of DataSourceFails if two answers of a Broker have lacked a data source of the others.
+inline constexpr milliseconds lacked_sources_hold = 1min;
 /// Queries fail until Druid drops a data server that has crashed. So errors must last for the
 /// failover budget, and for this time more.
 inline constexpr milliseconds after_failover = 25s;

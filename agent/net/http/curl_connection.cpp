@@ -5,6 +5,7 @@
 
 #include "base/answer_text.hpp"
 #include "base/url.hpp"
+#include "net/http/http_answer.hpp"
 #include "net/http/sigv4.hpp"
 
 namespace druidwatch::net {
@@ -222,15 +223,13 @@ HttpResponse CurlConnection::response() {
                    ? found->value
                    : "";
     };
-    const seconds date(curl_getdate(header("Date"), nullptr));
-    const bool is_possible = date > 0s && date < std::chrono::years(200);
     curl_off_t retry_after = 0;
     curl_easy_getinfo(easy_, CURLINFO_RETRY_AFTER, &retry_after);
     return {.status = static_cast<int>(info(CURLINFO_RESPONSE_CODE)),
             .body = std::exchange(body_, {}),
             .location = header("Location"),
             .content_type = header("Content-Type"),
-            .date = is_possible ? std::optional<WallTime>(date) : std::nullopt,
+            .date = parse_http_date(header("Date")),
             .retry_after = std::clamp<seconds>(seconds(retry_after), 0s, 24h)};
 }
 

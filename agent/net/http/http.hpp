@@ -49,9 +49,8 @@ struct HttpResponse {
     std::string body;
     std::string location;  ///< where a redirect leads that was not followed
     std::string content_type;
-    std::optional<WallTime>
-        date;       ///< the time by the server's clock, in whole seconds; not for polls
-    Instant asked;  ///< just before the request that got the answer was sent
+    std::optional<WallTime> date;  ///< the time by the server's clock, in whole seconds
+    Instant asked;                 ///< just before the request that got the answer was sent
     Instant answered;
     bool reused_connection = false;
     seconds retry_after{};  ///< by that header; not for polls

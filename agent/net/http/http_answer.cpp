@@ -7,6 +7,7 @@
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
+#include <curl/curl.h>
 #include <fmt/format.h>
 
 namespace druidwatch::net {
@@ -19,6 +20,18 @@ std::unexpected<Failure> failure(Reason reason, std::string answer) {
 }
 
 }  // namespace
+
+std::optional<WallTime> parse_http_date(std::string_view text) {
+    // Thousands of answers in one second have the same text.
+    thread_local std::string last_text;
+    thread_local seconds date{};
+    if (text != last_text) {
+        last_text = text;
+        date = seconds(curl_getdate(last_text.c_str(), nullptr));
+    }
+    return date > 0s && date < std::chrono::years(200) ? std::optional<WallTime>(date)
+                                                       : std::nullopt;
+}
 
 struct HttpAnswerReader::Impl {
     using Parser = http::response_parser<http::string_body>;
@@ -54,7 +67,8 @@ struct HttpAnswerReader::Impl {
         return {.status = static_cast<int>(message.result_int()),
                 .body = std::move(message.body()),
                 .location = header(http::field::location),
-                .content_type = header(http::field::content_type)};
+                .content_type = header(http::field::content_type),
+                .date = parse_http_date(message[http::field::date])};
     }
 
     bool without_body;

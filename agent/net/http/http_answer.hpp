@@ -9,6 +9,9 @@
 
 namespace druidwatch::net {
 
+/// Reads the header `Date`: "Mon, 04 Jan 2027 10:00:00 GMT"
+std::optional<WallTime> parse_http_date(std::string_view text);
+
 /// Reads the answer to one HTTP/1.1 request, from its bytes as they come. The failures are closed,
 /// protocol and too_large.
 class HttpAnswerReader {

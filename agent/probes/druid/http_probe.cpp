@@ -34,6 +34,7 @@ net::Task<Passage> HttpProbe::send(cluster::CheckRequest what, milliseconds with
     if (!went && is_about_node(went.error())) look_at_gate_later();
     if (went && next_look_ && !what.needs_login) look_at_gate();
     if (went && !what.needs_login) watch_for_pauses(went->response, went->answered.mono);
+    if (went && !what.needs_login && answer_about_clock_) tell_clock(*went);
     co_return went;
 }
 
@@ -71,6 +72,20 @@ void HttpProbe::tell_own_failures() {
             });
     }
     own_failures_->ask_now();
+}
+
+/// Each answer has the time, but the view gets it only if the offset is new or has become old.
+void HttpProbe::tell_clock(const HttpExchange& went) {
+    constexpr seconds precision{3};  // the header has whole seconds, and the answer takes time
+    const auto now = went.answered.mono;
+    if (!went.response || !went.response->date || now - went.asked.mono > precision - 1s) return;
+    const auto ahead = std::chrono::ceil<seconds>(*went.response->date - went.answered.wall);
+    const bool has_changed = std::chrono::abs(ahead - told_clock_.ahead) > precision;
+    if (!has_changed && now < repeat_clock_at_) return;
+    if (has_changed) told_clock_ = {ahead};
+    repeat_clock_at_ = now + interval_of(checks::clock<cluster::Broker>).interval;
+    emit(answer_about_clock_(
+        target(), {.asked = went.asked, .answered = went.answered, .answer = told_clock_}));
 }
 
 void HttpProbe::on_start() {

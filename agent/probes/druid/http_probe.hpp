@@ -19,6 +19,9 @@ struct Dependencies {
     /// The check about the data that this master should get now; else nullptr.
     std::function<const cluster::CheckInfo*(const std::string& node)> due_data_check =
         [](const auto&) { return nullptr; };
+    /// The same by `cluster::due_check_of_sizes`.
+    std::function<const cluster::CheckInfo*(const std::string& node)> due_check_of_sizes =
+        [](const auto&) { return nullptr; };
     std::function<bool()> had_workers = [] { return false; };
     std::function<bool()> has_lost_primary = [] { return false; };
     /// See `IngestionState::next_round`. Empty: no supervisor is asked.
@@ -52,6 +55,12 @@ class HttpProbe : public Probe {
                                         cluster::Observation<cluster::OwnFailures> seen) {
             return cluster::Answer(checks::own_failures<Node>, std::move(label), std::move(seen));
         };
+        if constexpr (requires { node.clock; }) {
+            answer_about_clock_ = [](std::string label,
+                                     cluster::Observation<cluster::ClockOffset> seen) {
+                return cluster::Answer(checks::clock<Node>, std::move(label), std::move(seen));
+            };
+        }
         for_each_check(cluster::checks_of<Node>, [this](const auto& check) {
             if (check.may_block() && blocking_interval_ == 0ms)
                 blocking_interval_ = interval_of(check).interval;
@@ -141,6 +150,7 @@ class HttpProbe : public Probe {
     }
 
     void tell_own_failures();
+    void tell_clock(const HttpExchange& went);
     void on_start() override;
     void on_stop() override;
     bool keeps_connections() const { return dependencies_->caller.sender == Sender::poll; }
@@ -161,6 +171,11 @@ class HttpProbe : public Probe {
     cluster::Answer (*answer_about_own_failures_)(
         std::string, cluster::Observation<cluster::OwnFailures>) = nullptr;
     Poller* own_failures_ = nullptr;  ///< after the first one
+    /// nullptr if the clock of this kind of node does not matter.
+    cluster::Answer (*answer_about_clock_)(std::string,
+                                           cluster::Observation<cluster::ClockOffset>) = nullptr;
+    cluster::ClockOffset told_clock_{};
+    Monotonic repeat_clock_at_{};
 };
 
 }  // namespace druidwatch::probes::druid

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+
 #include "cluster/data/count_schedule.hpp"
 
 namespace druidwatch::probes::druid {
@@ -284,13 +287,44 @@ net::Task<void> MasterProbe::ask_about_data(Round& round) {
     // Until a new leader has done its work once, a count would wait for the metadata store.
     const bool may_count = dependencies().counts_once ? has_asked_duties_ && !has_counted_once_
                                                       : roles_.front().answers_work;
-    if (!may_count || !dependencies().due_data_check(target())) co_return;
+    if (!may_count) co_return;
+    if (!dependencies().due_data_check(target())) co_return co_await ask_about_sizes(round);
     co_await run_if_due(checks::coordinator_servers, round);
     co_await run_if_due(checks::rules, round);
     if (dependencies().counts_once) co_return co_await count_once(round);
     co_await run_if_due(checks::loaded_shares, round, cluster::count_timeout);
     co_await run_if_due(checks::unavailable_segments, round, cluster::count_timeout);
     co_await run_if_due(checks::missing_copies, round, cluster::count_timeout);
+}
+
+net::Task<void> MasterProbe::ask_about_sizes(Round& round) {
+    const auto* due = dependencies().due_check_of_sizes(target());
+    if (due == &checks::loaded_sizes) {
+        if (auto seen = co_await ask_if_leading(checks::loaded_sizes, cluster::count_timeout))
+            report(checks::loaded_sizes, round, *std::move(seen));
+    } else if (due == &checks::rule_change && !does_store_fail_) {
+        co_await ask_rule_change(round);
+    }
+}
+
+/// Reports the newer of two changes: of the rules of the data source, and of the default rules.
+net::Task<void> MasterProbe::ask_rule_change(Round& round) {
+    const auto& data = *dependencies().view().data;
+    const std::array names{data.sizes->unconfirmed()->first, data.default_rule};
+    cluster::Observation<cluster::RuleChange> newest{.asked = loop().now()};
+    for (const auto& name : names) {
+        auto what = checks::rule_change.request;
+        const auto path = fmt::format("{}{}/history?count=1", what.path,
+                                      boost::urls::encode(name, boost::urls::unreserved_chars));
+        what.path = path;
+        auto went = co_await send(what, timeout());
+        if (!went && name == names.front()) co_return;
+        if (!went) break;
+        const auto change = observe(*std::move(went), checks::rule_change.parse).answer;
+        if (change && change->at > newest.answer->at) newest.answer = change;
+    }
+    newest.answered = loop().now();
+    report(checks::rule_change, round, std::move(newest));
 }
 
 /// Monitoring systems run `check` every minute, so a healthy Coordinator gets only one count: that

@@ -91,6 +91,8 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> ask_about_data(Round& round);
     template <class T>
     net::Task<void> run_if_due(const Check<T>& check, Round& round, milliseconds at_least = {});
+    net::Task<void> ask_about_sizes(Round& round);
+    net::Task<void> ask_rule_change(Round& round);
     /// For `Dependencies::counts_once`.
     net::Task<void> count_once(Round& round);
     net::Task<void> report_shares(cluster::Observation<cluster::LoadedShares> seen, Round& round);
@@ -107,6 +109,7 @@ class MasterProbe final : public HttpProbe {
     net::Task<std::optional<HttpExchange>> ask_leading_overlord(cluster::CheckRequest what);
     net::Task<void> ask_about_ingestion(Round& round);
     net::Task<void> ask_task_runner(Round& round);
+    net::Task<void> ask_tasks(Round& round);
     /// Returns the body; empty if the request has failed. The request may read the table of tasks.
     net::Task<std::string> read_from_overlord(std::string path);
     /// Names that may be supervisors which the Overlord does not list.
@@ -132,6 +135,8 @@ class MasterProbe final : public HttpProbe {
     std::string last_supervisor_;
     std::vector<std::string> groups_on_workers_;  ///< see `running_groups`
     std::vector<std::string> types_on_workers_;
+    cluster::WorkerNames worker_names_;
+    Monotonic next_list_of_tasks_{};
     std::vector<std::string> groups_in_pods_;
     Monotonic next_look_at_pods_{};
     bool wants_guesses_ = true;  ///< once in each round, because the list may have megabytes

@@ -37,6 +37,7 @@ void MasterProbe::follow_workers(std::string_view workers, bool is_first_of_term
     if (std::exchange(wants_guesses_, false)) {
         groups_on_workers_ = cluster::running_groups(workers);
         types_on_workers_ = cluster::running_types(workers);
+        worker_names_.take_workers(workers);
     }
     if (!supervisors_) {
         supervisors_ = &ask_every(interval_of(checks::supervisor_list), Cadence::phase_of(target()),
@@ -66,6 +67,27 @@ net::Task<void> MasterProbe::ask_about_ingestion(Round& round) {
     if (dependencies().had_workers() && lists_workers(find_in(dependencies().view().masters)))
         co_await ask_task_runner(round);
     co_await ask_supervisors(round);
+    // While the store fails, Druid repeats this read for minutes, and logs each failure.
+    if (!dependencies().caller.is_command && !does_store_fail_ &&
+        !dependencies().has_lost_primary())
+        co_await ask_tasks(round);
+}
+
+net::Task<void> MasterProbe::ask_tasks(Round& round) {
+    // 100 kB are about 250 tasks. If thousands of tasks wait, the next list comes later.
+    constexpr milliseconds pause_per_100_kb = 25s;
+    if (loop().now().mono < next_list_of_tasks_) co_return;
+    auto went = co_await ask_leading_overlord(checks::task_list.request);
+    if (!went) co_return;
+    const auto longest = interval_of(checks::task_list).interval;
+    const bool is_too_large = !went->response && went->response.error().reason == Reason::too_large;
+    const auto bytes = went->response ? std::ssize(went->response->body) : 0;
+    next_list_of_tasks_ = loop().in(
+        is_too_large ? longest
+                     : std::clamp(pause_per_100_kb * bytes / 100'000, pause_per_100_kb, longest));
+    auto seen = observe(*std::move(went), checks::task_list.parse);
+    if (seen.answer) worker_names_.put_into(*seen.answer);
+    report(checks::task_list, round, std::move(seen));
 }
 
 net::Task<void> MasterProbe::ask_task_runner(Round& round) {

@@ -88,6 +88,7 @@ struct DataCluster {
                        druid(), *druid().sole_leader(cluster::Role::coordinator, now().mono),
                        now().mono))
                 answer_data_check(check);
+            answer_sizes();
             state->evaluate(now());
             for (const auto& [id, text] : firing()) fired.insert(id);
         }
@@ -130,6 +131,7 @@ struct DataCluster {
     std::function<void()> before_data_check;
     milliseconds count_takes{};
     int counts = 0;
+    int size_requests = 0;
     std::set<std::string> fired;
     std::optional<watch::ClusterState> state;
     seconds time{};
@@ -249,6 +251,15 @@ struct DataCluster {
             shares.percent["events"] =
                 100.0 * static_cast<double>(loaded) / static_cast<double>(segments.size());
         say(checks::loaded_shares, leader_, shares, count_takes);
+    }
+
+    /// As for an agent without READ on the data source.
+    void answer_sizes() {
+        const auto& leader = *druid().sole_leader(cluster::Role::coordinator, now().mono);
+        if (due_check_of_sizes(druid(), leader, now().mono) != &cluster::checks::loaded_sizes)
+            return;
+        ++size_requests;
+        say(cluster::checks::loaded_sizes, leader_, cluster::LoadedSizes(), count_takes);
     }
 
     std::string leader_ = "m1:8081";

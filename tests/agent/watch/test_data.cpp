@@ -128,17 +128,39 @@ TEST_CASE("a rolling restart during steady ingestion raises nothing") {
     CHECK(druid.fired == Alerts{lost});
 }
 
-TEST_CASE("segments that nobody loads warn, but later with a new leader") {
+TEST_CASE("if nothing is loaded, that is told within six minutes of the leader's runs") {
     DataCluster druid(2);
     druid.pass(1min);
     const bool is_new = GENERATE(false, true);
     if (is_new) druid.elect();
     druid.segments.emplace_back();
-    druid.pass(21min);
-    CHECK(druid.fired == (is_new ? Alerts{} : Alerts{not_loaded}));
-    CHECK(druid.part() == "unknown");
-    druid.pass(5min);
+    druid.pass(3min);
+    CHECK(druid.fired.empty());
+    druid.pass(is_new ? 9min : 3min);
     CHECK(druid.fired == Alerts{not_loaded});
+    CHECK(druid.part() == "unknown");
+
+    druid.segments.erase(druid.segments.begin());  // retention drops a segment
+    druid.segments.emplace_back();
+    druid.pass(5min);
+    CHECK(druid.firing().contains(not_loaded));
+    druid.segments.resize(29);
+    druid.pass(2min);
+    CHECK(druid.firing().empty());
+}
+
+TEST_CASE("the sizes are read at once after a drop, and not when a Historical leaves") {
+    DataCluster druid(2);
+    druid.count_takes = 200ms;
+    druid.pass(2min);
+    const auto before = druid.size_requests;
+    CHECK(before == 1);
+    druid.stop(0);
+    druid.pass(1min);
+    CHECK(druid.size_requests == before);
+    druid.segments.resize(3);
+    druid.pass(15s);
+    CHECK(druid.size_requests == before + 1);
 }
 
 TEST_CASE("compaction raises nothing") {

@@ -84,6 +84,39 @@ groups:
           summary: 'A TLS certificate expires soon.'
           description: '{{ $labels.druid_cluster }} needs a new TLS certificate.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/CertificateExpiring{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaClocksDiffer
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="ClocksDiffer",state="violated",tier="cluster"}
+              or last_over_time(druid_ha_invariant{invariant="ClocksDiffer",state="violated",tier="cluster"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="ClocksDiffer",tier="cluster"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="ClocksDiffer",state="unknown",tier="cluster"}
+                or last_over_time(druid_ha_invariant{invariant="ClocksDiffer",state="unknown",tier="cluster"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaClocksDiffer",alertstate="firing",tier="cluster"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="ClocksDiffer",tier="cluster"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="ClocksDiffer",tier="cluster"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m
+        labels:
+          severity: warning
+          tier: cluster
+        annotations:
+          summary: 'The clocks of Druid''s processes differ.'
+          description: '{{ $labels.druid_cluster }} has clocks that differ.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/ClocksDiffer{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-zookeeper
     rules:
       - alert: DruidHaQuorumLost
@@ -2628,6 +2661,39 @@ groups:
           summary: 'Tasks wait although the workers have free slots.'
           description: '{{ $labels.druid_cluster }} has tasks that do not start.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/TasksNotStarted{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaTasksFail
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="TasksFail",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="TasksFail",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="TasksFail",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="TasksFail",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="TasksFail",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaTasksFail",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="TasksFail",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="TasksFail",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'The batch tasks of several data sources all fail or hang.'
+          description: '{{ $labels.druid_cluster }} has batch tasks that all fail or hang.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/TasksFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRowsNotPublished
         expr: |-
           (
@@ -2797,6 +2863,72 @@ groups:
           summary: 'Segments were lost with a Historical that had their only replica, so queries return less data.'
           description: '{{ $labels.druid_cluster }} lacks segments that were lost with a Historical.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/SegmentsUnavailable{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataVanished
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="DataVanished",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="DataVanished",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataVanished",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="DataVanished",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="DataVanished",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaDataVanished",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="DataVanished",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataVanished",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5s
+        labels:
+          severity: critical
+          tier: historical
+        annotations:
+          summary: 'Nearly all data sources have lost most of their data.'
+          description: '{{ $labels.druid_cluster }} has lost most of its data.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/DataVanished{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataSourceShrank
+        expr: |-
+          (
+            max by (druid_cluster) (
+              druid_ha_invariant{invariant="DataSourceShrank",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="DataSourceShrank",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataSourceShrank",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster) (
+                druid_ha_invariant{invariant="DataSourceShrank",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="DataSourceShrank",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster)
+                ALERTS{alertname="DruidHaDataSourceShrank",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster)
+            max by (druid_cluster) (
+              druid_ha_alert_in_maintenance{invariant="DataSourceShrank",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataSourceShrank",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5m
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A data source has lost most of its data.'
+          description: '{{ $labels.druid_cluster }} has a data source that has lost most of its data.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/DataSourceShrank{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSegmentsUnderReplicated
         expr: |-
           (

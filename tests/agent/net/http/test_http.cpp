@@ -20,7 +20,7 @@ TEST_CASE("an answer has its status, body, type and times") {
         CHECK(response->status == 404);
         CHECK(response->body == R"({"leader":true})");
         CHECK(response->content_type == "application/json");
-        if (!client.is_poll) CHECK(response->date == WallTime{std::chrono::seconds{1'795'508'100}});
+        CHECK(response->date == WallTime{std::chrono::seconds{1'795'508'100}});
         CHECK(before <= response->asked.mono);
         CHECK(response->asked.mono <= response->answered.mono);
         CHECK_FALSE(response->reused_connection);
