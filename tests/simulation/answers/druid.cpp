@@ -108,6 +108,15 @@ std::string load_queues(const World& world, Indexes historicals) {
     return fmt::format("{{{}}}", fmt::join(queues, ","));
 }
 
+std::string sizes_of_data_sources(const World& world, Indexes listed) {
+    const auto& segments = world.druid.segments;
+    const auto days = segments.has_drop_rule ? 2 : 20;
+    return fmt::format(
+        R"([{{"name":"events","properties":{{"segments":{{"size":{:.0f},)"
+        R"("minTime":"2026-01-01T00:00:00.000Z","maxTime":"2026-01-{:02}T00:00:00.000Z"}}}}}}])",
+        days * 1e7 * segments.loaded_share(listed), days + 1);
+}
+
 /// The share of loaded segments is of this moment. The numbers are those of the last run.
 std::string work_of_coordinator(const World& world, const Master& master, std::string_view path) {
     const auto& druid = world.druid;
@@ -127,6 +136,8 @@ std::string work_of_coordinator(const World& world, const Master& master, std::s
         return fmt::format(
             R"({{"_default":[{{"type":"loadForever","tieredReplicants":{{"hot":{}{}}}}}]}})",
             world.setup.copies, with_cold(R"(,"cold":1)"));
+    if (path == "datasources?simple") return sizes_of_data_sources(world, listed);
+    if (path.starts_with("loadstatus") && druid.segments.are_forgotten) return "{}";
     if (path == "loadstatus")
         return fmt::format(R"({{"events":{}}})",
                            druid.segments.loaded_share(listed) * (overshadowed == 0 ? 1 : 0.9));
@@ -225,6 +236,12 @@ HttpAnswer answer_of_master(const World& world, const Server& server, std::strin
     if (server.has(Defect::hanging_work)) return {};
     if (server.has(Defect::busy_coordinator) && election.role() == Role::coordinator) return {};
     if (world.hits(server, Defect::failing_work)) return http(500);
+    if (what == "rules/events/history?count=1" && world.druid.segments.has_drop_rule)
+        return http(
+            200,
+            fmt::format(R"([{{"key":"events","auditInfo":{{"author":"admin"}},)"
+                        R"("payload":"[{{\"type\":\"dropBeforeByPeriod\"}}]","auditTime":"{}"}}])",
+                        rfc3339(story_begins + scenario_begins)));
     if (what.contains("/history?")) return read_of_database(world, server);
     if (!master->does_its_work()) return http(500);
     if (what.starts_with("supervisor") || what.starts_with("task"))
@@ -277,6 +294,8 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& 
     const auto& query = request.body;
     const bool may_read = !broker.server.has(Defect::forbidden_data);
     if (!request.path.starts_with("/druid/v2")) return http(404);
+    if (request.path == "/druid/v2/datasources" && broker.server.has(Defect::ignored_data_source))
+        return http(200, R"(["other"])");
     if (request.path == "/druid/v2/datasources")
         return http(
             200, may_read && (broker.historicals & segments.hot()).any() ? R"(["events"])" : "[]");
@@ -290,6 +309,8 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& 
     if (request.path == "/druid/v2")
         return may_read ? answer_to_data_query(world, broker) : http(403);
     if (query.contains("SELECT 1")) return http(200, R"([{"EXPR$0":1}])");
+    if (query.contains("INFORMATION_SCHEMA") && broker.server.has(Defect::ignored_data_source))
+        return http(200, R"([{"TABLE_NAME":"other"}])");
     if (query.contains("INFORMATION_SCHEMA"))
         return http(
             200, broker.server.has(Defect::missing_tables) ? "[]" : R"([{"TABLE_NAME":"events"}])");

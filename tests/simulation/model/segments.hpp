@@ -56,6 +56,8 @@ class Segments {
     bool lack_copies(Indexes historicals) const;
     bool is_any_corrupt() const { return any_of(all_, &Segment::is_corrupt); }
 
+    bool are_forgotten = false;     ///< by the metadata store; the Historicals still have them
+    bool has_drop_rule = false;     ///< only the sizes show it
     bool has_overshadowed = false;  ///< one used segment that no rule wants
     bool is_streaming = false;      ///< then each run meets a hand-off
     bool has_batch_jobs = false;    ///< then three new segments wait at any time

@@ -59,6 +59,7 @@ enum class Defect {
     refuses_agent,
     ignores_agent,
     slow_answers,
+    late_clock,
     // Of a ZooKeeper member or a database.
     stalled_disk,
     stuck_listener,
@@ -107,6 +108,7 @@ enum class Defect {
     never_ready,
     missing_historical,
     missing_tables,
+    ignored_data_source,
     failing_data_servers,
     forbidden_data,
     no_capacity,

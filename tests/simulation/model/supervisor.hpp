@@ -1,5 +1,7 @@
 #pragma once
 
+#include <utility>
+
 #include "simulation/model/election.hpp"
 
 namespace druidwatch::simulation {
@@ -7,7 +9,12 @@ namespace druidwatch::simulation {
 /// The only worker, and a user's task that waits while this worker takes none.
 class Worker {
   public:
-    void step(Time now) { cut_for_ = cut_.of(is_cut, now); }
+    void step(Time now) {
+        cut_for_ = cut_.of(is_cut, now);
+        const bool has_trouble = fails_tasks || hangs_tasks;
+        if (has_trouble && !trouble_since) trouble_since = now;
+        if (!has_trouble && std::exchange(trouble_since, std::nullopt)) ++repairs;
+    }
     bool takes_tasks() const {
         return is_listed && !is_disabled && !is_full && !is_cut && !ignores_tasks;
     }
@@ -18,6 +25,10 @@ class Worker {
     bool is_full = false;
     bool is_cut = false;  ///< from the Overlords
     bool ignores_tasks = false;
+    bool fails_tasks = false;  ///< those of batch jobs
+    bool hangs_tasks = false;
+    std::optional<Time> trouble_since;  ///< of either kind
+    int repairs = 0;
     bool has_task_limit = false;
     bool uses_zookeeper = false;  ///< the task runner is `remote`
 

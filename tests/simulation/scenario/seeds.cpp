@@ -428,6 +428,11 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {0, 7min, happens("fail-publishing"), has_supervisor},
         {0, 5min, happens("crash-tasks"), has_supervisor},
         {0, 6min, followed_by(happens("hang-loads", these("h1")), {{0s}, "publish-batch"})},
+        {0, 6min, happens("fail-tasks")},
+        // Rows are missing, and Druid misses nothing.
+        {0, 3min, happens("empty-database")},
+        {0, 5min, happens("add-drop-rule")},
+        {0, 2min, happens("set-clock-back", these("m1"))},
     };
     return kinds;
 }

@@ -79,6 +79,9 @@ class HttpClient::Impl {
         });
         if (response) {
             if (!request.new_connection) origin.idle.push_back(*connection);
+            const bool is_late = connection->server->defect == simulation::Defect::late_clock;
+            response->date =
+                floor<seconds>(simulation::story_begins + network_.world.now) - (is_late ? 1h : 0h);
             response->body = network_.world.secrets.in_body(std::move(response->body));
             if (request.take_body && response->status == 200)
                 request.take_body(std::exchange(response->body, {}));
