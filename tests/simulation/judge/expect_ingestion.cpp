@@ -30,6 +30,8 @@ void expect_of_ingestion(Expectations& alerts) {
     must_tell("overlord TasksNotStarted", 6min, [&] {
         return !worker.takes_tasks() && worker.is_listed && !worker.is_disabled && !worker.is_full;
     });
+    must_tell("overlord TasksFail", 5min, [&] { return worker.trouble_since.has_value(); });
+    alerts.may("overlord TasksFail", [&] { return worker.trouble_since.has_value(); }, 30s);
     if (!world.setup.has_supervisor) return;
 
     const auto runs = [&] {

@@ -98,6 +98,32 @@ void expect_of_data(Expectations& alerts) {
                 [&, listed] { return druid.segments.lack_copies(listed()); });
     alerts.must("coordinator SegmentsUnavailable", 20min, by_count,
                 [&] { return druid.segments.is_any_corrupt(); });
+    alerts.must("coordinator SegmentsUnavailable", 6min, by_count, [&] {
+        const auto& segments = druid.segments;
+        const bool is_all_still = !segments.is_streaming && !segments.has_batch_jobs;
+        const bool do_all_loads_fail =
+            druid.historicals_with(Defect::failing_loads) == segments.hot();
+        return (segments.is_any_corrupt() && is_all_still) ||
+               (segments.has_batch_jobs && do_all_loads_fail);
+    });
+    alerts.may("coordinator SegmentsUnavailable", [&] {
+        return druid.segments.queued().any() &&
+               druid.historicals_with(Defect::hanging_loads) == druid.segments.hot();
+    });
+    alerts.must("historical DataVanished", 2min, by_count,
+                [&] { return druid.segments.are_forgotten; });
+    alerts.must("historical DataSourceShrank", 4min, by_count,
+                [&] { return druid.segments.has_drop_rule; });
+    // The next count or the next sizes show the repair.
+    alerts.may("historical DataVanished", [&] { return druid.segments.are_forgotten; }, 1min);
+    alerts.may(
+        "historical DataSourceShrank",
+        [&] { return druid.segments.has_drop_rule || druid.segments.are_forgotten; }, 2min);
+    alerts.must("cluster ClocksDiffer", 70s, {.about = world.all(Kind::master), .needs_past = true},
+                [&] {
+                    return any_of(world.servers,
+                                  [](const Server* its) { return its->has(Defect::late_clock); });
+                });
     alerts.must("historical LoadQueueStuck", 4min, by_count, [&] {
         return (druid.segments.queued() & druid.historicals_with(Defect::hanging_loads)).any();
     });

@@ -127,6 +127,7 @@ void expect_of_data_sources(Expectations& alerts) {
                            .is_warning_about_pods = true};
         alerts.must(alert, 170s, itself, [=] { return broker->has(Defect::missing_tables); });
         alerts.must(alert, 200s, itself, [=] { return broker->has(Defect::failing_data_servers); });
+        alerts.must(alert, 200s, itself, [=] { return broker->has(Defect::ignored_data_source); });
         alerts.may(alert, [=] { return fails_data(broker); });
     }
     for (auto* proxy : world.watched(Kind::balancer) + world.watched(Kind::router)) {
