@@ -40,7 +40,7 @@ class SmallDisk:
 
     def fill(self, process):
         """Writes until the disk is full. `process` is a process that runs inside."""
-        with open(self._filler(process), "wb", buffering=0) as filler:
+        with open(self._filler(process), "ab", buffering=0) as filler:
             try:
                 while True:
                     filler.write(bytes(4096))

@@ -58,6 +58,7 @@ class Druid(Server):
         self.more_jars = []  # they come after Druid's own jars, so that the archives of classes still fit
         self.host_options = hosts.as_seen_on(name) if hosts else as_seen_on_loopback(self.folder)
         self.variables = {}  # environment variables
+        self.disk = None  # a `SmallDisk` that only this process has
         plain = lab.port(name)
         self.plain_url = f"http://127.0.0.1:{plain}" if plaintext else None
         self.port = lab.port(name + "-tls") if tls else plain
@@ -101,12 +102,13 @@ class Druid(Server):
 
     def command(self):
         jars = druid_classpath(self.release)
-        return ["java", PROCESSORS, *self.options, *self.host_options, *class_archives.java_options(self.role, jars),
+        java = ["java", PROCESSORS, *self.options, *self.host_options, *class_archives.java_options(self.role, jars),
                 f"-Xmx{self.heap}", "-Xms64m", "-Xss512k", "-XX:-UsePerfData",
                 "-XX:MaxDirectMemorySize=200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", *JAVA_DOORS,
                 "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8", f"-Djava.io.tmpdir={self.folder}/tmp",
                 "-Djava.util.logging.manager=org.apache.logging.log4j.jul.LogManager",
                 "-cp", ":".join(map(str, [jars, *self.more_jars, self.folder])), "org.apache.druid.cli.Main", "server", self.role]
+        return self.disk.inside(java) if self.disk else java
 
     def await_ready(self):
         """Waits until the process is ready, and restarts it if it ends, as a service manager does. If anything fails during its start,

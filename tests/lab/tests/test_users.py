@@ -100,7 +100,7 @@ class Judge(unittest.TestCase):
         self.check(seen(0), "no alert that names the node within 120 s", expected=WARNS)
         self.check(seen(90, (PAGE, 9, END)), "no page that names the node within 120 s", expected=NAMED)
         self.check(seen(90, (replace(PAGE, description="Queries fail at b:80."), 9, END)), expected=NAMED)
-        self.check(seen(90, (WARNING, 300, END), (PAGE, 320, END)), "false page at 320 s: P", expected=Expectation(is_overload=True))
+        self.check(seen(90, (WARNING, 300, END), (PAGE, 320, END)), "false page at 320 s: P", expected=Expectation(only_warns=True))
 
     def test_a_fault_without_effect_does_not_pass(self):
         self.check(seen(0), "the lab's fault had no effect on the user", expected=HURTS)
@@ -113,14 +113,6 @@ class Judge(unittest.TestCase):
 
 
 class Results(unittest.TestCase):
-    def test_a_mark_excuses_only_a_miss(self):
-        marked = replace(CASES["brokers-stall"], missed_because="a reason")
-        self.assertTrue(row_of(marked, seen(90)).has_passed)
-        self.assertFalse(row_of(marked, seen(30, (PAGE, 9, END))).has_passed)
-        told = row_of(marked, seen(90, (PAGE, 9, END)))
-        self.assertFalse(told.has_passed)
-        self.assertIn("marks the fault as missed", told.verdict)
-
     def test_the_next_run_leaves_out_only_what_has_passed(self):
         results = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for name, observation in (("brokers-stall", seen(90, (PAGE, 9, END))), ("leader-stalls", seen(90)),

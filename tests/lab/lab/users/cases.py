@@ -4,7 +4,8 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from . import causes
+from ..harm import SOURCE
+from . import causes, causes_of_data
 from .judge import Expectation
 from .site import Setup
 
@@ -15,19 +16,16 @@ class Case:
     cause: Callable[..., AbstractContextManager[None]]  # gets the site, and then the servers of each group
     groups: list[str]  # keys of site.GROUPS
     expected: Expectation = field(default_factory=Expectation)
-    missed_because: str = ""  # set while the agent is known to miss the fault
+    culprit: str = ""  # what the alert must name, if that is not one of the servers
     setup: Setup = field(default_factory=Setup)
     has_balancer: bool = True  # the agent pages for Routers only if users have no load balancer
 
 
 ANY, HURTS, HARMLESS = Expectation(), Expectation(hurts=True), Expectation(is_harmless=True)
 NAMED, WARNS = Expectation(hurts=True, page_names_culprit=True), Expectation(warns_within=120)
+NAMED_LATER = Expectation(hurts=True, warns_within=360)
 PLAIN, STREAM, DISKS = Setup(), Setup(stream=True), Setup(stalling_disks=True)
-
-# The faults that the agent is known to miss, with the reasons.
-MISSED = dict.fromkeys(
-    ("deep-storage-unwritable", "worker-to-masters-refused", "worker-to-masters-dropped", "worker-to-masters-intermittent"),
-    "batch tasks that start and then fail or hang look like a user's bad tasks")
+DISKS_OF_DRUID, OLD_DATA = Setup(small_disks=True), Setup(old_data=True)
 
 
 def connection(client: str, target: str, expected: Expectation = ANY, *, setup: Setup = PLAIN,
@@ -83,7 +81,7 @@ CONNECTIONS = [
 ]
 
 RESOURCES = [
-    Case("historical-threads-used-up", causes.threads_used_up, ["one-historical"], replace(HURTS, is_overload=True)),
+    Case("historical-threads-used-up", causes.threads_used_up, ["one-historical"], replace(HURTS, only_warns=True)),
     Case("historical-files-unreadable", causes.files_unreadable, ["one-historical"], NAMED),
     Case("brokers-capacity-used-up", causes.capacity_used_up, ["brokers"], HURTS, setup=Setup(query_limit=True)),
     Case("deep-storage-unwritable", causes.deep_storage_unwritable, [], HURTS),
@@ -97,4 +95,18 @@ RESOURCES = [
     Case("takeover-without-database", causes.takeover_without_database, ["standby-master", "leader"], HURTS),
 ]
 
-CASES = {case.name: replace(case, missed_because=MISSED.get(case.name, "")) for case in IN_TURNS + CONNECTIONS + RESOURCES}
+MISSING_ROWS = [
+    Case("wrong-drop-rule", causes_of_data.wrong_drop_rule, [], Expectation(hurts=True, only_warns=True, warns_within=240), culprit=SOURCE),
+    Case("database-empty", causes_of_data.database_empty, ["primary"], NAMED, culprit=SOURCE, setup=OLD_DATA),
+    Case("one-broker-ignores-data-source", causes_of_data.data_source_ignored, ["one-broker"], Expectation(hurts=True, warns_within=240)),
+    Case("leader-clock-behind", partial(causes_of_data.clock_differs, seconds=-3600), ["leader"], NAMED_LATER,
+         setup=Setup(own_clocks=True)),
+    Case("deep-storage-unreadable", causes_of_data.deep_storage_unreadable, ["historicals"], NAMED_LATER, setup=DISKS_OF_DRUID),
+    Case("segment-caches-full", causes_of_data.disks_full, ["historicals"], NAMED_LATER, setup=DISKS_OF_DRUID),
+    Case("task-folder-full", causes_of_data.disks_full, ["worker"], NAMED_LATER, setup=DISKS_OF_DRUID),
+    Case("harmless-routine-work", causes_of_data.routine_work, [], HARMLESS, setup=OLD_DATA),
+    Case("harmless-differences", partial(causes_of_data.clock_differs, seconds=2), ["leader"], HARMLESS,
+         setup=Setup(own_clocks=True, second_service=True)),
+]
+
+CASES = {case.name: case for case in IN_TURNS + CONNECTIONS + RESOURCES + MISSING_ROWS}

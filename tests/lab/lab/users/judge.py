@@ -24,7 +24,7 @@ class Expectation:
 
     is_harmless: bool = False  # nothing is broken, so even a warning is wrong
     hurts: bool = False  # if the user notices nothing, the lab has failed to cause the fault
-    is_overload: bool = False  # a node is only busy, so a warning takes the place of the page
+    only_warns: bool = False  # a warning takes the place of the page: a node is only busy, or a deletion may be intended
     page_names_culprit: bool = False
     warns_within: float | None = None  # also if the user notices nothing
 
@@ -88,7 +88,7 @@ def _demands(seen: Observation, expected: Expectation) -> Iterator[Demand]:
     def failing(share: float, is_ingestion: bool = False) -> list[Service]:
         return [one for one in seen.services if one.is_ingestion == is_ingestion and _lasting_share(one) >= share]
 
-    if (services := failing(MUST_PAGE)) and not expected.is_overload:
+    if (services := failing(MUST_PAGE)) and not expected.only_warns:
         yield Demand(_onset(services) + PAGE_SECONDS, is_page=True, names_culprit=expected.page_names_culprit)
     elif services := failing(MUST_WARN):
         rightly_paged = _may_page(seen) and any(sample.pages for sample in seen.during)  # a page may be about a whole service
@@ -145,7 +145,7 @@ def firings(samples: list[Sample]) -> list[tuple[float, Alert]]:
 
 
 def _false_alerts(seen: Observation, expected: Expectation) -> Iterator[str]:
-    may_page = _may_page(seen) and not expected.is_overload
+    may_page = _may_page(seen) and not expected.only_warns
     # A repair may restart servers, and alerts about that are right. A harmless fault needs no repair.
     for at, alert in firings(seen.samples if expected.is_harmless else seen.during):
         if expected.is_harmless or (alert.is_page and not may_page):

@@ -8,7 +8,9 @@ from .. import ask, znodes
 from ..data import ROWS, index_task
 from ..harm import COUNT
 
-ARRIVALS, STREAM = "arrivals", "clicks"  # the data sources of the user's tasks, and of Kafka
+ARRIVALS = ("arrivals", "departures")  # the data sources of the user's tasks
+STREAM = "clicks"  # the data source of Kafka
+HOURS = 3  # each of ARRIVALS has so many segments
 QUERY_SECONDS = 3
 # A write that hangs keeps a thread of the leader, also after the client has left. Quick retries would use up all threads.
 WRITE_SECONDS = 30
@@ -92,20 +94,21 @@ class NewRow:
     def __init__(self, masters: Failover, entries: Failover) -> None:
         self.masters, self.entries = masters, entries
         self.number = next(self._numbers)
-        self.hour = f"2024-01-01T{self.number % 12:02}:00:00Z"
+        self.source = ARRIVALS[self.number % len(ARRIVALS)]
+        self.hour = f"2024-01-01T{self.number // len(ARRIVALS) % HOURS:02}:00:00Z"
         self.task: str | None = None
         self.state = ""
 
     def follow(self) -> None:
         """Submits the task, asks for its state, and looks for the row. The next call goes on with the step that has failed."""
         if not self.task:
-            task = index_task(ARRIVALS, {"inputSource": {"type": "inline", "data": f"{self.hour},{self.number}"}})
+            task = index_task(self.source, {"inputSource": {"type": "inline", "data": f"{self.hour},{self.number}"}})
             self.task = post_to_leader(self.masters, "/druid/indexer/v1/task", task).json["task"]
         if self.state not in ("SUCCESS", "FAILED"):
             path = f"/druid/indexer/v1/task/{self.task}/status"
             self.state = self.masters.use(lambda master: _checked(ask.get(master.url + path, WRITE_SECONDS))).json["status"]["status"]
         if self.state != "SUCCESS":
             raise ConnectionError(f"the task is {self.state}")
-        found = self.entries.use(lambda entry: query(entry.url, "longMax", "id", dataSource=ARRIVALS, intervals=[f"{self.hour}/PT1H"]))
+        found = self.entries.use(lambda entry: query(entry.url, "longMax", "id", dataSource=self.source, intervals=[f"{self.hour}/PT1H"]))
         if found != self.number:
             raise ConnectionError("the task has succeeded, but no query finds its row")

@@ -1,18 +1,24 @@
 """The cluster that the user works with: real Druid with its default timeouts, behind the lab's firewall."""
+import json
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Self
 
 from .. import wait, znodes
+from ..clock import Clock
 from ..cluster import ROLES, DruidCluster
-from ..disk import StallingDisk
+from ..data import ROWS
+from ..disk import SmallDisk, StallingDisk
+from ..druid import Broker
 from ..firewall import Firewall
 from ..harm import SOURCE
 from ..rolling_restart import load_rows
-from .requests import STREAM
+from .requests import ARRIVALS, HOURS, STREAM
 
 QUERY_LIMIT = 4
+OLD_SOURCES = ("orders", "visits", "returns")  # for `Setup.old_data`
+OLD_DAYS = (1, 2)  # of January 2024
 
 
 @dataclass(frozen=True, order=True)
@@ -23,6 +29,10 @@ class Setup:
     stalling_disks: bool = False
     query_limit: bool = False
     split_leaders: bool = False
+    small_disks: bool = False  # for the segment caches, and for the folders of tasks
+    own_clocks: bool = False  # of the masters
+    old_data: bool = False
+    second_service: bool = False  # two more Brokers, which watch only `SOURCE`
 
 
 def _fullest_historical(cluster: Any) -> list[Any]:
@@ -59,6 +69,8 @@ class Site:
     def __init__(self, setup: Setup) -> None:
         self.setup = setup
         self.cluster: Any = DruidCluster(data=True, session_timeout_ms=30_000, topics=[STREAM] if setup.stream else [])
+        if setup.second_service:
+            self._add_second_service()
         for druid in self.cluster.druids:
             druid.properties["druid.server.http.numThreads"] = None  # with few threads, each hanging request would soon stop the node
             druid.properties["druid.javascript.enabled"] = "true"  # for queries that sleep
@@ -70,11 +82,23 @@ class Site:
             for server in self.servers("primary", "zookeeper"):
                 server.site = StallingDisk(server.folder)
                 server.settings |= {"forceSync": "yes"} if server in self.cluster.zookeepers else {"fsync": "on"}
+        if setup.small_disks:
+            for druid in self.servers("historicals", "worker"):
+                druid.disk = SmallDisk(druid.folder / ("tasks" if druid in self.cluster.indexers else "segments"))
+        self.clocks = {master: Clock(master) for master in self.cluster.masters} if setup.own_clocks else {}
         self.firewall = Firewall(self.cluster.lab.servers)
+
+    def _add_second_service(self) -> None:
+        """Neither the load balancer nor the Router sends queries to these Brokers."""
+        own = {"druid.service": "druid/reports", "druid.broker.segment.watchedDataSources": json.dumps([SOURCE]), "druid.host": "127.0.0.1"}
+        shared = {key: value for key, value in self.cluster.brokers[-1].properties.items() if key != "druid.plaintextPort"}
+        added = [Broker(self.cluster.lab, f"reports{number}", shared, own) for number in (1, 2)]
+        self.cluster.brokers = added + self.cluster.brokers  # the lab counts rows at the last Broker
 
     def __enter__(self) -> Self:
         try:
             load_rows(self.cluster.start().await_ready())
+            self._load_further_sources()
             if self.cluster.ingestion:
                 self.cluster.ingestion.read(STREAM)
                 self.cluster.ingestion.await_rows(STREAM)
@@ -82,6 +106,19 @@ class Site:
             self.cluster.down()
             raise
         return self
+
+    def _load_further_sources(self) -> None:
+        """Each task of the user replaces a row from the start, as it does in a cluster that has run for a while."""
+        data = self.cluster.data
+        rows = "\n".join(f"2024-01-01T{hour:02}:00:00Z,0" for hour in range(HOURS))
+        for name in ARRIVALS:
+            data.start_task(name, {"inputSource": {"type": "inline", "data": rows}})
+        wanted = dict.fromkeys(ARRIVALS, HOURS)
+        for name in OLD_SOURCES if self.setup.old_data else ():
+            wanted[name] = ROWS * len(OLD_DAYS)
+            for day in OLD_DAYS:
+                data.ingest(name, day)
+        wait.for_server(lambda: all(data.rows(name, "2024/P1Y") == count for name, count in wanted.items()), "all rows are there", poll=1)
 
     def __exit__(self, *_: object) -> None:
         self.cluster.down()

@@ -29,12 +29,8 @@ def _outcome(case: Case, seen: Observation) -> tuple[bool, str]:
     verdict = judge(seen, case.expected)
     if not verdict.is_clear:
         return False, "OPEN: the fault ended too early for a verdict"
-    if verdict.wrong or (verdict.missed and not case.missed_because):
+    if verdict.missed or verdict.wrong:
         return False, "FAILED: " + "; ".join(verdict.missed + verdict.wrong)
-    if verdict.missed:
-        return True, f"missed, as known: {case.missed_because}"
-    if case.missed_because:
-        return False, "FAILED: the agent is right, but cases.py marks the fault as missed"
     return True, "right"
 
 

@@ -29,7 +29,7 @@ def play(site: Site, case: Case, folder: Path, longest_hold: float = LONGEST_HOL
     with _keeping_logs(site, folder), _agent(site, case, folder) as agent, user.working():
         _await_calm(user, agent)
         victims = [site.servers(group) for group in case.groups]
-        seen = Observation([f"127.0.0.1:{server.port}" for group in victims for server in group])
+        seen = Observation([case.culprit] if case.culprit else [f"127.0.0.1:{server.port}" for group in victims for server in group])
         print(f"{time.strftime('%FT%TZ', time.gmtime())} {case.name} begins", flush=True)
         began = time.monotonic()
 
