@@ -14,7 +14,6 @@ from lab.users.cases import ANY, CASES, HARMLESS, HURTS, NAMED, WARNS
 from lab.users.judge import Expectation, judge
 from lab.users.observation import Alert, Observation, Request, Sample, Service
 from lab.users.site import GROUPS
-from lab.users.table import row_of
 from lab.users.user import Activity
 
 PAGE, WARNING = Alert("P", True), Alert("W", False, "broker", "b:80")

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from threading import Event
 from typing import Any
 
-from .. import ask, wait
+from .. import wait
 from ..data import API, ROWS
 from ..harm import SOURCE
 from ..turns import in_background, ticks
@@ -90,18 +90,20 @@ def disks_full(_: Site, servers: Servers) -> Iterator[None]:
 
 @contextmanager
 def routine_work(site: Site) -> Iterator[None]:
-    """Retention drops a day, compaction and reindexing leave a fraction of the bytes, a backfill runs, and five tasks are bad."""
+    """Retention drops a day, compaction runs, reindexing leaves a tenth of the bytes, a backfill runs, and five tasks are bad."""
     data = site.cluster.data
     dropped, compacted, reindexed = OLD_SOURCES
     days = f"2024-01-01/P{len(OLD_DAYS)}D"
 
-    def size(name: str) -> int:
-        return int(ask.get(f"{site.cluster.leader().url}{API}datasources/{name}", timeout=30).json["segments"]["size"])
+    def loaded(name: str) -> Any:
+        return data.get(f"datasources/{name}")["segments"]
 
     data.configure(millisToWaitBeforeDeleting=0)  # or a new leader keeps the replaced segments for 15 minutes
-    before = {name: size(name) for name in OLD_SOURCES}
+    bytes_before = loaded(reindexed)["size"]
+    bad_file = site.cluster.root / "rows.csv.gz"
+    bad_file.write_text("not compressed")
     for name in (*ARRIVALS, *OLD_SOURCES):
-        data.start_task(name, {"inputSource": {"type": "local", "files": ["/no/such/file.csv"]}})
+        data.start_task(name, {"inputSource": {"type": "local", "files": [str(bad_file)]}})
     _load_only(data, dropped, "2024-01-02/P1Y")
     data.post("/druid/indexer/v1/task", {"type": "compact", "dataSource": compacted, "interval": days,
                                          "granularitySpec": {"segmentGranularity": "day"}}, "overlord")
@@ -113,7 +115,7 @@ def routine_work(site: Site) -> Iterator[None]:
     yield
     if data.rows(dropped, days) != ROWS or data.rows("backfill", "2024/P1Y") != ROWS * len(BACKFILLED_DAYS):
         raise NoEffect("the retention rule or the backfill has not changed the rows")
-    if any(size(name) > before[name] / 3 for name in (compacted, reindexed)):
-        raise NoEffect("compaction or reindexing has left most of the bytes")
+    if loaded(compacted)["count"] != len(OLD_DAYS) or loaded(reindexed)["size"] > bytes_before / 10:
+        raise NoEffect("compaction has left the segments, or reindexing the bytes")
     if not all(data.ended_tasks(name, "FAILED") for name in OLD_SOURCES):
         raise NoEffect("a bad task has not failed")
