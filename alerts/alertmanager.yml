@@ -143,6 +143,14 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaQuorumLost"
+      - tier = "zookeeper"
+      - severity = "critical"
+    target_matchers:
       - alertname =~ "DruidHa(MemberDown|MemberNotServing|LearnersOutOfSync|SessionUnusable|NewConnectionsFail|LogStalled)"
       - tier = "zookeeper"
     equal: [druid_cluster]
@@ -191,7 +199,7 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(DataQueriesFail|NotAnnounced|ViewDiverges)"
+      - alertname =~ "DruidHa(DataQueriesFail|NamedQueryFails|NotAnnounced|ViewDiverges)"
       - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
@@ -242,6 +250,14 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoPrimary"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
       - alertname =~ "DruidHa(NodeDown|ReplicationBroken|NoFailoverCandidate|EndpointNotPrimary|LeaderWithoutDatabase)"
       - tier = "metadata"
     equal: [druid_cluster]
@@ -268,6 +284,14 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoPrimary"
+      - tier = "metadata"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaHostDown"
@@ -439,6 +463,14 @@ inhibit_rules:
       - tier = "master"
       - severity = "critical"
     target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoneServing"
+      - tier = "master"
+      - severity = "critical"
+    target_matchers:
       - alertname =~ "DruidHa(NodeDown|NoneFound)"
       - tier = "master"
     equal: [druid_cluster]
@@ -465,6 +497,14 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoneServing"
+      - tier = "master"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaHostDown"
@@ -601,6 +641,14 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoLeader"
+      - tier = "overlord"
+      - severity = "critical"
+    target_matchers:
       - alertname =~ "DruidHa(RedirectBroken|NoStandby|TasksFail|IngestionStopped)"
       - tier = "overlord"
     equal: [druid_cluster]
@@ -611,6 +659,14 @@ inhibit_rules:
     target_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoLeader"
+      - tier = "overlord"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaNoLeader"
@@ -688,12 +744,54 @@ inhibit_rules:
       - severity != "critical"
     equal: [druid_cluster]
   - source_matchers:
+      - alertname = "DruidHaTasksFail"
+      - tier = "overlord"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "overlord"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+    equal: [druid_cluster]
+  - source_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
       - severity = "critical"
     target_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "overlord"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaSegmentsUnavailable"
+      - tier = "historical"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaSegmentsUnavailable"
@@ -716,8 +814,24 @@ inhibit_rules:
       - tier = "historical"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(DataQueriesFail|DataSourceDown)"
+      - alertname =~ "DruidHa(DataQueriesFail|DataSourceDown|NamedQueryFails)"
       - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaSegmentsUnavailable"
+      - tier = "historical"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryRefused"
+      - tier = "agent"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataVanished"
+      - tier = "historical"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaDataVanished"
@@ -732,8 +846,16 @@ inhibit_rules:
       - tier = "historical"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaDataSourceDown"
+      - alertname =~ "DruidHa(DataSourceDown|NamedQueryFails)"
       - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataVanished"
+      - tier = "historical"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryRefused"
+      - tier = "agent"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaLoadQueueStuck"
@@ -781,12 +903,45 @@ inhibit_rules:
       - severity != "critical"
     equal: [druid_cluster]
   - source_matchers:
+      - alertname = "DruidHaSegmentsUnreadable"
+      - tier = "historical"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
       - alertname = "DruidHaNoneServing"
       - tier = "broker"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(DataSourceDown|NoRedundancy|NodeDown|NotReady|QueryFails|NotAnnounced)"
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoneServing"
       - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname =~ "DruidHa(DataSourceDown|NamedQueryFails|NoRedundancy|NodeDown|NotReady|QueryFails|NotAnnounced)"
+      - tier = "broker"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNoneServing"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryRefused"
+      - tier = "agent"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataQueriesFail"
+      - tier = "broker"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaDataQueriesFail"
@@ -801,7 +956,7 @@ inhibit_rules:
       - tier = "broker"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(DataSourceDown|DataServersUnreachable|DataSourceFails)"
+      - alertname =~ "DruidHa(DataSourceDown|NamedQueryFails|DataServersUnreachable|DataSourceFails)"
       - tier = "broker"
     equal: [druid_cluster]
   - source_matchers:
@@ -870,6 +1025,15 @@ inhibit_rules:
       - tier = "broker"
       - severity != "critical"
     equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaDataServersUnreachable"
+      - tier = "broker"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNamedQueryFails"
+      - tier = "cluster"
+      - severity != "critical"
+    equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaDataServersUnreachable"
       - tier = "broker"

@@ -117,6 +117,39 @@ groups:
           summary: 'The clocks of Druid''s processes differ.'
           description: '{{ $labels.druid_cluster }} has clocks that differ.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/ClocksDiffer{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNamedQueryFails
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NamedQueryFails",state="violated",tier="cluster"}
+              or last_over_time(druid_ha_invariant{invariant="NamedQueryFails",state="violated",tier="cluster"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NamedQueryFails",tier="cluster"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NamedQueryFails",state="unknown",tier="cluster"}
+                or last_over_time(druid_ha_invariant{invariant="NamedQueryFails",state="unknown",tier="cluster"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNamedQueryFails",alertstate="firing",tier="cluster"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NamedQueryFails",tier="cluster"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NamedQueryFails",tier="cluster"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m
+        labels:
+          severity: warning
+          tier: cluster
+        annotations:
+          summary: 'A named query fails, or has a wrong answer.'
+          description: '{{ $labels.druid_cluster }} has a named query that fails: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NamedQueryFails{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-zookeeper
     rules:
       - alert: DruidHaQuorumLost
@@ -3360,6 +3393,39 @@ groups:
           summary: 'A data source can''t be queried through any Broker.'
           description: '{{ $labels.druid_cluster }} has a data source that can''t be queried.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNamedQueryFails
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NamedQueryFails",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="NamedQueryFails",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NamedQueryFails",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NamedQueryFails",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="NamedQueryFails",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNamedQueryFails",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NamedQueryFails",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NamedQueryFails",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m
+        labels:
+          severity: critical
+          tier: broker
+        annotations:
+          summary: 'A named query fails, or has a wrong answer.'
+          description: '{{ $labels.druid_cluster }} has a named query that fails: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/NamedQueryFails{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaHostDown
         expr: |-
           (
@@ -4125,6 +4191,39 @@ groups:
           summary: 'Some checks of a node can''t run.'
           description: '{{ $labels.druid_cluster }} has a node on which some checks can''t run: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/TargetUnknown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNamedQueryRefused
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NamedQueryRefused",state="violated",tier="agent"}
+              or last_over_time(druid_ha_invariant{invariant="NamedQueryRefused",state="violated",tier="agent"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NamedQueryRefused",tier="agent"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NamedQueryRefused",state="unknown",tier="agent"}
+                or last_over_time(druid_ha_invariant{invariant="NamedQueryRefused",state="unknown",tier="agent"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNamedQueryRefused",alertstate="firing",tier="agent"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NamedQueryRefused",tier="agent"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NamedQueryRefused",tier="agent"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m30s
+        labels:
+          severity: warning
+          tier: agent
+        annotations:
+          summary: 'A named query checks nothing, because Druid refuses it.'
+          description: '{{ $labels.druid_cluster }} has a named query that Druid refuses: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/agent/NamedQueryRefused{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaVerdictUnknown
         expr: |-
           (

@@ -12,7 +12,7 @@
 #include "cli/default_config.hpp"
 #include "cli/files/login_memory_file.hpp"
 #include "cli/files/remembered_alerts.hpp"
-#include "cli/files/remembered_sizes.hpp"
+#include "cli/files/remembered_past.hpp"
 #include "cli/version.hpp"
 #include "config/secret.hpp"
 #include "exporters/prometheus/probe/probe_runner.hpp"
@@ -181,7 +181,7 @@ RunningAgent::RunningAgent(const Options& options, Startup startup, const os::Lo
     set_receivers(*settings_);
     agent_.restore(remembered_alerts(*archive_, loop_.now().wall));
     agent_.restore_windows(archive_->remembered());
-    agent_.restore_sizes(remembered_sizes(archive_->remembered()));
+    agent_.restore_past(remembered_past(archive_->remembered()));
     webhooks_.restore(archive_->remembered());
 }
 
@@ -208,8 +208,8 @@ watch::Listeners RunningAgent::listeners() {
         .remember_windows =
             [this](auto windows) { archive_->remember(std::move(windows), "/windows"); }};
     if (settings_->config.storage)
-        all.remember_sizes = [this](const auto& sizes) {
-            archive_->remember(documents_of(sizes), "/sizes");
+        all.remember_past = [this](const auto& past) {
+            archive_->remember(documents_of(past), "/past");
         };
     if (recording_) {
         all.record = std::bind_front(&recording::RecordingThread::add, recording_.get());

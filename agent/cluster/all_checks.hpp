@@ -25,6 +25,7 @@ void for_each_table(View& view, Visit visit) {
     for_each_kind(*view.druid, [&]<class Nodes>(Nodes& nodes) {
         visit(nodes, checks_of<typename Nodes::value_type>);
     });
+    visit(view.druid->named_queries, checks_of<NamedQuery>);
 }
 
 /// A view that has each table, and no node.

@@ -24,6 +24,8 @@ enum class Cost : std::uint8_t {
     query_of_data,
     /// The same. But the next query needs other data servers, and shows which of them hangs.
     query_of_samples,
+    /// The same. But the operator has written it, so it may be slow, and must delay no other check.
+    named_query,
     /// The leader reads the metadata store for it, and waits as long as the store hangs.
     reads_store,
     /// The same. But it may soon follow a read that hangs, and shows whether other connections of
@@ -53,6 +55,7 @@ struct CheckRequest {
     /// False for the requests that Druid answers to everybody. They show whether the node runs.
     bool needs_login = true;
     bool is_plain = false;  ///< `native_query` gets only an id, and not the agent's limits
+    const config::NamedQuery* named_query = nullptr;  ///< then `sql` is its text, with any letters
 };
 
 /// A request that Druid answers from memory, and to everybody.

@@ -91,6 +91,12 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
     view.names_in_file = druid.data_sources;
     view.resolve_names();
     view.has_sample_queries = druid.sample_queries;
+    const auto old_queries = std::exchange(view.named_queries, {});
+    for (const auto& settings : druid.queries) {
+        const auto old = std::ranges::find(old_queries, settings.name, &NamedQuery::node);
+        view.named_queries.push_back(old == old_queries.end() ? NamedQuery(settings) : *old);
+        view.named_queries.back().configure(settings);
+    }
     auto list = configured_nodes(druid);
     auto before = node_list(view);
     std::set<std::string> old_masters;

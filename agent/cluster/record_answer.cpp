@@ -83,6 +83,13 @@ struct AnswerRecorder {
         return node.clock.record(seen);
     }
 
+    bool record(NamedQuery& query, const Check<NamedQuery, QueryRound>&,
+                const Observation<QueryRound>& seen) const {
+        effects.suspect.reset();
+        query.record(seen);
+        return true;
+    }
+
     bool record(Broker& broker, const Check<Broker, SampleCoverage>&,
                 const Observation<SampleCoverage>& seen) const {
         effects.suspect.reset();

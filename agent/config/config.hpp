@@ -10,6 +10,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/time.hpp"
+#include "config/named_query.hpp"
 
 namespace druidwatch::config {
 
@@ -264,6 +265,7 @@ struct Druid {
     std::vector<std::string> data_sources{};  ///< the agent queries each of them
     bool sample_queries = true;
     bool has_no_load_balancer = false;  ///< the file says so, with an empty list
+    std::vector<NamedQuery> queries{};
 
     /// Whether discovery also finds the kinds of processes that are not listed here.
     bool finds_all_kinds() const {

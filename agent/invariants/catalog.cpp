@@ -26,6 +26,7 @@
 #include "invariants/queries/balancer.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/queries/data_sources.hpp"
+#include "invariants/queries/named_queries.hpp"
 #include "invariants/queries/router.hpp"
 #include "invariants/queries/samples.hpp"
 #include "invariants/target_unknown.hpp"
@@ -66,6 +67,8 @@ constexpr InvariantId host_of_router{Tier::router, "HostDown"};
 constexpr InvariantId host_of_historical{Tier::historical, "HostDown"};
 constexpr InvariantId segments_lost{Tier::historical, "SegmentsUnavailable"};
 constexpr InvariantId data_vanished{Tier::historical, "DataVanished"};
+constexpr InvariantId segments_unreadable{Tier::historical, "SegmentsUnreadable"};
+constexpr InvariantId other_query_fails{Tier::cluster, "NamedQueryFails"};
 constexpr InvariantId not_loaded{Tier::coordinator, "SegmentsUnavailable"};
 constexpr InvariantId stuck_queue{Tier::historical, "LoadQueueStuck"};
 constexpr InvariantId under_replicated{Tier::historical, "SegmentsUnderReplicated"};
@@ -133,6 +136,9 @@ bool has_balancers(const ClusterView& view) { return view.druid && !view.druid->
 bool has_routers(const ClusterView& view) { return view.druid && !view.druid->routers.empty(); }
 bool names_data_sources(const ClusterView& view) {
     return view.druid && !view.druid->data_sources.empty();
+}
+bool has_named_queries(const ClusterView& view) {
+    return view.druid && !view.druid->named_queries.empty();
 }
 
 bool needs_brokers(const ClusterView& view) {
@@ -223,6 +229,29 @@ Invariant not_announced_row(std::string_view node) {
             .rule = rule<not_announced, Which>};
 }
 
+/// The row for critical queries is of the Brokers, so that it breaks the part `queries`.
+Invariant named_query_fails_row(InvariantId id) {
+    const bool is_critical = id == critical_query_fails;
+    std::vector causes{quorum_lost,   no_primary,        no_master,
+                       no_overlord,   no_broker,         segments_lost,
+                       data_vanished, data_queries_fail, named_stream_stopped};
+    if (!is_critical)
+        causes.insert(causes.end(),
+                      {other_stream_stopped, tasks_fail, cut_from_data, segments_unreadable});
+    return {.id = id,
+            .severity = is_critical ? critical : warning,
+            .hold = cluster::default_session_timeout + 5s + data_sources::after_failover,
+            .of_a_node = true,
+            .because_of = std::move(causes),
+            .shared_runbook = "broker/NamedQueryFails",
+            .summary = "A named query fails, or has a wrong answer.",
+            .phrase = "has a named query that fails",
+            .impact = is_critical ? "A query that matters fails, or has a wrong answer." : "",
+            .applies_to = has_named_queries,
+            .rule = is_critical ? rule<named_queries::critical_fail>
+                                : rule<named_queries::others_fail>};
+}
+
 std::vector<Invariant> of_cluster() {
     return {
         {.id = out_of_reach,
@@ -248,6 +277,7 @@ std::vector<Invariant> of_cluster() {
          .phrase = "has clocks that differ",
          .applies_to = has_druid_section,
          .rule = rule<clocks_differ>},
+        named_query_fails_row(other_query_fails),
     };
 }
 
@@ -1003,7 +1033,7 @@ std::vector<Invariant> of_historical() {
          .phrase = "has a Historical down",
          .rule = rule<processes_down, Tier::historical>},
         not_announced_row<Tier::historical>("Historical"),
-        {.id = {Tier::historical, "SegmentsUnreadable"},
+        {.id = segments_unreadable,
          .severity = warning,
          .hold = cluster::default_session_timeout + samples::warning_after_session,
          .of_a_node = true,
@@ -1068,11 +1098,13 @@ std::vector<Invariant> of_broker() {
          .shortest_hold = data_sources::lost_tables_hold,
          .longest_hold = data_sources::timeout_hold,
          .because_of = {no_broker, segments_lost, data_vanished, data_queries_fail},
+         .hides = {.rows = {critical_query_fails, other_query_fails}},
          .summary = "A data source can't be queried through any Broker.",
          .phrase = "has a data source that can't be queried",
          .impact = "Queries of a data source fail.",
          .applies_to = needs_brokers,
          .rule = rule<data_sources::down>},
+        named_query_fails_row(critical_query_fails),
         host_down_row<host_of_broker>(),
         fails_often_row<Tier::broker>("Broker", {{Tier::broker, "NodeDown"},
                                                  {Tier::broker, "NotReady"},
@@ -1256,6 +1288,16 @@ std::vector<Invariant> of_the_agents_view() {
          .summary = "Some checks of a node can't run.",
          .phrase = "has a node on which some checks can't run",
          .rule = rule<target_unknown>},
+        // A Broker looks for new tables once a minute.
+        {.id = {Tier::agent, "NamedQueryRefused"},
+         .severity = warning,
+         .hold = 90s,
+         .of_a_node = true,
+         .because_of = {no_broker, segments_lost, data_vanished},
+         .summary = "A named query checks nothing, because Druid refuses it.",
+         .phrase = "has a named query that Druid refuses",
+         .applies_to = has_named_queries,
+         .rule = rule<named_queries::refused>},
         {.id = {Tier::agent, "VerdictUnknown"},
          .severity = warning,
          .hold = 0s,

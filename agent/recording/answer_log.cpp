@@ -67,6 +67,9 @@ void AnswerLog::add_to_run(Series& series, json::object said, Monotonic asked, M
 void AnswerLog::begin_file(const cluster::ClusterView& view, Monotonic now) {
     std::set<std::string> nodes;
     for_each_history(view, [&](const auto& asked, const auto&) { nodes.insert(asked.node); });
+    if (view.druid) {
+        for (const auto& query : view.druid->named_queries) nodes.insert(query.node);
+    }
     auto before = std::exchange(*this, {});
     for (auto& [key, series] : before.series_) {
         // The view of a snapshot may be older than a new node.

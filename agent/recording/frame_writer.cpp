@@ -18,6 +18,14 @@ std::string remembered(const alerting::Alert& alert, WallTime now) {
     return alerting::to_json({.alert = alert, .violated_for = violated_for});
 }
 
+/// Whether the newest input of this kind is repeated in each new file.
+bool lasts(const watch::Input& input) {
+    return !std::holds_alternative<watch::PeerUpdate>(input) &&
+           !std::holds_alternative<watch::Pause>(input) &&
+           !std::holds_alternative<cluster::SizeHistory>(input) &&
+           !std::holds_alternative<cluster::AnsweredQueries>(input);
+}
+
 }  // namespace
 
 std::string FrameWriter::begin_file(const watch::Snapshot& snapshot) {
@@ -31,9 +39,13 @@ std::string FrameWriter::begin_file(const watch::Snapshot& snapshot) {
         // A node must be known before its oldest answer.
         for (const auto& [name, event] : cluster.lasting)
             cluster.others.emplace_back(event).at = snapshot.started;
-        // The sizes are compared with a time before this file.
-        if (const auto& druid = known.view.druid; druid && !druid->data->sizes->is_empty())
+        // These follow from answers before this file.
+        const auto& druid = known.view.druid;
+        if (druid && !druid->data->sizes->is_empty())
             cluster.others.push_back({known.view.name, snapshot.taken, *druid->data->sizes});
+        if (druid && !druid->named_queries.empty())
+            cluster.others.push_back(
+                {known.view.name, snapshot.taken, answered_among(druid->named_queries)});
     }
     json::array alerts;
     for (const alerting::Alert& alert : snapshot.alerts()) {
@@ -58,10 +70,7 @@ void FrameWriter::add(watch::InputEvents events) {
             cluster.answers.add(*answer);
             continue;
         }
-        if (!std::holds_alternative<watch::PeerUpdate>(input) &&
-            !std::holds_alternative<watch::Pause>(input) &&
-            !std::holds_alternative<cluster::SizeHistory>(input))
-            cluster.lasting.insert_or_assign(input_names[input.index()], event);
+        if (lasts(input)) cluster.lasting.insert_or_assign(input_names[input.index()], event);
         cluster.others.push_back(std::move(event));
     }
 }

@@ -314,7 +314,7 @@ void Agent::work_every_second() {
     distribute_alerts();
     publish(news);
     update_webhooks();
-    remember_sizes();
+    remember_past();
     if (listeners_.heartbeat && is_working()) listeners_.heartbeat->report_working();
     next_second_.plan(loop_.in(ClusterMonitor::renewal), net::Job::urgent);
 }

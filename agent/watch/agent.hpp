@@ -20,7 +20,7 @@
 #include "watch/peers/peers.hpp"
 #include "watch/reload/reload_plan.hpp"
 #include "watch/reload/settings.hpp"
-#include "watch/remembered_sizes.hpp"
+#include "watch/remembered_past.hpp"
 
 namespace druidwatch::watch {
 
@@ -48,8 +48,8 @@ struct Listeners {
     std::function<bool()> is_recording_written = nullptr;
     /// Gets the maintenance windows that the agent needs after a restart. Must not block.
     std::function<void(history::Documents)> remember_windows = nullptr;
-    /// The same for the sizes of the data sources.
-    std::function<void(const std::vector<RememberedSizes>&)> remember_sizes = nullptr;
+    /// The same for the past of the clusters.
+    std::function<void(const std::vector<RememberedPast>&)> remember_past = nullptr;
 };
 
 /// Runs the whole watch: starts the probes of every cluster, evaluates a cluster when an answer
@@ -74,8 +74,8 @@ class Agent {
     /// Takes over the maintenance windows among these documents. Call it before `start`.
     void restore_windows(const history::Documents& remembered);
 
-    /// Takes over the sizes of the data sources. Call it before `start`.
-    void restore_sizes(const std::vector<RememberedSizes>& remembered);
+    /// Takes over the past of the clusters. Call it before `start`.
+    void restore_past(const std::vector<RememberedPast>& remembered);
 
     void start();
 
@@ -116,7 +116,7 @@ class Agent {
     void distribute_alerts();
     void update_webhooks();
     void remember(const std::string& cluster, const alerting::Lifecycle& lifecycle);
-    void remember_sizes();
+    void remember_past();
     void pass_windows_to_clusters();
     void take_changed_windows();
     alerting::Windows other_windows() const;
@@ -147,8 +147,8 @@ class Agent {
     alerting::SentByPeers alerts_of_peers_;
     alerting::PeerAlerts sent_by_peers_;
     std::map<std::string, std::vector<alerting::RememberedAlert>> remembered_;  ///< by cluster
-    std::vector<RememberedSizes> remembered_sizes_;
-    Monotonic next_remembered_sizes_{};
+    std::vector<RememberedPast> remembered_past_;
+    Monotonic next_remembered_past_{};
     std::optional<alerting::LocalFailure> local_failure_;
     Overload overload_;
     EventDetector event_detector_;

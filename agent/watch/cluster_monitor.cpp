@@ -89,7 +89,7 @@ void ClusterMonitor::use_settings(const config::Cluster& cluster, SettingsPtr ne
     if (are_all_old || origin_of_pods(was) != origin_of_pods(cluster)) kubernetes_.reset();
     if (are_all_old ||
         origin_of_druid(was, before->secrets) != origin_of_druid(cluster, settings.secrets)) {
-        stop_probes([](const TierProbe& one) { return !one.origin; });
+        stop_probes(&TierProbe::asks_druid);
         const auto old = std::exchange(
             setup_.druid, druid_dependencies(cluster, known_, settings, shared_.gates));
         const auto& druid = setup_.druid;
@@ -428,11 +428,13 @@ void ClusterMonitor::stop_probes_not_in(cluster::NodeList& nodes) {
     });
 }
 
-/// Makes the probes of ZooKeeper and the metadata store fit the view, and starts none.
+/// Makes the probes of ZooKeeper, the metadata store and the named queries fit the view, and starts
+/// none.
 void ClusterMonitor::renew_server_probes() {
     TierProbes needed;
     add_zookeeper_probes(setup_, needed);
     add_metadata_probes(setup_, needed);
+    add_named_query_probes(setup_, needed);
     const auto is_among = [](const TierProbes& all, const TierProbe& one) {
         return std::ranges::any_of(all, [&](const TierProbe& other) {
             return other.origin && *other.origin == *one.origin;

@@ -99,7 +99,16 @@ cluster::Effects ClusterState::take(const cluster::SizeHistory& sizes, Instant) 
     return {.changed = true};
 }
 
-/// Whether `node` is a host:port that the view does not have. Other alerts name a supervisor.
+cluster::Effects ClusterState::take(const cluster::AnsweredQueries& answered, Instant) {
+    if (!view_.druid) return {};
+    for (auto& query : view_.druid->named_queries) {
+        for (const auto& one : answered.all) query.restore(one);
+    }
+    return {.changed = true};
+}
+
+/// Whether `node` is a host:port that the view does not have. Other alerts name a supervisor or a
+/// query.
 bool ClusterState::is_removed(const std::string& node) const {
     bool is_watched = false;
     for_each_node(view_, [&](const auto& one) { is_watched |= one.node == node; });

@@ -84,6 +84,7 @@ class ClusterState {
     cluster::Effects take(const Certificates& certificates, Instant at);
     cluster::Effects take(const OtherWindows& others, Instant at);
     cluster::Effects take(const cluster::SizeHistory& sizes, Instant at);
+    cluster::Effects take(const cluster::AnsweredQueries& answered, Instant at);
     bool is_removed(const std::string& node) const;
     void count_failovers();
 

@@ -6,6 +6,7 @@
 #include "probes/druid/broker_probe.hpp"
 #include "probes/druid/historical_probe.hpp"
 #include "probes/druid/master_probe.hpp"
+#include "probes/druid/named_query_probe.hpp"
 #include "probes/druid/router_probe.hpp"
 #include "watch/druid_caller.hpp"
 #include "watch/probe_setup.hpp"
@@ -115,6 +116,15 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
         .samples = cluster.druid->sample_queries && !is_probe
                        ? std::make_shared<probes::druid::SamplePlan>()
                        : nullptr});
+}
+
+void add_named_query_probes(const ProbeSetup& setup, TierProbes& probes) {
+    if (!setup.cluster->druid) return;
+    for (const auto& query : setup.cluster->druid->queries)
+        probes.push_back({.tier = Tier::broker,
+                          .probe = probes::make_probe<probes::druid::NamedQueryProbe>(
+                              setup.context, setup.druid, query),
+                          .origin = std::make_shared<ProbeOrigin>(ProbeOrigin{.section = query})});
 }
 
 void add_druid_probes(const ProbeSetup& setup, TierProbes& probes) {

@@ -96,7 +96,7 @@ struct PartRule {
     std::vector<invariants::InvariantId> proofs;  ///< each must have a verdict, and hold
     bool is_of_druid;
     bool (*is_watched)(const cluster::ClusterView&);
-    std::vector<invariants::InvariantId> further_proofs{};  ///< each must hold if it has a verdict
+    std::vector<invariants::InvariantId> further_proofs{};  ///< each of their verdicts must hold
 
     bool has(Tier tier) const { return std::ranges::count(tiers, tier) > 0; }
 };
@@ -148,7 +148,7 @@ const std::array<PartRule, 6> part_rules{{
      watches_queries,
      // Brokers that serve are of no use without a Router before them, or data behind them.
      {invariants::rows::no_router, invariants::rows::data_source_down,
-      invariants::rows::data_queries_fail}},
+      invariants::rows::data_queries_fail, invariants::rows::critical_query_fails}},
     {"data",
      "the segments",
      {Tier::historical},
@@ -225,9 +225,11 @@ PartState state_of(const PartRule& part, const HealthInput& input) {
         const auto* verdict = input.verdict_of(id);
         is_proved = is_proved && verdict && verdict->state == State::holds;
     }
-    for (const auto id : part.further_proofs) {
-        const auto* verdict = input.verdict_of(id);
-        is_proved = is_proved && (!verdict || verdict->state == State::holds);
+    for (const auto& [row, verdicts] : input.evaluated) {
+        if (std::ranges::count(part.further_proofs, row->id) == 0) continue;
+        is_proved = is_proved && std::ranges::all_of(verdicts, [](const invariants::Verdict& one) {
+                        return one.state == State::holds;
+                    });
     }
     if (alert_against(part, input)) is_proved = false;
     if (part.has(Tier::metadata) && is_druid_user_unknown(input)) is_proved = false;

@@ -30,10 +30,12 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
     const config::Cluster& cluster, const std::shared_ptr<const ClusterState>& known,
     const Settings& settings, probes::Gates& gates);
 
-/// All that a probe of ZooKeeper or the metadata store is made from, apart from `global`. While
-/// that is the same, the probe stays with its sessions: a new login may be slow or refused.
+/// All that a probe of ZooKeeper, of the metadata store or of a named query is made from, apart
+/// from `global`. While that is the same, the probe stays with its sessions: a new login may be
+/// slow or refused.
 struct ProbeOrigin {
-    std::variant<config::ZooKeeper, config::MetadataStore> section;  ///< without unused keys
+    /// Without unused keys.
+    std::variant<config::ZooKeeper, config::MetadataStore, config::NamedQuery> section;
     std::vector<cluster::ServerAddress> servers;
     std::vector<std::string> secrets;
     std::string_view purpose{};  ///< tells the probes of one database apart
@@ -50,7 +52,11 @@ struct TierProbe {
     std::string url{};                   ///< for Druid: where it asks
     /// Called when an answer of any node concerns other probes.
     std::function<void(const cluster::Effects&)> react{};
-    std::shared_ptr<const ProbeOrigin> origin{};  ///< nullptr for Druid
+    std::shared_ptr<const ProbeOrigin> origin{};  ///< nullptr for a node of Druid
+
+    bool asks_druid() const {
+        return !origin || std::holds_alternative<config::NamedQuery>(origin->section);
+    }
 };
 
 using TierProbes = std::vector<TierProbe>;
@@ -58,6 +64,7 @@ using TierProbes = std::vector<TierProbe>;
 /// Add all probes that one watched system needs, and start none.
 void add_zookeeper_probes(const ProbeSetup& setup, TierProbes& probes);
 void add_metadata_probes(const ProbeSetup& setup, TierProbes& probes);
+void add_named_query_probes(const ProbeSetup& setup, TierProbes& probes);
 /// Adds a probe for each node of the view that has none in `probes`.
 void add_druid_probes(const ProbeSetup& setup, TierProbes& probes);
 

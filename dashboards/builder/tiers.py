@@ -4,6 +4,7 @@ from .ingestion import ingestion
 from .model import (Color, Column, Dashboard, Lines, Query, Section, Stat, State, Table, Timeline,
                     Unit)
 from .promql import coded, each_tier, of_cluster, over
+from .queries import named_queries
 from .shared import headroom, leading, trend, verdicts
 from .states import (AT_LEAST_ONE, EXACTLY_ONE, FATES, NODE_STATES, STANDBYS, UNKNOWN, YES,
                      above)
@@ -151,4 +152,5 @@ def addresses() -> Table:
 TIERS = Dashboard(
     "druidwatch-tiers", "Druid HA: Druid's processes",
     "Coordinators and Overlords, the data, ingestion, Brokers, the load balancer and Routers.",
-    (state(), nodes(), roles(), data(), ingestion(), front(), Section("Verdicts", (verdicts(f"{DRUID}|master", 34),))))
+    (state(), nodes(), roles(), data(), ingestion(), front(), named_queries(),
+     Section("Verdicts", (verdicts(f"{DRUID}|master", 34),))))

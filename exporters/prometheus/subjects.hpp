@@ -37,6 +37,7 @@ Subject metadata_metrics();
 Subject druid_metrics();
 Subject data_metrics();
 Subject ingestion_metrics();
+Subject named_query_metrics();
 Subject watched_probe_metrics();
 Subject probe_metrics();
 Subject agent_metrics();

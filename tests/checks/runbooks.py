@@ -47,10 +47,12 @@ RESTART_WITHOUT_ASKING = {"metadata/SplitBrain", "master/NoneServing", "role/Lea
 
 # Times in "How it ends" that are no interval of `poll` and not in the catalog, by the constant that has them.
 ENDS = {
+    "agent/NamedQueryRefused": {"after_mistake"},
     "agent/NotificationsFailing": {"longest_retry"},
     "agent/TargetUnknown": {"longest_after_refusal"},
     "balancer/RoutesToDead": {"newest_failure_within"},
     "balancer/Skewed": {"answered_by"},
+    "broker/NamedQueryFails": {"after_failure"},
     "cluster/CertificateExpiring": {"handshakes_apart"},
     "cluster/HostDown": {"nodes_start_within"},
     "historical/DataSourceShrank": {"shrink_lasts"},

@@ -134,6 +134,7 @@ SEEDS = {
     "is_leader": lambda: http_bodies("druid/*isLeader*.txt"),
     "leader_request": lambda: http_bodies("druid/*loadstatus*.txt") | http_bodies("druid/*workers*.txt") | locations(),
     "supervisors": lambda: captures("supervisors/*.json"),
+    "named_query": lambda: {"rows": b'[[true,"a"],[1.5,null]]', "error": b'{"errorMessage":"Lookup [a] not found","host":"h1:8083"}'},
     "duties": lambda: http_bodies("druid/*duties*.txt") | durations(),
     "store_read": lambda: http_bodies("druid/*config-history.txt"),
     "servers_seen": lambda: http_bodies("druid/*servers*.txt"),

@@ -38,14 +38,14 @@ Agent::Agent(World& world, int number, Network::Monitoring monitoring, Memory me
               .archive = memory_.archive,
               .record = std::move(record),
               .remember_windows = [this](auto windows) { memory_.windows = std::move(windows); },
-              .remember_sizes = [this](const auto& sizes) { memory_.sizes = sizes; }}) {
+              .remember_past = [this](const auto& past) { memory_.past = past; }}) {
     std::vector<alerting::RememberedAlert> remembered;
     for (const auto& [cluster, alerts] : memory_.alerts)
         remembered.insert(remembered.end(), alerts.begin(), alerts.end());
     agent_.restore(std::move(remembered));
     for (const auto& [group, documents] : std::map(memory_.of_chat)) webhooks_.restore(documents);
     agent_.restore_windows(memory_.windows);
-    agent_.restore_sizes(std::vector(memory_.sizes));
+    agent_.restore_past(std::vector(memory_.past));
     agent_.start();
 }
 

@@ -22,7 +22,7 @@ class Agent {
         std::map<std::string, history::Documents> of_chat;
         history::HistoryWriter* archive;  ///< an agent without one has no chat either
         history::Documents windows;
-        std::vector<watch::RememberedSizes> sizes;
+        std::vector<watch::RememberedPast> past;
     };
     using Recorder = std::function<void(watch::SnapshotPtr, watch::InputEvents)>;
 

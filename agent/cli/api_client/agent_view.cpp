@@ -87,6 +87,13 @@ ApiSupervisor read_supervisor(const json::object& object) {
             maybe_time_of(object, "stalled_at")};
 }
 
+ApiNode read_named_query(const json::object& object) {
+    return {.node = text_of(object, "name"),
+            .state = text_of(object, "state"),
+            .note = text_of(object, "note"),
+            .last_answer = maybe_time_of(object, "last_answer_at")};
+}
+
 ApiWindow read_window(const json::object& object) {
     return {text_of(object, "id"), text_of(object, "text")};
 }
@@ -125,6 +132,8 @@ ApiCluster read_cluster(const json::object& object) {
     if (object.contains("windows")) cluster.windows = each_of(object, "windows", read_window);
     if (object.contains("supervisors"))
         cluster.supervisors = each_of(object, "supervisors", read_supervisor);
+    if (object.contains("named_queries"))
+        cluster.named_queries = each_of(object, "named_queries", read_named_query);
     if (const auto& healthy = object.at("stands"); !healthy.is_null()) {
         cluster.healthy = healthy.as_bool();
     }

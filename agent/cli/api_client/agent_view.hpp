@@ -50,9 +50,9 @@ struct ApiNode {
     std::string node;
     std::string state;  ///< "up", "leading", ...: a name of exporters::NodeState
     std::string note;
-    std::vector<std::string> leads;
-    std::optional<double> lag_seconds;
-    std::optional<std::int64_t> lag_bytes;
+    std::vector<std::string> leads{};
+    std::optional<double> lag_seconds{};
+    std::optional<std::int64_t> lag_bytes{};
     std::optional<WallTime> last_answer;
     bool in_maintenance = false;
 };
@@ -119,6 +119,7 @@ struct ApiCluster {
     std::vector<ApiSupervisor> supervisors{};
     std::vector<ApiGap> gaps{};  ///< only those that nodes show
     std::vector<ApiWindow> windows{};
+    std::vector<ApiNode> named_queries{};
 };
 
 /// An Alertmanager that does not take what is sent to it.

@@ -8,6 +8,7 @@ namespace druidwatch::cli::discovering {
 /// What a configuration for the found cluster has. A section that it lacks becomes a comment.
 struct Draft : config::Cluster {
     watch::GapList gaps{};
+    std::vector<config::NamedQuery> suggested_queries{};
 };
 
 /// Takes all that was found, and tries nothing.

@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include "analysis/reported_processes.hpp"
+#include "cli/discover/suggested_queries.hpp"
 #include "cli/discover/yaml.hpp"
 #include "cli/first_view.hpp"
+#include "cluster/data/count_schedule.hpp"
+#include "watch/druid_caller.hpp"
 #include "watch/gaps/remedies.hpp"
 #include "watch/local_agent.hpp"
 
@@ -84,6 +87,8 @@ class Trial {
         }
         add_gaps_of_agent();
         if (!is_safe(lacks_processes)) co_return without_file();
+        const auto sizes = co_await read_sizes();
+        draft_.suggested_queries = suggested_queries(streams(), sizes, snapshot_->taken.wall);
         co_return TriedFile{yaml_of(found_, draft_), draft_.gaps, remarks_};
     }
 
@@ -111,6 +116,30 @@ class Trial {
                 ? "this address will change with the next pod: give the URL of the Routers' Service"
                 : "no process of Druid can be watched from here: give the URL of a Router");
         co_return false;
+    }
+
+    std::set<std::string> streams() const {
+        std::set<std::string> names;
+        for (const auto& [id, one] : seen().view.druid->ingestion->supervisors) {
+            if (one.stream && !one.data_source.empty()) names.insert(one.data_source);
+        }
+        return names;
+    }
+
+    /// Empty if the leading Coordinator does not tell them.
+    net::Task<cluster::LoadedSizes> read_sizes() {
+        const auto now = snapshot_->taken.mono;
+        const auto* leader = seen().view.druid->sole_leader(cluster::Role::coordinator, now);
+        if (!leader || !may_ask_for_sizes(*leader)) co_return cluster::LoadedSizes();
+        const watch::Settings settings{*snapshot_->config, secrets_, watch::Purpose::check};
+        auto caller =
+            druid_caller(settings.config.clusters.front(), settings, probes::Sender::on_demand,
+                         [&] { return watch::may_send_blocking_requests(seen().view, now); });
+        const auto& check = cluster::checks::loaded_sizes;
+        const auto gate = gates_.of(leader->url);
+        const auto sizes =
+            co_await gate->ask(caller, check.request, check.parse, cluster::count_timeout);
+        co_return sizes.answer.value_or(cluster::LoadedSizes());
     }
 
     /// `then` is the step that follows the remedy of the failure.

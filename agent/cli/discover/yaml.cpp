@@ -10,6 +10,7 @@
 #include "cli/gap_text.hpp"
 #include "config/http_client.hpp"
 #include "config/load.hpp"
+#include "config/values.hpp"
 #include "watch/gaps/suggested_sections.hpp"
 
 namespace druidwatch::cli::discovering {
@@ -131,6 +132,23 @@ void write_druid(Writer& out, const Found& found, const config::Druid& druid) {
     if (found.client.proxy.url.contains('@')) out.comment(3, "Add the login to proxy_url again.");
 }
 
+void write_suggestions(Writer& out, const std::vector<config::NamedQuery>& queries) {
+    if (queries.empty()) return;
+    out.comment(3,
+                "Your own queries can be checks. To use these, remove the # before their lines.");
+    out.comment(3, "If a stream may have no new row for two minutes, write a longer time.");
+    const auto line = [&](std::string_view text) { out.line(0, fmt::format("#      {}", text)); };
+    line("queries:");
+    for (const auto& query : queries) {
+        line("  - name: " + query.name);
+        line("    sql: >-");
+        line("      " + without_control_characters(query.sql));
+        if (query.expect == config::NamedQuery::Expect::truth) line("    expect: true");
+        if (query.interval != config::NamedQuery().interval)
+            line("    interval: " + config::print_duration(query.interval));
+    }
+}
+
 /// They are comments, so that the file works as it is, and a script can add its own sections.
 constexpr std::string_view sections_to_fill_in = R"(
 # Nobody gets an alert until you name an Alertmanager or a webhook. `druidwatch test-alert` tries them.
@@ -156,6 +174,7 @@ std::string yaml_of(const Found& found, const Draft& draft) {
     if (whole.metadata_store)
         write_store(out, *found.properties_from, *whole.metadata_store, !draft.metadata_store);
     if (draft.druid) write_druid(out, found, *draft.druid);
+    write_suggestions(out, draft.suggested_queries);
     out.line(0, sections_to_fill_in);
     std::istringstream gaps(gap_text(draft.gaps));
     for (std::string line; std::getline(gaps, line);) out.comment(0, line);

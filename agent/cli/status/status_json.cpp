@@ -68,6 +68,10 @@ json::object json_of(const ApiCluster& cluster) {
     for (const auto& one : cluster.supervisors)
         supervisors.push_back(
             json::object{{"id", one.id}, {"state", one.state}, {"note", one.note}});
+    json::array queries;
+    for (const auto& one : cluster.named_queries)
+        queries.push_back(
+            json::object{{"name", one.node}, {"state", one.state}, {"note", one.note}});
     json::array windows;
     for (const auto& [id, text] : cluster.windows)
         windows.push_back(json::object{{"id", id}, {"text", text}});
@@ -78,6 +82,7 @@ json::object json_of(const ApiCluster& cluster) {
             {"unknown", std::move(unknown)},
             {"refused_questions", std::move(refused)},
             {"supervisors", std::move(supervisors)},
+            {"named_queries", std::move(queries)},
             {"windows", std::move(windows)}};
 }
 

@@ -34,7 +34,8 @@ constexpr std::array shapes{
     Shape{"not_allowed", "?", Colour::yellow}, Shape{"reading", "●", Colour::green},
     Shape{"stopped", "○", Colour::red},        Shape{"lost", "○", Colour::red},
     Shape{"suspended", "⏸", Colour::none},     Shape{"not_publishing", "○", Colour::red},
-    Shape{"completed", "●", Colour::none}};
+    Shape{"completed", "●", Colour::none},     Shape{"works", "●", Colour::green},
+    Shape{"fails", "○", Colour::red},          Shape{"fails_in_part", "◐", Colour::yellow}};
 
 Shape shape_of(std::string_view state) {
     const auto* found = std::ranges::find(shapes, state, &Shape::state);
@@ -110,6 +111,10 @@ std::vector<Row> rows_of(const ApiCluster& cluster, WallTime now) {
         rows[first][1] = tier.tier == "router" ? "-" : describe_headroom(tier.headroom);
     }
     add_supervisors(cluster.supervisors, now, rows);
+    for (const auto& query : cluster.named_queries) {
+        rows.push_back(row_of(query, now));
+        if (&query == &cluster.named_queries.front()) rows.back()[0] = "queries";
+    }
     return rows;
 }
 

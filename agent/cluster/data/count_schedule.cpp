@@ -78,8 +78,7 @@ bool is_list_due(const DruidView& view, const Master& leader, Monotonic now) {
 /// For the sizes, the Coordinator goes over all replicas several times. So the agent asks rarely,
 /// and at once only if the Historicals have dropped enough bytes for a large data source to shrink.
 bool are_sizes_due(const DataState& data, const Master& leader, Monotonic now) {
-    // The sizes take several times as long as this count. They must not reach `count_timeout`.
-    if (cost_of(leader.loaded) > 1s || data.sources.empty()) return false;
+    if (!may_ask_for_sizes(leader)) return false;
     // Only a count after the last change shows which segments are merely not loaded.
     if (!data.uncounted.empty() || data.changed_at > asked_at(leader.loaded)) return false;
     if (!leader.sizes.newest()) return true;
@@ -162,6 +161,11 @@ bool is_last_run_current(const Master& leader, Instant now) {
     const auto* servers = leader.servers.current(now.mono);
     return servers && leader.load_queues.current(now.mono) && !servers->historicals.empty() &&
            servers->empty.empty() && leader.queue_mismatches.empty() && has_run_lately(leader, now);
+}
+
+bool may_ask_for_sizes(const Master& leader) {
+    const auto* count = leader.loaded.last_answer();
+    return count && !count->answer->percent.empty() && cost_of(leader.loaded) <= 1s;
 }
 
 const CheckInfo* due_check_of_sizes(const DruidView& view, const Master& leader, Monotonic now) {

@@ -20,6 +20,10 @@ const CheckInfo* due_data_check(const DruidView& view, const Master& leader, Mon
 /// The same for the checks that `SizeHistory` needs. Commands have no past, and leave them out.
 const CheckInfo* due_check_of_sizes(const DruidView& view, const Master& leader, Monotonic now);
 
+/// Whether there are data sources, and their sizes will come within `count_timeout`. The sizes take
+/// several times as long as a count.
+bool may_ask_for_sizes(const Master& leader);
+
 /// The time between two counts while nothing changes.
 Monotonic::duration count_interval(const DataState& data, const Master& leader);
 

@@ -36,6 +36,9 @@ struct Broker : Process {
 
     /// druid.service, as it announces it or as its properties have it; empty if not known.
     const std::string& service_name() const;
+    /// Brokers of one group must give the same answers: they have the same service, and watch the
+    /// same tiers. Empty if the service is not known.
+    std::string group() const;
 
     const PeerObservation* reached_by(Monotonic now) const {
         return Unreached().add(ready).but_reached_by(peer_observation, now);

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "base/answer_text.hpp"
+#include "base/endpoint.hpp"
 #include "base/json_fields.hpp"
 #include "base/text.hpp"
 #include "cluster/druid/permission.hpp"
@@ -15,17 +16,6 @@ namespace json = boost::json;
 using Outcome = DataQuery::Outcome;
 
 namespace {
-
-/// "HTTP 500: Connection refused (at h1:8083)"
-std::string error_of(int status, std::string_view body) {
-    const auto document = parse_json(body);
-    const auto* fields = document.if_object();
-    const auto* message = fields ? fields->if_contains("errorMessage") : nullptr;
-    if (!message || !message->is_string()) return failure_of_status(status, body).answer;
-    const auto host = text_of(*fields, "host");
-    return fmt::format("HTTP {}: {}{}", status, excerpt(message->get_string(), 240),
-                       host.empty() ? "" : fmt::format(" (at {})", host));
-}
 
 /// Reads the number of milliseconds that follows `words`.
 std::optional<milliseconds> limit_after(std::string_view words, std::string_view text) {
@@ -120,19 +110,34 @@ std::optional<milliseconds> longest_timeout_in_error(std::string_view body) {
     return limit_after("is more than enforced limit of ", body);
 }
 
+std::string error_of_query(int status, std::string_view body) {
+    const auto document = parse_json(body);
+    const auto* fields = document.if_object();
+    const auto* message = fields ? fields->if_contains("errorMessage") : nullptr;
+    if (!message || !message->is_string()) return failure_of_status(status, body).answer;
+    const auto host = text_of(*fields, "host");
+    return fmt::format("HTTP {}: {}{}", status, excerpt(message->get_string(), 240),
+                       host.empty() ? "" : fmt::format(" (at {})", host));
+}
+
+std::string data_server_in(const json::value& error) {
+    auto host = error.is_object() ? text_of(error.get_object(), "host") : "";
+    return parse_endpoint(host) ? host : "";
+}
+
 DataQuery parse_data_query(int status, std::string_view body) {
     using Obstacle = DataQuery::Obstacle;
     // Druid 37 answers 500, and later releases 403 (QueryLifecycle.java, pull request 19745).
     if ((status == 500 || status == 403) && body.contains("] blocked by rule["))
-        return {Outcome::not_allowed, error_of(status, body), Obstacle::blocklist};
+        return {Outcome::not_allowed, error_of_query(status, body), Obstacle::blocklist};
     if (status == 429) return {Outcome::busy};
-    if (status == 504) return {Outcome::times_out, error_of(status, body)};
-    if (status >= 500) return {Outcome::fails, error_of(status, body)};
+    if (status == 504) return {Outcome::times_out, error_of_query(status, body)};
+    if (status >= 500) return {Outcome::fails, error_of_query(status, body)};
     if (status == 403)
         return {Outcome::not_allowed,
                 "HTTP 403; the user of druid.basic_auth needs READ on this DATASOURCE"};
     if (status != 200)
-        return {Outcome::not_allowed, error_of(status, body),
+        return {Outcome::not_allowed, error_of_query(status, body),
                 status == 401 ? Obstacle::login : Obstacle::unknown};
     // If a server fails late, Druid has sent 200 already, and breaks off the body.
     const auto document = parse_json(body);

@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include <boost/json/value.hpp>
+
 #include "base/result.hpp"
 #include "base/shared_list.hpp"
 #include "cluster/check.hpp"
@@ -83,6 +85,13 @@ std::string with_id(std::string_view query, std::string_view query_id);
 ///     {"errorMessage":"Configured timeout = 5000 is more than enforced limit of 4000."}
 std::optional<milliseconds> longest_timeout_in_properties(std::string_view body);
 std::optional<milliseconds> longest_timeout_in_error(std::string_view body);
+
+/// "HTTP 500: Connection refused (at h1:8083)"
+std::string error_of_query(int status, std::string_view body);
+/// The data server that an error names; else empty. In an error of its own, a process names its
+/// host without a port. The URL in the text of such a timeout is that of the next server, which may
+/// be healthy.
+std::string data_server_in(const boost::json::value& error);
 
 /// What became of the query of one data source.
 struct DataQuery {

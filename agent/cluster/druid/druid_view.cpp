@@ -61,31 +61,21 @@ void note_whether_it_leads(RoleAnswers& answers, const Observation<bool>& observ
     did_not_lead->last.to = std::max(did_not_lead->last.from, observation.asked.mono);
 }
 
-UsableCopies usable_by(const Broker& broker) {
-    const auto* settings = broker.settings.last_answer();
-    return settings ? settings->answer->usable : UsableCopies();
-}
-
-/// Users get either Broker by chance. Brokers with other tiers are kept apart on purpose.
-bool are_peers(const Broker& one, const Broker& other) {
-    if (one.service_name().empty() || one.service_name() != other.service_name()) return false;
-    const auto a = usable_by(one);
-    const auto b = usable_by(other);
-    return a.watched_tiers == b.watched_tiers && a.ignored_tiers == b.ignored_tiers;
-}
-
 /// Sorted. A data source that the Coordinator does not know is only left over at the other Broker.
 std::vector<std::string> lacked_by(const Broker& broker, const Tables& own, const DruidView& view,
                                    Monotonic now) {
     // An empty list may also mean that this Broker does not let the agent read.
-    if (own.is_empty() && usable_by(broker).watched_data_sources.empty()) return {};
+    const auto* settings = broker.settings.last_answer();
+    const bool has_own_list = settings && !settings->answer->usable.watched_data_sources.empty();
+    const auto group = broker.group();
+    if ((own.is_empty() && !has_own_list) || group.empty()) return {};
     const auto& data = *view.data;
     std::set<std::string> lacked;
     const Tables* compared = &own;
     for (const auto& other : view.brokers) {
         const auto* seen =
             data.counted_at ? other.tables.last_answer() : other.tables.evidence(now);
-        if (!seen || !seen->answer || *seen->answer == *compared || !are_peers(broker, other))
+        if (!seen || !seen->answer || *seen->answer == *compared || other.group() != group)
             continue;
         compared = &*seen->answer;
         for (const auto& name : compared->known) {

@@ -16,6 +16,7 @@
 #include "cluster/druid/router.hpp"
 #include "cluster/ingestion/batch_tasks.hpp"
 #include "cluster/ingestion/ingestion_state.hpp"
+#include "cluster/named_queries/named_query.hpp"
 #include "cluster/probe_status.hpp"
 
 namespace druidwatch::cluster {
@@ -110,7 +111,8 @@ struct DruidView : DiscoveryState {
     std::vector<std::string>
         names_in_file;  ///< of data sources or supervisors: `druid.data_sources`
     std::vector<std::string> data_sources;  ///< for which these names stand
-    bool has_sample_queries = true;         ///< by the file
+    std::vector<NamedQuery> named_queries;
+    bool has_sample_queries = true;  ///< by the file
     /// The tables that any Broker has had, of the data sources that still have segments.
     CopyOnWrite<std::set<std::string>> seen_tables{std::set<std::string>()};
     bool had_workers = false;  ///< a leading Overlord has listed some

@@ -25,9 +25,12 @@ void check_druid(Druid& druid, const Value& map, Problems& problems) {
     } else if (druid.discovery != Discovery::zookeeper && lists_no_process(druid)) {
         problems.add(map.place, "no process of Druid is listed",
                      "add coordinators, brokers, routers or load_balancers");
-    } else if (!druid.data_sources.empty() && !druid.finds_all_kinds() && druid.brokers.empty() &&
-               druid.routers.empty() && druid.load_balancers.empty()) {
-        problems.add(map.place, "data_sources needs a node that takes queries",
+    } else if ((!druid.data_sources.empty() || !druid.queries.empty()) &&
+               !druid.finds_all_kinds() && druid.brokers.empty() && druid.routers.empty() &&
+               druid.load_balancers.empty()) {
+        problems.add(map.place,
+                     std::string(druid.data_sources.empty() ? "queries" : "data_sources") +
+                         " needs a node that takes queries",
                      "add brokers, routers or load_balancers");
     }
 }
@@ -83,7 +86,9 @@ Codec<Druid> druid_section() {
              "for its data source."),
          key("sample_queries", &Druid::sample_queries, boolean(),
              "Whether the agent proves with small queries that the Brokers get rows from each "
-             "Historical and streaming task. Its user needs READ on data sources.")},
+             "Historical and streaming task. Its user needs READ on data sources."),
+         key("queries", &Druid::queries, named_queries(),
+             "At most 20 SQL queries of your own, which the agent sends to the Brokers in turn.")},
         check_druid};
     return map_of(with_keys(std::move(section), &Druid::client, client_keys()));
 }

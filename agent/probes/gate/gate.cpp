@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/master.hpp"
+#include "cluster/named_queries/query_round.hpp"
 #include "probes/gate/gates.hpp"
 #include "probes/http_login_pause.hpp"
 
@@ -58,7 +59,8 @@ Gate::Gate(Gates& gates, std::string url)
     : gates_(gates), url_(std::move(url)), scheme_(gates.loop()) {}
 
 net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions options) {
-    if (what.cost == Cost::query_of_data || what.cost == Cost::query_of_samples)
+    if (what.cost == Cost::query_of_data || what.cost == Cost::query_of_samples ||
+        what.cost == Cost::named_query)
         return send_query_of_data(caller, what, std::move(options));
     if (what.cost != Cost::from_memory) return send_blocking(caller, what, std::move(options));
     return send_quick(caller, what, std::move(options));
@@ -115,6 +117,13 @@ net::HttpRequest Gate::request_for(const Caller& caller, const CheckRequest& wha
                                                  caller.query_timeout.at(gates_.loop().now().mono));
         return request;
     }
+    if (const auto* query = what.named_query) {
+        request.body = cluster::body_of_named_query(
+            *query, gates_.next_query_id(),
+            caller.query_timeout.limited(query->timeout, gates_.loop().now().mono),
+            caller.names_native_engine);
+        return request;
+    }
     // Queries that wait in another engine say nothing about this one.
     if (caller.names_native_engine && !std::exchange(names_native_engine_, true) && queries_)
         queries_->forget_open();
@@ -147,6 +156,7 @@ void Gate::note_liveness(Sender sender, bool answers) {
     if (blocking_) blocking_->note_interruption();
     if (data_queries_) data_queries_->note_interruption();
     if (sample_queries_) sample_queries_->note_interruption();
+    if (named_queries_) named_queries_->note_interruption();
     // Behind a load balancer, this answer and the open queries may be of different processes.
     if (queries_ && is_watched_) queries_->forget_open();
 }
@@ -201,13 +211,16 @@ net::Task<Passage> Gate::send_query_of_data(Caller& caller, CheckRequest what,
 
 net::Task<Passage> Gate::send_query_once(const Caller& caller, CheckRequest what,
                                          SendOptions options) {
-    auto& limiter = what.cost == Cost::query_of_samples ? sample_queries_ : data_queries_;
+    auto& limiter = what.cost == Cost::query_of_samples ? sample_queries_
+                    : what.named_query                  ? named_queries_
+                                                        : data_queries_;
     if (!limiter) limiter = std::make_unique<BlockingRequestLimiter>(gates_.loop());
     const auto turn =
         co_await limiter->wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
     if (turn) co_await limiter->wait_for_place();
     if (!turn || !limiter->allows(caller.sender, what.cost)) {
-        auto hanging = limiter->hanging(name_of_request(what));
+        // The named query that hangs may be another one.
+        auto hanging = what.named_query ? std::nullopt : limiter->hanging(name_of_request(what));
         co_return hanging ? Passage(*std::move(hanging)) : std::unexpected(Refusal::busy);
     }
     const auto interval = options.interval;
@@ -288,6 +301,7 @@ bool Gate::is_any_open() {
     return (blocking_ && !blocking_->open().empty()) ||
            (data_queries_ && !data_queries_->open().empty()) ||
            (sample_queries_ && !sample_queries_->open().empty()) ||
+           (named_queries_ && !named_queries_->open().empty()) ||
            (queries_ && queries_->is_any_open());
 }
 
@@ -297,7 +311,7 @@ bool Gate::has_new_request_open(milliseconds within) {
         return limiter && !limiter->open().empty() && limiter->open().back()->asked > since;
     };
     return has_one(blocking_) || has_one(data_queries_) || has_one(sample_queries_) ||
-           has_one(queries_);
+           has_one(named_queries_) || has_one(queries_);
 }
 
 std::string Gate::key_if_left_open(Cost cost) const {

@@ -125,6 +125,7 @@ class Gate {
     std::unique_ptr<QueryLimiter> queries_;
     std::unique_ptr<BlockingRequestLimiter> data_queries_;
     std::unique_ptr<BlockingRequestLimiter> sample_queries_;
+    std::unique_ptr<BlockingRequestLimiter> named_queries_;
     bool has_answered_ = false;         ///< a liveness check, ever
     bool is_watched_ = false;           ///< the polls keep a connection, so it is no load balancer
     bool answers_polls_ = true;         ///< the last liveness check of the polls

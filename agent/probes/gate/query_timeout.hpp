@@ -4,14 +4,16 @@
 
 namespace druidwatch::probes {
 
-/// The timeout of the agent's native queries in one cluster.
+/// The timeout of the agent's queries of data in one cluster.
 ///
 /// A process refuses a query whose timeout is above its `druid.server.http.maxQueryTimeout`, and
 /// logs an error. A Broker passes the timeout on, so the lowest limit of all processes counts.
 class QueryTimeout {
   public:
-    milliseconds at(Monotonic now) const {
-        return now < limited_until_ ? limit_ : cluster::data_query_timeout;
+    milliseconds at(Monotonic now) const { return limited(cluster::data_query_timeout, now); }
+    /// For a query with a timeout of its own.
+    milliseconds limited(milliseconds wanted, Monotonic now) const {
+        return now < limited_until_ ? std::min(wanted, limit_) : wanted;
     }
 
     /// Returns whether the timeout has become shorter.

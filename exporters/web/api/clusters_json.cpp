@@ -3,6 +3,7 @@
 
 #include "alerting/maintenance.hpp"
 #include "analysis/ingestion/supervisors.hpp"
+#include "analysis/queries/named_queries.hpp"
 #include "cluster/all_checks.hpp"
 #include "exporters/rows/node_rows.hpp"
 #include "exporters/web/api/json_parts.hpp"
@@ -130,6 +131,22 @@ json::array supervisors_json(const cluster::ClusterView& view, Monotonic now) {
     return array;
 }
 
+json::array named_queries_json(const cluster::ClusterView& view, Monotonic now) {
+    json::array array;
+    if (!view.druid) return array;
+    for (const auto& query : view.druid->named_queries) {
+        const auto status = analysis::status_of(query, *view.druid, now);
+        const auto* last = query.rounds.newest();
+        array.push_back(
+            json::object{{"name", query.node},
+                         {"state", name_of(status.state)},
+                         {"note", status.evidence.empty() ? "" : status.evidence.front().said},
+                         {"last_answer_at", last ? json::value(rfc3339(last->answered.wall))
+                                                 : json::value(nullptr)}});
+    }
+    return array;
+}
+
 json::array certificates_json(const cluster::ClusterView& view) {
     json::array array;
     if (!view.certificates) return array;
@@ -215,6 +232,7 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
             {"headroom", headroom_json(cluster)},
             {"tiers", tiers_json(snapshot, cluster)},
             {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
+            {"named_queries", named_queries_json(cluster.view, snapshot.taken.mono)},
             {"certificates", certificates_json(cluster.view)},
             {"invariants", invariants_json(cluster)},
             {"refused_questions", refused_questions_json(snapshot, cluster)},

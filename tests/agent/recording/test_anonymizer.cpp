@@ -61,6 +61,14 @@ TEST_CASE("an anonymous configuration is still valid") {
     CHECK((read ? "" : to_string(read.error().front())) == "");
 }
 
+TEST_CASE("a named query stays valid, and loses its names") {
+    const auto text = anonymous(
+        "clusters: [{name: a, druid: {brokers: ['http://b:1'], queries: "
+        "[{name: acme, sql: SELECT acme FROM acme, expect: rows, context: {acme: acme}}]}}]");
+    CHECK_THAT(text, !Catch::Contains("acme"));
+    CHECK(config::parse_config(text, ""));
+}
+
 TEST_CASE("an anonymous recording raises the same alerts") {
     const std::string name = GENERATE("druid-data", "druid-faults", "released-11430b2");
     const auto events_of = [](const Lines& lines) {

@@ -99,14 +99,6 @@ json::object timeseries_of(const std::string& data_source, json::value intervals
             {"aggregations", std::move(aggregations)}};
 }
 
-/// The data server that an error names; else empty. In an error of its own, a process names its
-/// host without a port. The URL in the text of such a timeout is that of the next server, which may
-/// be healthy.
-std::string host_in(const json::value& error) {
-    auto host = error.is_object() ? text_of(error.get_object(), "host") : "";
-    return parse_endpoint(host) ? host : "";
-}
-
 }  // namespace
 
 std::string path_of_intervals(std::string_view data_source, Interval within) {
@@ -228,7 +220,7 @@ cluster::SampleQuery SampleRequest::parse(int status, std::string_view answer) c
         query.error =
             "HTTP 403; they need READ on the DATASOURCE, and perhaps WRITE on QUERY_CONTEXT";
     } else if (query.has_failed()) {
-        query.host = host_in(document);
+        query.host = cluster::data_server_in(document);
     }
     return query;
 }
@@ -238,7 +230,7 @@ cluster::SampleQuery SampleRequest::plain_result(cluster::DataQuery outcome,
     using enum cluster::DataQuery::Outcome;
     auto query = with_outcome(std::move(outcome));
     if (query.outcome == no_segments) query.outcome = answered;  // with `skipEmptyBuckets`
-    if (query.has_failed()) query.host = host_in(parse_json(answer));
+    if (query.has_failed()) query.host = cluster::data_server_in(parse_json(answer));
     if (query.outcome != times_out) return query;
     for (const auto& sample : samples)
         std::ranges::copy(sample.servers_of_partitions, std::back_inserter(query.servers));

@@ -20,6 +20,7 @@ export const TIERS = {
   zookeeper: "ZooKeeper", metadata: "Metadata store", master: "Masters",
   coordinator: "Coordinator", overlord: "Overlord", ingestion: "Ingestion", historical: "Historical",
   broker: "Broker", balancer: "Balancer", router: "Router", cluster: "Cluster", agent: "Agent", certificates: "Certificates",
+  named_queries: "Named queries",
 };
 
 export const SEVERITIES = ["critical", "warning", "info"];

@@ -16,7 +16,7 @@ const STATES = {
   silent: ["unknown", "unknown", "silent"],
   not_allowed: ["unknown", "unknown", "access denied"],
   unknown: ["unknown", "unknown", "unknown"],
-  // Of supervisors and certificates.
+  // Of supervisors, named queries and certificates.
   reading: ["serving", "serving", "reading"],
   stopped: ["down", "down", "stopped"],
   lost: ["down", "down", "lost"],
@@ -24,6 +24,10 @@ const STATES = {
   completed: ["suspended", "paused", "completed"],
   suspended: ["suspended", "paused", "suspended"],
   not_watched: ["unknown", "unknown", "not watched"],
+  works: ["serving", "serving", "works"],
+  fails: ["down", "down", "fails"],
+  fails_in_part: ["degraded", "degraded", "fails in part"],
+  mistake: ["unknown", "unknown", "refused"],
   expiring: ["degraded", "degraded", "ends soon"],
 };
 
@@ -31,13 +35,18 @@ const MAY_STOP = {yes: "may stop", not_now: "don't stop now", no: "don't stop"};
 
 const LONG_TIER = 10;  // nodes; a longer list scrolls, and starts with those that do not serve
 
-/** The tiers of the API, and cards for supervisors and certificates. */
-function cardsOf({tiers, supervisors = [], certificates = []}) {
+/** The tiers of the API, and cards for supervisors, named queries and certificates. */
+function cardsOf({tiers, supervisors = [], named_queries: queries = [], certificates = []}) {
   const cards = [...tiers];
   if (supervisors.length) {
     const nodes = supervisors.map(({id, state, note}) => ({node: id, state, note}));
     const line = `${nodes.filter((node) => node.state === "reading").length} of ${nodes.length} supervisors read`;
     cards.push({tier: "ingestion", headroom: null, nodes, line});
+  }
+  if (queries.length) {
+    const nodes = queries.map(({name, state, note}) => ({node: name, state, note}));
+    const line = `${nodes.filter((node) => node.state === "works").length} of ${nodes.length} work`;
+    cards.push({tier: "named_queries", headroom: null, nodes, line});
   }
   if (certificates.length) {
     const nodes = certificates.filter((each) => each.expiring)
@@ -49,7 +58,7 @@ function cardsOf({tiers, supervisors = [], certificates = []}) {
 }
 
 function inOrder({tier, nodes}) {
-  const serves = (node) => ["up", "leading", "reading"].includes(node.state);
+  const serves = (node) => ["up", "leading", "reading", "works"].includes(node.state);
   // There may be a thousand Historicals or supervisors. A line with their number stands for those that serve.
   if (["historical", "ingestion"].includes(tier) && nodes.length > LONG_TIER) return nodes.filter((node) => !serves(node));
   return nodes.length > LONG_TIER ? [...nodes].sort((a, b) => serves(a) - serves(b)) : nodes;

@@ -1,4 +1,4 @@
-#include "cli/files/remembered_sizes.hpp"
+#include "cli/files/remembered_past.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -7,13 +7,13 @@
 
 namespace druidwatch::cli {
 
-std::vector<watch::RememberedSizes> remembered_sizes(const history::Documents& documents) {
-    std::vector<watch::RememberedSizes> all;
+std::vector<watch::RememberedPast> remembered_past(const history::Documents& documents) {
+    std::vector<watch::RememberedPast> all;
     for (const auto& document : documents) {
         const auto value = parse_json(document);
-        if (string_at(value, "sizes_of").empty()) continue;
+        if (string_at(value, "past_of").empty()) continue;
         try {
-            all.push_back(recording::read_json<watch::RememberedSizes>(value));
+            all.push_back(recording::read_json<watch::RememberedPast>(value));
         } catch (const std::exception&) {
             continue;  // the document is damaged, so the comparison begins anew
         }
@@ -21,9 +21,9 @@ std::vector<watch::RememberedSizes> remembered_sizes(const history::Documents& d
     return all;
 }
 
-history::Documents documents_of(const std::vector<watch::RememberedSizes>& sizes) {
+history::Documents documents_of(const std::vector<watch::RememberedPast>& all) {
     history::Documents documents;
-    for (const auto& one : sizes)
+    for (const auto& one : all)
         documents.push_back(boost::json::serialize(recording::json_of(one)));
     return documents;
 }

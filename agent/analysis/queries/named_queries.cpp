@@ -1,0 +1,117 @@
+#include "analysis/queries/named_queries.hpp"
+
+#include <fmt/format.h>
+
+#include "analysis/evidence_lines.hpp"
+#include "analysis/paths/to_data_servers.hpp"
+
+namespace druidwatch::analysis {
+namespace {
+
+using cluster::NamedQuery;
+using cluster::QueryTry;
+using QueryRounds = std::vector<NamedQuery::Summary>;
+
+/// Whether a right answer may only be luck. The crash of a data server fails up to three rounds, so
+/// two crashes within minutes are no such pattern. Nor is one outage in which each try has failed.
+bool comes_and_goes(const NamedQuery& query) {
+    int beginnings = 0;
+    int in_a_row = 0;
+    int most_in_a_row = 0;
+    bool has_lucky_try = false;
+    for (const auto& round : *query.recent) {
+        in_a_row = round.fails() && !query.is_mistake(round) ? in_a_row + 1 : 0;
+        if (in_a_row == 1) ++beginnings;
+        most_in_a_row = std::max(most_in_a_row, in_a_row);
+        has_lucky_try |= round.fails() && round.has_right_answer;
+    }
+    const bool is_long_and_uneven = most_in_a_row > 3 && (beginnings > 1 || has_lucky_try);
+    return (beginnings >= 3 || is_long_and_uneven) && query.has_failed_lately();
+}
+
+/// The data server that most errors name; else empty. A single timeout may name a healthy one.
+std::string most_named_server(const QueryRounds& rounds) {
+    std::map<std::string, int> times;
+    for (const auto& round : rounds | std::views::take(NamedQuery::calm_rounds)) {
+        for (const auto& one : round.failures) ++times[one.host];
+    }
+    const auto most = std::ranges::max_element(
+        times, {}, [](const auto& one) { return std::pair(one.second, !one.first.empty()); });
+    return most == times.end() ? "" : most->first;
+}
+
+/// Whether this node has failed in each of the last failed rounds, while another node was right. If
+/// a data server fails now and then, the unlucky Broker changes.
+bool is_always_unlucky(const std::string& node, const QueryRounds& rounds) {
+    return std::ranges::all_of(
+        rounds | std::views::take(NamedQuery::calm_rounds), [&](const auto& round) {
+            return !round.fails() ||
+                   (round.has_right_answer &&
+                    std::ranges::count(round.failures, node, &QueryTry::node) > 0);
+        });
+}
+
+/// Sets the culprits. Returns the end of the sentence "The query NAME ...".
+std::string blame_failure(const NamedQuery::Summary& round, const QueryRounds& rounds,
+                          const cluster::DruidView& druid, std::vector<std::string>& culprits) {
+    std::vector<std::string> nodes;
+    nodes.reserve(round.failures.size());
+    for (const auto& one : round.failures) nodes.push_back(one.node);
+    const auto& error = round.failures.front().error;
+    if (round.has_right_answer && is_always_unlucky(nodes.front(), rounds)) {
+        culprits = nodes;
+        return fmt::format("fails at {}, and works at other Brokers: {}.", enumerate(nodes), error);
+    }
+    const auto server = most_named_server(rounds);
+    const auto naming = std::ranges::find(round.failures, server, &QueryTry::host);
+    if (!server.empty() && naming != round.failures.end()) {
+        culprits = {label_of_server(druid, server)};
+        return fmt::format("fails at the {} {}: {}.",
+                           is_task(druid, server) ? "task" : "Historical", culprits.front(),
+                           naming->error);
+    }
+    const bool is_data_wrong =
+        round.fails_everywhere() && std::ranges::all_of(round.failures, &QueryTry::is_answer);
+    if (is_data_wrong)
+        return fmt::format("finds that the data is not as expected: {} at {}.", error,
+                           enumerate(nodes));
+    return fmt::format("fails at {}: {}.", enumerate(nodes), error);
+}
+
+}  // namespace
+
+std::string_view name_of(QueryState state) { return boost::describe::enum_to_string(state, ""); }
+
+QueryStatus status_of(const NamedQuery& query, const cluster::DruidView& druid, Monotonic now) {
+    const auto& rounds = *query.recent;
+    if (rounds.empty() || now - rounds.front().at.mono > query.rounds.stale_after())
+        return {.text = fmt::format("No Broker has answered the query {} lately.", query.node)};
+    const bool is_series = !query.is_mistake(rounds.front()) && comes_and_goes(query);
+    if (!rounds.front().fails() && !is_series) return {QueryState::works};
+
+    const auto& failed = *std::ranges::find_if(rounds, &NamedQuery::Summary::fails);
+    QueryStatus status;
+    for (const auto& one : failed.failures)
+        status.evidence.push_back({one.node, one.error, failed.at.wall});
+    if (query.is_mistake(failed)) {
+        status.state = QueryState::mistake;
+        status.text = fmt::format(
+            "The query {} checks nothing, probably for a mistake in the configuration: {}.",
+            query.node, failed.failures.front().error);
+        return status;
+    }
+    const auto total = std::ranges::count_if(rounds, &NamedQuery::Summary::fails_everywhere);
+    const bool is_total = is_series ? 2 * total >= std::ssize(rounds) : failed.fails_everywhere();
+    status.state = is_total ? QueryState::fails : QueryState::fails_in_part;
+    status.text = fmt::format("The query {} {}", query.node,
+                              blame_failure(failed, rounds, druid, status.culprits));
+    if (is_series)
+        status.text +=
+            fmt::format(" It has failed in {} of the last {} rounds.",
+                        std::ranges::count_if(rounds, &NamedQuery::Summary::fails), rounds.size());
+    if (!query.answered)
+        status.text += " Druid has never answered it, so the query itself may be wrong.";
+    return status;
+}
+
+}  // namespace druidwatch::analysis

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "analysis/facts.hpp"
+#include "cluster/evidence.hpp"
+
+namespace druidwatch::analysis {
+
+BOOST_DEFINE_ENUM_CLASS(QueryState, works, fails, fails_in_part, mistake, unknown)
+
+/// "fails_in_part"
+std::string_view name_of(QueryState state);
+
+/// What the last rounds of a named query show, and whose fault a failure is.
+struct QueryStatus {
+    /// `fails`: at all Brokers that were asked, and most of the time.
+    QueryState state = QueryState::unknown;
+    std::string text{};  ///< sentences; empty if it works
+    std::vector<std::string> culprits{};
+    cluster::EvidenceList evidence{};
+};
+
+QueryStatus status_of(const cluster::NamedQuery& query, const cluster::DruidView& druid,
+                      Monotonic now);
+
+}  // namespace druidwatch::analysis

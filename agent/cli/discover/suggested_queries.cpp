@@ -1,0 +1,85 @@
+#include "cli/discover/suggested_queries.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include <boost/algorithm/string/replace.hpp>
+#include <fmt/format.h>
+
+namespace druidwatch::cli::discovering {
+namespace {
+
+using config::NamedQuery;
+
+constexpr std::size_t most_groupings = 3;
+/// About so many bytes of segments are read by one groupBy.
+constexpr double bytes_of_grouping = 20e6;
+
+/// "clicks-is-fresh". The letters that a name can't have become `_`.
+std::string name_of_query(const std::string& data_source, std::string_view purpose) {
+    auto name = data_source.substr(0, 48);
+    std::ranges::replace_if(
+        name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-'; }, '_');
+    return fmt::format("{}-{}", name, purpose);
+}
+
+std::string quoted_table(const std::string& name) {
+    return fmt::format("\"{}\"", boost::replace_all_copy(name, "\"", "\"\""));
+}
+
+NamedQuery of_freshness(const std::string& name) {
+    return {
+        .name = name_of_query(name, "is-fresh"),
+        .sql = fmt::format(
+            "SELECT COUNT(*) > 0 FROM {} WHERE __time > CURRENT_TIMESTAMP - INTERVAL '2' MINUTE",
+            quoted_table(name)),
+        .expect = NamedQuery::Expect::truth,
+        .interval = 30s};
+}
+
+/// With one column to group by, Druid would run a timeseries or a topN, which need no merge buffer.
+NamedQuery of_grouping(const std::string& name, const cluster::LoadedSize& size, WallTime now) {
+    using std::chrono::ceil;
+    const auto end = std::min(size.to, now);
+    const auto span = std::max(1s, ceil<seconds>(end - size.from));
+    const auto share =
+        std::min(1.0, bytes_of_grouping / std::max(1.0, static_cast<double>(size.bytes)));
+    const auto length = std::min<seconds>(ceil<seconds>(span * share), 24h * 30);
+    // The newest rows of a stream are on its tasks, and the query is meant for the Historicals.
+    const auto ago = std::min<seconds>(span - length, 24h);
+    const auto before_now = [](seconds time) {
+        return fmt::format("TIMESTAMPADD(SECOND, -{}, CURRENT_TIMESTAMP)", time.count());
+    };
+    const auto at = [](WallTime time) { return fmt::format("TIME_PARSE('{}')", rfc3339(time)); };
+    const bool is_growing = now - end < 48h;
+    return {.name = name_of_query(name, "groups"),
+            .sql = fmt::format(
+                "SELECT COUNT(*) FROM {} WHERE __time >= {} AND __time < {} "
+                "GROUP BY TIME_EXTRACT(__time, 'HOUR'), TIME_EXTRACT(__time, 'MINUTE')",
+                quoted_table(name), is_growing ? before_now(ago + length) : at(end - length),
+                is_growing ? before_now(ago) : at(end))};
+}
+
+}  // namespace
+
+std::vector<NamedQuery> suggested_queries(const std::set<std::string>& streams,
+                                          const cluster::LoadedSizes& sizes, WallTime now) {
+    std::vector<NamedQuery> queries;
+    const auto add = [&](NamedQuery query) {
+        if (queries.size() < NamedQuery::most_in_a_cluster && !query.sql.contains(';') &&
+            !query.sql.contains("${") &&
+            std::ranges::count(queries, query.name, &NamedQuery::name) == 0)
+            queries.push_back(std::move(query));
+    };
+    std::multimap<std::int64_t, std::string, std::greater<>> by_size;
+    for (const auto& [name, size] : sizes.sources) {
+        // A data source with only tombstones has no table. Each tombstone has one byte.
+        if (size.bytes > 500) by_size.emplace(size.bytes, name);
+    }
+    for (const auto& [bytes, name] : by_size | std::views::take(most_groupings))
+        add(of_grouping(name, sizes.sources.at(name), now));
+    for (const auto& name : streams) add(of_freshness(name));
+    return queries;
+}
+
+}  // namespace druidwatch::cli::discovering

@@ -1,0 +1,66 @@
+#include "invariants/queries/named_queries.hpp"
+
+#include "analysis/queries/named_queries.hpp"
+#include "invariants/queries/data_sources.hpp"
+
+namespace druidwatch::invariants::named_queries {
+namespace {
+
+using cluster::NamedQuery;
+
+bool pages(const NamedQuery& query, QueryState state) {
+    return state == QueryState::fails && query.settings->is_critical && query.answered;
+}
+
+bool warns(const NamedQuery& query, QueryState state) {
+    return state == QueryState::fails_in_part ||
+           (state == QueryState::fails && !pages(query, state));
+}
+
+Verdict as_violation(const NamedQuery& query, QueryStatus status) {
+    return violated(std::move(status.text), std::move(status.evidence))
+        .blaming(std::move(status.culprits))
+        .proved_at(query.recent->front().at.mono);
+}
+
+Verdict fails_if(bool (*is_so)(const NamedQuery&, QueryState), const NamedQuery& query,
+                 const Facts& facts) {
+    auto status = status_of(query, facts.druid(), facts.now);
+    if (status.state == QueryState::unknown) return unknown(std::move(status.text));
+    if (!is_so(query, status.state)) return holds();
+    // As a cause, its long hold for timeouts would make Alertmanager delay all other pages.
+    if (data_sources::down(facts).state == State::violated) return unknown(std::move(status.text));
+    // Queries fail until Druid drops a data server that has crashed.
+    return as_violation(query, std::move(status))
+        .after(failover_budget(facts.view) + data_sources::after_failover);
+}
+
+}  // namespace
+
+Verdicts critical_fail(const Facts& facts) {
+    Verdicts verdicts;
+    for (const auto& query : facts.druid().named_queries) {
+        if (query.settings->is_critical)
+            verdicts.push_back(fails_if(pages, query, facts).of(query.node));
+    }
+    return verdicts;
+}
+
+Verdicts others_fail(const Facts& facts) {
+    return evaluate_each(facts.druid().named_queries,
+                         [&](const NamedQuery& query) { return fails_if(warns, query, facts); });
+}
+
+Verdicts refused(const Facts& facts) {
+    Verdicts verdicts;
+    for (const auto& query : facts.druid().named_queries) {
+        auto status = status_of(query, facts.druid(), facts.now);
+        if (status.state == QueryState::unknown) continue;  // `others_fail` says so
+        const bool is_mistake = status.state == QueryState::mistake;
+        verdicts.push_back(
+            (is_mistake ? as_violation(query, std::move(status)) : holds()).of(query.node));
+    }
+    return verdicts;
+}
+
+}  // namespace druidwatch::invariants::named_queries
