@@ -128,7 +128,7 @@ endforeach()
 # Only `ctest -C Extended` runs them, before a release.
 set(only_for_releases arrival calm calm_databases demo_incidents
                       druid druid_data druid_footprint druid_hangs druid_logins druid_setups ingestion
-                      metadata_store mysql_version notifications one_page_per_cause peers postgresql_versions streams_one_copy
+                      metadata_store mysql_version named_queries notifications one_page_per_cause peers postgresql_versions streams_one_copy
                       pasted_runbooks streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth
                       zookeeper_partition)
 # These have more tests with DRUIDWATCH_EXTENDED=1, so they also run before a release.

@@ -49,6 +49,7 @@ class Dashboards(unittest.TestCase):
         cls.agent = Agent(lab, cls.cluster.druidwatch_config(
             [cls.alertmanager.url, "http://127.0.0.1:1"],  # the second one does not exist
             storage={"path": str(lab.folder("storage-of-druidwatch"))},
+            cluster={"druid": {"queries": [{"name": "two", "sql": "SELECT 1 + 1", "interval": "10s"}]}},
             alerting={"peers": ["http://127.0.0.1:1"]},  # this one does not exist either
             **{"global": {"poll": {"properties": "5s", "duties": "3s", "router_slow": "2s"}}}),
             ["--web.external-url=http://watch1:19105"]).start().await_ready()

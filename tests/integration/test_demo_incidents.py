@@ -6,7 +6,7 @@ import unittest
 from lab import ask, viewpoint, wait
 from lab.agent import password_file
 from lab.cluster import DruidCluster
-from lab.demo import FOLLOW_SECONDS, STREAM
+from lab.demo import DRUID, FOLLOW_SECONDS, STREAM
 from lab.faults import FAULTS
 from lab.webhook import Webhook
 
@@ -27,7 +27,7 @@ class DemoIncidents(unittest.TestCase):
         webhook = {"url_file": str(password_file(cluster.root, chat.url, "chat.url")), "format": "slack"}
         for name in os.environ.get("DRUIDWATCH_FAULTS", "").split() or FAULTS:
             # A new history for each fault: a series of faults would count as flapping.
-            agent = cluster.agent(cluster.druidwatch_config(cluster={"druid": {"data_sources": [STREAM]}}, alerting={"webhooks": [webhook]},
+            agent = cluster.agent(cluster.druidwatch_config(cluster={"druid": DRUID}, alerting={"webhooks": [webhook]},
                                                             storage={"path": str(cluster.lab.folder(f"history-{name}"))}))
             with self.subTest(name):
                 self.play(name, cluster, agent.restart().await_ready(), chat)

@@ -224,6 +224,8 @@ class DruidCluster:
         in_parallel([druid.await_ready for druid in self.druids])
         self.balancer.await_rotation()
         self._settle(lost_zookeeper)
+        if self.data:
+            self.data.restore_rows()
         return self
 
     def _settle(self, lost_zookeeper=False):

@@ -53,9 +53,9 @@ class Data:
         """Changes the Coordinator's dynamic configuration."""
         self.post(API + "config", settings)
 
-    def ingest(self, name: str, day: int = 1) -> None:
+    def ingest(self, name: str, day: int = 1, count: int = ROWS) -> None:
         """Starts a task that writes, or replaces, the rows of one day."""
-        rows = "\n".join(f"2024-01-{day:02}T{row % SEGMENTS:02}:00:00Z,{row}" for row in range(ROWS))
+        rows = "\n".join(f"2024-01-{day:02}T{row % SEGMENTS:02}:00:00Z,{row}" for row in range(count))
         self.start_task(name, {"inputSource": {"type": "inline", "data": rows}})
 
     def start_task(self, name: str, io_config: dict[str, Any], **granularity: object) -> None:
@@ -109,6 +109,16 @@ class Data:
                 for one in self.cluster.historicals if one.running and not one.frozen}
             return sum(held.values()) <= SEGMENTS and max(held, key=lambda one: held[one])
         return wait.for_server(find, "each segment of `single` has one copy", poll=1)
+
+    def lose_rows(self) -> None:
+        """A task replaces the rows of `double` by half of them."""
+        self.ingest("double", count=ROWS // 2)
+        wait.for_server(lambda: self.rows("double") == ROWS // 2, "half of the rows are gone", poll=1)
+
+    def restore_rows(self) -> None:
+        if self.rows("double") == ROWS // 2:
+            self.ingest("double")
+            wait.for_server(lambda: self.rows("double") == ROWS, "all rows are back", poll=1)
 
     def hide_deep_storage(self) -> None:
         """Makes a loss last. Otherwise other Historicals load these tiny segments within seconds."""

@@ -32,6 +32,8 @@ from .wait import NotInTime, for_server
 
 FOLLOW_SECONDS = 240  # a stream counts as stopped after three minutes
 STREAM = "clicks"
+DRUID = {"data_sources": [STREAM],
+         "queries": [{"name": "double-is-complete", "sql": f'SELECT COUNT(*) = {ROWS} FROM "double"', "expect": True, "interval": "15s"}]}
 STREAM_EVERY = 20  # seconds between two lines about its rows
 
 
@@ -52,7 +54,7 @@ def up():
         cluster = start_cluster()
     with cluster.lab.alone():
         alertmanager = Alertmanager(cluster.lab, configuration=routing()).start().await_ready().reload(routing())  # it may run already
-        agent = cluster.agent(cluster.druidwatch_config([alertmanager.url], cluster={"druid": {"data_sources": [STREAM]}},
+        agent = cluster.agent(cluster.druidwatch_config([alertmanager.url], cluster={"druid": DRUID},
                                                         storage={"path": str(cluster.lab.folder("history"))}))
         agent.restart().await_ready()
         cluster.lab.remember()

@@ -129,6 +129,15 @@ def historical_unreadable(cluster):
     return [holder.name]
 
 
+@fault("rows-missing", "A task replaces the rows of `double` by half of them: Druid misses nothing, and only a named query notices.",
+       "NamedQueryFails", "cluster")
+def rows_missing(cluster):
+    if not cluster.data:
+        raise NotPossible("this lab has no segments")
+    cluster.data.lose_rows()
+    return ["double"]
+
+
 @fault("stream", "Kafka is frozen: no new row comes, and Druid calls the supervisor healthy. The alert takes three minutes.",
        "IngestionStopped", "ingestion", "overlord")
 def stream(cluster):

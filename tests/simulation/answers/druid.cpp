@@ -289,6 +289,29 @@ HttpAnswer answer_to_data_query(const World& world, const Process& broker) {
     return http(200, "[]");
 }
 
+/// The named query needs the same Historical as the query of a data source, and a merge buffer of
+/// each Historical.
+HttpAnswer answer_to_named_query(const World& world, const Process& broker) {
+    using enum Defect;
+    const auto& its = broker.server;
+    if (its.has(forbidden_data)) return http(403);
+    const auto used = broker.historicals & world.druid.segments.hot();
+    if (its.has(missing_tables) || its.has(ignored_data_source) || used.none())
+        return http(400, R"({"errorMessage":"Object 'events' not found"})");
+    if (its.has(missing_column))
+        return http(400, R"({"errorMessage":"Column 'is_fresh' not found"})");
+    for (const auto* server : world.all(Kind::historical)) {
+        if (used[server->index] && world.hits(*server, no_merge_buffer))
+            return http(
+                504, fmt::format(
+                         R"({{"errorMessage":"Cannot acquire enough merge buffers","host":"{}"}})",
+                         server->own_name()));
+    }
+    auto answer = answer_to_data_query(world, broker);
+    if (!answer || answer->status != 200) return answer;
+    return http(200, world.druid.segments.are_spoiled ? "[[false]]" : "[[true]]");
+}
+
 HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& request) {
     const auto& segments = world.druid.segments;
     const auto& query = request.body;
@@ -308,6 +331,7 @@ HttpAnswer answer_of_broker(const World& world, const Process& broker, Request& 
         return answer_to_sample_query(world, broker, request);
     if (request.path == "/druid/v2")
         return may_read ? answer_to_data_query(world, broker) : http(403);
+    if (query.contains("is_fresh")) return answer_to_named_query(world, broker);
     if (query.contains("SELECT 1")) return http(200, R"([{"EXPR$0":1}])");
     if (query.contains("INFORMATION_SCHEMA") && broker.server.has(Defect::ignored_data_source))
         return http(200, R"([{"TABLE_NAME":"other"}])");

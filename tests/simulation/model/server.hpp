@@ -108,6 +108,7 @@ enum class Defect {
     never_ready,
     missing_historical,
     missing_tables,
+    missing_column,
     ignored_data_source,
     failing_data_servers,
     forbidden_data,
@@ -124,6 +125,7 @@ enum class Defect {
     hanging_loads,
     unreadable_files,
     busy_threads,
+    no_merge_buffer,
 };
 
 /// One process of the simulated cluster, its host, and the network around it.

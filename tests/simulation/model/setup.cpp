@@ -28,6 +28,11 @@ std::string druid_section(const Setup& setup, const Servers& servers) {
                                         : list_of(servers, kind, "'http://{}:{}'"));
     }
     if (!setup.has_sample_queries) text += "    sample_queries: false\n";
+    if (setup.named_query != NamedQuery::none)
+        text += fmt::format(
+            "    queries: [{{name: fresh, sql: SELECT is_fresh FROM events, expect: true, "
+            "severity: {}}}]\n",
+            named_query_words[static_cast<std::size_t>(setup.named_query)]);
     return setup.names_data_source ? text + "    data_sources: [events]\n" : text;
 }
 

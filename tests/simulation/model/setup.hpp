@@ -18,7 +18,11 @@ enum class VirtualStorage { impossible, none, last, all };
 /// What a process answers to one request of the agent, while all other requests work.
 enum class OddAnswer { error, bad_request, not_found, other_json, text, blocked };
 
+/// The severity of the file's named query `fresh`.
+enum class NamedQuery { none, warning, critical };
+
 /// As the file and a scenario write them.
+constexpr std::array<std::string_view, 3> named_query_words{"none", "warning", "critical"};
 constexpr std::array<std::string_view, 6> odd_answer_words{"500",  "400",  "404",
                                                            "json", "text", "blocked"};
 constexpr std::array<std::string_view, 4> storage_words{"impossible", "none", "last", "all"};
@@ -96,6 +100,7 @@ struct Setup {
     bool has_second_agent = false;
     bool names_data_source = false;
     bool has_sample_queries = true;
+    NamedQuery named_query = NamedQuery::none;
     Pace pace = Pace::usual;
     milliseconds poll_timeout = 2s;
     /// Of the alerts about outages of services, and about nodes that fail often. 0: no override.

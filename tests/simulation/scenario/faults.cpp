@@ -242,6 +242,9 @@ const std::vector<Fault>& faults() {
         {"start-never-ready", "brokers", "starts, and does not get ready", started_with(never_ready)},
         {"miss-historical", "brokers", "does not see h1", with(missing_historical)},
         {"lose-tables", "brokers", "its SQL knows no table", with(missing_tables)},
+        {"miss-column", "brokers", "its SQL lacks the column of the named query", with(missing_column)},
+        {"spoil-data", "", "the answer to the named query is false", turned_by([](World& world) { world.druid.segments.are_spoiled ^= true; })},
+        {"use-up-buffers", "historicals", "the named query times out there", with(no_merge_buffer)},
         {"ignore-data-source", "brokers", "watches only another data source", with(ignored_data_source)},
         {"fail-data-servers", "brokers", "answers SELECT 1, but can't send a query to any data server", with(failing_data_servers)},
         {"use-up-capacity", "brokers", "answers 429 to each query. Needs judge=no", with(no_capacity)},
@@ -266,8 +269,8 @@ const Fault& fault_of(const Step& step, const World& world) {
         throw std::runtime_error(
             fmt::format("`{}` takes {}", step.verb, fault->of.empty() ? "no server" : "servers"));
     constexpr std::string_view of_single_requests[] = {
-        "fail-requests", "fail-queries",   "fail-work",      "slow",
-        "ignore-agent",  "truncate-files", "use-up-capacity"};
+        "fail-requests", "fail-queries",   "fail-work",       "slow",
+        "ignore-agent",  "truncate-files", "use-up-capacity", "use-up-buffers"};
     if (step.percent < 100 && std::ranges::count(of_single_requests, step.verb) == 0)
         throw std::runtime_error(fmt::format("`{}` takes no share of the requests", step.verb));
     for (const auto* server : servers_named(step.words, world)) {

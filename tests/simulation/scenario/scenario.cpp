@@ -78,6 +78,7 @@ std::vector<Key> keys_of(Scenario& scenario) {
                              key("cluster supervisor", setup.has_supervisor, yes_no),
                              key("file data_sources", setup.names_data_source, yes_no),
                              key("file sample_queries", setup.has_sample_queries, yes_no),
+                             key("file named_query", setup.named_query, named_query_words),
                              key("cluster store", setup.store, store_words),
                              key("cluster session_timeout", setup.session_timeout),
                              key("cluster only_srvr", setup.allows_only_srvr, yes_no),

@@ -272,6 +272,7 @@ struct KindOfFault {
     milliseconds alerts_within;  ///< it lasts so long when it is played alone
     Plot plot;
     bool (*fits)(const Setup&) = always;
+    NamedQuery named_query = NamedQuery::none;  ///< of the file, when it is played alone
 };
 
 const std::vector<KindOfFault>& kinds_of_faults() {
@@ -433,6 +434,11 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {0, 3min, happens("empty-database")},
         {0, 5min, happens("add-drop-rule")},
         {0, 2min, happens("set-clock-back", these("m1"))},
+        // Only the operator's query fails.
+        {0, 4min, happens("spoil-data"), always, NamedQuery::critical},
+        {0, 4min, happens("use-up-buffers", these("h1")), always, NamedQuery::warning},
+        {0, 5min, happens("miss-column", broker), always, NamedQuery::critical},
+        {0, 4min, happens("forbid-data", these("brokers")), always, NamedQuery::critical},
     };
     return kinds;
 }
@@ -640,6 +646,11 @@ Scenario draw_scenario(std::uint64_t seed) {
     if (!alone && random.one_in(20)) scenario.setup.hold = 2min;
     if (!alone && random.one_in(8))
         scenario.setup.damping = random.one_of(std::array{Damping::off, Damping::early});
+    if (alone) {
+        scenario.setup.named_query = alone->named_query;
+    } else if (seed % 7 == 0 && scenario.setup.entry_point()) {
+        scenario.setup.named_query = seed % 2 == 0 ? NamedQuery::critical : NamedQuery::warning;
+    }
     return scenario;
 }
 
