@@ -207,6 +207,55 @@ void expect_of_samples(Expectations& alerts) {
     }
 }
 
+void expect_of_named_query(Expectations& alerts) {
+    const auto& world = alerts.world;
+    const auto& brokers = world.druid.all(Kind::broker);
+    const auto historicals = world.all(Kind::historical);
+    const auto have = [](Defect defect) {
+        return [=](const Server* its) { return its->has(defect); };
+    };
+    const auto fails_always = [=, &world] {
+        return world.druid.segments.are_spoiled ||
+               any_of(historicals, have(Defect::no_merge_buffer));
+    };
+    const auto fails = [=, &world](const Process& broker) {
+        using enum Defect;
+        const auto& its = broker.server;
+        return world.druid.segments.are_spoiled || !broker.serves() || its.has_partial_fault ||
+               (broker.historicals & world.druid.segments.hot()).none() ||
+               its.has(missing_column) || its.has(missing_tables) || its.has(ignored_data_source) ||
+               fails_wide_queries(world, broker) ||
+               std::ranges::count(historicals, no_merge_buffer, &Server::defect) > 0;
+    };
+    const auto servers = world.all(Kind::broker);
+    const Proof proof{.about = servers, .witnesses = historicals, .needs_past = true};
+    const auto* warning = "cluster NamedQueryFails fresh";
+    const auto* page = "broker NamedQueryFails fresh";
+    const bool is_critical = world.setup.named_query == NamedQuery::critical;
+    // One interval of the query, and the time in which Druid drops a data server that has crashed.
+    const auto within = world.setup.session_timeout + 2min;
+    alerts.must(is_critical ? page : warning, within, proof, fails_always);
+    alerts.must(warning, within + std::ssize(servers) * 1min, proof, [=] {
+        return any_of(servers, have(Defect::missing_column)) &&
+               !all_of(servers, have(Defect::missing_column));
+    });
+    alerts.must("agent NamedQueryRefused fresh", 3min, proof,
+                [=] { return all_of(servers, have(Defect::forbidden_data)); });
+    // A series of failures is over after five right answers.
+    alerts.may(warning, [&, fails] { return any_of(brokers, fails); }, 2min);
+    if (is_critical)
+        alerts.may(
+            page, [&, fails] { return 2 * count_if(brokers, fails) > std::ssize(brokers); }, 30s);
+    alerts.may(
+        "agent NamedQueryRefused fresh",
+        [&, fails] {
+            return all_of(brokers, [=](const Process& one) {
+                return fails(one) || one.server.has(Defect::forbidden_data);
+            });
+        },
+        5min);
+}
+
 void expect_of_announcements(Expectations& alerts) {
     const auto& world = alerts.world;
     for (auto* server : world.all(Kind::broker) + world.all(Kind::historical)) {
@@ -320,6 +369,7 @@ void expect_of_queries(Expectations& alerts) {
     expect_of_brokers(alerts);
     expect_of_data_sources(alerts);
     if (alerts.world.setup.has_sample_queries) expect_of_samples(alerts);
+    if (alerts.world.setup.named_query != NamedQuery::none) expect_of_named_query(alerts);
     expect_of_announcements(alerts);
     if (alerts.world.setup.watches(Kind::router)) expect_of_routers(alerts);
     for (auto* balancer : alerts.world.watched(Kind::balancer))
