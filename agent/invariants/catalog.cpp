@@ -238,18 +238,20 @@ Invariant named_query_fails_row(InvariantId id) {
     if (!is_critical)
         causes.insert(causes.end(),
                       {other_stream_stopped, tasks_fail, cut_from_data, segments_unreadable});
-    return {.id = id,
-            .severity = is_critical ? critical : warning,
-            .hold = cluster::default_session_timeout + 5s + data_sources::after_failover,
-            .of_a_node = true,
-            .because_of = std::move(causes),
-            .shared_runbook = "broker/NamedQueryFails",
-            .summary = "A named query fails, or has a wrong answer.",
-            .phrase = "has a named query that fails",
-            .impact = is_critical ? "A query that matters fails, or has a wrong answer." : "",
-            .applies_to = has_named_queries,
-            .rule = is_critical ? rule<named_queries::critical_fail>
-                                : rule<named_queries::others_fail>};
+    return {
+        .id = id,
+        .severity = is_critical ? critical : warning,
+        .hold = cluster::default_session_timeout + 5s + data_sources::after_failover,
+        .of_a_node = true,
+        .because_of = std::move(causes),
+        .shared_runbook = "broker/NamedQueryFails",
+        .summary = "A named query fails, or has a wrong answer.",
+        .phrase = "has a named query that fails",
+        .impact = is_critical ? "A query that matters fails, or has a wrong answer." : "",
+        .applies_to = has_named_queries,
+        .rule = is_critical ? rule<named_queries::critical_fail> : rule<named_queries::others_fail>,
+        .if_intermittent = {"A named query fails most of the time.",
+                            "has a named query that fails most of the time"}};
 }
 
 std::vector<Invariant> of_cluster() {

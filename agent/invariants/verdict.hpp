@@ -67,6 +67,8 @@ struct Verdict {
     /// For `violated`: the nodes to repair, such as the false leader. Empty if `node` says that, or
     /// if the evidence does not.
     std::vector<std::string> culprits{};
+    /// For `violated`: which case of its runbook this is, such as "connection"; empty if unknown.
+    std::string_view runbook_case{};
 
     bool operator==(const Verdict&) const = default;
 
@@ -76,6 +78,10 @@ struct Verdict {
     }
     Verdict blaming(std::vector<std::string> nodes) && {
         culprits = std::move(nodes);
+        return std::move(*this);
+    }
+    Verdict in_case(std::string_view name) && {
+        runbook_case = name;
         return std::move(*this);
     }
     Verdict after(milliseconds another_hold) && {

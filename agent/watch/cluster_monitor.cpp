@@ -49,7 +49,8 @@ auto origin_of_druid(const config::Cluster& cluster, const Secrets& secrets) {
     for (const auto& file : secret_files(druid.client))
         its_secrets.push_back(secret(secrets, file));
     return std::tuple(cluster.druid.has_value(), cluster.zookeeper.has_value(), druid.discovery,
-                      druid.client, druid.data_sources, druid.sample_queries, its_secrets);
+                      druid.client, druid.data_sources, druid.sample_queries, druid.queries.empty(),
+                      its_secrets);
 }
 
 auto origin_of_pods(const config::Cluster& cluster) {

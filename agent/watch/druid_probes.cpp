@@ -106,6 +106,7 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
                            cluster.druid->discovery == config::Discovery::coordinator,
         .lists_through_routers = by_router,
         .data_sources = is_probe ? std::vector<std::string>() : cluster.druid->data_sources,
+        .has_named_queries = !is_probe && !cluster.druid->queries.empty(),
         .counts_once = settings.purpose == Purpose::check,
         .is_last_run_current =
             [&loop, leader_called](const std::string& node) {

@@ -108,7 +108,7 @@ class NamedQueries(unittest.TestCase):
     def test_check_tells_a_mistake_from_a_fault(self):
         def check(sql):
             druid = {"queries": [{"name": "mine", "sql": sql, "expect": True, "severity": "critical"}]}
-            file = self.cluster.root / "mine.yml"
+            file = self.cluster.root / "check.yml"
             file.write_text(self.cluster.druidwatch_config(cluster={"druid": druid}))
             return self.output_of("check", f"--config.file={file}")
 

@@ -12,21 +12,31 @@ using cluster::NamedQuery;
 using cluster::QueryTry;
 using QueryRounds = std::vector<NamedQuery::Summary>;
 
-/// Whether a right answer may only be luck. The crash of a data server fails up to three rounds, so
-/// two crashes within minutes are no such pattern. Nor is one outage in which each try has failed.
+/// Whether a right answer may only be luck. The crash of a data server fails about two rounds, so
+/// two crashes within minutes are no such pattern. Nor is one outage in which all tries have
+/// failed.
 bool comes_and_goes(const NamedQuery& query) {
     int beginnings = 0;
-    int in_a_row = 0;
-    int most_in_a_row = 0;
-    bool has_lucky_try = false;
-    for (const auto& round : *query.recent) {
-        in_a_row = round.fails() && !query.is_mistake(round) ? in_a_row + 1 : 0;
-        if (in_a_row == 1) ++beginnings;
-        most_in_a_row = std::max(most_in_a_row, in_a_row);
-        has_lucky_try |= round.fails() && round.has_right_answer;
+    int failed = 0;
+    bool has_lucky_try = false;  // after the first failure, which may have come between two tries
+    bool was_failing = false;
+    for (const auto& round : *query.recent | std::views::reverse) {
+        const bool fails = round.fails() && !query.is_mistake(round);
+        if (!std::exchange(was_failing, fails) && fails) ++beginnings;
+        if (fails && failed++ > 0) has_lucky_try |= round.has_right_answer;
     }
-    const bool is_long_and_uneven = most_in_a_row > 3 && (beginnings > 1 || has_lucky_try);
+    const bool is_long_and_uneven = failed >= 5 && (beginnings > 1 || has_lucky_try);
     return (beginnings >= 3 || is_long_and_uneven) && query.has_failed_lately();
+}
+
+/// Whether all Brokers have failed in most rounds since the first failure, or in the last three.
+bool fails_mostly(const QueryRounds& rounds) {
+    constexpr auto fails_everywhere = &NamedQuery::Summary::fails_everywhere;
+    auto since_first = rounds | std::views::reverse |
+                       std::views::drop_while(std::not_fn(&NamedQuery::Summary::fails));
+    return 2 * std::ranges::count_if(since_first, fails_everywhere) >
+               std::ranges::distance(since_first) ||
+           std::ranges::all_of(rounds | std::views::take(3), fails_everywhere);
 }
 
 /// The data server that most errors name; else empty. A single timeout may name a healthy one.
@@ -53,28 +63,32 @@ bool is_always_unlucky(const std::string& node, const QueryRounds& rounds) {
 
 /// Sets the culprits. Returns the end of the sentence "The query NAME ...".
 std::string blame_failure(const NamedQuery::Summary& round, const QueryRounds& rounds,
-                          const cluster::DruidView& druid, std::vector<std::string>& culprits) {
+                          const cluster::DruidView& druid, QueryStatus& status) {
     std::vector<std::string> nodes;
     nodes.reserve(round.failures.size());
     for (const auto& one : round.failures) nodes.push_back(one.node);
     const auto& error = round.failures.front().error;
     if (round.has_right_answer && is_always_unlucky(nodes.front(), rounds)) {
-        culprits = nodes;
+        status.culprits = nodes;
+        status.kind_of_culprit = "broker";
         return fmt::format("fails at {}, and works at other Brokers: {}.", enumerate(nodes), error);
     }
     const auto server = most_named_server(rounds);
     const auto naming = std::ranges::find(round.failures, server, &QueryTry::host);
     if (!server.empty() && naming != round.failures.end()) {
-        culprits = {label_of_server(druid, server)};
+        status.culprits = {label_of_server(druid, server)};
+        status.kind_of_culprit = "server";
         return fmt::format("fails at the {} {}: {}.",
-                           is_task(druid, server) ? "task" : "Historical", culprits.front(),
+                           is_task(druid, server) ? "task" : "Historical", status.culprits.front(),
                            naming->error);
     }
     const bool is_data_wrong =
         round.fails_everywhere() && std::ranges::all_of(round.failures, &QueryTry::is_answer);
-    if (is_data_wrong)
+    if (is_data_wrong) {
+        status.kind_of_culprit = "data";
         return fmt::format("finds that the data is not as expected: {} at {}.", error,
                            enumerate(nodes));
+    }
     return fmt::format("fails at {}: {}.", enumerate(nodes), error);
 }
 
@@ -100,11 +114,14 @@ QueryStatus status_of(const NamedQuery& query, const cluster::DruidView& druid, 
             query.node, failed.failures.front().error);
         return status;
     }
-    const auto total = std::ranges::count_if(rounds, &NamedQuery::Summary::fails_everywhere);
-    const bool is_total = is_series ? 2 * total >= std::ssize(rounds) : failed.fails_everywhere();
+    const bool is_total = is_series ? fails_mostly(rounds) : failed.fails_everywhere();
     status.state = is_total ? QueryState::fails : QueryState::fails_in_part;
-    status.text = fmt::format("The query {} {}", query.node,
-                              blame_failure(failed, rounds, druid, status.culprits));
+    if (is_total && &failed != &rounds.front()) {
+        status.series = {failed.at.mono, failed.at.mono};
+        if (&failed - rounds.data() > 2) status.series->recovering_since = failed.at.wall;
+    }
+    status.text =
+        fmt::format("The query {} {}", query.node, blame_failure(failed, rounds, druid, status));
     if (is_series)
         status.text +=
             fmt::format(" It has failed in {} of the last {} rounds.",

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "analysis/facts.hpp"
+#include "analysis/rates/rates.hpp"
 #include "cluster/evidence.hpp"
 
 namespace druidwatch::analysis {
@@ -16,7 +17,9 @@ struct QueryStatus {
     QueryState state = QueryState::unknown;
     std::string text{};  ///< sentences; empty if it works
     std::vector<std::string> culprits{};
+    std::string_view kind_of_culprit{};  ///< "broker", "server" or "data"; empty if it is not known
     cluster::EvidenceList evidence{};
+    std::optional<Series> series{};  ///< set if it `fails`, although its last round was right
 };
 
 QueryStatus status_of(const cluster::NamedQuery& query, const cluster::DruidView& druid,

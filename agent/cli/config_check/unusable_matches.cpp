@@ -30,6 +30,14 @@ Known known_values(const config::Config& config, std::string_view label) {
     return known;
 }
 
+/// The alerts of a named query have its name in the label `node`.
+bool is_named_query(const config::Config& config, const std::string& name) {
+    return std::ranges::any_of(config.clusters, [&](const config::Cluster& one) {
+        return one.druid &&
+               std::ranges::count(one.druid->queries, name, &config::NamedQuery::name) > 0;
+    });
+}
+
 /// Says why no alert has this label with this value; nullopt if one may have it.
 std::optional<config::Complaint> why_no_alert_has(const config::Config& config,
                                                   const std::string& label,
@@ -39,7 +47,9 @@ std::optional<config::Complaint> why_no_alert_has(const config::Config& config,
         // `ensemble` stands for all members of ZooKeeper together. Behind a gateway, a node also
         // has a path: gw:443/broker1.
         const auto address = value.substr(0, value.find('/'));
-        if (value == "ensemble" || config::parse_host_port(address)) return {};
+        if (value == "ensemble" || is_named_query(config, value) ||
+            config::parse_host_port(address))
+            return {};
         return config::Complaint{message, "write host:port, as on the status page"};
     }
     const auto known = known_values(config, label);
@@ -274,7 +284,8 @@ std::vector<config::ConfigError> idle_matches(const config::ConfigFile& file, Wa
                  fmt::format("this matches nothing yet: no such cluster has `tier: {}`",
                              fmt::join(tiers, " or ")),
                  {}});
-        } else if (const auto* node = written.find("node"); node && tiers != Known{"agent"}) {
+        } else if (const auto* node = written.find("node");
+                   node && tiers != Known{"agent"} && !is_named_query(file.config, node->text)) {
             if (auto wrong = why_unknown(node->text, clusters)) {
                 errors.push_back({file.name, node->place.line, node->place.column,
                                   std::move(wrong->message), std::move(wrong->remedy)});

@@ -30,6 +30,7 @@ void DataState::follow_stop_of_loading(Monotonic asked) {
                 static_cast<double>(*one.unavailable) > one.unloaded_segments.lowest({}, asked));
     };
     if (std::ranges::any_of(all, lacks_wanted_segments) && !has_loss() &&
+        std::ranges::any_of(servers | std::views::values, &DataServer::is_listed) &&
         std::ranges::all_of(servers | std::views::values, is_still))
         is_loading_stopped = true;
 }

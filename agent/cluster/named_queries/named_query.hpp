@@ -26,9 +26,9 @@ BOOST_DESCRIBE_STRUCT(AnsweredQueries, (), (all))
 
 /// What is known of one query of `druid.queries`. For recordings, it is a node with one check.
 struct NamedQuery {
-    static constexpr std::size_t rounds_kept = 10;
+    static constexpr std::size_t rounds_kept = 15;
     /// After so many right rounds, the failures before them are over.
-    static constexpr std::size_t calm_rounds = 5;
+    static constexpr std::size_t calm_rounds = 6;
     static constexpr milliseconds after_failure = 20s;  ///< the least time until the next round
     /// Druid logs each query that it refuses, so such a query is repeated rarely.
     static constexpr milliseconds after_mistake = 4min;

@@ -18,8 +18,11 @@ bool warns(const NamedQuery& query, QueryState state) {
 }
 
 Verdict as_violation(const NamedQuery& query, QueryStatus status) {
-    return violated(std::move(status.text), std::move(status.evidence))
+    auto verdict = violated(std::move(status.text), std::move(status.evidence));
+    verdict.series = status.series;
+    return std::move(verdict)
         .blaming(std::move(status.culprits))
+        .in_case(status.kind_of_culprit)
         .proved_at(query.recent->front().at.mono);
 }
 

@@ -30,6 +30,7 @@ struct Dependencies {
     bool lists_processes = false;        ///< the leading Coordinator is asked for them
     bool lists_through_routers = false;  ///< so are the Routers, while the agent reaches no leader
     std::vector<std::string> data_sources{};  ///< as the file names them; empty: none is queried
+    bool has_named_queries = false;
     /// For `check`: the leading Coordinator counts its segments once, and that proves its work,
     /// too.
     bool counts_once = false;

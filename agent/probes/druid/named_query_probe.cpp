@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "analysis/evidence_lines.hpp"
 #include "cluster/samples/sampling.hpp"
 #include "cluster/samples/virtual_storage.hpp"
 
@@ -140,7 +139,7 @@ net::Task<std::optional<QueryTry>> NamedQueryProbe::ask(Target target) {
     } else if (failure.reason == Reason::timed_out) {
         one = {QueryTry::Outcome::times_out, "no answer in time"};
     } else {
-        one.error = analysis::describe(failure);
+        one.error = failure.answer.empty() ? std::string(name_of(failure.reason)) : failure.answer;
     }
     one.node = std::move(target.node);
     one.group = std::move(target.group);

@@ -18,10 +18,12 @@ class QueryProbe : public HttpProbe {
                const cluster::Check<Node, cluster::DataQueries>& check,
                const cluster::Check<Node, cluster::SegmentStorage>& version)
         : HttpProbe(std::move(context), std::move(shared), node) {
-        if (dependencies().data_sources.empty()) return;
+        if (dependencies().data_sources.empty() && !dependencies().has_named_queries) return;
         is_entry_point_ = !std::same_as<Node, cluster::Broker>;
         queries_ = &ask_every(check, [this, &check, &version](Round& round) -> net::Task<void> {
             if (!is_version_told(dependencies().view(), round.began)) co_await run(version, round);
+            if (dependencies().data_sources.empty())
+                co_return;  // named queries need only the version
             if (auto seen = co_await query_data_sources(check))
                 report(check, round, *std::move(seen));
         });

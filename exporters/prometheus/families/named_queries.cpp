@@ -45,7 +45,7 @@ Subject named_query_metrics() {
                      return std::chrono::duration<double>(round.tries.back().took).count();
                  })},
                 {.name = "druid_ha_named_query_value",
-                 .unit = "1",
+                 .unit = "any",
                  .labels = of_query,
                  .help = "The first column of the first row of the last answer; 1 for true, 0 for "
                          "false.",

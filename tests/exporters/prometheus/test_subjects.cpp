@@ -55,6 +55,12 @@ void enrich_data(test::Scene& scene) {
         scene.instant());
 }
 
+void add_named_query(test::Scene& scene) {
+    auto& query = scene.view().druid->named_queries.emplace_back(
+        config::NamedQuery{.name = "fresh", .sql = "SELECT 1"});
+    query.record(scene.answer(cluster::QueryRound{{{.value = 1}}}));
+}
+
 /// A snapshot that has a value for every metric.
 watch::Snapshot all_there_is() {
     auto snapshot = test::story("healthy").until(1s).snapshot();
@@ -63,6 +69,7 @@ watch::Snapshot all_there_is() {
     enrich_databases(scene);
     enrich_zookeeper(scene);
     enrich_data(scene);
+    add_named_query(scene);
     scene.view().certificates.edit().ends = {{.holder = "m1:8081", .first_end = 1}};
     snapshot.other_certificates.ends = {{.holder = "watch2:19105", .first_end = 1}};
     test::change_first_cluster(snapshot, [&](auto& cluster) { cluster.view = scene.view(); });

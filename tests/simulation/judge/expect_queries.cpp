@@ -241,7 +241,7 @@ void expect_of_named_query(Expectations& alerts) {
     });
     alerts.must("agent NamedQueryRefused fresh", 3min, proof,
                 [=] { return all_of(servers, have(Defect::forbidden_data)); });
-    // A series of failures is over after five right answers.
+    // A series of failures is over after six right answers.
     alerts.may(warning, [&, fails] { return any_of(brokers, fails); }, 2min);
     if (is_critical)
         alerts.may(

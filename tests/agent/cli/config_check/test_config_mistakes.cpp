@@ -93,7 +93,23 @@ TEST_CASE("a maintenance window that can match no alert is an error") {
     }
     CHECK(Written(with_window("tier: zookeeper, alertname: DruidHaNodeDown")).unusable().size() ==
           1);
-    CHECK(Written(with_window("tier: cluster, node: 'b1:8082'")).unusable().size() == 1);
+    CHECK(
+        Written(with_window("alertname: DruidHaUnreachable, node: 'b1:8082'")).unusable().size() ==
+        1);
+}
+
+TEST_CASE("an override may name a query in the place of a node") {
+    const auto mistakes_with = [](const std::string& node) {
+        return Written(
+                   "clusters: [{name: a, druid: {brokers: ['http://b:1'], queries: [{name: fresh, "
+                   "sql: SELECT 1}]}}]\n"
+                   "alerting: {overrides: [{alert: DruidHaNamedQueryFails, match: {node: " +
+                   node + "}, hold: 5m}]}")
+            .unusable()
+            .size();
+    };
+    CHECK(mistakes_with("fresh") == 0);
+    CHECK(mistakes_with("other") == 1);
 }
 
 TEST_CASE("a window that can match, or that is over, is usable") {

@@ -34,7 +34,7 @@ TEST_CASE("of the rows of a named query, only a number is kept") {
     const auto one = parse_named_query(expect, 200, body);
     CHECK_THAT(one.error, !Catch::Contains("secret"));
     CHECK(!one.value);
-    CHECK(parse_named_query(expect, 200, R"([[2.5,"secret"]])").value == 2.5);
+    CHECK(parse_named_query(Expect::rows, 200, R"([[2.5,"secret"]])").value == 2.5);
 }
 
 TEST_CASE("the status tells a refused named query from a fault") {
