@@ -7,7 +7,7 @@ _druidwatch() {
     local configured="--config.file= --config.check --config.syntax-only"
     local served="--config.auto-reload --web.listen-address= --web.systemd-socket --web.config.file= --web.external-url= --web.route-prefix= --rules.runbooks="
     local searching="--http.config.file= --cluster.name="
-    local asking="--url= --http.config.file= --format="
+    local asking="--url= --user= --http.config.file= --format="
     local command=run each flag
 
     for each in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
@@ -43,12 +43,12 @@ _druidwatch() {
         discover) words+=" $searching" ;;
         drill) words+=" $asking --timeout=" ;;
         report) words+=" $asking --from= --to= --cluster.name=" ;;
-        replay) words+=" --url= --config.file= --http.config.file= --format= --from= --to=" ;;
-        record) words+=" --url= --http.config.file= --from= --to= --out= --anonymous" ;;
-        ok-to-stop) words+=" --config.file= --url= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;
+        replay) words+=" --url= --user= --config.file= --http.config.file= --format= --from= --to=" ;;
+        record) words+=" --url= --user= --http.config.file= --from= --to= --out= --anonymous" ;;
+        ok-to-stop) words+=" --config.file= --url= --user= --http.config.file= --timeout= --cluster.name= --format= --host= --zone= --remove --wait= --accept= --plan" ;;
         maintenance) words+=" $asking --cluster.name= --host= --zone= --alert= --for= --reason= --end" ;;
         test-alert) words+=" --config.file= --cluster.name= --severity= --largest" ;;
-        runbook) words+=" --url= $searching" ;;
+        runbook) words+=" --url= --user= $searching" ;;
         rules) words+=" $configured --rules.format= --rules.runbooks=" ;;
     esac
     [[ $COMP_CWORD -eq 1 ]] && words+=" $commands"

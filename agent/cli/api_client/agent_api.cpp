@@ -5,6 +5,7 @@
 
 #include <boost/asio/signal_set.hpp>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "cli/api_client/reading.hpp"
 #include "cli/files/http_config_file.hpp"
@@ -20,13 +21,34 @@ constexpr std::size_t max_document = 64UL << 20;
 std::string refusal(const net::HttpResponse& response) {
     constexpr std::size_t enough = 300;
     if (response.status == 401)
-        return "the agent needs a login: write it in the file of --http.config.file";
+        return "the agent needs a login: give --user, or write the login in the file of "
+               "--http.config.file";
     if (!response.location.empty()) {
         return fmt::format("it answers {} and redirects to {}", response.status,
                            without_control_characters(response.location));
     }
     return fmt::format("it answers {}: {}", response.status,
                        without_control_characters(error_in(response.body).substr(0, enough)));
+}
+
+/// Asks only once, although a command may ask the agent several times. Without a terminal, the
+/// password comes from standard input.
+const std::string& password_of(const std::string& user) {
+    static const auto password = [&] {
+        const char* typed = getpass(fmt::format("Password of {}: ", user).c_str());
+        return std::string(typed ? typed : "");
+    }();
+    return password;
+}
+
+std::shared_ptr<const net::HttpCredentials> login_at_agent(const HttpConfigFile& file,
+                                                           const std::string& user) {
+    auto of_file = watch::credentials_of(file.client, file.secrets);
+    if (user.empty()) return of_file;
+    auto login = of_file ? of_file->without_login() : net::HttpCredentials();
+    login.username = user;
+    login.password = password_of(user);
+    return std::make_shared<const net::HttpCredentials>(std::move(login));
 }
 
 }  // namespace
@@ -94,7 +116,7 @@ void ask_agent(const Options& options,
     if (!file) return print_message(file.error());
     net::Loop loop;
     net::HttpClient http(loop);
-    AgentApi agent(http, options.url, watch::credentials_of(file->client, file->secrets));
+    AgentApi agent(http, options.url, login_at_agent(*file, options.user));
     boost::asio::signal_set signals(loop.context(), SIGTERM, SIGINT);
     signals.async_wait([&loop](const boost::system::error_code& error, int) {
         if (!error) loop.stop();

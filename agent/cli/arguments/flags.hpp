@@ -34,6 +34,7 @@ struct NamedCommand {
     Command command;
     std::string_view help;      ///< its line in the list of commands
     std::string_view usage;     ///< what follows the name: "ADDRESS [FLAGS]"
+    std::string_view example;   ///< the same, as a person would type it
     std::string_view detail{};  ///< for the help of this command: what it does, and its exit status
     int usage_error = 2;        ///< the exit status if its command line has a mistake
 };

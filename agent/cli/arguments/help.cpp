@@ -34,6 +34,8 @@ std::string help_text(std::optional<Command> command) {
     const auto& it = named(*command);
     auto text = fmt::format("{}\n\nUsage: druidwatch {} {}\n", wrapped(it.help, 0, help_columns),
                             it.name, it.usage);
+    text += fmt::format("Example: druidwatch {}{}{}\n", it.name, it.example.empty() ? "" : " ",
+                        it.example);
     if (takes_address(*command))
         text += "\n" +
                 wrapped(

@@ -284,20 +284,35 @@ std::optional<std::string> read_rules(const po::variables_map& flags, Options& o
     return {};
 }
 
-/// Reads a time, or a duration: so long ago.
-std::optional<std::string> read_time(const po::variables_map& flags, const char* name,
+/// The beginning or the end of a month or a day in UTC: "2026-12", "2026-12-23".
+std::optional<WallTime> edge_of_period(const std::string& text, bool is_end) {
+    using namespace std::chrono;
+    const bool is_month = text.size() == std::string_view("2026-12").size();
+    const auto first = config::parse_wall_time(text + (is_month ? "-01" : "") + "T00:00:00Z");
+    if (!first) return {};
+    if (!is_end) return *first;
+    const year_month_day day(floor<days>(*first));
+    return is_month ? sys_days(day + months(1)) : sys_days(day) + days(1);
+}
+
+/// Reads a time, a month, a day, or a duration: so long ago.
+std::optional<std::string> read_time(const po::variables_map& flags, const std::string& name,
                                      std::optional<WallTime>& into) {
     if (!flags.contains(name)) return {};
-    const auto text = given(flags, name);
-    const auto time = config::parse_wall_time(text);
-    const auto ago = config::parse_duration(text);
-    if (!time && !ago) {
+    const auto text = given(flags, name.c_str());
+    const auto now = system_now().wall;
+    if (const auto time = config::parse_wall_time(text)) {
+        into = *time;
+    } else if (const auto ago = config::parse_duration(text)) {
+        into = now - *ago;
+    } else if (const auto edge = edge_of_period(text, name == "to")) {
+        into = name == "to" ? std::min(*edge, now) : *edge;
+    } else {
         return fmt::format(
-            "--{}: write a time, such as 2026-12-23T03:12:00Z, or 30m for half an "
-            "hour ago",
+            "--{}: write a time, such as 2026-12-23T03:12:00Z, 2026-12-23, 2026-12, or 30m for "
+            "half an hour ago",
             name);
     }
-    into = time ? *time : system_now().wall - *ago;
     return {};
 }
 
@@ -317,6 +332,7 @@ std::optional<std::string> read_recording(const po::variables_map& flags, Option
 
 std::optional<std::string> read_asking(const po::variables_map& flags, Options& options) {
     options.http_config_file = given(flags, "http.config.file");
+    options.user = given(flags, "user");
     options.has_url = flags.contains("url");
     options.watch = flags["watch"].as<bool>();
     if (auto wrong = read_value(flags, "url", config::parse_agent_url, options.url)) return wrong;
@@ -434,6 +450,7 @@ std::optional<std::string> read_stop(const po::variables_map& flags,
     options.has_url = flags.contains("url");
     if (options.has_url && flags.contains("config.file"))
         return "give either --url or a configuration file";
+    if (!options.has_url && flags.contains("user")) return "--user needs the --url of an agent";
     if (!options.has_url && flags.contains("http.config.file"))
         return "--http.config.file needs --url";
     return read_value(flags, "wait", config::parse_duration, options.wait);

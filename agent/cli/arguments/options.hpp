@@ -42,6 +42,7 @@ struct Options {
     std::string url = "http://localhost:19105";  ///< the agent to ask; without a slash at the end
     /// How to ask it; empty: without login, and with the system's certificate authorities.
     std::string http_config_file;
+    std::string user{};  ///< of the agent's web login; empty: as in `http_config_file`
     bool watch = false;
     std::optional<milliseconds> timeout{};  ///< for `drill` and `check`; nullopt: their default
     /// The address from which the cluster is found; for `replay`, where the recording is.

@@ -33,7 +33,7 @@ std::string name_of_user() {
 /// nullopt if the agent must be asked over HTTP.
 std::optional<AgentAnswer> ask_on_this_host(const Options& options) {
     const auto agent = endpoint_of_url(options.url);
-    if (!agent || !options.http_config_file.empty()) return {};
+    if (!agent || !options.http_config_file.empty() || !options.user.empty()) return {};
     const auto& change = options.window_change;
     const auto author = "&by=" + boost::urls::encode(name_of_user(), boost::urls::unreserved_chars);
     const auto answer = exporters::ask_as_administrator(

@@ -1,4 +1,7 @@
+#include <ranges>
+
 #include "cli/arguments/help.hpp"
+#include "cli/arguments/options.hpp"
 #include "support/catch.hpp"
 
 namespace test_help {
@@ -25,6 +28,27 @@ TEST_CASE("the help of a command has only its own flags") {
     CHECK(help.find("Exit status: 0 ") != std::string::npos);
     CHECK(help.find("--watch") != std::string::npos);
     CHECK(help.find("--config.file") == std::string::npos);
+}
+
+TEST_CASE("the help of each command has an example that the command takes") {
+    for (const auto& command : named_commands()) {
+        CAPTURE(command.name);
+        std::vector<std::string> words{std::string(command.name)};
+        for (const auto word : std::views::split(command.example, ' '))
+            words.emplace_back(word.begin(), word.end());
+        CHECK(parse_options(words).has_value());
+        CHECK(help_text(command.command).contains("Example: druidwatch " + words.front()));
+    }
+}
+
+TEST_CASE("no flag in the help of a command speaks of another command") {
+    for (const auto& command : named_commands()) {
+        for (const auto& flag : flags_of(command.command)) {
+            CAPTURE(command.name, flag.help);
+            for (const auto* other : {"`", "ok-to-stop", "test-alert", "drill", "replay"})
+                CHECK(!flag.help.contains(other));
+        }
+    }
 }
 
 TEST_CASE("no line of the help is wider than 100 columns") {

@@ -22,6 +22,19 @@ std::string error_of(const std::vector<std::string>& arguments) {
 
 }  // namespace
 
+TEST_CASE("--from and --to take a month or a day, which counts in full") {
+    const auto period_of = [](const std::string& text) {
+        const auto options = options_of({"report", "--from=" + text, "--to=" + text});
+        return rfc3339(*options.from) + " " + rfc3339(*options.to);
+    };
+    CHECK(period_of("2025-12") == "2025-12-01T00:00:00.000Z 2026-01-01T00:00:00.000Z");
+    CHECK(period_of("2024-02-29") == "2024-02-29T00:00:00.000Z 2024-03-01T00:00:00.000Z");
+    CHECK(*options_of({"report", "--to=2100-01"}).to <= system_now().wall);
+    for (const auto* wrong : {"2025-13", "2025-02-30", "2025"})
+        CHECK(error_of({"report", std::string("--from=") + wrong})
+                  .starts_with("--from: write a time"));
+}
+
 TEST_CASE("without a command the agent runs, and listens on port 19105 of every address") {
     const auto options = options_of({});
     CHECK(options.command == Command::run);
