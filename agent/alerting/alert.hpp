@@ -79,6 +79,7 @@ struct Alert {
     std::vector<std::string> absent_nodes{};
     /// Set while it stays pending because of a normal restart: when it fires at the latest.
     std::optional<WallTime> restart_awaited_until{};
+    std::string_view runbook_case{};  ///< see `Verdict::runbook_case`
 
     bool is_violated() const { return basis == Basis::violation; }
     bool is_recovering() const { return series && series->recovering_since; }

@@ -92,6 +92,7 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
             if (is_wrong || !alerts) {
                 input.text = verdict.text;
                 input.evidence = verdict.evidence;
+                input.runbook_case = verdict.runbook_case;
                 input.nodes = verdict.culprits;
                 if (input.nodes.empty() && !verdict.node.empty()) input.nodes = {verdict.node};
             }

@@ -46,6 +46,7 @@ struct AlertInput {
     std::vector<std::string> nodes{};          ///< see `Alert::nodes`
     bool is_event = false;                     ///< see `Invariant::is_event`
     Absence absence{};
+    std::string_view runbook_case{};  ///< see `Verdict::runbook_case`
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.

@@ -79,20 +79,19 @@ std::string_view without_marks(std::string_view runbook) {
     return runbook.substr(0, runbook.rfind(start_of_marks));
 }
 
-std::string_view repair_step(std::string_view runbook) {
-    const auto numbers = marks_of(runbook, "repair");
+std::string_view repair_step(std::string_view runbook, const Alert& alert) {
+    if (alert.over || alert.basis == Basis::remembered || alert.is_intermittent ||
+        alert.state == AlertState::resolved)
+        return {};
+    auto numbers = marks_of(runbook, concatenate("repair-", alert.runbook_case));
+    if (numbers.empty() && !alert.nodes.empty()) numbers = marks_of(runbook, "repair");
     return numbers.empty() ? "" : numbered_step(runbook, numbers.front());
-}
-
-bool has_diagnosis(const Alert& alert) {
-    return !alert.nodes.empty() && !alert.over && alert.basis != Basis::remembered &&
-           !alert.is_intermittent && alert.state != AlertState::resolved;
 }
 
 std::string_view first_step(const Alert& alert) {
     const auto* runbook = find_runbook(invariants::runbook_of({alert.key.tier, alert.key.name}));
     if (!runbook || alert.over) return {};
-    auto step = has_diagnosis(alert) ? repair_step(runbook->body) : "";
+    auto step = repair_step(runbook->body, alert);
     if (step.empty()) step = numbered_step(runbook->body, "1");
     step.remove_prefix(step.find("**") + 2);
     return step.substr(0, step.find("**"));

@@ -23,12 +23,10 @@ std::vector<std::string> marks_of(std::string_view runbook, std::string_view mar
 /// The runbook as a person reads it.
 std::string_view without_marks(std::string_view runbook);
 
-/// The whole step that repairs the alert's nodes, with its number; empty if no step is marked so.
-std::string_view repair_step(std::string_view runbook);
-
-/// Whether the alert says which nodes to repair. A gap in the evidence does not change that, so
-/// that chats get no new first step for each timeout.
-bool has_diagnosis(const Alert& alert);
+/// The whole step that repairs the alert's case or its nodes, with its number. It is empty if the
+/// alert has no diagnosis, or if no step is marked for it. A gap in the evidence does not change
+/// the step, so that chats get no new first step for each timeout.
+std::string_view repair_step(std::string_view runbook, const Alert& alert);
 
 /// What to do first, in one sentence; empty if the alert has no runbook. The sentence comes from
 /// the runbook, so a notification and its runbook can't disagree. It is the repair if the alert has

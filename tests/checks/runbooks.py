@@ -27,6 +27,10 @@ LONGEST_FIRST_STEP = 110  # characters: the agent prints this sentence in chat m
 STEP = re.compile(r"\d+\. (?:\*\*(?P<purpose>\S.*?)\*\*(?= |$))?")
 MARKUP = re.compile(r"[`<>*|&]|\]\(|://")
 EXAMPLE_HOST = re.compile(r"\b(?:(?:zk|pg|db|master|broker|historical|router|lb|watch|am|node|druidwatch-)\d|\w+-vip|\w+\.example)\b")
+CONDITION = re.compile(r"\b[Ii]f\b")  # the agent prints the step of the case that it has found
+# What a pasted command would take for a real session, process, task, slot, member or size.
+EXAMPLE_VALUE = re.compile(r"""(?:\bkill|\bKILL|_backend\(|\blimit|connections\ =|-remove|--replicas=)(?:\ -\w+)?\ ?\d+\b(?!\ THE_)
+                             | _slot\('(?!THE_)\w+ | /task/(?!THE_)\w+ | \bPID\b""", re.VERBOSE)
 BLOCK = re.compile(
     r"^(?P<indent> *)```(?P<language>\w*)(?: (?P<effect>\w+))?\n(?P<code>(?:(?! *```).*\n)*)(?P=indent)```$", re.MULTILINE)
 STOPS = re.compile(r"""\b(?: systemctl\ (?:restart|stop|kill|disable)\ (?!druidwatch|haproxy|nginx|keepalived|pgbouncer)
@@ -36,7 +40,7 @@ STOPS = re.compile(r"""\b(?: systemctl\ (?:restart|stop|kill|disable)\ (?!druidw
 ASKS = re.compile(r"\s*druidwatch ok-to-stop --url=\S+ [^;&|\n]+\n")
 CHANGES = re.compile(r"""systemctl\ (?!status|show|--failed) | kubectl\ (?!describe|logs|get|auth) | patronictl\ (?!list) | -X\ POST
                        | -U\ postgres | able\ server | \b(?:reconfig|pg_basebackup|zkCleanup|kill|test-alert)\b""", re.VERBOSE)
-MARKS = re.compile(r"\n\n<!--(?P<marks>(?: (?:(?:culprit|any-culprit|host|leader|standby)=[a-z.]+\d?|repair=\d+))+) -->\n\Z")
+MARKS = re.compile(r"\n\n<!--(?P<marks>(?: (?:(?:culprit|any-culprit|host|leader|standby)=[a-z.]+\d?|repair(?:-[a-z]+)?=\d+))+) -->\n\Z")
 # ZooKeeper closes the connection after four letters. An unread newline makes that a reset, and nc may lose the answer.
 SENDS_NEWLINE = re.compile(r"\becho \w{4} *\| *nc\b|\bnc\b.*<<<")
 # A standby answers all but these two paths with a redirect that has no body.
@@ -200,13 +204,13 @@ def how_steps_begin(text):
         purpose = step["purpose"] or ""
         if not purpose.endswith(".") or ". " in purpose:
             yield f"{number}: the step does not begin with its purpose as one bold sentence on one line"
-    for printed in sorted({"1", *re.findall(r" repair=(\d+) ", text)}):
+    for printed in sorted({"1", *re.findall(r" repair(?:-[a-z]+)?=(\d+)", text)}):
         number, first = next(((number, step["purpose"] or "") for number, step in steps if step[0].startswith(f"{printed}. ")), (0, ""))
         if not number:
             yield f"1: there is no step {printed}"
         if len(first) > LONGEST_FIRST_STEP:
             yield f"{number}: the purpose of step {printed} has more than {LONGEST_FIRST_STEP} characters"
-        if found := MARKUP.search(first) or EXAMPLE_HOST.search(first):
+        if found := MARKUP.search(first) or EXAMPLE_HOST.search(first) or CONDITION.search(first):
             yield f"{number}: the purpose of step {printed} is printed alone as plain text, and must not have {found[0]}"
 
 
@@ -222,6 +226,16 @@ def how_it_is_marked(text):
         needed = "stops" if STOPS.search(block["code"]) else "changes" if CHANGES.search(block["code"]) else None
         if block["language"] == "sh" and block["effect"] not in ("stops", needed, needed or "changes"):
             yield f"{line_of(text, block.start())}: begin the block with ```sh {needed or ''}"
+
+
+def example_values(text):
+    """A command that stops or changes something must fail if it is pasted as it is. The agent fills in only hosts and users."""
+    for block in BLOCK.finditer(text):
+        changes = block["effect"] or (block["language"] == "sql" and not re.match(r"\s*(?:select|show) (?!pg_)", block["code"], re.I))
+        if changes and (found := EXAMPLE_VALUE.search(block["code"]) or re.search("…", block["code"])):
+            yield f"{line_of(text, block.start())}: write a word that begins with THE_ for the example in `{found[0]}`"
+    for found in re.finditer(r"`KILL \d+`", text):
+        yield f"{line_of(text, found.start())}: write THE_PID in {found[0]}"
 
 
 def commands_that_fail_silently(text):
@@ -309,7 +323,7 @@ def objections(root, rows):
             if row is None or path.parent.parent != home or path.suffix != ".md":
                 yield f"{file}: the catalog has no such row"
             yield from (f"{file}:{trouble}" for trouble in how_it_is_built(path.stem, text))
-            checks = [how_steps_begin, how_commands_stand, how_it_is_marked, commands_that_fail_silently]
+            checks = [how_steps_begin, how_commands_stand, how_it_is_marked, example_values, commands_that_fail_silently]
             if f"{path.parent.name}/{path.stem}" not in RESTART_WITHOUT_ASKING:
                 checks.append(stops_without_asking)
             for check in checks:

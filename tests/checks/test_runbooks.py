@@ -168,11 +168,17 @@ The end.
         for wrong in ("Wait.", "Now **wait.**", "**Wait**", "**Wait. Look.**", "**Wait and\n   look.**"):
             self.assert_steps_object(f"2. {wrong}\n", "QuorumLost.md:11: the step does not begin with its purpose")
 
+    def test_a_command_that_changes_something_has_no_example_value(self):
+        for statement in ("select pg_terminate_backend(%s);", "KILL %s;", "alter role druid connection limit %s;"):
+            steps = f"2. **End it.** Run:\n   ```sql\n   {statement}\n   ```\n"
+            self.assert_steps_object(steps % "THE_NUMBER")
+            self.assert_steps_object(steps % "4711", "write a word that begins with THE_")
+
     def test_the_first_step_can_be_printed_alone(self):
         self.assert_change_objects("1. ", "2. ", "there is no step 1")
         self.assert_change_objects(PURPOSE, f"**{'a' * 109}.** Ask `zk1`:")
         self.assert_change_objects(PURPOSE, f"**{'a' * 110}.**", "more than 110 characters")
-        for wrong in (*"`<>*|&", "[this](MemberDown.md)", "http://a", "zk1", "pg-vip", "brokers.example", "druidwatch-0"):
+        for wrong in (*"`<>*|&", "[this](MemberDown.md)", "http://a", "zk1", "pg-vip", "brokers.example", "druidwatch-0", "if"):
             self.assert_change_objects(PURPOSE, f"**Check {wrong} now.**", "QuorumLost.md:7: the purpose of step 1 is printed alone")
 
     def test_a_block_in_another_form(self):
@@ -209,7 +215,7 @@ The end.
         self.assertFalse((self.root / "ran").exists())
 
     def test_a_step_asks_before_it_stops_a_node(self):
-        for stop in (RESTART, "systemctl stop postgresql", "kubectl -n druid delete pod zk1", "kill -9 PID", "pg_ctl -m fast stop"):
+        for stop in (RESTART, "systemctl stop postgresql", "kubectl -n druid delete pod zk1", "kill -9 THE_PID", "pg_ctl -m fast stop"):
             self.assert_steps_object(step(2, stop), "QuorumLost.md:12: the block stops a node")
             self.assert_steps_object(step(2, ASK, COMMAND, stop))
 

@@ -76,15 +76,15 @@ Verdicts writes_blocked(const MetadataView& view, Monotonic now) {
         if (commits_stalled(view, now).state == State::violated)
             return unknown("Druid's writes wait for other nodes of the metadata store.");
         const auto& statement = wait->statement;
-        return violated(
-                   fmt::format(
-                       "Druid's {} waits at {}: {}.{}", statement.verb, node.node, statement.reason,
-                       statement.blocker.empty() ? ""
-                                                 : " It is blocked by " + statement.blocker + "."),
-                   evidence_from(node, fmt::format("session {} of {} has waited for {}",
-                                                   statement.session, view.druid_user.name,
-                                                   human(std::chrono::floor<seconds>(waited)))))
-            .blaming({node.node});
+        return violated(fmt::format("Druid's {} waits at {}: {}.{}", statement.verb, node.node,
+                                    statement.reason,
+                                    statement.blocker.empty()
+                                        ? ""
+                                        : " It is blocked by " + statement.blocker + "."),
+                        evidence_from(node, fmt::format("session {} of {} waits", statement.session,
+                                                        view.druid_user.name)))
+            .blaming({node.node})
+            .in_case(statement.blocker.empty() ? "" : "lock");
     };
     return evaluate_primaries(view, now, &DatabaseState::shows_waits, evaluate);
 }

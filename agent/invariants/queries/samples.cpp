@@ -80,13 +80,21 @@ void add_evidence_of(const DataFault& fault, const Facts& facts, cluster::Eviden
     }
 }
 
+/// The case in the runbook of DataQueriesFail.
+std::string_view case_of(const DataFault& fault, const DruidView& druid) {
+    if (fault.blamed.culprit == Culprit::link) return "connection";
+    if (fault.blamed.culprit == Culprit::source) return "broker";
+    if (fault.blamed.culprit != Culprit::target) return {};
+    return is_task(druid, fault.blamed.target.node) ? "task" : "historical";
+}
+
 /// "Queries of events fail through Broker b1:8082. The connection to Historical h1:8083 is cut:
 /// ..."
 Verdict violation_of(const Faults& faults, const Facts& facts) {
     std::vector<std::string> brokers;
     std::vector<std::string> data_sources;
     std::map<Culprit, Faults> by_culprit;
-    auto verdict = violated({}, {});
+    auto verdict = violated({}, {}).in_case(case_of(faults.front(), facts.druid()));
     for (const auto& fault : faults) {
         brokers.push_back(fault.broker->node);
         data_sources.push_back(fault.path->last.answer->data_source);

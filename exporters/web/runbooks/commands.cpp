@@ -113,6 +113,7 @@ class CommandFiller {
             if (const auto* example = find_example(word)) {
                 const auto found = values_.nodes.find(word);
                 node_ = found == values_.nodes.end() ? nullptr : &found->second;
+                if (example->kind == "watch") add_web_login();
                 const auto name = node_ ? name_of_node(*example) : std::string(example->if_unknown);
                 text_ += name;
             } else {
@@ -159,6 +160,15 @@ class CommandFiller {
                (!values_.cluster.empty() &&
                 put("druidwatch ", "ok-to-stop",
                     "ok-to-stop --cluster.name=" + plain_or(values_.cluster, "THE_CLUSTER")));
+    }
+
+    /// Puts the flag before the agent's URL, whose scheme was just written. Both programs then ask
+    /// for the password.
+    void add_web_login() {
+        if (values_.web_user.empty() || !text_.ends_with("http://")) return;
+        const auto* flag = text_.ends_with("--url=http://") ? "--user=" : "-u ";
+        text_.insert(text_.rfind(' ') + 1,
+                     concatenate(flag, plain_or(values_.web_user, "THE_USER", "@"), " "));
     }
 
     /// What belongs to the node that was named last.
@@ -227,6 +237,13 @@ std::string_view kind_of_example(std::string_view word) {
 
 std::string filled_commands(std::string_view commands, const CommandValues& values) {
     return CommandFiller(without_loop(commands, values), values).fill();
+}
+
+std::string filled_statements(std::string_view statements, const CommandValues& values) {
+    const auto user = plain_or(values.database_user, "THE_USER");
+    auto text = replaced(std::string(statements), "user = 'druid'", "user = '" + user + "'");
+    text = replaced(text, "role druid ", "role \"" + user + "\" ");
+    return replaced(text, "to druid;", "to \"" + user + "\";");
 }
 
 }  // namespace druidwatch::exporters

@@ -13,6 +13,7 @@ struct CommandValues {
     std::string database_user = "druid";      ///< Druid's
     std::string supervisor{};
     std::string data_source{};
+    std::string web_user{};  ///< empty if the agent needs no login
 };
 
 /// "zk" for "zk2"; empty if the word is no example of a node.
@@ -24,5 +25,8 @@ std::string_view kind_of_example(std::string_view word);
 /// value that needs no quoting is filled in. For any other value, and for a missing one, the
 /// command gets a word such as THE_MASTER. It never keeps "master2", which may be a real host.
 std::string filled_commands(std::string_view commands, const CommandValues& values);
+
+/// Replaces the example of Druid's user in SQL statements.
+std::string filled_statements(std::string_view statements, const CommandValues& values);
 
 }  // namespace druidwatch::exporters

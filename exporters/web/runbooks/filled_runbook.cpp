@@ -57,6 +57,7 @@ std::string failing_data_source(const analysis::Facts& facts) {
 CommandValues common_values(const Occasion& occasion, const analysis::Facts& facts) {
     const auto& view = occasion.view;
     CommandValues values{.base_path = view.zookeeper ? view.zookeeper->base_path : ""};
+    values.web_user = occasion.web_user;
     if (occasion.snapshot.clusters.size() > 1) values.cluster = view.name;
     if (view.metadata) values.database_user = view.metadata->druid_user.name;
     if (!view.druid || !occasion.config.druid) return values;
@@ -85,6 +86,10 @@ class BlockFiller {
           occasion_(occasion),
           facts_(occasion.view, occasion.snapshot.taken.mono),
           common_(common_values(occasion, facts_)) {}
+
+    std::string fill_sql(std::string_view statements) const {
+        return filled_statements(statements, common_);
+    }
 
     /// Repeats the commands for each culprit. But nodes must stop one at a time.
     std::string fill(std::string_view commands, Effect effect) {
@@ -173,28 +178,29 @@ class BlockFiller {
     std::map<std::optional<cluster::Role>, AddressBook> books_;
 };
 
-/// Fills in each block of this form:
+/// Fills in each block of SQL, and each block of this form:
 ///
 ///     ```sh stops
 ///     ssh master2 systemctl restart druid-coordinator
 ///     ```
 std::string with_filled_blocks(std::string_view rest, BlockFiller filler) {
     std::string text;
-    for (auto fence = rest.find("```sh"); fence != rest.npos; fence = rest.find("```sh")) {
+    for (auto fence = rest.find("```s"); fence != rest.npos; fence = rest.find("```s")) {
         const auto begin = rest.find('\n', fence) + 1;
         const auto end = rest.rfind('\n', rest.find("```", begin)) + 1;
         const auto commands = rest.substr(begin, end - begin);
+        const auto language = trimmed(rest.substr(fence, begin - fence));
         text += rest.substr(0, begin);
-        text +=
-            filler.fill(commands, effect_of(trimmed(rest.substr(fence, begin - fence)), commands));
+        text += language == "```sql" ? filler.fill_sql(commands)
+                                     : filler.fill(commands, effect_of(language, commands));
         rest.remove_prefix(end);
     }
     return text.append(rest);
 }
 
 /// The step keeps its number, because other steps refer to it.
-std::string with_repair_first(std::string_view runbook) {
-    const auto step = alerting::repair_step(runbook);
+std::string with_repair_first(std::string_view runbook, const alerting::Alert& alert) {
+    const auto step = alerting::repair_step(runbook, alert);
     if (step.empty() || step.starts_with("1. ")) return std::string(runbook);
     const auto steps_at = runbook.find("\n## ") + 1;
     const auto step_at = runbook.find(step);
@@ -229,8 +235,8 @@ std::string summary_of_occasion(const Occasion& occasion) {
 }  // namespace
 
 std::string filled_runbook(std::string_view runbook, const Occasion& occasion) {
-    const bool repairs = has_fresh_evidence(occasion) && alerting::has_diagnosis(*occasion.alert);
-    const auto ordered = repairs ? with_repair_first(runbook) : std::string(runbook);
+    const auto ordered = has_fresh_evidence(occasion) ? with_repair_first(runbook, *occasion.alert)
+                                                      : std::string(runbook);
     auto text = with_filled_blocks(alerting::without_marks(ordered), {runbook, occasion});
     return text.insert(text.find("\n## ") + 1, summary_of_occasion(occasion));
 }

@@ -11,6 +11,7 @@ struct Occasion {
     const config::Cluster& config;
     const alerting::Alert* alert;  ///< nullptr if the cluster has no such alert now
     Monotonic now;
+    std::string_view web_user{};  ///< who has logged in at the agent; empty if it needs no login
 };
 
 /// The runbook as Markdown, with the cluster's addresses in its commands. If the alert has the

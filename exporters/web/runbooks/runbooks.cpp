@@ -152,9 +152,9 @@ Response answer_for_query(const EmbeddedFile& file, std::string_view folder, boo
             served.offered_clusters.insert(cluster.view.name);
         if (name != cluster.view.name) continue;
         const auto* alert = open_alert_of(cluster, file.name, (*query)["tier"], (*query)["node"]);
-        served.body = filled_runbook(
-            file.body,
-            {*snapshot, cluster.view, snapshot->config->clusters[i], alert, context.now.mono});
+        served.body =
+            filled_runbook(file.body, {*snapshot, cluster.view, snapshot->config->clusters[i],
+                                       alert, context.now.mono, request.user});
         served.cluster = name;
         served.query = fmt::format("?{}", request.query());
     }

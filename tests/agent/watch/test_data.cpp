@@ -567,7 +567,7 @@ TEST_CASE("a Historical that is replaced at a new address is no longer the node 
         return *found;
     };
     CHECK(alert().nodes == std::vector<std::string>{"h1:8083"});
-    CHECK(alerting::first_step(alert()).contains("start it"));
+    CHECK(alerting::first_step(alert()).contains("Bring back"));
     druid.start(7);
     druid.pass(1min);
     CHECK(alert().description.contains("The Historicals run again, but have not loaded them yet."));

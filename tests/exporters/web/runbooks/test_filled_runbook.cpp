@@ -105,6 +105,35 @@ TEST_CASE("no filled command keeps the name of an example") {
     }
 }
 
+TEST_CASE("with a web login, each command for the agent has the user") {
+    const CommandValues values{.nodes = {{"watch1", {.node = "w:1", .url = "https://w:1"}}},
+                               .web_user = "alice"};
+    CHECK(filled_commands("druidwatch status --url=http://watch1:19105", values) ==
+          "druidwatch status --user=alice --url=https://w:1");
+    CHECK(filled_commands("curl -s http://watch1:19105/metrics", values) ==
+          "curl -s -u alice https://w:1/metrics");
+}
+
+TEST_CASE("SQL statements get Druid's user") {
+    CHECK(filled_statements("grant usage on schema public to druid;",
+                            {.database_user = "prod-druid"}) ==
+          R"(grant usage on schema public to "prod-druid";)");
+    CHECK(filled_statements("where user = 'druid'", {.database_user = "a'b"}) ==
+          "where user = 'THE_USER'");
+}
+
+TEST_CASE("the first step is that of the case which the agent has found") {
+    const auto step_of = [](std::string_view found) {
+        Alert alert;
+        alert.key = {"a", Tier::broker, "DataQueriesFail", ""};
+        alert.runbook_case = found;
+        return std::string(alerting::first_step(alert));
+    };
+    CHECK_THAT(step_of("historical"), Contains("stop the Historical"));
+    CHECK_THAT(step_of("connection"), Contains("firewalls"));
+    CHECK_THAT(step_of(""), Contains("Ask the data server"));
+}
+
 TEST_CASE("each command gets an address in its own form") {
     const CommandValues values{
         .nodes = {{"zk1", {.node = "a:1", .endpoint = {"a", 1}}},
