@@ -7,6 +7,7 @@
 #include "analysis/reported_processes.hpp"
 #include "base/text.hpp"
 #include "cluster/all_checks.hpp"
+#include "invariants/masters/role.hpp"
 #include "invariants/queries/broker.hpp"
 #include "invariants/zookeeper/zookeeper.hpp"
 #include "stopping/dead_nodes.hpp"
@@ -131,6 +132,21 @@ void require_watched_nodes(Stop& stop) {
     }
 }
 
+/// Whether the part lacks its proof because of a false leader that stops. That stop is the repair,
+/// and `judge_role` demands a working leader after it.
+bool is_repaired_by(const Stop& stop, const watch::Part& part) {
+    if (!stop.before.view.druid) return false;
+    return std::ranges::any_of(cluster::both_roles, [&](cluster::Role role) {
+        const bool needs_role = part.name == by_role(role, "data", "ingestion") &&
+                                part.state == watch::PartState::unknown;
+        if ((part.name != name_of(role) && !needs_role) || !stop.before.druid().has(role))
+            return false;
+        const auto false_leaders = invariants::role::multiple_leaders(stop.before, role).culprits;
+        return !false_leaders.empty() &&
+               std::ranges::all_of(false_leaders, [&](const auto& node) { return stop.has(node); });
+    });
+}
+
 /// Each part of the health must be proved without the nodes that are silent or just leaving. The
 /// nodes that stop are left to the judges of their tiers, because no view can show that another
 /// node will take over.
@@ -149,6 +165,7 @@ void require_all_parts(Stop& stop, Situation& situation) {
     }
     const auto& at_present = situation.unproved_without({});
     for (const auto& part : situation.unproved_without(leaving)) {
+        if (is_repaired_by(stop, part)) continue;
         const auto known = std::ranges::find(at_present, part.name, &watch::Part::name);
         const bool is_broken =
             known != at_present.end() && known->state == watch::PartState::broken;

@@ -276,8 +276,12 @@ PartState state_of_ingestion(const HealthInput& input) {
     const bool has_no_streams = all.empty() && druid && druid->ingestion->list &&
                                 !druid->ingestion->list->is_refused &&
                                 !druid->ingestion->may_be_filtered;
-    return has(reading) || has(completed) || has_no_streams ? PartState::proved
-                                                            : PartState::not_watched;
+    if (!has(reading) && !has(completed) && !has_no_streams) return PartState::not_watched;
+    // Tasks go on reading, but they publish their rows through the metadata store.
+    const bool is_store_broken = std::ranges::any_of(input.alerts, [](const Alert& alert) {
+        return is_critical_now(alert) && alert.key.tier == Tier::metadata;
+    });
+    return is_store_broken ? PartState::unknown : PartState::proved;
 }
 
 /// The first verdict about ingestion that does not hold, as a sentence after a space.
@@ -342,10 +346,17 @@ bool lacks_witness(const Alert& alert, const HealthInput& input) {
 /// Names the worst thing that may be true: a critical fault, a silent service, a warning, or a
 /// critical alert that still fires. `doubt` is empty, or says which proof is missing.
 std::optional<std::string> what_is_wrong(const HealthInput& input, const std::string& doubt,
-                                         std::string& fault_age) {
+                                         Health& health) {
     const auto& alerts = input.alerts;
     const auto& name = input.view.name;
+    // Between two failures of an outage, its consequences may be pending without a cause.
+    const bool does_outage_fire = std::ranges::any_of(alerts, [](const Alert& alert) {
+        return is_critical_now(alert) && alert.state == AlertState::firing;
+    });
     const auto counts = [&](const Alert& alert) {
+        if (does_outage_fire && alert.state == AlertState::pending &&
+            alert.severity == Severity::warning)
+            return false;
         return is_open_fault(alert) && !is_reported_by_its_cause(alert, alerts);
     };
     auto worst = std::ranges::find_if(alerts, [&](const Alert& alert) {
@@ -363,9 +374,11 @@ std::optional<std::string> what_is_wrong(const HealthInput& input, const std::st
             name, human(*worst->series->recovering_since), worst->summary);
     if (worst != alerts.end()) {
         const auto* row = invariants::find({worst->key.tier, worst->key.name});
-        if (!row || !row->is_event)
-            fault_age = ", for " + human(input.now.wall - worst->violated_since);
-        const auto fault = fmt::format("{} {}{}.", name, phrase_of(*worst), fault_age);
+        if (!row || !row->is_event) {
+            health.fault_since = worst->violated_since;
+            health.fault_age = ", for " + human(input.now.wall - worst->violated_since);
+        }
+        const auto fault = fmt::format("{} {}{}.", name, phrase_of(*worst), health.fault_age);
         // A missing proof may hide an outage. That is worse than a gap in what the agent sees.
         if (worst->key.tier == Tier::agent && !doubt.empty())
             return fmt::format("It is not known whether {} is healthy.{} {}", name, doubt, fault);
@@ -516,7 +529,7 @@ Health health_of(const cluster::ClusterView& view,
     }
     if (is_broken || is_proved) health.is_healthy = !is_broken;
 
-    if (const auto wrong = what_is_wrong(input, is_broken ? "" : why, health.fault_age)) {
+    if (const auto wrong = what_is_wrong(input, is_broken ? "" : why, health)) {
         health.sentence = *wrong;
     } else if (is_proved) {
         health.sentence = all_is_well(view) + spare_nodes(view, headroom);

@@ -32,7 +32,8 @@ struct Health {
     /// many more failures it survives, and what is not watched.
     std::string sentence;
     std::string
-        fault_age{};  ///< a part of the sentence, ", for 14 s"; empty if it has no such part
+        fault_age{};         ///< a part of the sentence, ", for 14 s"; empty if it has no such part
+    WallTime fault_since{};  ///< from when `fault_age` counts
 };
 
 /// `alerts` are the cluster's own, worst first.
