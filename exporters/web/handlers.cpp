@@ -104,9 +104,10 @@ Response verdict_as_status(const Request& request, const Context& context, std::
     const auto part_name = path.substr(std::min(slash + 1, path.size()));
     for (const auto& cluster : context.snapshot->clusters) {
         if (cluster.view.name != name) continue;
-        const auto& [is_healthy, parts, sentence, fault_age] = cluster.health;
+        const auto& parts = cluster.health.parts;
+        const auto& sentence = cluster.health.sentence;
         if (part_name.empty())
-            return text_response(is_healthy == true ? 200 : 503, sentence + "\n");
+            return text_response(cluster.health.is_healthy == true ? 200 : 503, sentence + "\n");
         const auto part = std::ranges::find(parts, part_name, &watch::Part::name);
         if (part == parts.end())
             return error_response(
@@ -133,7 +134,7 @@ Response one_cluster(const Request&, const Context& context, std::string_view na
     return json_response(std::move(*document));
 }
 
-Response one_node(const Request&, const Context& context, std::string_view path) {
+Response one_node(const Request& request, const Context& context, std::string_view path) {
     if (!context.snapshot) return not_yet();
     constexpr std::string_view between = "/nodes/";
     const auto at = path.find(between);
@@ -142,8 +143,9 @@ Response one_node(const Request&, const Context& context, std::string_view path)
     }
     const auto cluster = decoded(path.substr(0, at));
     const auto node = decoded(path.substr(at + between.size()));
-    auto document = cluster && node ? node_document(*context.snapshot, *cluster, *node)
-                                    : std::optional<std::string>{};
+    auto document = cluster && node
+                        ? node_document(*context.snapshot, *cluster, *node, request.user)
+                        : std::optional<std::string>{};
     if (!document)
         return error_response(404, fmt::format("the agent does not watch this node: {}", path));
     return json_response(std::move(*document));

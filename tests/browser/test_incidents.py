@@ -5,8 +5,8 @@ from chromium import page_of
 
 BOXES = "[...document.querySelectorAll('%s')].map((each) => each.getBoundingClientRect().toJSON())"
 
-# The three cards that the story lacks, and an alert that only informs.
-ALL_CARDS = """(() => {
+# The three groups that the story lacks, and an alert that only informs.
+ALL_GROUPS = """(() => {
     const doc = structuredClone(seen.state.latest);
     const [cluster] = doc.clusters;
     cluster.tiers.push({...cluster.tiers[0], tier: 'historical', druid_tiers: [{name: 'hot', serving: 1, headroom: 0}]});
@@ -32,12 +32,12 @@ def await_text(page, selector, text):
 class FirstScreen(unittest.TestCase):
     def test_has_the_parts_the_incident_and_all_nodes_while_the_quorum_is_lost(self):
         with page_of("quorum-lost", 110, width=1440, height=900) as (page, _):
-            page.run(ALL_CARDS)
+            page.run(ALL_GROUPS)
             await_text(page, "#loss", "New tasks can't start")
             self.assertEqual(" ".join(page.text("#parts").split()), "ZooKeeper broken Metadata store works Coordinator broken "
                              "Overlord broken Queries works Data unknown Ingestion unknown")
             self.assertRegex(page.text("#incident"), r"^Incident: ZooKeeper can't write\s+since 01:01:00 GMT\+1")
-            parts, (incident,), nodes = (page.run(BOXES % each) for each in ("#parts li", "#incident", ".tier, .node"))
+            parts, (incident,), nodes = (page.run(BOXES % each) for each in ("#parts li", "#incident", "#picture :is(.group, .node)"))
             self.assertEqual(len({box["top"] for box in parts}), 1)
             self.assertLess(parts[0]["bottom"], incident["top"])
             self.assertLess(incident["bottom"], nodes[0]["top"])
@@ -58,12 +58,13 @@ class FirstScreen(unittest.TestCase):
             self.assertNotEqual(page.text("#first-step"), step_for_zookeeper)
             page.run(RECOVERING % 100)
             await_text(page, "#loss", "Requests work again.")
+            self.assertNotIn("broken", page.text("#parts"))
             self.assertNotIn("First:", page.text())
 
     def test_follows_the_fault_and_not_the_alert_that_is_kept_open(self):
         with page_of("two-leaders-repaired", 150) as (page, _):
             self.assertRegex(page.text("#kept-alerts"), r"Two Overlords lead at once\s+over since 01:01:2\d GMT\+1")
-            self.assertEqual(page.run("document.querySelectorAll('#alerts li, #parts .is-broken, .tier.broken, .node.false').length"), 0)
+            self.assertEqual(page.run("document.querySelectorAll('#alerts li, #parts .is-broken, #picture .culprit').length"), 0)
             self.assertNotIn("m2:8081", page.text("#wrong"))
             await_text(page, "#lanes", "broken for")
             await_text(page, "#lanes", "2 changes")
@@ -104,11 +105,21 @@ class Addresses(unittest.TestCase):
             await_text(page, "#report", "has no incident")
             self.assertEqual(page.complaints, [])
 
+    def test_an_incident_that_is_over_shows_the_picture_of_its_time(self):
+        with page_of("two-leaders-repaired", 150) as (page, _):
+            page.click("#glance-incident a")
+            await_text(page, "#report-picture .culprit", "m2:8081")
+            self.assertEqual(page.text("#picture .culprit"), "")
+            page.click("#report-picture .culprit")
+            await_text(page, "#questions", "isLeader")
+            self.assertEqual(page.complaints, [])
+
     def test_a_past_moment_has_one_and_shows_the_incident_of_that_time(self):
         with page_of("two-leaders-repaired", 100) as (page, server):
             page.open(server.url + "?at=2026-11-24T01:01:10+01:00#production")
             await_text(page, "#past", "You see what was known at 01:01:10 GMT+1.")
             await_text(page, "#incident", "Incident: Two Overlords lead at once")
+            self.assertIn("m2:8081", page.text("#picture .culprit"))
             page.click("#now")
             page.wait("location.search === '' && document.querySelector('#incident').hidden")
             page.open(server.url + "?at=yesterday")

@@ -30,39 +30,86 @@ class Sentence(unittest.TestCase):
             self.assertEqual(largest, "sentence")
             self.assertRegex(page.run("document.title"), "^✕ production has two leading Overlords")
 
+    def test_has_the_same_age_as_the_alert_while_no_document_comes(self):
+        with page_of("two-leaders") as (page, _):
+            page.page.route("**/api/v1/clusters", lambda route: None)  # the request hangs
+            page.wait("document.querySelector('#sentence').innerText.endsWith('for 19 s.') && "
+                      "document.querySelector('#alerts .since').innerText.endsWith('(19 s)')")
+
+    def test_of_a_healthy_cluster_has_spares_month_and_last_incident_on_the_first_screen_of_a_phone(self):
+        with page_of("healthy", **PHONE) as (page, _):
+            page.wait("document.querySelector('#glance').innerText.match(/% for Queries.*It lasted 3 min/s)")
+            self.assertIn("Spare: 1 ZooKeeper member", page.text("#verdict.healthy"))
+            self.assertLess(page.run("document.querySelector('#verdict').getBoundingClientRect().bottom"), PHONE["height"])
+
     def test_of_a_cluster_of_which_nothing_is_known_says_so(self):
         with page_of("starting") as (page, _):
             self.assertEqual(page.text("#sentence"), "It is not known whether production is healthy.")
-            self.assertNotIn("serving", page.text("#tiers"))
+            self.assertNotIn("serving", page.text("#picture"))
 
 
-class Tiers(unittest.TestCase):
-    def test_stand_in_the_order_of_dependence_each_with_its_headroom(self):
+def group(name):
+    return f"#picture [data-key={name}]"
+
+
+CULPRITS = "[...document.querySelectorAll('#picture .culprit')].map((each) => each.title)"
+
+
+class Picture(unittest.TestCase):
+    def test_follows_the_way_of_a_query_on_a_desk_and_on_a_phone(self):
+        way = ("balancer", "broker", "historical", "master", "zookeeper")
+        for window, edge in ((DESK, "left"), (PHONE, "top")):
+            with page_of("healthy", **window) as (page, _):
+                places = [page.run(f"document.querySelector('{group(name)}').getBoundingClientRect().{edge}") for name in way]
+                self.assertEqual(places, sorted(set(places)))
+                self.assertIn("1 spare", page.text(group("zookeeper")))
+
+    def test_marks_only_the_culprits(self):
+        for story, culprits in {"healthy": [], "unreachable": [], "maintenance": [], "two-leaders": ["m2:8081"],
+                                "quorum-lost": ["zk2:2181", "zk3:2181"], "not-publishing": ["clicks"]}.items():
+            with self.subTest(story), page_of(story, 110) as (page, _):
+                self.assertEqual(page.run(CULPRITS), culprits)
+
+    def test_what_only_suffers_says_so(self):
+        with page_of("quorum-lost", 110) as (page, _):
+            self.assertEqual(page.text(group("master") + ".affected .trouble"), "Affected: No Coordinator leads.")
+            self.assertRegex(page.text("#picture .culprit"), r"zk2:2181\s+to repair: down")
+
+    def test_a_connection_that_is_not_checked_does_not_look_proved(self):
         with page_of("healthy") as (page, _):
-            names = page.run("[...document.querySelectorAll('.tier h3')].map((e) => e.innerText)")
-            self.assertEqual(names, ["ZooKeeper", "Metadata store", "Coordinator", "Overlord",
-                                     "Broker", "Balancer", "Router"])
-            self.assertIn("1 spare", page.text(".tier"))
+            look = "getComputedStyle(document.querySelector('%s'), '::before').borderTopStyle"
+            self.assertEqual(page.run(look % group("balancer-broker")), "solid")
+            self.assertEqual(page.run(look % group("broker-historical")), "dotted")
+            self.assertIn("not checked", page.text(group("broker-historical")))
+            self.assertIn("none watched", page.text(group("historical")))
+
+    def test_a_cut_connection_names_its_ends_and_blames_neither(self):
+        with page_of("healthy") as (page, _):
+            page.run(CUT)
+            self.assertEqual(page.run(CULPRITS), ["b1:8082 → h1:8083"])
+            self.assertIn("must be repaired", page.text(group("broker-historical") + ".is-broken"))
+            page.click("#picture .culprit")
+            page.wait("document.querySelector('#node-title').innerText === 'b1:8082 of production'")
 
     def test_the_page_and_the_metrics_have_the_state_of_each_supervisor(self):
         with page_of("stopped-stream") as (page, server), urllib.request.urlopen(server.url.rstrip("/") + "/metrics") as answer:
-            card, metrics = page.text(".tier:last-child"), answer.read().decode()
-            self.assertIn("1 of 3 supervisors read", card)
-            self.assertIn("the stream does not answer", card)
+            streams, metrics = page.text(group("ingestion")), answer.read().decode()
+            self.assertIn("1 of 3 read", streams)
+            self.assertIn("the stream does not answer", streams)
             for name, state in {"clicks": "reading", "orders": "stopped", "views": "suspended"}.items():
-                self.assertRegex(card, rf"{name}\s+{state}")
+                self.assertRegex(streams, rf"{name}\s+(to repair: )?{state}")
                 self.assertIn(f'state="{state}",supervisor="{name}"}} 1', metrics)
 
     def test_rows_that_are_not_published_mark_the_ingestion_and_not_the_overlord(self):
         with page_of("not-publishing") as (page, _):
-            self.assertRegex(page.text('[aria-label="Ingestion"] .node.down'), r"clicks\s+not publishing, the tasks read the same rows")
-            self.assertIn("publish", page.text('[aria-label="Ingestion"] .trouble'))
-            self.assertEqual(page.text('[aria-label="Overlord"] .trouble'), "")
+            self.assertRegex(page.text(group("ingestion")), r"clicks\s+to repair: not publishing, the tasks read the same rows")
+            self.assertIn("publish", page.text(group("ingestion") + " .trouble"))
+            self.assertEqual(page.text(group("master") + " .trouble"), "")
 
-    def test_the_cards_show_what_ends_soon_and_what_is_full(self):
+    def test_shows_what_ends_soon_and_what_is_full(self):
         with page_of("early-warnings") as (page, _):
-            self.assertRegex(page.text('[aria-label="Certificates"]'), r"(?s)2 seen, the first ends 2026-12-01.*m1:8081\s+ends soon")
-            self.assertRegex(page.text('[aria-label="Historical"]'), r"(?s)No room to heal.*80 % full")
+            self.assertRegex(page.text(group("certificates")), r"(?s)m1:8081.*ends soon.*2 seen, the first ends 2026-12-01")
+            self.assertRegex(page.text(group("historical")), r"(?s)no room to heal.*80 % full")
 
     def test_every_node_has_a_shape_and_a_word(self):
         for story in STORIES:
@@ -75,27 +122,18 @@ class Tiers(unittest.TestCase):
         with page_of("unreachable", 100) as (page, _):
             self.assertTrue(page.run("""[...document.querySelectorAll('.node')].every(
                 (node) => getComputedStyle(node).backgroundImage.includes('repeating'))"""))
-            green = page.run("document.querySelectorAll('.serving, .tier.fine').length")
-            self.assertEqual(green, 0)
+            self.assertEqual(page.run("document.querySelectorAll('#picture :is(.serving, .fine, .is-proved)').length"), 0)
 
-    def test_a_false_leader_is_called_one(self):
+    def test_a_false_leader_is_called_one_and_may_stop(self):
         with page_of("two-leaders") as (page, _):
-            self.assertIn("m2:8081\nleading, false leader", page.text("#tiers"))
-
-    def test_the_one_with_the_least_headroom_draws_the_eye(self):
-        with page_of("quorum-lost", 110) as (page, _):
-            least = page.run("[...document.querySelectorAll('.tier.least h3')].map((e) =>"
-                             " e.innerText)")
-            self.assertEqual(least, ["ZooKeeper"])
-        with page_of("healthy") as (page, _):
-            self.assertEqual(page.run("document.querySelectorAll('.tier.least').length"), 0)
+            self.assertIn("Overlord: false leader", page.text("#picture .culprit"))
+            page.click("#picture .culprit")
+            page.wait("document.querySelector('#node-stop').innerText.startsWith('Yes')")
 
     def test_a_node_in_maintenance_says_so_by_shape_and_word(self):
         with page_of("maintenance") as (page, _):
-            broker = page.text("[aria-label=Broker] .node")
-            self.assertIn("in maintenance, serving", broker)
-            self.assertEqual(page.run("document.querySelector('[aria-label=Broker] .node use')"
-                                      ".getAttribute('href')"), "#shape-paused")
+            self.assertIn("in maintenance, serving", page.text(group("broker") + " .node"))
+            self.assertEqual(page.run(f"document.querySelector('{group('broker')} .node use').getAttribute('href')"), "#shape-paused")
 
     def test_a_maintenance_window_has_its_author_and_its_reason_as_text(self):
         with page_of("maintenance") as (page, _):
@@ -128,7 +166,7 @@ class WhatIsWrong(unittest.TestCase):
 
     def test_nothing_wrong_is_said_with_how_much_was_checked(self):
         with page_of("healthy") as (page, _):
-            self.assertRegex(page.text("#nothing"), r"Nothing\. All \d+ invariants were checked")
+            self.assertRegex(page.text("#nothing"), r"Nothing\. All \d+ checks have passed")
             self.assertTrue(page.run("document.querySelector('#unchecked').hidden"))
 
     def test_what_could_not_be_checked_is_told_once_per_reason(self):
@@ -160,14 +198,17 @@ class ManyNodes(unittest.TestCase):
     def test_make_the_page_no_longer_than_a_person_scrolls(self):
         self.assertLess(self.page.run("document.documentElement.scrollHeight"), 8_000)
 
-    def test_are_listed_from_those_that_do_not_serve(self):
-        states = self.page.run("[...document.querySelectorAll('[aria-label=Broker] .word')].map((e) => e.innerText)")
-        self.assertEqual(states, ["down"] * 100 + ["serving"] * 100)
+    def test_fold_into_a_count_after_the_first_that_do_not_serve(self):
+        states = f"[...document.querySelectorAll('{group('broker')} .word')].map((e) => e.innerText)"
+        self.assertEqual(self.page.run(states), ["to repair: down"] + ["down"] * 4)
+        self.assertEqual(self.page.text(group("broker") + " .fold"), "95 more with trouble, 100 healthy")
+        self.page.click(group("broker") + " .fold")
+        self.assertEqual(self.page.run(states)[1:], ["down"] * 99 + ["serving"] * 100)
 
     def test_are_called_by_the_part_of_a_long_name_that_tells_them_apart(self):
-        broker = "document.querySelector('[aria-label=Broker] .node')"
-        self.assertEqual(self.page.run(f"{broker}.querySelector('.name').innerText"), "druid-broker-1…:8082")
-        self.assertEqual(self.page.run(f"{broker}.title"), "druid-broker-1.druid-brokers.druid.svc.cluster.local:8082")
+        broker = f"document.querySelector('{group('broker')} .node')"
+        self.assertEqual(self.page.run(f"{broker}.querySelector('.name').innerText"), "druid-broker-199…:8082")
+        self.assertEqual(self.page.run(f"{broker}.title"), "druid-broker-199.druid-brokers.druid.svc.cluster.local:8082")
 
     def test_have_ten_alerts_until_a_person_wants_all(self):
         alerts = "document.querySelectorAll('#alerts > .alert').length"
@@ -371,6 +412,13 @@ SCROLLED = "document.documentElement.scrollWidth"
 LONG_NAMES = """seen.state.showLatest(JSON.parse(JSON.stringify(seen.state.latest).replace(
     /zk(\\d):2181/g, 'zookeeper-$1.zookeeper-headless.druid.svc.cluster.local:2181'))), 0"""
 
+CUT = """(() => {
+    const doc = structuredClone(seen.state.latest);
+    const connection = doc.clusters[0].picture.connections.find((each) => each.from === 'broker' && each.to === 'historical');
+    Object.assign(connection, {state: 'broken', cuts: [{from: 'b1:8082', to: 'h1:8083'}]});
+    seen.state.showPast(doc);  // the story goes on without the cut
+})()"""
+
 MANY_CLUSTERS = """(() => {
     const doc = structuredClone(seen.state.latest);
     doc.clusters = Array.from({length: 30}, (_, i) => ({...doc.clusters[0], name: `cluster-${i}`, stands: i !== 7}));
@@ -383,6 +431,7 @@ MANY_BROKERS = """(() => {
     const alert = doc.alerts.find((each) => each.alert === 'DruidHaMemberDown');
     const names = Array.from({length: 200}, (_, i) => `druid-broker-${i}.druid-brokers.druid.svc.cluster.local:8082`);
     tier.nodes = names.map((node, i) => ({...tier.nodes[0], node, state: i % 2 ? 'down' : 'up'}));
+    doc.clusters[0].picture.culprits = [{tier: 'broker', node: names.at(-1)}];
     doc.alerts = names.filter((_, i) => i % 2).map((node) => ({...alert, node, tier: 'broker', probable_cause: ''}));
     seen.state.showPast(doc);  // the story goes on without them
 })()"""

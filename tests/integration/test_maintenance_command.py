@@ -2,9 +2,12 @@
 import base64
 import json
 import os
+import re
 import shutil
 import subprocess
+import sys
 import unittest
+from pathlib import Path
 
 from lab import ask
 from lab.agent import password_file
@@ -13,6 +16,10 @@ from lab.standin_druid import StandInDruid
 from lab.webhook import Webhook
 from stage import Agent, Lab, alerting, wait, yaml
 from test_web_config import HASH, PASSWORD, Secured
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "browser"))
+
+from chromium import Browser
 
 AT_ONCE = 3  # seconds for a poll and the push
 TOLD = 10  # seconds until a chat has the message
@@ -149,6 +156,37 @@ class Command(unittest.TestCase):
         client.write_text(yaml.dump({"basic_auth": {"username": "alice", "password_file": str(password_file(self.lab.root, PASSWORD))}}))
         self.assertIn("set by alice", self.maintenance(agent, self.broker, "--for=1h", f"--http.config.file={client}"))
         self.assertEqual(len(self.maintenance(agent).splitlines()), 2)
+
+    def test_with_a_web_login_the_page_sets_a_window_and_the_commands_of_a_runbook_work(self):
+        web = self.lab.root / "web.yml"
+        web.write_text(yaml.dump({"basic_auth_users": {"alice": HASH, "prometheus": HASH}}))
+        port = self.lab.port("druidwatch")
+        flags = [f"--web.config.file={web}", f"--web.external-url=http://127.0.0.1:{port}"]
+        agent = Secured(self.lab, self.described({"maintenance_users": ["alice"]}), flags, port=port).start().await_ready()
+        wait.until(lambda: ask.get(agent.url + "/-/ready", headers=login("alice")).status == 200, TOLD, "the agent is ready")
+        runbook = ask.get(agent.url + "/runbooks/broker/NamedQueryFails.md?cluster=lab", headers=login("alice")).text
+        words = re.search(r"druidwatch (status .*)", runbook)[1].split()
+        # Without a terminal, the password comes from standard input.
+        done = subprocess.run([agent.binary, *words], input=PASSWORD + "\n", capture_output=True, text=True, start_new_session=True,
+                              check=False)
+        self.assertIn(self.broker, done.stdout, done.stderr)
+
+        for user in ("prometheus", "alice"):
+            with Browser() as page:
+                page.context.set_extra_http_headers(login(user))
+                page.open(agent.url)
+                page.click(f"#picture [title='{self.broker}']")
+                page.wait("document.querySelectorAll('#questions tr').length > 0")
+                self.assertEqual(page.page.is_visible("#window-form"), user == "alice")
+                if user != "alice":
+                    self.assertIn(f"druidwatch maintenance {self.broker}", page.text("#window-words"))
+                    continue
+                page.page.fill("[name=reason]", "new disks & cables")
+                page.press("Enter")
+                page.wait("document.querySelector('#windows').innerText.includes('set by alice: new disks & cables')")
+                page.wait("document.querySelector('#window-change').innerText === 'End the window'")
+                page.click("#window-change")
+                page.wait("document.querySelector('#windows').hidden")
 
 
 if __name__ == "__main__":

@@ -2,12 +2,38 @@
 
 #include <fmt/ranges.h>
 
+#include "exporters/rows/picture.hpp"
 #include "simulation/scenario/faults.hpp"
 
 namespace druidwatch::simulation {
+namespace {
+
+/// "repair h1:8083; broker > historical affected". It leaves out the connections that are proved
+/// or not checked.
+std::string describe_picture(const watch::Snapshot& snapshot) {
+    using enum exporters::ConnectionState;
+    const auto& cluster = snapshot.clusters.front();
+    const analysis::Facts facts(cluster.view, snapshot.taken.mono);
+    const auto picture = exporters::picture_of(cluster, facts, exporters::node_rows(facts));
+    std::set<std::string> repairs;
+    for (const auto& [tier, node] : picture.culprits)
+        repairs.emplace(node.empty() ? name_of(tier) : node);
+    std::string others;
+    for (const auto& one : picture.connections) {
+        for (const auto& [from, to] : one.cuts)
+            repairs.insert(fmt::format("{} > {}", from.empty() ? name_of(one.from) : from,
+                                       to.empty() ? name_of(one.to) : to));
+        if (one.state == affected)
+            others += fmt::format("; {} > {} affected", name_of(one.from), name_of(one.to));
+    }
+    return repairs.empty() ? "no culprit" + others
+                           : fmt::format("repair {}{}", fmt::join(repairs, ", "), others);
+}
+
+}  // namespace
 
 bool Operator::is_command(const Step& step) {
-    constexpr std::string_view commands[] = {"status",     "explain",         "check",
+    constexpr std::string_view commands[] = {"status",     "picture",         "explain",    "check",
                                              "ok-to-stop", "rolling-restart", "maintenance"};
     return std::ranges::count(commands, step.verb) > 0;
 }
@@ -27,6 +53,8 @@ void Operator::run(const Step& command, Agent* agent, const std::function<void()
             });
     } else if (!agent) {
         tell(command.verb, "the agent does not run", world_.now);
+    } else if (command.verb == "picture") {
+        tell("picture", describe_picture(*agent->snapshot()), world_.now);
     } else if (command.verb == "status") {
         tell("status", agent->snapshot()->clusters.front().health.sentence, world_.now);
     } else if (command.verb == "maintenance") {

@@ -5,7 +5,7 @@
 #include "analysis/ingestion/supervisors.hpp"
 #include "analysis/queries/named_queries.hpp"
 #include "cluster/all_checks.hpp"
-#include "exporters/rows/node_rows.hpp"
+#include "exporters/rows/picture.hpp"
 #include "exporters/web/api/json_parts.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
@@ -84,16 +84,16 @@ void add_data_tiers(json::object& historicals, const analysis::Facts& facts) {
         historicals["counted_at"] = rfc3339(at->wall);
 }
 
-json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster) {
+json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster,
+                       stopping::Situation& situation, const std::vector<TierRows>& all_rows) {
     // Each answer needs a copy of the view. With more nodes, only the node's own document has it.
     constexpr std::size_t most_advised = 100;
     std::size_t count = 0;
     cluster::for_each_node(cluster.view, [&](const auto&) { ++count; });
     const bool advises = count * snapshot.clusters.size() <= most_advised;
     json::array tiers;
-    stopping::Situation situation(cluster.view, snapshot.taken.mono);
     const auto& facts = situation.facts;
-    for (const auto& [tier, rows] : node_rows(facts)) {
+    for (const auto& [tier, rows] : all_rows) {
         json::array nodes;
         for (const auto& row : rows) {
             auto node = node_json(row);
@@ -109,6 +109,28 @@ json::array tiers_json(const watch::Snapshot& snapshot, const watch::ClusterSnap
         if (tier == Tier::historical) add_data_tiers(tiers.back().as_object(), facts);
     }
     return tiers;
+}
+
+json::object picture_json(const Picture& picture) {
+    json::array culprits;
+    for (const auto& [tier, node] : picture.culprits)
+        culprits.push_back(json::object{{"tier", name_of(tier)}, {"node", node}});
+    json::array connections;
+    for (const auto& one : picture.connections) {
+        json::array cuts;
+        for (const auto& [from, to] : one.cuts)
+            cuts.push_back(json::object{{"from", from}, {"to", to}});
+        connections.push_back(json::object{{"from", name_of(one.from)},
+                                           {"to", name_of(one.to)},
+                                           {"state", name_of(one.state)},
+                                           {"cuts", std::move(cuts)}});
+    }
+    return {{"culprits", std::move(culprits)}, {"connections", std::move(connections)}};
+}
+
+json::value fault_age_json(const watch::Health& health) {
+    if (health.fault_age.empty()) return nullptr;
+    return json::object{{"text", health.fault_age}, {"since", rfc3339(health.fault_since)}};
 }
 
 json::array supervisors_json(const cluster::ClusterView& view, Monotonic now) {
@@ -224,13 +246,17 @@ json::object parts_json(const watch::Health& health) {
 
 json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterSnapshot& cluster) {
     const auto healthy = cluster.health.is_healthy;
+    stopping::Situation situation(cluster.view, snapshot.taken.mono);
+    const auto rows = node_rows(situation.facts);
     return {{"name", cluster.view.name},
             {"stands", healthy ? json::value(*healthy) : json::value(nullptr)},
             {"sentence", cluster.health.sentence},
+            {"fault_age", fault_age_json(cluster.health)},
             {"parts", parts_json(cluster.health)},
             {"complete", cluster.complete},
             {"headroom", headroom_json(cluster)},
-            {"tiers", tiers_json(snapshot, cluster)},
+            {"tiers", tiers_json(snapshot, cluster, situation, rows)},
+            {"picture", picture_json(picture_of(cluster, situation.facts, rows))},
             {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
             {"named_queries", named_queries_json(cluster.view, snapshot.taken.mono)},
             {"certificates", certificates_json(cluster.view)},

@@ -52,7 +52,7 @@ json::object question_json(const cluster::CheckId& asked,
 }  // namespace
 
 std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::string_view cluster,
-                                         std::string_view node) {
+                                         std::string_view node, std::string_view user) {
     const auto found = std::ranges::find(snapshot.clusters, cluster,
                                          [](const auto& each) { return each.view.name; });
     if (found == snapshot.clusters.end()) return {};
@@ -64,6 +64,9 @@ std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::s
     if (questions.empty()) return {};
     stopping::Situation situation(found->view, snapshot.taken.mono);
     const auto answer = stopping::advise_from_view(situation, std::string(node));
+    const bool may_set_maintenance =
+        snapshot.config &&
+        std::ranges::count(snapshot.config->alerting.maintenance_users, user) > 0;
     return json::serialize(
         json::object{{"agent", snapshot.agent},
                      {"version", snapshot.version},
@@ -71,6 +74,7 @@ std::optional<std::string> node_document(const watch::Snapshot& snapshot, std::s
                      {"cluster", cluster},
                      {"node", node},
                      {"ok_to_stop_text", answer ? stopping::text_of(*answer) : ""},
+                     {"may_set_maintenance", may_set_maintenance},
                      {"questions", std::move(questions)}});
 }
 

@@ -2,11 +2,11 @@
 // after each change that the event stream tells. The page computes nothing that the agent already knows.
 
 import {byId, setText} from "./modules/elements.js";
-import {refreshAges} from "./modules/time.js";
+import {clock, refreshAges} from "./modules/time.js";
 import {alertsOf, chooseByHash, currentCluster, latest, shown, updates} from "./modules/state.js";
 import {follow} from "./modules/live.js";
 import {followNode} from "./modules/node.js";
-import {drawTiers} from "./modules/tiers.js";
+import {drawPicture} from "./modules/picture.js";
 import {drawWrong} from "./modules/alerts.js";
 import {drawUnchecked} from "./modules/unchecked.js";
 import {followHistory, redrawTimeline} from "./modules/timeline.js";
@@ -30,11 +30,11 @@ function draw() {
   }
   const alerts = alertsOf(cluster);
   lookUp();
-  drawVerdict(cluster);
-  drawParts(cluster);
+  drawVerdict(cluster, alerts);
+  drawParts(cluster, alerts);
   drawWindows(cluster);
   drawIncident(cluster);
-  drawTiers(cluster, alerts);
+  drawPicture(byId("picture"), cluster, alerts, clock.past);
   drawWrong(cluster, alerts);
   drawUnchecked(cluster);
   redrawTimeline();

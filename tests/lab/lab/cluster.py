@@ -225,8 +225,15 @@ class DruidCluster:
         self.balancer.await_rotation()
         self._settle(lost_zookeeper)
         if self.data:
+            self._restart_leader_without_rules()
             self.data.restore_rows()
         return self
+
+    def _restart_leader_without_rules(self):
+        """A Coordinator of Druid 33 that was elected without its database may never read its rules."""
+        if not wait.perhaps(lambda: self.data.get("rules"), 15, 1):
+            self.leader().restart().await_ready()
+            self._settle()
 
     def _settle(self, lost_zookeeper=False):
         """Restarts masters that did not recover. After an outage of ZooKeeper, a master of Druid 33 may believe for ever that it leads,

@@ -178,7 +178,7 @@ export function drawWrong(cluster, alerts) {
   const unknown = cluster.invariants.filter((each) => each.state === "unknown").length;
   byId("nothing").hidden = wrong.length > 0;
   setText(byId("nothing"), held === cluster.invariants.length
-    ? `Nothing. All ${held} invariants were checked, and they hold.`
-    : unknown === 0 ? `Nothing. ${held} invariants hold.`
-    : `Nothing is known to be wrong. ${held} invariants hold, ${unknown} could not be checked.`);
+    ? `Nothing. All ${held} checks have passed.`
+    : unknown === 0 ? `Nothing. ${held} checks have passed.`
+    : `Nothing is known to be wrong. ${held} checks have passed, and ${unknown} have no result.`);
 }

@@ -2,7 +2,7 @@
 // Without an incident, it shows the worst alert.
 
 import {byId, setText, showText} from "./elements.js";
-import {clock, clockTime, duration, setTime} from "./time.js";
+import {clock, clockTime, setTime} from "./time.js";
 import {causeOf} from "./names.js";
 import {apiPath} from "./api.js";
 import {addressOf} from "./address.js";
@@ -55,7 +55,7 @@ export function drawIncident(cluster) {
   if (!incident && !worst) return;
   byId("incident").className = worst && !worst.recovering_since ? worst.severity : "over";
   setText(byId("incident-title"), incident ? `Incident: ${causeOf(incident).replace(/\.$/, "")}` : titleOf(worst));
-  setTime(byId("incident-since"), incident?.began ?? worst.since, (ms) => `since ${clockTime(ms)} (${duration(clock.shown() - ms)})`);
+  setTime(byId("incident-since"), incident?.began ?? worst.since, (ms) => `since ${clockTime(ms)}`);
   showText(byId("loss"), incident && lossOf(incident, cluster, worst));
   showText(byId("diagnosis"), worst && worst.description + (worst.node ? "" : nodesOf(worst)));
   if (incident) byId("incident-link").href = addressOf({incident: incident.id});

@@ -53,11 +53,25 @@ function makeFigure([name]) {
   return row;
 }
 
-function drawFigure(row, [, times]) {
+function drawDays(list, times) {
   const [from, to] = [figures.found.from, figures.found.to].map(Date.parse);
   const bars = [];
   for (let start = from - from % DAY; start < to; start += DAY) bars.push(makeDay(start, times.days, from, to));
-  part(row, "days").replaceChildren(...bars);
+  list.replaceChildren(...bars);
+}
+
+/** The top of a healthy page has the part with the lowest availability. */
+function drawLowest(parts) {
+  const shareOf = ([, times]) => times.availability_of_recorded;
+  const [lowest] = parts.filter((each) => shareOf(each) !== null).sort((a, b) => shareOf(a) - shareOf(b));
+  setText(byId("glance-month"), !lowest ? "no figure yet"
+    : shareOf(lowest) === 1 ? "100 % of the recorded time" : `${percent(shareOf(lowest))} for ${PARTS[lowest[0]]}, the lowest part`);
+  if (lowest) drawDays(byId("glance-days"), lowest[1]);
+  else byId("glance-days").replaceChildren();
+}
+
+function drawFigure(row, [, times]) {
+  drawDays(part(row, "days"), times);
   const share = times.availability_of_recorded;
   const recorded = duration(1000 * (times.proved_seconds + times.broken_seconds + times.unknown_seconds));
   const [figure, rest] = part(row, "words").children;
@@ -67,7 +81,9 @@ function drawFigure(row, [, times]) {
 
 function drawAvailability() {
   const {found, error} = figures;
-  reconcile(byId("figures"), Object.entries(found?.clusters[0]?.parts ?? {}), ([name]) => name, makeFigure, drawFigure);
+  const parts = Object.entries(found?.clusters[0]?.parts ?? {});
+  reconcile(byId("figures"), parts, ([name]) => name, makeFigure, drawFigure);
+  drawLowest(parts);
   showText(byId("month-span"), found && `until ${clockTime(Date.parse(found.to))}; each bar is a day in UTC`);
   showText(byId("month-trouble"), error ? `The availability can't be read: ${error}.`
     : found?.source === "memory" && "The agent has no history on disk (storage.path), so it knows one day at most.");
@@ -79,14 +95,20 @@ function makeIncident() {
   return item;
 }
 
+function drawListed(item, incident) {
+  item.firstChild.href = addressOf({incident: incident.id}, incident.druid_cluster);
+  setText(item.firstChild, clockTime(Date.parse(incident.began)));
+  const lasted = incident.ended ? `It lasted ${duration(1000 * incident.duration_seconds)}` : "It goes on";
+  const parts = incident.impact.map((one) => PARTS[one.part]).join(", ") || "not known";
+  setText(item.lastChild, `${causeOf(incident)} ${lasted}. Parts: ${parts}.`);
+}
+
 function drawIncidents() {
   const {found, error} = incidents;
-  reconcile(byId("incidents"), found?.incidents ?? [], (each) => each.id, makeIncident, (item, each) => {
-    item.firstChild.href = addressOf({incident: each.id}, each.druid_cluster);
-    setText(item.firstChild, clockTime(Date.parse(each.began)));
-    const lasted = each.ended ? `It lasted ${duration(1000 * each.duration_seconds)}` : "It goes on";
-    setText(item.lastChild, `${causeOf(each)} ${lasted}. Parts: ${each.impact.map((one) => PARTS[one.part]).join(", ") || "not known"}.`);
-  });
+  const all = found?.incidents ?? [];
+  reconcile(byId("incidents"), all, (each) => each.id, makeIncident, drawListed);
+  reconcile(byId("glance-incident"), all.slice(0, 1), (each) => each.id, makeIncident, drawListed);
+  showText(byId("glance-none"), all.length === 0 && (found ? "none recorded" : "not known"));
   showText(byId("incidents-note"), error ? `The incidents can't be read: ${error}.`
     : found?.more ? "These are the newest. The command druidwatch report lists more."
     : found?.incidents.length === 0 && "None was recorded.");

@@ -1,19 +1,20 @@
-// A node's detail, in a dialog: the newest answer of each check, also as text for a ticket.
+// A node's detail, in a dialog: whether it may stop, and the newest answer of each check, also as text for a ticket.
 
 import {byId, element, inWords, part, reconcile, setShape, setText, shape} from "./elements.js";
-import {ago, clock, setTime, utc} from "./time.js";
+import {ago, setTime, utc} from "./time.js";
 import {TIERS} from "./names.js";
 import {asOf} from "./api.js";
+import {drawWindowOfNode} from "./window.js";
 
 const NODE_RENEWED_MS = 2000;
 
-const nodeShown = {cluster: "", node: "", document: null, fetchedAt: -Infinity};
+const nodeShown = {cluster: "", node: "", at: null, document: null, fetchedAt: -Infinity};
 
 async function fetchNode() {
   nodeShown.fetchedAt = performance.now();
   const {cluster, node} = nodeShown;
   const path = `api/v1/clusters/${encodeURIComponent(cluster)}/nodes/${encodeURIComponent(node)}`;
-  const answer = await fetch(path + asOf(clock.past), {cache: "no-store"});
+  const answer = await fetch(path + asOf(nodeShown.at), {cache: "no-store"});
   const found = await answer.json();
   if (node !== nodeShown.node || !byId("node").open) return;
   nodeShown.document = answer.ok ? found : null;
@@ -30,9 +31,10 @@ export function followNode() {
   if (byId("node").open && performance.now() - nodeShown.fetchedAt > NODE_RENEWED_MS) renewNode();
 }
 
-export function openNode(cluster, node) {
-  if (nodeShown.node !== node || nodeShown.cluster !== cluster) nodeShown.document = null;
-  Object.assign(nodeShown, {cluster, node});
+/** `at` is a past moment, or null. */
+export function openNode(cluster, node, at = null) {
+  if (nodeShown.node !== node || nodeShown.cluster !== cluster || nodeShown.at !== at) nodeShown.document = null;
+  Object.assign(nodeShown, {cluster, node, at});
   setText(byId("node-title"), `${node} of ${cluster}`);
   setText(byId("copied"), "");
   drawNodeDetail("");
@@ -90,6 +92,7 @@ const span = ({first, last}) => `${utc(Date.parse(first))} to ${utc(Date.parse(l
 function drawNodeDetail(trouble) {
   setText(byId("node-trouble"), trouble);
   setText(byId("node-stop"), trouble ? "" : nodeShown.document?.ok_to_stop_text ?? "");
+  drawWindowOfNode(nodeShown.at === null ? nodeShown.document : null);
   reconcile(byId("questions"), nodeShown.document?.questions ?? [],
             (each) => `${each.tier} ${each.question}`, makeQuestion, drawQuestion);
 }

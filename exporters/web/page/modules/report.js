@@ -1,4 +1,4 @@
-// The dialog of the incident that the URL names: its cause, what users lost, its nodes and its timeline.
+// The dialog of the incident that the URL names: its picture and cause, what users lost, its nodes and its timeline.
 
 import {byId, element, reconcile, setText, showText} from "./elements.js";
 import {clockTime, duration} from "./time.js";
@@ -6,9 +6,12 @@ import {PARTS, causeOf} from "./names.js";
 import {addressAfter, named, remember} from "./address.js";
 import {alertsOf, latest} from "./state.js";
 import {firstStepOf, worstFault} from "./alerts.js";
+import {readDocument} from "./api.js";
+import {drawPicture} from "./picture.js";
 import {Lookup} from "./lookup.js";
 
 const report = new Lookup(drawReport);
+let pictured = null;  // {id, at, doc, error}: the state of the cluster during an incident that has ended
 
 export function followReport() {
   const id = named("incident");
@@ -27,12 +30,34 @@ function makeStep({at, text}, cluster) {
   return item;
 }
 
+/** A second after the first critical alert has fired, the agent had its diagnosis. */
+function momentOf({began, ended, alerts}) {
+  const first = alerts.find((each) => each.severity === "critical") ?? alerts[0];
+  return Math.min(Date.parse(first?.fired ?? began) + 1000, Date.parse(ended));
+}
+
+function lookUpPicture(incident) {
+  const wanted = pictured = {id: incident.id, at: momentOf(incident)};
+  readDocument(wanted.at).then((doc) => { wanted.doc = doc; }, (error) => { wanted.error = error.message; }).then(drawReport);
+}
+
+function drawPictureOf(incident) {
+  if (incident.ended && pictured?.id !== incident.id) lookUpPicture(incident);
+  const {at, doc, error} = incident.ended ? pictured : {at: null, doc: latest};
+  const cluster = doc?.clusters.find((each) => each.name === incident.druid_cluster);
+  byId("report-picture").hidden = !cluster;
+  setText(byId("report-moment"), error ? `The cluster of that time can't be shown: ${error}.`
+    : at === null ? "The cluster now" : `The cluster at ${clockTime(at)}`);
+  if (cluster) drawPicture(byId("report-picture"), cluster, alertsOf(cluster, doc), at);
+}
+
 function drawReport() {
   const incident = report.found;
   showText(byId("report-trouble"), report.error && `This incident can't be read: ${report.error}.`);
   setText(byId("report-title"), incident ? `Incident in ${incident.druid_cluster}: ${causeOf(incident)}` : "Incident");
   byId("report-body").hidden = !incident;
   if (!incident) return;
+  drawPictureOf(incident);
   const {began, ended, impact, druid_cluster: name} = incident;
   const end = ended ? clockTime(Date.parse(ended)) : "now";
   const doubt = ended && !incident.is_end_proved ? ". The agent has no proof of the repair." : "";

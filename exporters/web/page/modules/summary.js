@@ -1,9 +1,10 @@
 // The top of the page: the list of clusters, the verdict, the tab, and whether all of this is still true.
 
 import {byId, element, part, reconcile, setShape, setText, shape} from "./elements.js";
-import {clock, clockTime, duration} from "./time.js";
+import {ageing, clock, clockTime, duration} from "./time.js";
 import {alertKey} from "./names.js";
 import {clusterRank, currentCluster, latest, shown, worstFirst} from "./state.js";
+import {worstFault} from "./alerts.js";
 import {isStale, whyStale} from "./live.js";
 
 const CLUSTER_MARKS = [["cross", "not healthy", "var(--bad)"],
@@ -39,12 +40,18 @@ function sentencesOf(cluster) {
   return [first, rest];
 }
 
-export function drawVerdict(cluster) {
+export function drawVerdict(cluster, alerts) {
   const [first, rest] = sentencesOf(cluster);
-  setText(byId("sentence"), first);
+  const age = cluster.fault_age;
+  // The page reads no new document if only time has passed.
+  const headline = () => age ? first.replace(age.text, `, for ${duration(clock.shown() - Date.parse(age.since))}`) : first;
+  ageing.set(byId("sentence"), headline);
+  setText(byId("sentence"), headline());
   setText(byId("rest"), rest);
   setText(byId("past-sentence"), first);
-  byId("verdict").className = cluster.stands === false ? "unhealthy" : "";
+  const isCalm = cluster.stands && !worstFault(alerts);
+  byId("verdict").className = cluster.stands === false ? "unhealthy" : isCalm ? "healthy" : "";
+  byId("glance").hidden = !isCalm || clock.past !== null;
 }
 
 export function drawWindows({windows}) {

@@ -1,0 +1,233 @@
+#include "exporters/rows/picture.hpp"
+
+#include <algorithm>
+
+#include "analysis/ingestion/workers.hpp"
+#include "analysis/paths/to_data_servers.hpp"
+#include "cluster/samples/sampling.hpp"
+
+namespace druidwatch::exporters {
+namespace {
+
+using alerting::Alert;
+using invariants::InvariantId;
+using invariants::State;
+namespace rows = invariants::rows;
+
+constexpr InvariantId misses_data_server{Tier::broker, "DataServersUnreachable"};
+constexpr InvariantId routes_to_dead{Tier::balancer, "RoutesToDead"};
+constexpr InvariantId standby_without_database{Tier::master, "StandbyWithoutDatabase"};
+
+/// A connection is proved if these rows of the catalog have verdicts, and all of them hold.
+struct ConnectionRule {
+    Tier from;
+    Tier to;
+    std::vector<InvariantId> proofs;
+};
+
+const std::vector<ConnectionRule>& connection_rules() {
+    static const std::vector<ConnectionRule> all{
+        {Tier::balancer, Tier::broker, {{Tier::balancer, "Down"}, routes_to_dead}},
+        {Tier::router, Tier::broker, {{Tier::router, "NoBrokerRoute"}}},
+        {Tier::broker, Tier::historical, {misses_data_server}},
+        {Tier::broker, Tier::ingestion, {misses_data_server}},
+        {Tier::master, Tier::historical, {}},  // an empty load queue proves nothing
+        {Tier::master, Tier::ingestion, {rows::lost_worker}},
+        {Tier::master,
+         Tier::zookeeper,
+         {{Tier::coordinator, "LatchMismatch"},
+          {Tier::coordinator, "StandbyNotCandidate"},
+          {Tier::overlord, "LatchMismatch"},
+          {Tier::overlord, "StandbyNotCandidate"}}},
+        {Tier::master, Tier::metadata, {rows::leader_without_database, standby_without_database}},
+    };
+    return all;
+}
+
+bool needs_repair(const Alert& alert) {
+    return is_present(alert) && alert.severity <= invariants::Severity::warning &&
+           alert.key.tier != Tier::agent && !alert.in_maintenance && !alert.is_recovering();
+}
+
+/// Whatever has caused it, a node that is down must be started, and a false leader restarted.
+bool outlasts_its_cause(const Alert& alert) {
+    const auto& name = alert.key.name;
+    return name == "NodeDown" || name == "MemberDown" || name == "MultipleLeaders";
+}
+
+bool is_firing_outage(const Alert& alert) {
+    return alert.severity == invariants::Severity::critical &&
+           alert.state == alerting::AlertState::firing;
+}
+
+/// The faults without a known cause. During an outage, a pending alert is mostly a consequence
+/// whose cause is not named yet. An agent that reaches nothing can blame nobody.
+std::vector<const Alert*> faults_to_repair(const std::vector<Alert>& alerts) {
+    std::vector<const Alert*> faults;
+    bool is_in_outage = false;
+    for (const auto& alert : alerts | std::views::filter(needs_repair)) {
+        if (InvariantId{alert.key.tier, alert.key.name} == rows::out_of_reach) return {};
+        faults.push_back(&alert);
+        is_in_outage |= is_firing_outage(alert);
+    }
+    std::erase_if(faults, [&](const Alert* alert) {
+        const bool may_have_cause = !alert->probable_cause.empty() ||
+                                    (is_in_outage && alert->state == alerting::AlertState::pending);
+        return may_have_cause && !outlasts_its_cause(*alert);
+    });
+    return faults;
+}
+
+Tier with_roles_as_one(Tier tier) {
+    return tier == Tier::coordinator || tier == Tier::overlord ? Tier::master : tier;
+}
+
+bool does_not_answer(const NodeRow& row) {
+    return row.state == NodeState::down || row.state == NodeState::rejected ||
+           row.state == NodeState::silent;
+}
+
+class PictureBuilder {
+  public:
+    PictureBuilder(const watch::ClusterSnapshot& cluster, const analysis::Facts& facts,
+                   const std::vector<TierRows>& tiers)
+        : cluster_(cluster), facts_(facts), tiers_(tiers) {}
+
+    Picture build() && {
+        for (const auto& rule : connection_rules())
+            picture_.connections.push_back({rule.from, rule.to, state_by_proofs(rule)});
+        for (const auto* alert : faults_to_repair(cluster_.alerts)) add_fault(*alert);
+        for (const auto tier : tiers_at_fault_) {
+            const auto is_there = [&](const ToRepair& one) {
+                return with_roles_as_one(one.tier) == tier;
+            };
+            if (std::ranges::none_of(picture_.culprits, is_there))
+                picture_.culprits.insert({tier, {}});
+        }
+        return std::move(picture_);
+    }
+
+  private:
+    bool are_tasks_sampled() const {
+        const auto* coverage = cluster::sample_coverage(facts_.druid());
+        return coverage && std::ranges::any_of(coverage->servers, [&](const std::string& server) {
+                   return analysis::is_task(facts_.druid(), server);
+               });
+    }
+
+    Tier tier_of_server(const std::string& server) const {
+        return analysis::is_task(facts_.druid(), server) ? Tier::ingestion : Tier::historical;
+    }
+
+    ConnectionState state_by_proofs(const ConnectionRule& rule) const {
+        using enum ConnectionState;
+        if (!facts_.view.druid || (rule.to == Tier::zookeeper && !facts_.view.zookeeper))
+            return not_checked;
+        const bool is_of_samples = rule.from == Tier::broker;
+        if (is_of_samples && rule.to == Tier::ingestion && !are_tasks_sampled()) return not_checked;
+        std::set<State> states;
+        for (const auto& [row, verdicts] : cluster_.evaluated) {
+            if (std::ranges::count(rule.proofs, row->id) == 0) continue;
+            for (const auto& verdict : verdicts) states.insert(verdict.state);
+        }
+        if (states.empty()) return not_checked;
+        if (!states.contains(State::violated))
+            return states.contains(State::unknown) ? unknown : proved;
+        const bool fails_here =
+            !is_of_samples || std::ranges::any_of(data_faults(facts_), [&](const auto& one) {
+                return tier_of_server(one.path->suspects.front()) == rule.to;
+            });
+        return fails_here ? affected : unknown;
+    }
+
+    void cut(Tier from, Tier to, const std::string& source, const std::string& target = {}) {
+        auto& connection = *std::ranges::find_if(picture_.connections, [&](const Connection& one) {
+            return one.from == from && one.to == to;
+        });
+        connection.state = ConnectionState::broken;
+        connection.cuts.emplace(source, target);
+    }
+
+    void add_fault(const Alert& alert) {
+        const InvariantId id{alert.key.tier, alert.key.name};
+        if (id == rows::data_queries_fail || id == misses_data_server) {
+            add_faults_of_samples();
+        } else if (id == routes_to_dead) {
+            cut(Tier::balancer, Tier::broker, alert.key.node);
+        } else if (id == rows::leader_without_database || id == standby_without_database) {
+            for (const auto& master : alert.nodes) cut(Tier::master, Tier::metadata, master);
+        } else if (id == rows::lost_worker) {
+            add_unreachable_workers();
+        } else if (alert.nodes.empty()) {
+            add_fault_of_tier(alert);
+        } else {
+            for (const auto& node : alert.nodes) picture_.culprits.insert({alert.key.tier, node});
+        }
+    }
+
+    void add_faults_of_samples() {
+        if (std::exchange(has_faults_of_samples_, true)) return;
+        for (const auto& fault : data_faults(facts_)) {
+            if (fault.is_overload()) continue;
+            const auto& [culprit, target, stops_source] = fault.blamed;
+            const auto& suspects = fault.path->suspects;
+            const auto& server = target.node.empty() ? suspects.front() : target.node;
+            const auto label = analysis::label_of_server(facts_.druid(), server);
+            if (culprit == analysis::Culprit::target) {
+                picture_.culprits.insert({tier_of_server(server), label});
+            } else if (culprit == analysis::Culprit::source) {
+                picture_.culprits.insert({Tier::broker, fault.broker->node});
+            } else if (culprit == analysis::Culprit::link) {
+                cut(Tier::broker, tier_of_server(server), fault.broker->node,
+                    suspects.size() == 1 ? label : "");
+            }
+        }
+    }
+
+    void add_unreachable_workers() {
+        const auto* leader = facts_.druid().sole_leader(cluster::Role::overlord, facts_.now);
+        if (!leader) return;
+        for (const auto& worker : analysis::unreachable_workers(*leader, facts_.now))
+            cut(Tier::master, Tier::ingestion, leader->node, worker);
+    }
+
+    /// The alert names no node. Then the culprits are the nodes of its tier that do not answer, or
+    /// else those that do not work. If there are none, only an outage marks the whole tier: a
+    /// warning may be about how the tier was built.
+    void add_fault_of_tier(const Alert& alert) {
+        const auto tier = alert.key.tier;
+        const auto* row = invariants::find({tier, alert.key.name});
+        if (tier == Tier::cluster || !row || row->is_event) return;
+        std::set<ToRepair> gone;
+        std::set<ToRepair> degraded;
+        for (const auto& [its_tier, nodes] : tiers_) {
+            if (its_tier != tier && with_roles_as_one(its_tier) != tier) continue;
+            for (const auto& node : nodes) {
+                if (does_not_answer(node)) gone.insert({tier, node.node});
+                if (node.state == NodeState::degraded) degraded.insert({tier, node.node});
+            }
+        }
+        picture_.culprits.merge(gone.empty() ? degraded : gone);
+        if (is_firing_outage(alert)) tiers_at_fault_.insert(with_roles_as_one(tier));
+    }
+
+    const watch::ClusterSnapshot& cluster_;
+    const analysis::Facts& facts_;
+    const std::vector<TierRows>& tiers_;
+    Picture picture_;
+    std::set<Tier> tiers_at_fault_;
+    bool has_faults_of_samples_ = false;
+};
+
+}  // namespace
+
+std::string_view name_of(ConnectionState state) {
+    return boost::describe::enum_to_string(state, "");
+}
+
+Picture picture_of(const watch::ClusterSnapshot& cluster, const analysis::Facts& facts,
+                   const std::vector<TierRows>& tiers) {
+    return PictureBuilder(cluster, facts, tiers).build();
+}
+
+}  // namespace druidwatch::exporters

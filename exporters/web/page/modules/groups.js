@@ -1,0 +1,111 @@
+// Sorts what the agent knows of a cluster into the groups of the picture. It draws nothing.
+
+import {clockTime, utc} from "./time.js";
+import {TIERS} from "./names.js";
+import {isFault} from "./state.js";
+
+/** These are always drawn, so that each cluster has the same picture. */
+export const TITLES = {
+  balancer: "Load balancers", router: "Routers", broker: "Brokers", historical: "Historicals", ingestion: "Tasks",
+  master: "Masters", zookeeper: "ZooKeeper", metadata: "Metadata store",
+};
+
+const WORKING = ["up", "leading", "reading", "works", "completed"];
+export const isWell = (node) => WORKING.includes(node.state) && !node.isCulprit && !node.in_maintenance;
+
+const groupOfTier = (tier) => tier === "coordinator" || tier === "overlord" ? "master" : tier;
+
+/** These alerts have another tier, because only one severity belongs to a tier and a name. */
+const OTHER_GROUP = {
+  DruidHaIngestionStopped: "ingestion", DruidHaRowsNotPublished: "ingestion", DruidHaTasksFail: "ingestion",
+  DruidHaCertificateExpiring: "certificates", DruidHaNamedQueryFails: "named_queries",
+};
+
+function roomOf({tier, headroom, druid_tiers = []}) {
+  if (headroom < 0) return tier === "historical" ? "segments lost" : "not serving";
+  if (druid_tiers.some((each) => each.can_heal === false)) return "no room to heal";
+  return headroom === null ? "spare unknown" : `${headroom || "no"} spare`;
+}
+
+/** A line for each of Druid's tiers of Historicals, and the time of the last count. */
+function dataLines({tier, druid_tiers = [], counted_at}) {
+  const lines = druid_tiers.map((each) => {
+    const {name, serving, headroom, used_ratio} = each;
+    const spare = headroom === null ? "" : `, ${roomOf({tier, headroom, druid_tiers: [each]})}`;
+    const full = used_ratio === undefined ? "" : `, ${Math.floor(100 * used_ratio)} % full`;
+    return `${name}: ${serving} serving${spare}${full}`;
+  });
+  return counted_at ? [...lines, `counted at ${clockTime(Date.parse(counted_at))}`] : lines;
+}
+
+/** A process with both roles is one node. It has the worse of its two states. */
+function masters(roles) {
+  const rank = (row) => ["up", "leading", row.state].indexOf(row.state);
+  const byNode = new Map();
+  for (const {tier, nodes} of roles) {
+    for (const row of nodes) byNode.set(row.node, [...byNode.get(row.node) ?? [], {...row, role: TIERS[tier]}]);
+  }
+  const nodes = [...byNode.values()].map((rows) => {
+    const isAlike = rows.length === 2 && rows[0].note === rows[1].note;
+    const note = isAlike ? rows[0].note : rows.map((row) => `${row.role}: ${row.note || row.state}`).join(", ");
+    return {...rows.reduce((a, b) => rank(b) > rank(a) ? b : a), note};
+  });
+  const rooms = roles.map((each) => each.headroom);
+  return {tier: "master", nodes, headroom: rooms.includes(null) && !rooms.some((each) => each < 0) ? null : Math.min(...rooms)};
+}
+
+function groupsOfNodes(cluster) {
+  const roles = cluster.tiers.filter((each) => groupOfTier(each.tier) === "master");
+  const tiers = [...cluster.tiers.filter((each) => !roles.includes(each)), ...roles.length ? [masters(roles)] : []];
+  return tiers.map((tier) => ({
+    name: tier.tier, nodes: tier.nodes.map((row) => ({...row, opens: row.node})), lines: dataLines(tier),
+    // The cluster works without Routers, so they have no spare.
+    room: tier.tier === "master" || tier.tier in cluster.headroom ? roomOf(tier) : "",
+  }));
+}
+
+function otherGroups({supervisors = [], named_queries: queries = [], certificates = []}) {
+  const counted = (name, nodes, verb) => ({name, nodes, room: `${nodes.filter(isWell).length} of ${nodes.length} ${verb}`});
+  const groups = [
+    counted("ingestion", supervisors.map(({id, state, note}) => ({node: id, state, note})), "read"),
+    counted("named_queries", queries.map(({name, state, note}) => ({node: name, state, note})), "work"),
+  ].filter((each) => each.nodes.length);
+  if (certificates.length === 0) return groups;
+  const nodes = certificates.filter((each) => each.expiring)
+    .map((each) => ({node: each.holder, state: "expiring", note: `${each.side}, ${utc(each.ends_at)}`}));
+  const lines = [`${certificates.length} seen, the first ends ${utc(certificates.map((each) => each.ends_at).sort()[0])}`];
+  return [...groups, {name: "certificates", nodes, lines}];
+}
+
+/** A culprit that the agent does not ask itself, such as a task, is added to its group. */
+function markCulprits(groups, {culprits, connections}) {
+  const known = Map.groupBy([...groups.values()].flatMap((each) => each.nodes), (each) => each.node);
+  for (const {tier, node} of culprits) {
+    const group = groups.get(tier === "overlord" && node ? "ingestion" : groupOfTier(tier));
+    if (known.has(node)) known.get(node).forEach((each) => { each.isCulprit = true; });
+    else if (group && node) group.nodes.push({node, state: "named", note: "", isCulprit: true});
+    else if (group) group.isCulprit = true;
+  }
+  for (const {from, to, cuts} of connections) {
+    for (const cut of cuts) {
+      const node = `${cut.from || TITLES[from]} → ${cut.to || TITLES[to]}`;
+      groups.get(from).nodes.push({node, state: "cut", note: "", isCulprit: true, opens: cut.from});
+    }
+  }
+}
+
+/** By name: {name, title, nodes, lines, room, isWatched, isCulprit, trouble, hasCauseElsewhere}. `trouble` is its worst alert. */
+export function groupsOf(cluster, alerts) {
+  const groups = new Map(Object.keys(TITLES).map((name) => [name, {name, nodes: []}]));
+  for (const group of [...groupsOfNodes(cluster), ...otherGroups(cluster)]) groups.set(group.name, {...group, isWatched: true});
+  const streams = groups.get("ingestion");
+  if (!streams.isWatched && cluster.parts.ingestion === "proved") Object.assign(streams, {isWatched: true, room: "no stream"});
+  markCulprits(groups, cluster.picture);
+  const faults = alerts.filter((each) => each.state === "firing" && isFault(each) && !each.in_maintenance);
+  for (const group of groups.values()) {
+    group.hasCauseElsewhere = cluster.picture.culprits.length > 0 || cluster.picture.connections.some((each) => each.cuts.length);
+    group.title = TITLES[group.name] ?? TIERS[group.name];
+    group.trouble = faults.find((each) => (OTHER_GROUP[each.alert] ?? groupOfTier(each.tier)) === group.name);
+  }
+  return groups;
+}

@@ -1,0 +1,77 @@
+"""For each fault of the demo, the page in Chromium marks exactly what is broken.
+
+DRUIDWATCH_FAULTS selects faults by name. PAGE_SCREENSHOTS=FOLDER saves a picture of each page there.
+"""
+import os
+import sys
+import time
+import unittest
+from pathlib import Path
+
+from lab import viewpoint, wait
+from lab.cluster import DruidCluster
+from lab.demo import DRUID, FOLLOW_SECONDS, STREAM
+from lab.faults import FAULTS
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "browser"))
+
+from chromium import Browser
+
+MARKED = "[...document.querySelectorAll('#picture .culprit')].map((each) => each.title || each.querySelector('h3').innerText)"
+MARKED_WITHIN = 60  # seconds after the alert: a fault may have a second part
+STAYS = 5  # seconds
+
+# Usually the marked nodes are those that the fault has broken.
+OTHER_CULPRITS = {
+    "leader-terminated": set(),  # a normal restart needs no repair
+    "unreachable": set(),
+    "stream": {STREAM},  # Kafka is not watched
+    "rows-missing": {"double-is-complete"},
+    # Two nodes disagree, and the agent does not know which of them is meant to be so.
+    "split-brain": {"Metadata store"},
+    "standby-elsewhere": {"Masters"},
+}
+
+
+class DemoPictures(unittest.TestCase):
+    def test_each_fault(self):
+        cluster = self.enterContext(DruidCluster(name="demo", data=True, topics=[STREAM], watched_through_paths=viewpoint.possible()))
+        cluster.ingestion.read(STREAM)
+        cluster.data.load()
+        cluster.ingestion.await_rows(STREAM)
+        for name in os.environ.get("DRUIDWATCH_FAULTS", "").split() or FAULTS:
+            # A new agent for each fault: a series of faults would count as flapping.
+            agent = cluster.agent(cluster.druidwatch_config(cluster={"druid": DRUID}))
+            with self.subTest(name), Browser() as page:
+                page.open(agent.restart().await_ready().url, width=1440, height=900)
+                wait.until(lambda agent=agent: agent.clusters()[0]["stands"] and not page.run(MARKED), 240, "all is well", poll=1)
+                try:
+                    self.check(name, cluster, agent, page)
+                finally:
+                    self.save_screenshots(name, page)
+                    cluster.repair()
+
+    def check(self, name, cluster, agent, page):
+        began = time.monotonic()
+        ports = cluster.targets()
+        broken = FAULTS[name](cluster)
+        if name == "database-left-behind":
+            broken = [cluster.endpoint.name]
+        expected = OTHER_CULPRITS[name] if name in OTHER_CULPRITS else {f"127.0.0.1:{ports[server]}" for server in broken}
+        agent.await_alert(FAULTS[name].alert, FOLLOW_SECONDS)
+        wait.perhaps(lambda: set(page.run(MARKED)) == expected, MARKED_WITHIN, 1)
+        wait.let_pass(STAYS)
+        print(f"\n{name}, after {time.monotonic() - began:.0f} s: {page.run(MARKED)}", flush=True)
+        alerts = [(one["tier"], one["alert"], one["state"], one["nodes"], one["probable_cause"]) for one in agent.alerts()]
+        self.assertEqual(set(page.run(MARKED)), expected, alerts)
+        self.assertEqual(page.complaints, [])
+
+    def save_screenshots(self, name, page):
+        if folder := os.environ.get("PAGE_SCREENSHOTS"):
+            page.page.screenshot(path=f"{folder}/{name}.png")
+            page.resize(390, 844)
+            page.screenshot(f"{folder}/{name}-phone.png")
+
+
+if __name__ == "__main__":
+    unittest.main()
