@@ -36,7 +36,7 @@ class FirstScreen(unittest.TestCase):
             await_text(page, "#loss", "New tasks can't start")
             self.assertEqual(" ".join(page.text("#parts").split()), "ZooKeeper broken Metadata store works Coordinator broken "
                              "Overlord broken Queries works Data unknown Ingestion unknown")
-            self.assertRegex(page.text("#incident"), r"^Incident: ZooKeeper can't write\s+since 01:01:00 GMT\+1")
+            self.assertRegex(page.text("#incident"), r"^Incident: ZooKeeper can't write\s+since 01:00:59 GMT\+1")
             parts, (incident,), nodes = (page.run(BOXES % each) for each in ("#parts li", "#incident", "#picture :is(.group, .node)"))
             self.assertEqual(len({box["top"] for box in parts}), 1)
             self.assertLess(parts[0]["bottom"], incident["top"])

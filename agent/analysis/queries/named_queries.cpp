@@ -98,7 +98,7 @@ std::string_view name_of(QueryState state) { return boost::describe::enum_to_str
 
 QueryStatus status_of(const NamedQuery& query, const cluster::DruidView& druid, Monotonic now) {
     const auto& rounds = *query.recent;
-    if (rounds.empty() || now - rounds.front().at.mono > query.rounds.stale_after())
+    if (!query.has_current_round(now))
         return {.text = fmt::format("No Broker has answered the query {} lately.", query.node)};
     const bool is_series = !query.is_mistake(rounds.front()) && comes_and_goes(query);
     if (!rounds.front().fails() && !is_series) return {QueryState::works};

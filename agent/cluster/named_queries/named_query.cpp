@@ -63,6 +63,13 @@ bool NamedQuery::is_mistake(const Summary& round) const {
            });
 }
 
+bool NamedQuery::has_current_round(Monotonic now) const {
+    if (recent->empty()) return false;
+    const auto lasts =
+        is_mistake(recent->front()) ? rounds.stale_after() : 2 * settings->interval + 1min;
+    return now - recent->front().at.mono <= lasts;
+}
+
 bool NamedQuery::has_failed_lately() const {
     return std::ranges::any_of(*recent | std::views::take(calm_rounds), &Summary::fails);
 }

@@ -56,6 +56,8 @@ struct NamedQuery {
     bool counts(const std::string& group) const;
     /// Whether only the file or the agent's rights can explain this round.
     bool is_mistake(const Summary& round) const;
+    /// Whether the last round still counts.
+    bool has_current_round(Monotonic now) const;
     /// Whether any of the last `calm_rounds` has failed.
     bool has_failed_lately() const;
 

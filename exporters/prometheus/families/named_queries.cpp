@@ -11,7 +11,7 @@ auto of_last_round(auto value) {
         if (!cluster.view().druid) return;
         for (const auto& query : cluster.view().druid->named_queries) {
             const auto* round = query.rounds.current(cluster.now);
-            if (round && !round->tries.empty() && !query.recent->empty())
+            if (round && !round->tries.empty() && query.has_current_round(cluster.now))
                 samples.add({cluster.name(), query.node}, value(query, *round));
         }
     });

@@ -105,7 +105,8 @@ export function groupsOf(cluster, alerts) {
   for (const group of groups.values()) {
     group.hasCauseElsewhere = cluster.picture.culprits.length > 0 || cluster.picture.connections.some((each) => each.cuts.length);
     group.title = TITLES[group.name] ?? TIERS[group.name];
-    group.trouble = faults.find((each) => (OTHER_GROUP[each.alert] ?? groupOfTier(each.tier)) === group.name);
+    const its = faults.filter((each) => (OTHER_GROUP[each.alert] ?? groupOfTier(each.tier)) === group.name);
+    group.trouble = its.find((each) => !each.probable_cause && each.severity === its[0].severity) ?? its[0];
   }
   return groups;
 }

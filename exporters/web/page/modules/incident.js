@@ -35,7 +35,7 @@ function lossOf({impact}, {parts}, worst) {
   if (lost.length) return [...new Set(lost)].join(" ");
   if (impact.length === 0) return "It is not known what users lose.";
   return impact.every((each) => parts[each.part] === "proved")
-    ? "Its parts work again. The incident ends if that lasts." : "It is not known yet whether its parts work again.";
+    ? "An outage is over. Its incident ends if that lasts." : "It is not known yet whether the outage is over.";
 }
 
 function nodesOf({nodes = []}) {
@@ -54,8 +54,10 @@ export function drawIncident(cluster) {
   showText(byId("first-step"), firstStepOf(worst) && `First: ${worst.first_step}`);
   if (!incident && !worst) return;
   byId("incident").className = worst && !worst.recovering_since ? worst.severity : "over";
-  setText(byId("incident-title"), incident ? `Incident: ${causeOf(incident).replace(/\.$/, "")}` : titleOf(worst));
-  setTime(byId("incident-since"), incident?.began ?? worst.since, (ms) => `since ${clockTime(ms)}`);
+  // An incident may have begun with another fault. This box tells of the same fault as the headline.
+  const isOutage = incident && (!worst || worst.severity === "critical");
+  setText(byId("incident-title"), `${isOutage ? "Incident: " : ""}${worst ? titleOf(worst) : causeOf(incident).replace(/\.$/, "")}`);
+  setTime(byId("incident-since"), worst?.since ?? incident.began, (ms) => `since ${clockTime(ms)}`);
   showText(byId("loss"), incident && lossOf(incident, cluster, worst));
   showText(byId("diagnosis"), worst && worst.description + (worst.node ? "" : nodesOf(worst)));
   if (incident) byId("incident-link").href = addressOf({incident: incident.id});

@@ -49,7 +49,7 @@ export function drawVerdict(cluster, alerts) {
   setText(byId("sentence"), headline());
   setText(byId("rest"), rest);
   setText(byId("past-sentence"), first);
-  const isCalm = cluster.stands && !worstFault(alerts);
+  const isCalm = cluster.stands && !age && !worstFault(alerts);
   byId("verdict").className = cluster.stands === false ? "unhealthy" : isCalm ? "healthy" : "";
   byId("glance").hidden = !isCalm || clock.past !== null;
 }
