@@ -47,7 +47,8 @@ function masters(roles) {
   }
   const nodes = [...byNode.values()].map((rows) => {
     const isAlike = rows.length === 2 && rows[0].note === rows[1].note;
-    const note = isAlike ? rows[0].note : rows.map((row) => `${row.role}: ${row.note || row.state}`).join(", ");
+    const note = isAlike ? rows[0].note : rows.filter((row) => rows.length === 1 || row.note !== "standby")
+      .map((row) => `${row.role}: ${row.note || row.state}`).join(", ");
     return {...rows.reduce((a, b) => rank(b) > rank(a) ? b : a), note};
   });
   const rooms = roles.map((each) => each.headroom);

@@ -170,13 +170,16 @@ class Site:
         nodes = [f"host=127.0.0.1 port={node.port} {self.database.words}" for node in self.database.nodes]
         named = [source.name for source in self.plan.sources if source.rows and source.is_named] + ([EVENTS] if self.kafka else [])
         has_standbys = self.plan.has(layouts.STANDBYS)
+        tables = [name.replace('"', '""') for name in named if RELEASES[self.plan.release].has_sql]
+        queries = [{"name": "has-rows", "sql": f"SELECT COUNT(*) > 0 FROM \"{table}\" WHERE __time > TIMESTAMP '1900-01-01'",
+                    "expect": True, "interval": "20s", "severity": "critical"} for table in tables[:1]]
         config: str = yaml.dump({"clusters": [{
             "name": "lab",
             "zookeeper": {"ensemble": [member.address for member in self.ensemble.members],
                           "base_path": self.router.properties["druid.zk.paths.base"]},
             "metadata_store": {"kind": "postgresql", "nodes": nodes, "password_file": str(password_file(self.root)), "druid_user": "druid"},
             "druid": {"routers": [self.router.url], "load_balancers": [self.balancer.url] if has_standbys else [],
-                      **({"data_sources": named} if named else {}),
+                      **({"data_sources": named, "queries": queries} if named else {}),
                       **({"tls": self.tls.section()} if self.tls else {}),
                       **({"basic_auth": self.logins.section()} if self.logins else {})}}]})
         return config
