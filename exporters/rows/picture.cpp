@@ -108,11 +108,19 @@ class PictureBuilder {
     }
 
   private:
-    bool are_tasks_sampled() const {
+    /// Whether the Brokers run sample queries at servers of this tier. Druid may refuse them all.
+    bool is_sampled(Tier tier) const {
         const auto* coverage = cluster::sample_coverage(facts_.druid());
-        return coverage && std::ranges::any_of(coverage->servers, [&](const std::string& server) {
-                   return analysis::is_task(facts_.druid(), server);
-               });
+        const auto is_of_tier = [&](const std::string& server) {
+            return tier_of_server(server) == tier;
+        };
+        const auto runs_queries = [](const cluster::Broker& broker) {
+            const auto* round = broker.sample_queries.last_answer();
+            return round &&
+                   !std::ranges::all_of(round->answer->queries, &cluster::SampleQuery::is_refused);
+        };
+        return coverage && std::ranges::any_of(coverage->servers, is_of_tier) &&
+               std::ranges::any_of(facts_.druid().brokers, runs_queries);
     }
 
     Tier tier_of_server(const std::string& server) const {
@@ -124,7 +132,7 @@ class PictureBuilder {
         if (!facts_.view.druid || (rule.to == Tier::zookeeper && !facts_.view.zookeeper))
             return not_checked;
         const bool is_of_samples = rule.from == Tier::broker;
-        if (is_of_samples && rule.to == Tier::ingestion && !are_tasks_sampled()) return not_checked;
+        if (is_of_samples && !is_sampled(rule.to)) return not_checked;
         std::set<State> states;
         for (const auto& [row, verdicts] : cluster_.evaluated) {
             if (std::ranges::count(rule.proofs, row->id) == 0) continue;
@@ -158,6 +166,9 @@ class PictureBuilder {
             for (const auto& master : alert.nodes) cut(Tier::master, Tier::metadata, master);
         } else if (id == rows::lost_worker) {
             add_unreachable_workers();
+        } else if (alert.runbook_case == "server") {
+            for (const auto& server : alert.nodes)
+                picture_.culprits.insert({tier_of_server(server), server});
         } else if (alert.nodes.empty()) {
             add_fault_of_tier(alert);
         } else {

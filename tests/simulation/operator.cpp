@@ -8,9 +8,8 @@
 namespace druidwatch::simulation {
 namespace {
 
-/// "repair h1:8083; broker > historical affected". It leaves out the connections that are proved
-/// or not checked.
-std::string describe_picture(const watch::Snapshot& snapshot) {
+/// "repair h1:8083; broker > historical affected"
+std::string describe_picture(const watch::Snapshot& snapshot, bool has_all_connections) {
     using enum exporters::ConnectionState;
     const auto& cluster = snapshot.clusters.front();
     const analysis::Facts facts(cluster.view, snapshot.taken.mono);
@@ -23,8 +22,9 @@ std::string describe_picture(const watch::Snapshot& snapshot) {
         for (const auto& [from, to] : one.cuts)
             repairs.insert(fmt::format("{} > {}", from.empty() ? name_of(one.from) : from,
                                        to.empty() ? name_of(one.to) : to));
-        if (one.state == affected)
-            others += fmt::format("; {} > {} affected", name_of(one.from), name_of(one.to));
+        if (one.state == affected || has_all_connections)
+            others +=
+                fmt::format("; {} > {} {}", name_of(one.from), name_of(one.to), name_of(one.state));
     }
     return repairs.empty() ? "no culprit" + others
                            : fmt::format("repair {}{}", fmt::join(repairs, ", "), others);
@@ -54,7 +54,7 @@ void Operator::run(const Step& command, Agent* agent, const std::function<void()
     } else if (!agent) {
         tell(command.verb, "the agent does not run", world_.now);
     } else if (command.verb == "picture") {
-        tell("picture", describe_picture(*agent->snapshot()), world_.now);
+        tell("picture", describe_picture(*agent->snapshot(), !command.words.empty()), world_.now);
     } else if (command.verb == "status") {
         tell("status", agent->snapshot()->clusters.front().health.sentence, world_.now);
     } else if (command.verb == "maintenance") {
