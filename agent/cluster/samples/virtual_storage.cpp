@@ -101,7 +101,7 @@ ServersOnDisk servers_on_disk(const DruidView& druid, Monotonic now) {
 
 bool are_properties_awaited(const DruidView& druid) {
     // Until then, discovery may find more Brokers.
-    return !druid.knows_all_masters ||
+    return !druid.knows_all_masters || (druid.looks_for_brokers && druid.brokers.empty()) ||
            std::ranges::any_of(druid.historicals, are_properties_awaited_of) ||
            std::ranges::any_of(druid.brokers, [&](const Broker& node) {
                return !node.settings.newest() && may_be_ready(node);
