@@ -48,10 +48,20 @@ def routing():
 
 def up():
     if (folder() / STATE).exists() and Lab(folder(), lasting=True).processes():
-        cluster = opened(folder())
         print("a cluster runs here already, only druidwatch is started anew")
-    else:
-        cluster = start_cluster()
+        watch(opened(folder()))
+        return
+    try:
+        watch(start_cluster())
+    except BaseException:  # also Ctrl-C: servers that nobody knows of would keep their memory and their ports
+        if (folder() / STATE).exists():
+            Lab(folder(), lasting=True).end()
+            print(f"The demo did not start, so its servers were stopped. Their logs are {folder()}/*/log.\n"
+                  "If the machine is busy or short of memory, stop the other work. Then start the demo again.", file=sys.stderr)
+        raise
+
+
+def watch(cluster):
     with cluster.lab.alone():
         alertmanager = Alertmanager(cluster.lab, configuration=routing()).start().await_ready().reload(routing())  # it may run already
         agent = cluster.agent(cluster.druidwatch_config([alertmanager.url], cluster={"druid": DRUID},
