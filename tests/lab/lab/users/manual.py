@@ -1,4 +1,4 @@
-"""Makes the tables of the results for README.md and docs/health.md."""
+"""Makes the tables of the results for README.md and tests/lab/FAULTS.md."""
 from collections import defaultdict
 from collections.abc import Iterable
 from statistics import median
