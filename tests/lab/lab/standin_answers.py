@@ -6,6 +6,7 @@ import functools
 import json
 import time
 from datetime import datetime, timezone
+from email.utils import formatdate
 from pathlib import Path
 
 from .standin_timeline import QUERY, SOURCES, timeline_of
@@ -39,6 +40,7 @@ class Capture:
     def answer(self, body=None, **headers):
         """The bytes of this answer, with another body and other values of its headers if they are given."""
         body = self.body if body is None else body
+        headers.setdefault("Date", formatdate(usegmt=True))
         head = [f"{name}: {headers[name]}" if (name := line.partition(":")[0]) in headers else line for line in self.head]
         if "Transfer-Encoding: chunked" in head:
             body = (f"{len(body):x}\r\n{body}\r\n" if body else "") + "0\r\n" + (self.trailer and self.trailer + "\r\n") + "\r\n"
