@@ -224,15 +224,29 @@ void Replay::advance(Instant to) {
     if (to.mono <= now_.mono) return;
     if (to.mono > now_.mono + longest_gap) return skip(to);
     for (auto& cluster : clusters_) {
-        if (cluster.due && now_.mono >= cluster.paused_until) evaluate(cluster, now_);
+        if (cluster.due && now_.mono >= cluster.paused_until && !collects_answers(cluster))
+            evaluate(cluster, now_);
     }
     for (;;) {
         const auto next = std::ranges::min_element(clusters_, {}, &Cluster::evaluate_again_at);
         if (next == clusters_.end() || next->evaluate_again_at >= to.mono) break;
-        if (is_quiet(*next)) continue;
+        if (!next->due && is_quiet(*next)) continue;
         evaluate(*next, to + (std::max(next->evaluate_again_at, now_.mono) - to.mono));
     }
     now_ = to;
+}
+
+/// If only one moment counts: whether the new answers of a large cluster wait for those that
+/// follow. A file begins with thousands of answers, and each evaluation goes over all nodes.
+bool Replay::collects_answers(Cluster& cluster) const {
+    constexpr milliseconds for_hundred_nodes{30};
+    const auto& druid = cluster.known.view().druid;
+    if (!only_moment_ || !druid) return false;
+    const auto hundreds = (std::ssize(druid->brokers) + std::ssize(druid->historicals)) / 100;
+    const auto until = cluster.evaluated_at.mono + hundreds * for_hundred_nodes;
+    if (until <= now_.mono) return false;
+    cluster.evaluate_again_at = std::min(cluster.evaluate_again_at, until);
+    return true;
 }
 
 /// If only one moment counts: whether nothing has happened to the cluster that must be evaluated

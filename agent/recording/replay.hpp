@@ -38,7 +38,8 @@ class Replay {
     /// Saves time if only what is known at `moment` is shown. Before the moment, the replay
     /// evaluates when an answer means something new or when a hold ends. Otherwise it evaluates
     /// after a twentieth of the time that is left until the moment. So an alert that begins only
-    /// because time passes may seem younger by a twentieth of its age.
+    /// because time passes may seem younger by a twentieth of its age. In a cluster of a thousand
+    /// nodes, new answers wait for up to 0.3 s.
     void show_only(WallTime moment) { only_moment_ = moment; }
 
     /// Plays what was recorded until `until`.
@@ -52,6 +53,7 @@ class Replay {
 
     void skip(Instant to);
     void advance(Instant to);
+    bool collects_answers(Cluster& cluster) const;
     bool is_quiet(Cluster& cluster) const;
     void evaluate(Cluster& cluster, Instant now);
     void take_clusters(const std::function<void(Cluster&, Cluster*)>& begin);

@@ -1,4 +1,5 @@
-"""Compares this build with the build of another commit: CPU time of a check, memory, a scrape, and the time from a kill to its alert.
+"""Compares this build with the build of another commit: CPU time of a check, memory, a scrape, the time from a kill to its alert,
+and a look at a past moment.
 
 The two builds take turns, because the speed of a machine changes from minute to minute. Each round gives one ratio. Druid's processes
 are stand-ins; ZooKeeper, PostgreSQL and the load balancer are real.
@@ -12,9 +13,10 @@ import statistics
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ProcessPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -22,7 +24,7 @@ from typing import Any
 import contest
 import detection
 import scale
-from lab import wait
+from lab import ask, wait
 from lab.agent import REPOSITORY, Agent, default_binary, password_file
 from lab.haproxy import Balancer
 from lab.place import Lab
@@ -45,6 +47,7 @@ class Scene:
     clusters: list[dict[str, Any]]
     victims: dict[str, Callable[[], object]]
     zookeeper: Sequence[Server] = ()
+    is_recorded: bool = False
 
 
 def healthy_masters(lab: Lab, size: int) -> Scene:
@@ -63,6 +66,10 @@ def scene_of(druid: WideCluster, /, **sections: object) -> Scene:
 
 def wide_cluster(lab: Lab) -> Scene:
     return scene_of(WideCluster(lab, brokers=300, historicals=1000))
+
+
+def recorded_wide_cluster(lab: Lab) -> Scene:
+    return replace(wide_cluster(lab), is_recorded=True)
 
 
 def usual_cluster(lab: Lab) -> Scene:
@@ -91,15 +98,28 @@ def cost_of_watching(agent: Agent, seconds: int) -> Figures:
             "MB of private memory": memory / 1e6}
 
 
-def cost_of_scrape(agent: Agent) -> float:
-    def serving() -> float:
-        return float(sum(seconds for thread, seconds in cpu_by_thread(agent).items() if thread != str(agent.process.pid)))
+def cpu_beside_checks(agent: Agent) -> float:
+    """Seconds. The main thread runs the checks."""
+    return float(cpu_seconds(agent) - cpu_by_thread(agent)[str(agent.process.pid)])
 
-    before = serving()
+
+def cost_of_scrape(agent: Agent) -> float:
+    before = cpu_beside_checks(agent)
     for _ in range(SCRAPES):
         wait.let_pass(1)  # so that counters and timestamps have changed
         scale.scrape(agent)
-    return (serving() - before) / SCRAPES
+    return (cpu_beside_checks(agent) - before) / SCRAPES
+
+
+def cost_of_past_moment(agent: Agent, killed: Iterable[str]) -> float:
+    wait.let_pass(1)
+    moment = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+    wait.let_pass(12)  # the agent writes its recording every 10 s
+    before = cpu_beside_checks(agent)
+    alerts = json.loads(ask.get(f"{agent.url}/api/v1/alerts?at={moment}", timeout=120).body)["alerts"]
+    if (down := {one["node"] for one in alerts if one["alert"] == "DruidHaNodeDown"}) != set(killed):
+        sys.exit(f"at the past moment, these nodes are down: {sorted(down)}")
+    return cpu_beside_checks(agent) - before
 
 
 def time_to_alert(receiver: Webhook, node: str, kill: Callable[[], object]) -> float:
@@ -113,11 +133,14 @@ def measure(binary: Path, start: Callable[[Lab], Scene], arguments: argparse.Nam
     with Lab() as lab, Webhook(lab) as receiver:
         scene = start(lab)
         alerting = {"alertmanagers": [receiver.url], "overrides": [{"alert": "DruidHaNodeDown", "hold": "0s"}]}
-        agent = Agent(lab, json.dumps({"clusters": scene.clusters, "alerting": alerting}), binary=binary).start().await_ready(60)
+        storage = {"storage": {"path": str(lab.folder("storage"))}} if scene.is_recorded else {}
+        agent = Agent(lab, json.dumps({"clusters": scene.clusters, "alerting": alerting, **storage}), binary=binary).start().await_ready(60)
         wait.let_pass(arguments.settle)
         figures = cost_of_watching(agent, arguments.seconds)
         figures["ms of CPU for a scrape"] = cost_of_scrape(agent) * 1e3
         figures["ms from a kill to its alert"] = statistics.median(time_to_alert(receiver, *one) for one in scene.victims.items()) * 1e3
+        if scene.is_recorded:
+            figures["ms of CPU for a past moment"] = cost_of_past_moment(agent, scene.victims) * 1e3
         return figures
 
 
@@ -156,14 +179,15 @@ def describe(name: str, other: list[float], this: list[float]) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("commit", help="or the path of a druidwatch")
-    parser.add_argument("--scenes", nargs="+", choices=["masters", "wide", "usual"], default=["masters", "wide", "usual"])
+    parser.add_argument("--scenes", nargs="+", choices=["masters", "wide", "recorded", "usual"], default=["masters", "wide", "usual"])
     parser.add_argument("--masters", type=int, default=3000)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--settle", type=int, default=15, metavar="SECONDS", help="from the start of the agent until it is measured")
     parser.add_argument("--seconds", type=int, default=20, help="how long it is measured")
     arguments = contest.arguments_of(parser, scenes=["usual"], rounds=1, settle=0, seconds=2)
     scenes: dict[str, Callable[[Lab], Scene]] = {
-        "masters": functools.partial(healthy_masters, size=arguments.masters), "wide": wide_cluster, "usual": usual_cluster}
+        "masters": functools.partial(healthy_masters, size=arguments.masters), "wide": wide_cluster, "recorded": recorded_wide_cluster,
+        "usual": usual_cluster}
     binaries = {"other": build(arguments.commit), "this": default_binary()}
     results: dict[str, dict[str, list[Figures]]] = {}
     for scene in arguments.scenes:
