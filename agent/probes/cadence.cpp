@@ -22,6 +22,11 @@ milliseconds Cadence::phase_of(std::string_view target) {
     return milliseconds{std::hash<std::string_view>{}(target) % longest};
 }
 
+Monotonic Cadence::due_in_batch() const {
+    using Batches = std::chrono::duration<std::int64_t, std::ratio<1, 20>>;
+    return interval() < Batches(2) ? due() : Monotonic(std::chrono::ceil<Batches>(due()));
+}
+
 Monotonic Cadence::first_after(Monotonic now) const {
     const auto into_interval = (now.time_since_epoch() - phase_ % interval()) % interval();
     return now - into_interval + interval();

@@ -25,6 +25,9 @@ class Cadence {
     static milliseconds phase_of(std::string_view target);
 
     Monotonic due() const { return std::min(on_grid_, wanted_by_); }
+    /// The same, but up to 50 ms later, together with the rounds of other targets. Twenty batches a
+    /// second need much less CPU time than single requests.
+    Monotonic due_in_batch() const;
 
     milliseconds fast_interval() const { return intervals_.fast; }
 

@@ -7,6 +7,9 @@ using cluster::Trigger;
 /// While checks wait for CPU time, a suspicious cluster gets its turn this much sooner.
 constexpr milliseconds patience_without_suspicion = 2s;
 
+/// With so many checks, an agent would wake up every few milliseconds for one or two requests.
+constexpr std::size_t timers_of_large_agent = 1000;
+
 Poller::Poller(net::Loop& loop, Cadence cadence, Ask ask, net::JobGroup* group)
     : loop_(loop),
       next_round_(
@@ -29,7 +32,10 @@ void Poller::stop() {
 void Poller::plan_next_round() {
     if (state_ != State::waiting) return;
     if (is_due_now_) return next_round_.plan(std::min(cadence_.due(), loop_.now().mono), 0ms);
-    next_round_.plan(cadence_.due(), is_suspicious_ ? 0ms : patience_without_suspicion);
+    if (is_suspicious_) return next_round_.plan(cadence_.due(), 0ms);
+    const bool is_large = loop_.wheel().size() >= timers_of_large_agent;
+    next_round_.plan(is_large ? cadence_.due_in_batch() : cadence_.due(),
+                     patience_without_suspicion);
 }
 
 void Poller::begin_round() {

@@ -39,6 +39,7 @@ TimerWheel::Slots::iterator TimerWheel::add(Monotonic when, Entry& entry) {
     const auto number = std::max(slot_of(std::min(when, now + farthest)), current_slot(now));
     const auto its_slot = slots_.try_emplace(number).first;
     its_slot->second.push_back(entry);
+    ++size_;
     // If the time of the timer has passed, somebody has set the clock forward, and the timer must
     // be set again. But if the timer was set for a time in the past, it expires as soon as the loop
     // gets to it. Setting it again would only delay it.
@@ -50,6 +51,7 @@ TimerWheel::Slots::iterator TimerWheel::add(Monotonic when, Entry& entry) {
 void TimerWheel::remove(Slots::iterator its_slot, Entry& entry) {
     auto& entries = its_slot->second;
     entries.erase(entries.iterator_to(entry));
+    --size_;
     if (entries.empty()) slots_.erase(its_slot);
 }
 

@@ -28,6 +28,8 @@ class TimerWheel {
 
     Instant now() const { return clock_(); }
 
+    std::size_t size() const { return size_; }  ///< the timers that wait
+
     const TimerDelays& delays() const { return delays_; }
     TimerDelays& delays() { return delays_; }
 
@@ -47,6 +49,7 @@ class TimerWheel {
     Clock clock_;
     SystemTimer timer_;
     Slots slots_;
+    std::size_t size_ = 0;
     std::int64_t armed_for_;
     bool expires_at_once_ = false;  ///< the timer was set for a time that had passed already
     TimerDelays delays_;

@@ -25,6 +25,12 @@ TEST_CASE("the first round comes within a second, the next ones at regular times
     CHECK(cadence.due() == at(113'700ms));
 }
 
+TEST_CASE("a batch has the rounds of 50 ms, unless their interval is nearly as short") {
+    CHECK(Cadence(intervals, 701ms, at(100s)).due_in_batch() == at(100'750ms));
+    CHECK(Cadence(intervals, 750ms, at(100s)).due_in_batch() == at(100'750ms));
+    CHECK(Cadence({.interval = 60ms, .fast = 60ms}, 1ms, at(100s)).due_in_batch() == at(100'001ms));
+}
+
 TEST_CASE("the first rounds are spread over the given time, or come at once if it is 0") {
     CHECK(Cadence(intervals, 3'700ms, at(100s), 5s).due() == at(103'700ms));
     CHECK(Cadence(intervals, 3'700ms, at(100s), 0ms).due() == at(100s));
