@@ -110,9 +110,16 @@ foreach(document metrics configuration)
                    $<TARGET_FILE:print_${document}>)
   set_tests_properties(checks_${document}_reference PROPERTIES LABELS checks)
 endforeach()
-foreach(folder checks scripts alerts packaging dashboards)
+foreach(folder checks scripts packaging dashboards)
   add_python_test(checks_${folder} checks 600 ${folder})
 endforeach()
+file(GLOB files RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS alerts/test_*.py)
+foreach(path IN LISTS files)
+  string(REGEX REPLACE "alerts/test_(.+)[.]py" "checks_\\1" name ${path})
+  add_python_test(${name} checks 600 ${path})
+endforeach()
+# `scripts/test` leaves the tests with the label `rest` to `scripts/test --rest`. These build packages, or play hours of faults.
+set_property(TEST checks_scripts checks_packaging checks_alert_times APPEND PROPERTY LABELS rest)
 # The lab waits 300 s for a server. After that, it needs time to say what it has waited for.
 add_python_test(lab_tests lab 600 lab/tests)
 set_tests_properties(lab_tests PROPERTIES COST 1000)  # the longest begin first

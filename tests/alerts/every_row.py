@@ -199,8 +199,9 @@ def _matchers(labels):
     return ",".join(f'{name}="{value}"' for name, value in labels.items())
 
 
-def document(tier, name, severity, seconds, of_a_node, annotations):
-    """The test of one rule. Its alert fires after its hold, not earlier. Missing answers do not end it, but a proof does."""
+def document(tier, name, severity, seconds, of_a_node, annotations, *, only_fires):
+    """The test of one rule. Its alert fires after its hold, not earlier. Missing answers do not end it, but a proof does.
+    With `only_fires`, it tests only the beginning."""
     step = STEP if seconds <= 60 else LONG_STEP
     hold = -(-seconds // step) * step  # until the first evaluation after it
     exact = {"severity": severity, "tier": tier, "druid_cluster": CLUSTER, **({"node": NODE} if of_a_node else {})}
@@ -220,6 +221,10 @@ def document(tier, name, severity, seconds, of_a_node, annotations):
 
     fires = story()
     violated = fires.act("violated", hold + 2 * step)
+    begins = expected(violated + hold - step, False), expected(violated + hold, True)
+    if only_fires:
+        test(fires, *begins)
+        return {"evaluation_interval": f"{step}s", "tests": tests}
     missed = fires.act("missed", 120)
     fires.act("violated", 2 * step)
     unknown = fires.act("unknown", 600)
@@ -227,8 +232,7 @@ def document(tier, name, severity, seconds, of_a_node, annotations):
     missed_again = fires.act("missed", 120)
     holds = fires.act("holds", 2 * step)
     test(fires,
-         expected(violated + hold - step, False),
-         expected(violated + hold, True),
+         *begins,
          expected(missed + 120 - step, True),
          expected(unknown + 600 - step, True),
          expected(kept + 300 - step, True),

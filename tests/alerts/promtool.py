@@ -23,7 +23,8 @@ def printed(*flags):
 
 def run(*command):
     """Runs the command. Returns whether it succeeded, and what it printed."""
-    done = subprocess.run(command, capture_output=True, text=True)
+    # With Go's defaults, promtool spends a third of its CPU time on garbage collection and idle threads.
+    done = subprocess.run(command, capture_output=True, text=True, env={**os.environ, "GOGC": "400", "GOMAXPROCS": "1"})
     return done.returncode == 0, done.stdout + done.stderr
 
 

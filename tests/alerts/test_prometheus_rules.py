@@ -22,6 +22,12 @@ def annotations_of(rule):
             "runbook_url": f"{every_row.EXTERNAL_URL}/runbooks/{words['runbook']}"}
 
 
+def form_of(rule, tier, name):
+    """The expression and the hold of a rule, without its names. Rules of the same form end in the same way."""
+    logic = rule[rule.index("expr:"):rule.index("labels:")]
+    return logic.replace(f'invariant="{name}"', "").replace(f'alertname="DruidHa{name}"', "").replace(f'tier="{tier}"', "")
+
+
 class PrometheusRules(unittest.TestCase):
     maxDiff = None
 
@@ -35,11 +41,13 @@ class PrometheusRules(unittest.TestCase):
 
     def test_every_alert_fires_and_ends_at_the_right_time(self):
         with tempfile.TemporaryDirectory() as folder:
-            files = []
+            files, tested_forms = [], set()
             for row in every_row.rows():
                 rule = promtool.rule_of(*row[:2])
-                files.append(promtool.write_test(Path(folder), "-".join(row[:2]), rule,
-                                                 every_row.document(*row, annotations_of(rule))))
+                form = form_of(rule, *row[:2])
+                document = every_row.document(*row, annotations_of(rule), only_fires=form in tested_forms)
+                tested_forms.add(form)
+                files.append(promtool.write_test(Path(folder), "-".join(row[:2]), rule, document))
             content, said = promtool.run("promtool", "test", "rules", *files)
         self.assertTrue(content, said)
 

@@ -1,4 +1,4 @@
-# A whole cluster and its agents in simulated time, see docs/simulation.md.
+# A whole cluster and its agents in simulated time, see README.md.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 foreach(source IN LISTS sources)
   cmake_path(GET source PARENT_PATH folder)
@@ -33,7 +33,10 @@ endif()
 apply_common_options(simulate)
 
 add_test(NAME simulation COMMAND simulate)
-add_test(NAME simulation_scenarios COMMAND simulate ${PROJECT_SOURCE_DIR}/tests/scenarios)
+file(GLOB scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/scenarios/*.txt)
+list(FILTER scenarios EXCLUDE REGEX "/from_seeds[.]txt$")
+add_test(NAME simulation_scenarios COMMAND simulate ${scenarios})
+add_test(NAME simulation_from_seeds COMMAND simulate ${PROJECT_SOURCE_DIR}/tests/scenarios/from_seeds.txt)
 add_test(NAME simulation_promises COMMAND simulate --promises)
 add_test(NAME simulation_visitors COMMAND simulate --visitors)
 add_test(NAME simulation_discover COMMAND simulate --discover --seeds 120)
@@ -41,6 +44,9 @@ add_test(NAME simulation_secrets COMMAND simulate --secrets --seeds 120)
 add_test(NAME simulation_other_holds COMMAND simulate --other-holds --first 140 --seeds 60)
 add_test(NAME simulation_odd_answers COMMAND simulate --odd-answers)
 add_test(NAME simulation_files COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/test_files.py $<TARGET_FILE:simulate>)
-set_tests_properties(simulation simulation_discover simulation_files simulation_scenarios simulation_promises simulation_secrets
-                     simulation_odd_answers simulation_other_holds simulation_visitors PROPERTIES LABELS simulation TIMEOUT 600)
-set_tests_properties(simulation simulation_odd_answers simulation_scenarios PROPERTIES PROCESSORS 2)
+get_property(simulations DIRECTORY PROPERTY TESTS)
+set_tests_properties(${simulations} PROPERTIES LABELS simulation TIMEOUT 600)
+set_tests_properties(simulation simulation_from_seeds simulation_odd_answers simulation_scenarios PROPERTIES PROCESSORS 2)
+# `scripts/test` plays the written scenarios. The generated ones are left to `scripts/test --rest`.
+list(REMOVE_ITEM simulations simulation_files simulation_promises simulation_scenarios)
+set_property(TEST ${simulations} APPEND PROPERTY LABELS rest)

@@ -7,6 +7,7 @@ from unittest import mock
 
 from lab import demo
 from lab.place import Lab
+
 from tests.test_path import Echo
 
 
