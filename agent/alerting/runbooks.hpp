@@ -18,7 +18,7 @@ std::vector<std::string> runbooks_called(std::string_view name);
 std::string runbook_query(std::string_view cluster);
 std::string runbook_query(const AlertKey& alert);
 
-/// The values of one mark in the runbook's last line. docs/developing.md lists the marks.
+/// The values of one mark in the runbook's last line. CONTRIBUTING.md lists the marks.
 std::vector<std::string> marks_of(std::string_view runbook, std::string_view mark);
 /// The runbook as a person reads it.
 std::string_view without_marks(std::string_view runbook);

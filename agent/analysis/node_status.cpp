@@ -287,7 +287,7 @@ std::vector<const cluster::Process*> Facts::unannounced(Tier tier) const {
     std::vector<const cluster::Process*> found;
     const auto* listed = reported_processes(view, now);
     if (!listed || !listed->whole) return found;
-    const auto add = [&]<class Node>(const std::list<Node>& nodes) {
+    const auto add = [&]<class Node>(const cluster::NodesOfKind<Node>& nodes) {
         const bool lacks_any =
             std::ranges::count(listed->processes, Node::kind.announced_as.front(),
                                &cluster::Announcement::role) < std::ssize(nodes);

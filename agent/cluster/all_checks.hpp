@@ -66,6 +66,17 @@ void for_each_history(const ClusterView& view, Visit visit) {
     });
 }
 
+/// The node with this label among those of one table; else nullptr.
+auto* find_node(auto& nodes, std::string_view label) {
+    if constexpr (requires { nodes.find(label); }) {
+        return nodes.find(label);
+    } else {
+        const auto found =
+            std::ranges::find_if(nodes, [&](const auto& one) { return one.node == label; });
+        return found == nodes.end() ? nullptr : &*found;
+    }
+}
+
 /// Calls `visit(node, check, observation)` for the node that gave the answer, if the view has it.
 template <class View, class Visit>
 void visit_answer(View& view, const Answer& answer, Visit visit) {
@@ -73,10 +84,8 @@ void visit_answer(View& view, const Answer& answer, Visit visit) {
         for_each_check(table, [&](const auto& check) {
             const auto* observation = answer.to(check);
             if (!observation) return;
-            for (auto& node : nodes) {
-                if (node.node == answer.node() && check.of(node))
-                    return visit(node, check, *observation);
-            }
+            auto* node = find_node(nodes, answer.node());
+            if (node && check.of(*node)) visit(*node, check, *observation);
         });
     });
 }

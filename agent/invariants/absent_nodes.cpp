@@ -47,7 +47,8 @@ void visit_tier(const Facts& facts, Tier tier, const auto& visit) {
         };
         if (!roles.empty()) visit(master, std::ranges::any_of(roles, is_unfit));
     }
-    const auto visit_kind = [&]<class Node>(const std::list<Node>& nodes, const auto& is_unfit) {
+    const auto visit_kind = [&]<class Node>(const cluster::NodesOfKind<Node>& nodes,
+                                            const auto& is_unfit) {
         if (!is_wanted(Node::kind.tier)) return;
         for (const auto& node : nodes) visit(node, is_unfit(node));
     };

@@ -66,7 +66,7 @@ Verdicts processes_down(const Facts& facts, Tier tier) {
     Verdicts all;
     if (!facts.view.druid || (tier == Tier::historical && !watches_historicals(facts.druid())))
         return all;
-    for_each_process_kind(facts.druid(), [&]<class Node>(const std::list<Node>& nodes) {
+    for_each_process_kind(facts.druid(), [&]<class Node>(const cluster::NodesOfKind<Node>& nodes) {
         if (Node::kind.tier == tier)
             all = evaluate_each(nodes, [&](const Node& node) { return process_down(facts, node); });
     });

@@ -39,7 +39,7 @@ class ReportedFaults {
             if (nodes.contains(list)) tiers_.insert(Tier::master);
         }
         // A process that was removed has no NodeDown. Other alerts tell if too few are left.
-        const auto note_removed = [&]<class Node>(const std::list<Node>& all) {
+        const auto note_removed = [&]<class Node>(const cluster::NodesOfKind<Node>& all) {
             const auto was_removed = [&](const Node& one) {
                 return failing_since(one) && has_ended_normally(view, one);
             };

@@ -48,7 +48,7 @@ class Vocabulary {
              {words_of_druid, words_of_databases, words_of_agent, words_of_errors})
             add(text);
         for (const auto name : input_names) add(name);
-        add_keys(config::config_codec().keys);
+        add_keys(config::config_codec().keys.all());
         for (const auto& row : invariants::catalog()) {
             add_alert(row.id.name, row.summary);
             add(row.if_intermittent.summary);
@@ -87,7 +87,7 @@ class Vocabulary {
             add(key.fallback);
             add(key.expected.substr(0, key.expected.find('"')));  // without an example
             add(key.help);
-            add_keys(key.keys);
+            add_keys(key.keys.all());
         }
     }
 

@@ -61,7 +61,8 @@ bool is_dead_database(const Facts& facts, const std::string& node) {
 /// Whether Druid lists the process, or one of its kind that does not answer the agent. The agent
 /// may not know all names of a node that it has never reached.
 template <class Process>
-bool may_be_announced(const Facts& facts, const std::list<Process>& all, const Process& process) {
+bool may_be_announced(const Facts& facts, const cluster::NodesOfKind<Process>& all,
+                      const Process& process) {
     const auto* reported = analysis::reported_processes(facts.view, facts.now);
     const auto answers = [&](const std::string& name) {
         return std::ranges::any_of(
@@ -100,7 +101,8 @@ bool may_work_unseen(const Facts& facts, const cluster::Historical& node) {
 }
 
 template <class Process>
-bool is_dead_process(const Facts& facts, const std::list<Process>& all, const std::string& node) {
+bool is_dead_process(const Facts& facts, const cluster::NodesOfKind<Process>& all,
+                     const std::string& node) {
     const auto process = std::ranges::find(all, node, &Process::node);
     if (process == all.end() || !facts.is_down(*process) || may_work_unseen(facts, *process))
         return false;

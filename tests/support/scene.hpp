@@ -184,6 +184,13 @@ inline cluster::DruidView configured_druid(const config::Druid& druid,
     return *cluster::empty_view({.druid = druid}, global, {}).druid;
 }
 
+template <class Node>
+void remove_nodes(cluster::NodesOfKind<Node>& nodes, const auto& is_gone) {
+    auto all = nodes.release();
+    all.remove_if(is_gone);
+    nodes = cluster::NodesOfKind(std::move(all));
+}
+
 inline void learn_own_names(cluster::DruidView& view, Monotonic now) {
     for (auto& master : view.masters) {
         if (const auto named = with_new_own_name(view, master, now))

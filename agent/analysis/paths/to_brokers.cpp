@@ -31,7 +31,7 @@ Target as_target(const Facts& facts, const Broker& broker, Monotonic asked) {
 }
 
 /// Without any service, all Brokers. A Broker that has not told its service may have any.
-std::vector<const Broker*> of_services(const std::list<Broker>& brokers,
+std::vector<const Broker*> of_services(const cluster::NodesOfKind<Broker>& brokers,
                                        const std::set<std::string>& services) {
     std::vector<const Broker*> found;
     for (const auto& broker : brokers) {
@@ -230,12 +230,12 @@ bool has_answered(const Broker& broker, const Backends& recent_backends) {
                                [&](const auto& name) { return broker.is_called(name); });
 }
 
-bool are_recognised(const std::list<Broker>& brokers, const Backends& recent_backends) {
+bool are_recognised(const cluster::NodesOfKind<Broker>& brokers, const Backends& recent_backends) {
     return std::ranges::any_of(
         brokers, [&](const Broker& broker) { return has_answered(broker, recent_backends); });
 }
 
-std::vector<const Broker*> brokers_behind(const std::list<Broker>& brokers,
+std::vector<const Broker*> brokers_behind(const cluster::NodesOfKind<Broker>& brokers,
                                           const Backends& recent_backends) {
     std::set<std::string> services;
     for (const auto& broker : brokers) {

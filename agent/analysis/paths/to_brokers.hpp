@@ -32,12 +32,13 @@ using Backends = std::vector<std::string>;
 bool has_answered(const cluster::Broker& broker, const Backends& recent_backends);
 
 /// Whether the agent knows any of the Brokers that answered.
-bool are_recognised(const std::list<cluster::Broker>& brokers, const Backends& recent_backends);
+bool are_recognised(const cluster::NodesOfKind<cluster::Broker>& brokers,
+                    const Backends& recent_backends);
 
 /// The Brokers to which the balancers may lead: those with the druid.service of a Broker that
 /// answered. If the agent knows none of these, the balancers may lead to any Broker.
-std::vector<const cluster::Broker*> brokers_behind(const std::list<cluster::Broker>& brokers,
-                                                   const Backends& recent_backends);
+std::vector<const cluster::Broker*> brokers_behind(
+    const cluster::NodesOfKind<cluster::Broker>& brokers, const Backends& recent_backends);
 std::vector<const cluster::Broker*> brokers_behind(const Facts& facts,
                                                    const cluster::Balancer& balancer);
 

@@ -46,7 +46,8 @@ struct Reached {
     std::vector<std::string> left_out;  ///< Brokers behind it that did not answer
 };
 
-Reached through(const BalancerAnswers& balancer, const std::list<cluster::Broker>& brokers) {
+Reached through(const BalancerAnswers& balancer,
+                const cluster::NodesOfKind<cluster::Broker>& brokers) {
     Reached reached;
     for (const auto& seen : balancer.answers) {
         if (!seen.answer) {

@@ -6,7 +6,7 @@ namespace druidwatch::cluster {
 namespace {
 
 template <class Node>
-void learn(std::list<Node>& nodes, const Announcements& all, const SameHost& same_host,
+void learn(NodesOfKind<Node>& nodes, const Announcements& all, const SameHost& same_host,
            Monotonic now) {
     const bool lists_this_kind =
         all.whole || std::ranges::any_of(all.processes, [&](const auto& announced) {
@@ -53,7 +53,7 @@ void learn(std::list<Node>& nodes, const Announcements& all, const SameHost& sam
     }
 }
 
-void learn_roles(std::list<Master>& masters, const Announcements& all, Monotonic now) {
+void learn_roles(NodesOfKind<Master>& masters, const Announcements& all, Monotonic now) {
     for (auto& master : masters) {
         for (const auto role : master.role_list()) {
             auto& until = master.role_announced_until[static_cast<std::size_t>(role)];

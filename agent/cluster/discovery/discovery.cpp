@@ -57,7 +57,7 @@ bool does_the_same(const ListedNode& one, const ListedNode& gone) {
 }
 
 /// Whether other masters have all roles of this one.
-bool do_others_have_roles(const Master& master, const std::list<Master>& masters) {
+bool do_others_have_roles(const Master& master, const NodesOfKind<Master>& masters) {
     return std::ranges::all_of(both_roles, [&](Role role) {
         return !master.role(role) || std::ranges::any_of(masters, [&](const Master& other) {
             return &other != &master && other.role(role);
@@ -65,7 +65,7 @@ bool do_others_have_roles(const Master& master, const std::list<Master>& masters
     });
 }
 template <class Node>
-bool do_others_have_roles(const Node&, const std::list<Node>&) {
+bool do_others_have_roles(const Node&, const NodesOfKind<Node>&) {
     return true;  // only masters have roles
 }
 
@@ -73,7 +73,7 @@ bool do_others_have_roles(const Node&, const std::list<Node>&) {
 /// start the new pod before it ends the old one. And a combined master announces its roles one
 /// after the other, so it could not replace anybody when it was found.
 template <class Node>
-const Node* successor_of(const DruidView& view, const Node& gone, const std::list<Node>& nodes,
+const Node* successor_of(const DruidView& view, const Node& gone, const NodesOfKind<Node>& nodes,
                          const std::vector<std::string>& taken) {
     if (ended_normally(view, gone) == false) return nullptr;
     const auto found = std::ranges::find_if(nodes, [&](const Node& other) {
@@ -92,7 +92,7 @@ const Node* successor_of(const DruidView& view, const Node& gone, const std::lis
 /// if two others do the same, or one if the node ended normally. So no alert about an outage ends
 /// by itself.
 template <class Node>
-void find_forgotten(const DruidView& view, const std::list<Node>& nodes, Monotonic now,
+void find_forgotten(const DruidView& view, const NodesOfKind<Node>& nodes, Monotonic now,
                     NodeChanges& changes) {
     auto& forgotten = changes.forgotten;
     std::vector<const Node*> gone;
@@ -146,7 +146,7 @@ class Search {
     NodeChanges run() && {
         changes_.found_at = now_;
         find_changed_roles();
-        for_each_process_kind(view_, [&]<class Node>(const std::list<Node>& nodes) {
+        for_each_process_kind(view_, [&]<class Node>(const NodesOfKind<Node>& nodes) {
             for (const auto role : Node::kind.announced_as) {
                 if (!role.empty()) find_new(role, nodes);
             }
@@ -176,7 +176,7 @@ class Search {
     }
 
     template <class Node>
-    Place place_of(const Announcement& announced, const std::list<Node>& nodes) const {
+    Place place_of(const Announcement& announced, const NodesOfKind<Node>& nodes) const {
         auto place = Place::is_new;
         for (const auto& node : nodes) {
             if (!node.configured || place == Place::unclear) continue;
@@ -193,7 +193,7 @@ class Search {
     /// Whether the agent can use announced names: a node answers that only an announcement names. A
     /// process may have been busy when it was on trial, so this also ends earlier doubts.
     template <class Node>
-    bool do_names_work(const std::list<Node>& nodes) const {
+    bool do_names_work(const NodesOfKind<Node>& nodes) const {
         return std::ranges::any_of(
             nodes, [&](const Node& node) { return !node.configured && answers(node, now_); });
     }
@@ -204,7 +204,7 @@ class Search {
     }
 
     template <class Node>
-    void find_new(std::string_view role, const std::list<Node>& nodes) {
+    void find_new(std::string_view role, const NodesOfKind<Node>& nodes) {
         const bool some_stand_for_others = std::ranges::any_of(nodes, &Node::may_be_another);
         // All processes of the first whole list were there before. Until then, the agent may know
         // only the leader.
@@ -266,7 +266,7 @@ class Search {
     }
 
     template <class Node>
-    void end_trials(const std::list<Node>& nodes) {
+    void end_trials(const NodesOfKind<Node>& nodes) {
         const auto is_another_announced = [](const Node& node, const Node& other) {
             return &other != &node && !other.configured;
         };
@@ -294,7 +294,7 @@ class Search {
     /// Finds configured addresses that are no nodes of their own: they lead to several processes,
     /// or to one that is also asked by its own name.
     template <class Node>
-    void find_aliases(const std::list<Node>& nodes) {
+    void find_aliases(const NodesOfKind<Node>& nodes) {
         const bool some_are_out_of_reach =
             !do_names_work(nodes) && std::ranges::any_of(all_.processes, [&](const auto& one) {
                 const auto process = process_of(one, tls_);
@@ -362,7 +362,7 @@ void take_roles(const Master& stays, const Master& goes, NodeChanges& changes) {
 void take_roles(const Process&, const Process&, NodeChanges&) {}  // others have no roles
 
 template <class Node>
-void find_doubles_among(const std::list<Node>& nodes, const SameHost& same_host,
+void find_doubles_among(const NodesOfKind<Node>& nodes, const SameHost& same_host,
                         NodeChanges& changes) {
     for (auto node = nodes.begin(); node != nodes.end(); ++node) {
         const auto at = endpoint_of_url(node->url);

@@ -45,7 +45,7 @@ std::vector<ListedNode> configured_urls(const config::Druid& druid) {
     add(Master::kind, druid.overlords.empty() ? druid.coordinators : druid.overlords,
         {Role::overlord});
     const DruidView kinds;
-    for_each_kind(kinds, [&]<class Node>(const std::list<Node>&) {
+    for_each_kind(kinds, [&]<class Node>(const NodesOfKind<Node>&) {
         if (Node::kind.urls) add(Node::kind, druid.*Node::kind.urls, {});
     });
     return all;
@@ -87,8 +87,9 @@ NodeList configured_nodes(const config::Druid& druid) {
 
 void set_nodes(DruidView& view, const NodeList& list, const config::Global& global) {
     static_cast<DiscoveryState&>(view) = list;
-    for_each_kind(view, [&]<class Node>(std::list<Node>& nodes) {
-        auto before = std::exchange(nodes, {});
+    for_each_kind(view, [&]<class Node>(NodesOfKind<Node>& of_kind) {
+        auto before = of_kind.release();
+        std::list<Node> nodes;
         for (const auto& listed : list.processes) {
             if (listed.tier != Node::kind.tier) continue;
             auto old = std::ranges::find(before, listed.node, &Process::node);
@@ -98,6 +99,7 @@ void set_nodes(DruidView& view, const NodeList& list, const config::Global& glob
             if constexpr (std::same_as<Node, Master>) set_roles(view, nodes.back(), listed);
             set_intervals(nodes.back(), checks_of<Node>, global);
         }
+        of_kind = NodesOfKind(std::move(nodes));
         for (const auto& gone : before) {
             const bool has_another_name =
                 gone.configured || (!gone.unannounced_since && !gone.is_pod);

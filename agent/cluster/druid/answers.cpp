@@ -103,7 +103,8 @@ Result<ServersSeen> read(int status, std::string_view body, Permission needed,
     const auto* rows = document.if_array();
     if (!rows) return std::unexpected(unreadable(body));
 
-    std::map<std::string, const json::object*> historicals;
+    using Row = std::pair<std::string, const json::object*>;
+    std::vector<Row> historicals;
     std::vector<std::string> brokers;
     std::vector<std::string> others;
     const bool is_of_coordinator = !columns.tier.empty();
@@ -113,12 +114,19 @@ Result<ServersSeen> read(int status, std::string_view body, Permission needed,
         auto server = row ? text_of(*row, columns.name) : std::string{};
         if (server.empty()) continue;
         is_understood = true;
-        const auto type = text_of(*row, columns.type);
-        if (type == "broker") brokers.push_back(server);
-        if (type != "historical" && is_of_coordinator) others.push_back(server);
-        if (type == "historical") historicals.emplace(std::move(server), row);
+        const auto is_a = [type = row->if_contains(columns.type)](std::string_view wanted) {
+            return type && type->is_string() && type->get_string() == wanted;
+        };
+        if (is_a("historical")) {
+            historicals.emplace_back(std::move(server), row);
+            continue;
+        }
+        if (is_of_coordinator) others.push_back(server);
+        if (is_a("broker")) brokers.push_back(std::move(server));
     }
     if (!is_understood) return std::unexpected(unreadable(body));
+    std::ranges::sort(historicals, {}, &Row::first);
+    historicals.erase(std::ranges::unique(historicals, {}, &Row::first).begin(), historicals.end());
     sort_without_doubles(brokers);
     sort_without_doubles(others);
 
@@ -131,10 +139,10 @@ Result<ServersSeen> read(int status, std::string_view body, Permission needed,
     const auto size_of = [](const json::value* size) {
         return size && size->is_int64() ? size->get_int64() : -1;
     };
-    for (const auto& [name, row] : historicals) {
-        names.push_back(name);
+    for (auto& [name, row] : historicals) {
         bytes.push_back(size_of(row->if_contains(columns.size)));
         if (bytes.back() == 0) empty.push_back(name);
+        names.push_back(std::move(name));
         if (!is_of_coordinator) continue;
         tiers.push_back(text_of(*row, columns.tier));
         priorities.push_back(priority_of(*row));

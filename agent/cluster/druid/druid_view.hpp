@@ -1,7 +1,6 @@
 #pragma once
 
 #include <deque>
-#include <list>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +12,7 @@
 #include "cluster/druid/balancer.hpp"
 #include "cluster/druid/broker.hpp"
 #include "cluster/druid/master.hpp"
+#include "cluster/druid/nodes_of_kind.hpp"
 #include "cluster/druid/router.hpp"
 #include "cluster/ingestion/batch_tasks.hpp"
 #include "cluster/ingestion/ingestion_state.hpp"
@@ -100,11 +100,11 @@ BOOST_DESCRIBE_STRUCT(DiscoveryState, (),
 
 /// What is known of the Druid processes of a cluster.
 struct DruidView : DiscoveryState {
-    std::list<Master> masters;
-    std::list<Broker> brokers;
-    std::list<Balancer> balancers;
-    std::list<Router> routers;
-    std::list<Historical> historicals;
+    NodesOfKind<Master> masters;
+    NodesOfKind<Broker> brokers;
+    NodesOfKind<Balancer> balancers;
+    NodesOfKind<Router> routers;
+    NodesOfKind<Historical> historicals;
     CopyOnWrite<DataState> data{DataState()};
     CopyOnWrite<IngestionState> ingestion{IngestionState()};
     CopyOnWrite<BatchTasks> batch_tasks{BatchTasks()};

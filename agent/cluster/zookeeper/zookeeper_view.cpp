@@ -36,7 +36,11 @@ milliseconds longest_reported(const std::vector<ZooKeeperMember>& members, milli
 }  // namespace
 
 bool ZooKeeperView::record_announcements(Observation<Announcements> observation) {
-    if (observation.answer) announced_once.merge(nodes_of(*observation.answer));
+    if (observation.answer) {
+        auto& all = announced_once.edit();
+        for (auto& [name, is_announced] : all) is_announced = false;
+        for (const auto& name : nodes_of(*observation.answer)) all[name] = true;
+    }
     return announcements.record(std::move(observation));
 }
 
@@ -156,18 +160,16 @@ bool ZooKeeperView::belongs(const std::string& name, Monotonic now) const {
 
 bool ZooKeeperView::is_without_druid(Monotonic now) const {
     const auto* current = announcements.current(now);
-    return current && current->processes.empty() && announced_once.empty() &&
+    return current && current->processes.empty() && announced_once->empty() &&
            belongs(current->read_through, now);
 }
 
 std::optional<bool> ZooKeeperView::announced(const std::string& name, Monotonic now) const {
     const auto* current = announcements.current(now);
     const auto endpoint = parse_endpoint(name);
-    if (!current || !endpoint || !announced_once.contains(one_name_of(*endpoint))) return {};
-    if (!belongs(current->read_through, now)) return {};
-    return std::ranges::any_of(current->processes, [&](const Announcement& process) {
-        return process.has_port(endpoint->port) && is_same_host(process.host, endpoint->host);
-    });
+    if (!current || !endpoint || !belongs(current->read_through, now)) return {};
+    const auto found = announced_once->find(one_name_of(*endpoint));
+    return found == announced_once->end() ? std::nullopt : std::optional(found->second);
 }
 
 }  // namespace druidwatch::cluster

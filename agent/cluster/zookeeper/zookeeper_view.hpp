@@ -2,9 +2,9 @@
 
 #include <array>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -107,8 +107,9 @@ struct ZooKeeperView {
         config_node;                   ///< /zookeeper/config, which every version since 3.5 has
     std::array<RoleLatch, 2> latches;  ///< by Role
     ObservationHistory<Announcements> announcements;
-    std::set<std::string> announced_once;  ///< host:port of all that were ever announced
-    std::string base_path;                 ///< the znode below which Druid's nodes are looked for
+    /// host:port of all that were ever announced, and whether the last answer has them.
+    CopyOnWrite<std::map<std::string, bool>> announced_once{std::map<std::string, bool>()};
+    std::string base_path;  ///< the znode below which Druid's nodes are looked for
 
     LogPositions leaders_log{256, 1s};
     double max_outstanding = 10;  ///< requests; a member with more has a backlog

@@ -196,7 +196,7 @@ Section<Client> client_keys() {
     section.check = [own = section.check](Client& client, const Value& map, Problems& problems) {
         own(client, map, problems);
         if (!map.find("http_config")) return;
-        for (const auto& key : nested.keys) {
+        for (const auto& key : nested.keys.all()) {
             if (const auto* beside = map.find(key.name))
                 problems.add(beside->place,
                              fmt::format("`{}` stands beside `http_config`", key.name),

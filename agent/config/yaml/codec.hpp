@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +14,21 @@
 
 namespace druidwatch::config {
 
+struct KeyDescription;
+
+/// The keys of one map. Copies share them, because each level of the file copies the levels below.
+class KeyDescriptions {
+  public:
+    KeyDescriptions() = default;
+    explicit KeyDescriptions(std::vector<KeyDescription> keys);
+
+    const std::vector<KeyDescription>& all() const;
+    bool operator==(const KeyDescriptions& other) const;
+
+  private:
+    std::shared_ptr<const std::vector<KeyDescription>> keys_;
+};
+
 /// One key of the configuration file, as docs/configuration.md lists it.
 struct KeyDescription {
     std::string name;
@@ -21,7 +37,7 @@ struct KeyDescription {
     std::string help;
     bool required = false;
     /// The keys inside, if the value is a map or a list of maps.
-    std::vector<KeyDescription> keys{};
+    KeyDescriptions keys{};
 
     bool operator==(const KeyDescription&) const = default;
 };
@@ -34,7 +50,7 @@ struct Codec {
     /// Returns nothing if the value can't be read, and adds the reason to the problems.
     std::function<std::optional<M>(const Value&, Problems&)> read;
     std::function<Value(const M&)> write;  ///< never writes a secret
-    std::vector<KeyDescription> keys{};    ///< the keys, if the value is a map
+    KeyDescriptions keys{};                ///< the keys, if the value is a map
 };
 
 /// Adds a problem and returns false if `value` is not of `kind`. `has_defaults`: whether a map may

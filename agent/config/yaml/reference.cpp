@@ -168,7 +168,7 @@ using Tables = std::vector<std::pair<std::vector<KeyDescription>, std::string>>;
 std::string value_of(const std::string& place, const KeyDescription& key,
                      const std::string& table) {
     // The page explains once how to write a duration.
-    if (key.keys.empty()) return key.expected.substr(0, key.expected.find(", such as 250ms"));
+    if (key.keys.all().empty()) return key.expected.substr(0, key.expected.find(", such as 250ms"));
     const auto* kind = key.expected.starts_with("a list") ? "a list of maps" : "a map";
     return fmt::format("[{}](#{})", table == place ? kind : fmt::format("as `{}`", table),
                        anchor_of(table));
@@ -189,9 +189,9 @@ void describe(std::string& text, const std::string& place, const std::vector<Key
         place == "HTTP" ? keys.end() : std::ranges::find(keys, "basic_auth", &KeyDescription::name);
     for (const auto& key : std::ranges::subrange(keys.begin(), http)) {
         const auto inside = place_of(place, key);
-        auto table = std::ranges::find(tables, key.keys, &Tables::value_type::first);
-        if (!key.keys.empty() && table == tables.end()) {
-            table = tables.insert(table, {key.keys, inside});
+        auto table = std::ranges::find(tables, key.keys.all(), &Tables::value_type::first);
+        if (!key.keys.all().empty() && table == tables.end()) {
+            table = tables.insert(table, {key.keys.all(), inside});
             maps.push_back(&key);
         }
         text += fmt::format("| `{}` | {} | {} | {} |\n", key.name,
@@ -199,7 +199,7 @@ void describe(std::string& text, const std::string& place, const std::vector<Key
                             fallback_of(key), key.help);
     }
     if (http != keys.end()) text += "\nIt also has the keys of [`HTTP`](#http).\n";
-    for (const auto* map : maps) describe(text, place_of(place, *map), map->keys, tables);
+    for (const auto* map : maps) describe(text, place_of(place, *map), map->keys.all(), tables);
 }
 
 }  // namespace
@@ -208,7 +208,7 @@ std::string configuration_reference() {
     std::string text(preface);
     const auto http = descriptions(client_keys());
     Tables tables{{http, "HTTP"}};
-    describe(text, "", config_codec().keys, tables);
+    describe(text, "", config_codec().keys.all(), tables);
     describe(text, "HTTP", http, tables);
     return text;
 }

@@ -38,6 +38,18 @@ std::string remedy_for_kind(const Value& value, Value::Kind wanted, std::string_
 
 }  // namespace
 
+KeyDescriptions::KeyDescriptions(std::vector<KeyDescription> keys)
+    : keys_(std::make_shared<const std::vector<KeyDescription>>(std::move(keys))) {}
+
+const std::vector<KeyDescription>& KeyDescriptions::all() const {
+    static const std::vector<KeyDescription> none;
+    return keys_ ? *keys_ : none;
+}
+
+bool KeyDescriptions::operator==(const KeyDescriptions& other) const {
+    return all() == other.all();
+}
+
 bool expect_kind(Value::Kind kind, const Value& value, std::string_view expected,
                  Problems& problems, bool has_defaults) {
     if (value.kind == kind) return true;

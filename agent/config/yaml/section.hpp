@@ -146,12 +146,12 @@ std::vector<KeyDescription> descriptions(const Section<T>& section) {
 /// level of the file copies the codecs below it several times.
 template <class T>
 Codec<T> map_of(Section<T> section) {
-    const auto known = descriptions(section);
+    const KeyDescriptions known(descriptions(section));
     const auto shared = std::make_shared<const Section<T>>(std::move(section));
     return {shared->expected,
             [shared, known](const Value& value, Problems& problems) -> std::optional<T> {
                 T owner{};
-                read_into(owner, *shared, std::span(known), value, problems);
+                read_into(owner, *shared, std::span(known.all()), value, problems);
                 return owner;
             },
             [shared](const T& owner) { return write_map(owner, *shared); }, known};
@@ -160,11 +160,11 @@ Codec<T> map_of(Section<T> section) {
 /// A map in the file without a struct of its own: its keys set members of the T around it.
 template <class T>
 Key<T> group(std::string name, Section<T> section, std::string help) {
-    const auto known = descriptions(section);
+    const KeyDescriptions known(descriptions(section));
     return {
         {std::move(name), section.expected, {}, std::move(help), false, known},
         [section, known](T& owner, const Value& value, Problems& problems) {
-            read_into(owner, section, std::span(known), value, problems);
+            read_into(owner, section, std::span(known.all()), value, problems);
         },
         [section](const T& owner) -> std::optional<Value> { return write_map(owner, section); }};
 }

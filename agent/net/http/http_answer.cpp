@@ -22,6 +22,7 @@ std::unexpected<Failure> failure(Reason reason, std::string answer) {
 }  // namespace
 
 std::optional<WallTime> parse_http_date(std::string_view text) {
+    if (text.empty()) return {};
     // Thousands of answers in one second have the same text.
     thread_local std::string last_text;
     thread_local seconds date{};

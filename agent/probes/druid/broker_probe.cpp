@@ -90,12 +90,12 @@ net::Task<std::optional<Reply<BrokerProbe::SeenTables>>> BrokerProbe::query_tabl
 }
 
 const cluster::Broker* BrokerProbe::serving() const {
-    const auto* broker = find_in(dependencies().view().brokers);
+    const auto* broker = dependencies().view().brokers.find(target());
     return broker && takes_sample_queries(*broker, loop().now().mono) ? broker : nullptr;
 }
 
 net::Task<void> BrokerProbe::ask_samples(Round& round) {
-    const auto* broker = find_in(dependencies().view().brokers);
+    const auto* broker = dependencies().view().brokers.find(target());
     samples_->ask_again_within(SampleSender::tick);
     if (broker &&
         (!broker->storage.newest() || (serving() && is_outdated(checks::broker_storage, *broker))))

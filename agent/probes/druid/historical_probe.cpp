@@ -13,7 +13,7 @@ HistoricalProbe::HistoricalProbe(ProbeContext context, std::shared_ptr<Dependenc
 }
 
 const Historical* HistoricalProbe::ready() const {
-    const auto* node = find_in(dependencies().view().historicals);
+    const auto* node = dependencies().view().historicals.find(target());
     const auto* is_ready = node ? node->ready.current(loop().now().mono) : nullptr;
     return is_ready && *is_ready ? node : nullptr;
 }

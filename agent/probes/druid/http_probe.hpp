@@ -101,12 +101,6 @@ class HttpProbe : public Probe {
     void run_blocking_checks_now();
     /// Closes the kept connections, so that the next request opens a new one.
     void reconnect();
-    /// This probe's node; nullptr if discovery has removed it.
-    template <class Node>
-    const Node* find_in(const std::list<Node>& nodes) const {
-        const auto found = std::ranges::find(nodes, target(), &Node::node);
-        return found == nodes.end() ? nullptr : &*found;
-    }
 
     /// For a check of settings: whether it has no answer from this process and this interval.
     template <class Node, class T>

@@ -64,7 +64,7 @@ net::Task<std::optional<HttpExchange>> MasterProbe::ask_leading_overlord(
 }
 
 net::Task<void> MasterProbe::ask_about_ingestion(Round& round) {
-    if (dependencies().had_workers() && lists_workers(find_in(dependencies().view().masters)))
+    if (dependencies().had_workers() && lists_workers(dependencies().view().masters.find(target())))
         co_await ask_task_runner(round);
     co_await ask_supervisors(round);
     // While the store fails, Druid repeats this read for minutes, and logs each failure.
@@ -128,7 +128,7 @@ net::Task<std::string> MasterProbe::read_from_overlord(std::string path) {
 }
 
 net::Task<std::vector<std::string>> MasterProbe::guess_supervisors() {
-    const auto* overlord = find_in(dependencies().view().masters);
+    const auto* overlord = dependencies().view().masters.find(target());
     const bool may_hide = overlord && (overlord->may_have_authorizer() ||
                                        dependencies().view().ingestion->may_be_filtered);
     if (may_hide && !lists_workers(overlord) && !dependencies().has_lost_primary() &&

@@ -49,9 +49,10 @@ void BlockingRequestPolicy::note_in_time(const SentRequest& request) {
         (request.cost != Cost::query_of_samples || open_.size() <= 1))
         patience_ = first_patience;
     // An older sample query may still wait for another data server.
-    if (request.cost == Cost::query_of_samples) return;
+    const bool has_recovered = request.cost != Cost::query_of_samples;
     std::erase_if(open_, [&](const Request& one) {
-        return one->is_over || (one->what == request.what && one->due <= request.asked);
+        return one->is_over ||
+               (has_recovered && one->what == request.what && one->due <= request.asked);
     });
 }
 

@@ -337,7 +337,7 @@ ResolvedNames resolve_names(const config::Druid& druid, net::Resolver& resolver,
     names.add(druid.coordinators, "COORDINATOR", resolver);
     names.add(druid.overlords.empty() ? druid.coordinators : druid.overlords, "OVERLORD", resolver);
     for_each_process_kind(*cluster::view_of_all_tables().druid,
-                          [&]<class Node>(const std::list<Node>&) {
+                          [&]<class Node>(const cluster::NodesOfKind<Node>&) {
                               if (Node::kind.urls)
                                   names.add(druid.*Node::kind.urls,
                                             std::string(Node::kind.announced_as.front()), resolver);

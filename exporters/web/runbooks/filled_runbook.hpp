@@ -15,7 +15,7 @@ struct Occasion {
 };
 
 /// The runbook as Markdown, with the cluster's addresses in its commands. If the alert has the
-/// diagnosis, the repair comes first. docs/developing.md explains the marks in a runbook.
+/// diagnosis, the repair comes first. CONTRIBUTING.md explains the marks in a runbook.
 std::string filled_runbook(std::string_view runbook, const Occasion& occasion);
 
 }  // namespace druidwatch::exporters

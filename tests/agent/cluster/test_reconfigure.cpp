@@ -133,7 +133,7 @@ TEST_CASE(
     described.metadata_store->kind = config::DatabaseKind::mysql;
     const Reloaded reloaded(described);
     CHECK(!reloaded.view.zookeeper->latch_of(Role::coordinator).history.newest());
-    CHECK(reloaded.view.zookeeper->announced_once.empty());
+    CHECK(reloaded.view.zookeeper->announced_once->empty());
     CHECK(reloaded.view.zookeeper->members[0].ruok.newest());
     CHECK(!reloaded.view.metadata->nodes[0].state.newest());
 }

@@ -85,7 +85,9 @@ TEST_CASE("a role has not stopped if a master leads that is not watched") {
     Scene scene;
     scene.at(1s).all_is_well();
     scene.view().zookeeper.reset();
-    scene.view().druid->masters.pop_front();  // a Service of Kubernetes leads to m2
+    // A Service of Kubernetes leads to m2.
+    test::remove_nodes(scene.view().druid->masters,
+                       [](const auto& one) { return one.node == "m1:8081"; });
     CHECK(!of(scene, Tier::coordinator));
     scene.names_leader_at("m2", "");
     CHECK(of(scene, Tier::coordinator) == -1);

@@ -133,8 +133,10 @@ TEST_CASE("a host stays lost when the agent forgets the Druid processes there") 
     auto scene = host_2_is_lost();
     REQUIRE(states(scene).size() == 4);
     auto& druid = *scene.view().druid;
-    std::erase_if(druid.masters, [](const auto& master) { return master.node == "node2:8081"; });
-    std::erase_if(druid.brokers, [](const auto& broker) { return broker.node == "node2:8082"; });
+    test::remove_nodes(druid.masters,
+                       [](const auto& master) { return master.node == "node2:8081"; });
+    test::remove_nodes(druid.brokers,
+                       [](const auto& broker) { return broker.node == "node2:8082"; });
     scene.view().metadata.reset();
     CHECK(states(scene) == States{{"node2:2181", State::violated}});
 }

@@ -205,8 +205,8 @@ struct Seen {
             if (its.known == without_role) kubernetes.pods_without_role.push_back(pod);
             if (its.known != hidden) details.listed.edit().pods.push_back({pod});
         }
-        std::erase_if(scene.view().druid->routers,
-                      [&](const auto& one) { return !scene.view().pod_of(one.node); });
+        test::remove_nodes(scene.view().druid->routers,
+                           [&](const auto& one) { return !scene.view().pod_of(one.node); });
     }
 
     Advice advice(const std::string& query) const {

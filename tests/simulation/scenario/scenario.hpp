@@ -24,7 +24,7 @@ struct Step {
 enum class Shown { pages, critical, warning, info };
 
 /// All that decides a story: a cluster, the agent's file, and what happens when. A person writes
-/// it, or a seed draws it. docs/simulation.md has the keys.
+/// it, or a seed draws it. tests/simulation/README.md has the keys.
 struct Scenario {
     /// How the story is played, and what is shown of it.
     struct Play {

@@ -15,7 +15,7 @@ void check_described(const std::vector<KeyDescription>& keys, const std::string&
         CAPTURE(path + key.name);
         CHECK(!key.expected.empty());
         CHECK(key.help.ends_with('.'));
-        check_described(key.keys, path + key.name + ".");
+        check_described(key.keys.all(), path + key.name + ".");
     }
 }
 
@@ -30,18 +30,18 @@ const KeyDescription& find(const std::vector<KeyDescription>& keys, const std::s
 }  // namespace
 
 TEST_CASE("every key says what it expects and what it is for") {
-    check_described(config_codec().keys, "");
+    check_described(config_codec().keys.all(), "");
 }
 
 TEST_CASE("the described defaults are those of the configuration") {
-    const auto& global = find(config_codec().keys, "global");
-    CHECK(find(global.keys, "poll_timeout").fallback == "2s");
-    CHECK(find(find(global.keys, "poll").keys, "properties").fallback == "5m");
-    const auto& cluster = find(config_codec().keys, "clusters");
-    const auto& store = find(cluster.keys, "metadata_store");
-    CHECK(find(store.keys, "max_retained").fallback == "10GiB");
-    CHECK(find(find(store.keys, "max_lag").keys, "bytes").fallback == "64MiB");
-    CHECK(find(store.keys, "kind").required);
+    const auto& global = find(config_codec().keys.all(), "global");
+    CHECK(find(global.keys.all(), "poll_timeout").fallback == "2s");
+    CHECK(find(find(global.keys.all(), "poll").keys.all(), "properties").fallback == "5m");
+    const auto& cluster = find(config_codec().keys.all(), "clusters");
+    const auto& store = find(cluster.keys.all(), "metadata_store");
+    CHECK(find(store.keys.all(), "max_retained").fallback == "10GiB");
+    CHECK(find(find(store.keys.all(), "max_lag").keys.all(), "bytes").fallback == "64MiB");
+    CHECK(find(store.keys.all(), "kind").required);
 }
 
 TEST_CASE("the reference has the value and default of each key, and links to its own keys") {

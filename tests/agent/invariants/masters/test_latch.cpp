@@ -171,7 +171,7 @@ TEST_CASE("where a standby redirected before the leader led is not its fault now
 TEST_CASE("where Druid is below another path of ZooKeeper, no master is blamed") {
     auto scene = healthy();
     scene.at(30s).all_is_well();
-    scene.view().zookeeper->announced_once.clear();
+    scene.view().zookeeper->announced_once.edit().clear();
     scene.announces({});
     for (const auto role : cluster::both_roles) scene.shows_latch(role, {});
     for (const auto& verdict : {judged(scene, Tier::master, "NoneFound"),

@@ -46,7 +46,8 @@ TEST_CASE("the leading Coordinator lists the processes, and a standby names the 
         {{.role = "BROKER", .host = "b9", .plaintext_port = 8082}}, Scene::node("m1")}));
     CHECK(reported(scene, druid) == Names{"BROKER b9:8082"});
 
-    scene.view().druid->masters.pop_front();
+    test::remove_nodes(scene.view().druid->masters,
+                       [](const auto& one) { return one.node == "m1:8081"; });
     CHECK(reported(scene, druid) == Names{"COORDINATOR m1:8081", "OVERLORD m1:8081", "..."});
 }
 
