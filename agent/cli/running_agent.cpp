@@ -273,6 +273,7 @@ void RunningAgent::await_hangup() {
     hangup_.async_wait([this](const boost::system::error_code& error, int) {
         if (error) return;
         logins_->something_changed();  // only the agent's own user can send a signal
+        agent_.retry_logins();
         request_reload([](const ReloadRequests::Errors&) {});
         await_hangup();
     });

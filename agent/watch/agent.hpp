@@ -88,6 +88,8 @@ class Agent {
     /// cluster is gone, its alerts resolve here; in Alertmanager they expire. `heartbeat` replaces
     /// the old one. The caller must set the new Alertmanagers before.
     void use_settings(SettingsPtr next, alerting::Heartbeat* heartbeat);
+    /// For a reload that changes no cluster: a person may have repaired a server.
+    void retry_logins();
 
     /// Tells that the configuration file was read again, without errors. New settings alone don't
     /// prove that: after a change of a secret, they have the old configuration.

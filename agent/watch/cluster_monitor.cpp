@@ -81,12 +81,8 @@ void ClusterMonitor::use_settings(const config::Cluster& cluster, SettingsPtr ne
     setup_.context.poll = {shared_.settings, &settings.config.global.poll};
 
     const bool are_all_old = before->config.global != settings.config.global;
-    // A person may reload after a repair, so failed logins are repeated at once.
-    std::set<std::shared_ptr<const ProbeOrigin>> paused;
-    for (const auto& one : probes_) {
-        if (one.probe->pauses_logins()) paused.insert(one.origin);
-    }
-    stop_probes([&](const TierProbe& one) { return are_all_old || paused.contains(one.origin); });
+    if (are_all_old) stop_probes([](const TierProbe&) { return true; });
+    stop_paused_probes();
     if (are_all_old || origin_of_pods(was) != origin_of_pods(cluster)) kubernetes_.reset();
     if (are_all_old ||
         origin_of_druid(was, before->secrets) != origin_of_druid(cluster, settings.secrets)) {
@@ -112,6 +108,22 @@ void ClusterMonitor::use_settings(const config::Cluster& cluster, SettingsPtr ne
     certificates_as_of_.reset();
     make_probes();
     renew_snapshot();
+}
+
+void ClusterMonitor::retry_logins() {
+    stop_paused_probes();
+    renew_server_probes();
+    start_probes();
+    react_to({.properties_reported = true});
+}
+
+/// A person may reload after a repair. A new probe repeats a failed login at once.
+void ClusterMonitor::stop_paused_probes() {
+    std::set<std::shared_ptr<const ProbeOrigin>> paused;
+    for (const auto& one : probes_) {
+        if (one.probe->pauses_logins()) paused.insert(one.origin);
+    }
+    stop_probes([&](const TierProbe& one) { return paused.contains(one.origin); });
 }
 
 /// Makes the probes fit the configuration and the view, and starts none.

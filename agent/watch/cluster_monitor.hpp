@@ -56,6 +56,8 @@ class ClusterMonitor {
     /// Uses another description of the cluster, which must belong to `next`. The probes stay whose
     /// own settings are the same. The others end now, and `start` starts the new ones.
     void use_settings(const config::Cluster& cluster, SettingsPtr next);
+    /// Ends the pauses after refused logins to ZooKeeper and the metadata store.
+    void retry_logins();
 
     /// Evaluates what is known now.
     void evaluate();
@@ -79,6 +81,7 @@ class ClusterMonitor {
     bool look_at_certificates();
     void look_for_servers();
     void look_for_processes();
+    void stop_paused_probes();
     void stop_probes(const std::function<bool(const TierProbe&)>& is_old);
     void stop_probes_not_in(cluster::NodeList& nodes);
     void renew_server_probes();

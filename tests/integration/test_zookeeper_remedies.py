@@ -1,4 +1,5 @@
 """Follows each remedy that docs/zookeeper.md and the alerts name. After it, the agent must know what was unknown before."""
+import signal
 import unittest
 
 from ensembles import EnsembleStage
@@ -83,7 +84,7 @@ class Remedies(EnsembleStage):
                 **{node: verdict["text"] for node, verdict in self.verdicts(cluster, "TargetUnknown", "agent").items()
                    if verdict["state"] != "holds"}}
 
-    def follow(self, cluster, *words, restart=None, **section):
+    def follow(self, cluster, *words, restart=None, hangup=False, **section):
         """Waits until druidwatch names the remedy, with these `words`. Then restarts the server with the settings `restart`, and adds
         `section` to druidwatch's own section. After that, nothing may be unknown."""
         def named():
@@ -98,6 +99,8 @@ class Remedies(EnsembleStage):
         if section:
             self.sections[cluster].update(section)
             self.agent.reload(self.configuration())
+        if hangup:
+            self.agent.process.signal_alone(signal.SIGHUP)
         self.await_or_tell(cluster, lambda: self.verdicts(cluster, "TargetUnknown", "agent") and not self.unknown(cluster),
                            "all is known after the remedy")
 
@@ -137,8 +140,8 @@ class Remedies(EnsembleStage):
     def test_where_only_sasl_is_taken_the_schemes_get_digest(self):
         self.sections["by-sasl"].update(digest=self.digest())
         self.agent.reload(self.configuration())
-        # After a refusal, the agent waits five minutes, unless a reload changes the cluster. So change `max_latency`.
-        self.follow("by-sasl", "enforce.auth.schemes", restart={"enforce.auth.schemes": "sasl,digest"}, max_latency="200ms")
+        # After a refusal, the agent waits five minutes, or until `systemctl reload`.
+        self.follow("by-sasl", "enforce.auth.schemes", restart={"enforce.auth.schemes": "sasl,digest"}, hangup=True)
 
     def test_where_nothing_but_sasl_is_taken_druidwatch_says_that_it_has_none(self):
         self.sections["only-sasl"].update(digest=self.digest())

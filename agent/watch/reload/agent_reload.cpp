@@ -22,6 +22,10 @@ void Agent::use_settings(SettingsPtr next, alerting::Heartbeat* heartbeat) {
     publish(true);
 }
 
+void Agent::retry_logins() {
+    for (auto& cluster : clusters_) cluster.retry_logins();
+}
+
 void Agent::reload_succeeded() { set_config_status({.reloaded = loop_.now().wall}); }
 
 void Agent::reload_failed(std::vector<std::string> why) {
