@@ -8,7 +8,8 @@
 namespace druidwatch::simulation {
 
 /// Every way in which an alert may differ from the truth. The judge accepts no other.
-/// docs/health.md tells operators of these limits, under "Known delays and false alarms".
+/// docs/health.md tells operators of these limits, under "Known delays and false alarms". The rare
+/// ones are in tests/simulation/README.md.
 BOOST_DEFINE_ENUM_CLASS(Allowance, agent_paused, out_of_sight, no_past, no_old_session, no_witness,
                         like_normal_end, second_fault, blocking_request, pod_starts, changing_cause,
                         old_answer, old_proof, early_beginning, own_network, long_silence, event,
