@@ -3,7 +3,7 @@
 #include <openssl/crypto.h>
 
 /// Settings of jemalloc. By default, each thread gets an arena of its own, and an idle arena does
-/// not give its free memory back. Each thread also keeps free blocks of up to 32 kB for itself.
+/// not give its free memory back. And each thread would keep free blocks of up to 32 kB.
 const char* malloc_conf = "narenas:1,tcache_max:1024,dirty_decay_ms:2000";
 
 int main(int argc, char** argv) {

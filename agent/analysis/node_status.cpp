@@ -173,7 +173,7 @@ struct Witness {
     bool (*applies)(const Facts& facts, const Subject& node);
 };
 
-/// The first row that applies gives the status. docs/health.md has the same table.
+/// The first row that applies gives the status. ARCHITECTURE.md has the same table.
 // clang-format off
 constexpr Witness witnesses[] = {
     {Status::reached_by_peer, "answers another agent",
