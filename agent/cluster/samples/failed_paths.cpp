@@ -26,8 +26,8 @@ void FailedPaths::add(const Observation<SampleRound>& round, milliseconds stale_
         return;
     }
     for (const auto& query : round.answer->queries) {
-        if (query.outcome == answered || query.outcome == no_segments)
-            add_success(query, round.asked.mono);
+        // A Broker answers a query of a replaced sample by itself, so `no_segments` is no success.
+        if (query.outcome == answered) add_success(query, round.asked.mono);
         if (query.has_failed())
             add_failure({.asked = round.asked, .answered = round.answered, .answer = query});
     }
@@ -40,7 +40,7 @@ std::set<std::string> FailedPaths::suspects() const {
 }
 
 void FailedPaths::add_success(const SampleQuery& query, Monotonic at) {
-    if (query.outcome == DataQuery::Outcome::answered) passed_at = at;
+    passed_at = at;
     for (auto& path : all) {
         const auto cleared = in_both(path.suspects, query.servers);
         if (path.is_error_of_broker) {

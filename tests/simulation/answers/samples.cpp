@@ -22,13 +22,19 @@ Servers replicas_of(const World& world, const Process& broker, std::size_t parti
     return replicas;
 }
 
+std::string version_of_segments(const World& world) {
+    return fmt::format("v{}", world.druid.segments.version);
+}
+
 /// One entry for each interval of each segment that the query touches.
 std::vector<std::size_t> partitions_in(const World& world, std::string_view query) {
     const auto intervals = boost::json::parse(query).at("intervals");
     std::vector<std::size_t> partitions;
     if (intervals.is_object()) {
-        for (const auto& one : intervals.at("segments").as_array())
-            partitions.push_back(one.at("part").to_number<std::size_t>());
+        for (const auto& one : intervals.at("segments").as_array()) {
+            if (one.at("ver").as_string() == version_of_segments(world))
+                partitions.push_back(one.at("part").to_number<std::size_t>());
+        }
         return partitions;
     }
     for (std::size_t i = 0; i < world.druid.segments.all().size(); ++i)
@@ -92,9 +98,9 @@ HttpAnswer answer_about_segments(const World& world, const Process& broker, std:
     std::vector<std::string> found;
     const auto add = [&](std::size_t partition, const auto& names) {
         found.push_back(fmt::format(
-            R"({{"interval":"2026-12-17T23:59:59.968Z/2026-12-18T00:00:00.000Z","version":"v",)"
+            R"({{"interval":"2026-12-17T23:59:59.968Z/2026-12-18T00:00:00.000Z","version":"{}",)"
             R"("partitionNumber":{},"locations":[{{"name":"{}"}}]}})",
-            partition, fmt::join(names, R"("},{"name":")")));
+            version_of_segments(world), partition, fmt::join(names, R"("},{"name":")")));
     };
     for (std::size_t i = 0; i < world.druid.segments.all().size(); ++i) {
         const auto replicas = replicas_of(world, broker, i);

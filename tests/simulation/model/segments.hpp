@@ -56,6 +56,7 @@ class Segments {
     bool lack_copies(Indexes historicals) const;
     bool is_any_corrupt() const { return any_of(all_, &Segment::is_corrupt); }
 
+    int version = 1;                ///< of all segments; a compaction raises it
     bool are_forgotten = false;     ///< by the metadata store; the Historicals still have them
     bool has_drop_rule = false;     ///< only the sizes show it
     bool are_spoiled = false;       ///< only the named query shows it

@@ -233,6 +233,7 @@ const std::vector<Fault>& faults() {
         {"run-batch-jobs", "", "no fault: three new segments wait at any time", turned_by([](World& world) { world.druid.segments.has_batch_jobs ^= true; })},
         {"backfill", "", "no fault: segments come faster than they are loaded", turned_by([](World& world) { world.druid.segments.has_backfill ^= true; })},
         {"overshadow", "", "no fault: the Coordinator keeps an overshadowed segment as a used one", turned_by([](World& world) { world.druid.segments.has_overshadowed ^= true; })},
+        {"compact", "", "no fault: a new version replaces each segment", once([](World& world) { ++world.druid.segments.version; })},
         {"publish-batch", "", "no fault: a new segment waits for the next run of the duties", once([](World& world) { world.druid.segments.publish(false); })},
 
         {"fail-requests", "all", "a process of Druid or a load balancer answers 500 to each request", with(failing_requests)},
