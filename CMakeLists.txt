@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(druidwatch VERSION 0.4.0 LANGUAGES CXX
+project(druidwatch VERSION 0.5.0 LANGUAGES CXX
         DESCRIPTION "Watches the high availability of Apache Druid clusters")
 
 include(cmake/toolchain.cmake)

@@ -10,6 +10,8 @@ ROOT = Path(__file__).resolve().parents[2]
 RELEASED = """
 cluster      Unreachable              critical
 cluster      CertificateExpiring      warning
+cluster      ClocksDiffer             warning
+cluster      NamedQueryFails †        warning
 zookeeper    QuorumLost               critical
 zookeeper    QuorumAtRisk             warning
 zookeeper    MultipleLeaders          critical
@@ -75,6 +77,7 @@ overlord     NoWorkers                critical
 overlord     NoWorkersEnabled         warning
 overlord     WorkerUnreachable        warning
 overlord     TasksNotStarted          warning
+overlord     TasksFail                warning
 overlord     RowsNotPublished †       warning
 overlord     IngestionStopped †       warning
 ingestion    IngestionStopped †       critical
@@ -90,6 +93,8 @@ historical   FailsOften †             warning
 historical   NotAnnounced †           warning
 historical   SegmentsUnreadable †     warning
 historical   QueriesTimeOut †         warning
+historical   DataVanished             critical
+historical   DataSourceShrank         warning
 broker       NoneServing              critical
 broker       NoRedundancy             warning
 broker       NodeDown †               warning
@@ -103,6 +108,7 @@ broker       DataQueriesFail          critical
 broker       FailsOften †             warning
 broker       DataServersUnreachable † warning
 broker       NotAnnounced †           warning
+broker       NamedQueryFails †        critical
 balancer     Down †                   critical
 balancer     RoutesToDead †           warning
 balancer     Skewed †                 warning
@@ -118,6 +124,7 @@ router       FailsOften †             warning
 agent        TargetUnknown †          warning
 agent        AddressOfOthers †        info
 agent        VerdictUnknown           warning
+agent        NamedQueryRefused †      warning
 """
 
 ROLES = ("coordinator", "overlord")
