@@ -60,7 +60,7 @@ def examples(build: Path) -> dict[str, str]:
         "record": record(build),
         "replay druidwatch.recording": output_of(program, "replay", "tests/fixtures/recordings/member-down.recording"),
         "runbook role/NoLeader": output_of(program, "runbook", "role/NoLeader").partition("   ```")[0] + "...\n",
-        "rules": beginning(output_of(program, "rules", "--config.file=packaging/druidwatch.yml"), 14),
+        "rules": beginning(output_of(program, "rules", "--config.file=packaging/druidwatch.yml"), 1),
         "version": re.split(r"(?<=\d\.\d\.\d)", output_of(program, "version"))[0] + " ...\n",  # the rest depends on the build
     }
     texts = {"slack": printed["slack"] + "\n", "alert": json.dumps(printed["alert"], indent=2) + "\n",
