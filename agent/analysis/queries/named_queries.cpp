@@ -12,6 +12,23 @@ using cluster::NamedQuery;
 using cluster::QueryTry;
 using QueryRounds = std::vector<NamedQuery::Summary>;
 
+/// Whether this node has failed in each of these rounds that has failed, while another node was
+/// right. If a data server fails now and then, the unlucky Broker changes.
+bool is_always_unlucky(const std::string& node, std::span<const NamedQuery::Summary> rounds) {
+    return std::ranges::all_of(rounds, [&](const auto& round) {
+        return !round.fails() || (round.has_right_answer &&
+                                  std::ranges::count(round.failures, node, &QueryTry::node) > 0);
+    });
+}
+
+/// Whether one Broker explains the last four failed rounds. Then the right answers of the other
+/// Brokers are no luck.
+bool fails_at_one_broker(std::span<const NamedQuery::Summary> rounds) {
+    const std::span last{std::ranges::find_if(rounds, &NamedQuery::Summary::fails), rounds.end()};
+    return !last.empty() &&
+           is_always_unlucky(last.front().failures.front().node, last | std::views::take(4));
+}
+
 /// Whether a right answer may only be luck. The crash of a data server fails about two rounds, so
 /// two crashes within minutes are no such pattern. Nor is one outage in which all tries have
 /// failed.
@@ -25,8 +42,8 @@ bool comes_and_goes(const NamedQuery& query) {
         if (!std::exchange(was_failing, fails) && fails) ++beginnings;
         if (fails && failed++ > 0) has_lucky_try |= round.has_right_answer;
     }
-    const bool is_long_and_uneven = failed >= 5 && (beginnings > 1 || has_lucky_try);
-    return (beginnings >= 3 || is_long_and_uneven) && query.has_failed_lately();
+    const bool is_uneven = beginnings > 1 || (has_lucky_try && !fails_at_one_broker(*query.recent));
+    return (beginnings >= 3 || (failed >= 5 && is_uneven)) && query.has_failed_lately();
 }
 
 /// Whether all Brokers have failed in most rounds since the first failure, or in the last three.
@@ -50,17 +67,6 @@ std::string most_named_server(const QueryRounds& rounds) {
     return most == times.end() ? "" : most->first;
 }
 
-/// Whether this node has failed in each of the last failed rounds, while another node was right. If
-/// a data server fails now and then, the unlucky Broker changes.
-bool is_always_unlucky(const std::string& node, const QueryRounds& rounds) {
-    return std::ranges::all_of(
-        rounds | std::views::take(NamedQuery::calm_rounds), [&](const auto& round) {
-            return !round.fails() ||
-                   (round.has_right_answer &&
-                    std::ranges::count(round.failures, node, &QueryTry::node) > 0);
-        });
-}
-
 /// Sets the culprits. Returns the end of the sentence "The query NAME ...".
 std::string blame_failure(const NamedQuery::Summary& round, const QueryRounds& rounds,
                           const cluster::DruidView& druid, QueryStatus& status) {
@@ -68,7 +74,8 @@ std::string blame_failure(const NamedQuery::Summary& round, const QueryRounds& r
     nodes.reserve(round.failures.size());
     for (const auto& one : round.failures) nodes.push_back(one.node);
     const auto& error = round.failures.front().error;
-    if (round.has_right_answer && is_always_unlucky(nodes.front(), rounds)) {
+    const auto last = std::span(rounds) | std::views::take(NamedQuery::calm_rounds);
+    if (round.has_right_answer && is_always_unlucky(nodes.front(), last)) {
         status.culprits = nodes;
         status.kind_of_culprit = "broker";
         return fmt::format("fails at {}, and works at other Brokers: {}.", enumerate(nodes), error);
