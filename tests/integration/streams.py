@@ -95,7 +95,7 @@ class Streams(unittest.TestCase):
         wait.let_pass(self.cluster.session_timeout + 45)  # the Brokers send queries to it until its session ends
         victim.start().await_ready()
 
-    def move_and_drop_segments(self):
+    def move_segments(self):
         """Decommissioning makes the Coordinator move segments. Its own balancing may move none in so small a cluster."""
         data = self.work.data
         leaving = max(self.cluster.historicals, key=lambda one: len(self.work.segments_at(one, SOURCE)))
@@ -103,11 +103,10 @@ class Streams(unittest.TestCase):
 
         def is_done():
             self.calm.firing()
-            return held - self.work.segments_at(leaving, SOURCE) and data.rows(DROPPED) == 0
+            return held - self.work.segments_at(leaving, SOURCE)
 
-        self.work.drop(DROPPED)
         data.configure(decommissioningNodes=[leaving.address])
-        wait.for_server(is_done, f"segments have moved, and {DROPPED} is gone", poll=1)
+        wait.for_server(is_done, "segments have moved", poll=1)
         data.configure(decommissioningNodes=[])
 
     def restart_all(self):
@@ -121,7 +120,7 @@ class Streams(unittest.TestCase):
     def test_1_an_hour_of_work_raises_nothing(self):
         self.checks, self.wrong, self.calm = collections.Counter(), [], Journal(self.agent)
         began = time.monotonic()
-        self.move_and_drop_segments()
+        self.move_segments()
         self.check_until(began + MINUTES * 15)
         self.during(self.kill_leader)
         if self.copies > 1:
@@ -170,3 +169,12 @@ class Streams(unittest.TestCase):
 
     def test_3_a_loss_pages_while_a_batch_segment_waits(self):
         self.lose_when(self.work.does_batch_segment_wait)
+
+    def test_4_a_dropped_data_source_is_no_lost_segment(self):
+        """It comes last, because the data is unknown for an hour if the data source has 2 % of all bytes."""
+        journal = Journal(self.agent)
+        self.work.drop(DROPPED)
+        wait.for_server(lambda: self.work.data.rows(DROPPED) == 0, f"{DROPPED} is gone", poll=1)
+        journal.watch(180)
+        raised = {alert["alert"] for alert in journal.fired.values() if alert["severity"] in FAULTS}
+        self.assertLessEqual(raised, {"DruidHaDataSourceShrank"})
