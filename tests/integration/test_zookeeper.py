@@ -43,6 +43,8 @@ class ZooKeeper(Stage):
             self.provoke("quorum", self.no_quorum(), BUDGET + POLL + TIMEOUT + GIVES_UP, may=self.aftermath())
 
     def test_a_rolling_restart_raises_nothing_critical(self):
+        # With the outages of the earlier tests in its memory, the agent may rightly say that ZooKeeper fails most of the time.
+        self.agent.restart().await_ready()
         # After an earlier test, the alert about two leaders may stay for minutes, without its evidence.
         earlier = {alert["since"] for alert in self.agent.alerts(state="firing") if alert.get("over_since")}
         journal = Journal(self.agent)
