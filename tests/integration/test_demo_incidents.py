@@ -17,6 +17,11 @@ SEGMENT_SECONDS = 300
 MOST_MESSAGES = {"broker-behind": 6}
 
 
+def is_short_second_leader(incident):
+    """After its pause, the old leader says that it leads until it has noticed the end of its session. The agent may see that moment."""
+    return incident["severity"] == "info" and incident["probable_cause"]["alert"] == "DruidHaMultipleLeaders"
+
+
 class DemoIncidents(unittest.TestCase):
     def test_each_fault(self):
         cluster = self.enterContext(DruidCluster(name="demo", data=True, topics=[STREAM], watched_through_paths=viewpoint.possible()))
@@ -60,7 +65,8 @@ class DemoIncidents(unittest.TestCase):
         print(f"\n== {name}: {len(incidents())} incidents, {len(messages)} messages, {time.monotonic() - began:.0f} s", *messages,
               sep="\n\n", flush=True)
         self.assertIn(len(messages), [0] if name == "leader-terminated" else range(1, MOST_MESSAGES.get(name, 4) + 1))
-        self.assertIn(len(incidents()), (1,) if has_paged else (0, 1), incidents())
+        counted = [one for one in incidents() if not (name == "leader-frozen" and is_short_second_leader(one))]
+        self.assertIn(len(counted), (1,) if has_paged else (0, 1), counted)
         if has_paged:
             self.assertEqual(sum("The incident is over" in text for text in messages), 1)
 
