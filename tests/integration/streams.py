@@ -18,6 +18,7 @@ from stage import Journal, wait
 
 MINUTES = float(os.environ.get("DRUIDWATCH_WORK_MINUTES", "60"))
 PAGED_WITHIN = 30  # seconds after queries begin to count less
+PERIOD = 60  # seconds between two runs of the Coordinator
 CHECK_PAUSE = 11  # seconds; no part of the Coordinator's period
 DROPPED = "abandoned"  # a data source
 FAULTS = ("critical", "warning")
@@ -108,6 +109,8 @@ class Streams(unittest.TestCase):
         data.configure(decommissioningNodes=[leaving.address])
         wait.for_server(is_done, "segments have moved", poll=1)
         data.configure(decommissioningNodes=[])
+        # Until its next run, the Coordinator may count a moved segment as unavailable. `check` looks only once, and would warn.
+        self.calm.watch(PERIOD + CHECK_PAUSE)
 
     def restart_all(self):
         ask = ask_first(f"--url={self.agent.url}")
