@@ -29,7 +29,8 @@ TEST_CASE("--from and --to take a month or a day, which counts in full") {
     };
     CHECK(period_of("2025-12") == "2025-12-01T00:00:00.000Z 2026-01-01T00:00:00.000Z");
     CHECK(period_of("2024-02-29") == "2024-02-29T00:00:00.000Z 2024-03-01T00:00:00.000Z");
-    CHECK(*options_of({"report", "--to=2100-01"}).to <= system_now().wall);
+    const auto end_of_future_month = *options_of({"report", "--to=2100-01"}).to;
+    CHECK(end_of_future_month <= system_now().wall);
     for (const auto* wrong : {"2025-13", "2025-02-30", "2025"})
         CHECK(error_of({"report", std::string("--from=") + wrong})
                   .starts_with("--from: write a time"));
