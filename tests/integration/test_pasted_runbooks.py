@@ -51,6 +51,7 @@ HEALTHY = {
     "/status/properties": r"druid\.zk\.service\.host",
     "/loadstatus": r"\} 200",
     "/loadqueue": r"\A\{",
+    "/rules/history": r'\A\[\{"key"',
     "/workers": r'\A\[\{"worker"',
     "/v1/clusters": r"^lab$",
     "/v1/cluster": r'"coordinator":\[',
@@ -89,6 +90,7 @@ class PastedRunbooks(unittest.TestCase):
         cluster.ingestion.read(STREAM)
         cluster.data.load()
         cluster.ingestion.await_rows(STREAM)
+        wait.for_server(lambda: "offsetsLastUpdated" in cluster.ingestion.status(STREAM), "the supervisor has read the offsets", poll=1)
         self.agent = cluster.agent(cluster.druidwatch_config(cluster={"druid": {"data_sources": [STREAM]}})).start().await_ready()
         wait.until(lambda: self.agent.clusters()[0]["stands"], 2 * WITHIN, "the cluster is healthy")
 
