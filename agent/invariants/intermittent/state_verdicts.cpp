@@ -130,6 +130,15 @@ bool needs_longer_proof(const Invariant& outage, const std::string& node, const 
            may_be_chance(facts, outage.providers(facts, outage.id.tier, node));
 }
 
+/// Why the first good answers after an outage do not prove its end; nullopt if they do.
+std::optional<std::string> why_no_repair(const Facts& facts, const ProviderGroups& groups) {
+    if (may_pause_again(facts, groups))
+        return "The nodes answer again after a pause, but the next pause may follow.";
+    if (had_error_within(after_outage, facts, groups))
+        return "A request has worked after errors, but that may be chance.";
+    return {};
+}
+
 void report_service(Drafts& drafts, Verdict& verdict, const Invariant& row, const Facts& facts) {
     if (needs_longer_proof(row, verdict.node, facts))
         verdict.hold = std::max(verdict.hold.value_or(row.hold), hang_hold);
@@ -138,10 +147,10 @@ void report_service(Drafts& drafts, Verdict& verdict, const Invariant& row, cons
     if (found == services.end()) return;
     const auto& [outages, outage, fault] = found->second;
     const auto groups = row.providers(facts, row.id.tier, verdict.node);
-    if (outage >= cluster::Outage::proved && verdict.state == State::holds &&
-        may_pause_again(facts, groups))
-        verdict = unknown("The nodes answer again after a pause, but the next pause may follow.")
-                      .of(verdict.node);
+    if (outage >= cluster::Outage::proved && verdict.state == State::holds) {
+        if (const auto doubt = why_no_repair(facts, groups))
+            verdict = unknown(*doubt).of(verdict.node);
+    }
     const bool is_total = verdict.state == State::violated && outages && outages->fails_steadily();
     if (fault == Intermittence::confirmed && !is_total)
         verdict =
