@@ -138,7 +138,10 @@ net::Task<void> BrokerProbe::search_samples_if_due(Round& round) {
 
 net::Task<void> BrokerProbe::query_samples(std::vector<SampleRequest> queries, Round& round) {
     co_await sender_.keep_samples_on_disk(queries);
-    auto seen = co_await sender_.send(std::move(queries), [this] { return serving() != nullptr; });
+    const auto* broker = serving();
+    auto suspects = broker ? broker->failed_paths.suspects() : std::set<std::string>();
+    auto seen = co_await sender_.send(
+        std::move(queries), [this] { return serving() != nullptr; }, std::move(suspects));
     if (seen) report(checks::broker_samples, round, *std::move(seen));
 }
 

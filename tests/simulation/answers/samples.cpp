@@ -145,7 +145,8 @@ HttpAnswer answer_of_historical(const World& world, const Server& server, Reques
     forbid_download(world, server);
     const auto& segments = world.druid.segments.all();
     const auto is_its = [&](std::size_t partition) {
-        return partition < segments.size() && segments[partition].holders[server.index];
+        return partition < segments.size() &&
+               (segments[partition].holders | segments[partition].former_holders)[server.index];
     };
     if (none_of(partitions_in(world, request.body), is_its)) return results(0);
     if (server.has(Defect::busy_threads)) return timeout_at(server.own_host, world, request);

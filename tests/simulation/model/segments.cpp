@@ -56,6 +56,20 @@ void Segments::publish(bool by_stream) {
         {.is_on_task = by_stream, .is_new = true, .is_published_later = true, .is_counted = false});
 }
 
+void Segments::rebalance(std::size_t historical) {
+    const auto next = (historical + 1) % hot_.count();
+    for (auto& segment : all_) {
+        if (!segment.holders[historical] || segment.holders[next]) continue;
+        segment.holders.reset(historical).set(next);
+        segment.former_holders.set(historical);
+    }
+    all_.push_back({.holders = Indexes(cold_).set(historical)});
+}
+
+void Segments::drop_moved(std::size_t historical) {
+    for (auto& segment : all_) segment.former_holders.reset(historical);
+}
+
 void Segments::turn_corrupt() {
     if (std::erase_if(all_, [](const Segment& one) { return one.is_corrupt; }) == 0)
         all_.insert(all_.end(), 2, {.is_new = true, .is_corrupt = true});

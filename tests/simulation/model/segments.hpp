@@ -13,6 +13,8 @@ class Segments {
   public:
     struct Segment {
         Indexes holders{};
+        /// They still answer direct queries: `druid.segmentCache.dropSegmentDelayMillis` is 30 s.
+        Indexes former_holders{};
         bool is_on_task = false;          ///< a stream hands it over
         bool is_new = false;              ///< no Historical has ever had it
         bool is_published_later = false;  ///< it is small, so it also fits on full disks
@@ -36,6 +38,9 @@ class Segments {
 
     /// Adds a segment of a stream, or of a batch job.
     void publish(bool by_stream);
+    /// Moves the replicas of this hot Historical to the next one, and gives it another segment.
+    void rebalance(std::size_t historical);
+    void drop_moved(std::size_t historical);
     /// Adds two new segments that can't be loaded, or marks them as unused again.
     void turn_corrupt();
 

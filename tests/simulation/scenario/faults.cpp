@@ -112,6 +112,9 @@ void switch_over(World& world, Server& to) {
     world.databases.fail_over(world.databases.node_of(to));
 }
 
+void move_segments(World& world, Server& from) { world.druid.segments.rebalance(from.index); }
+void drop_moved_segments(World& world, Server& at) { world.druid.segments.drop_moved(at.index); }
+
 void take_old_curator(World&, Server& master) { master.defect = Defect::old_curator; }
 
 /// Two leaders last until the operator restarts the false one.
@@ -234,6 +237,7 @@ const std::vector<Fault>& faults() {
         {"backfill", "", "no fault: segments come faster than they are loaded", turned_by([](World& world) { world.druid.segments.has_backfill ^= true; })},
         {"overshadow", "", "no fault: the Coordinator keeps an overshadowed segment as a used one", turned_by([](World& world) { world.druid.segments.has_overshadowed ^= true; })},
         {"compact", "", "no fault: a new version replaces each segment", once([](World& world) { ++world.druid.segments.version; })},
+        {"rebalance", "historicals", "no fault: its segments move to the next Historical, and it gets another segment; it drops the moved ones at the end", to_each(move_segments, drop_moved_segments)},
         {"publish-batch", "", "no fault: a new segment waits for the next run of the duties", once([](World& world) { world.druid.segments.publish(false); })},
 
         {"fail-requests", "all", "a process of Druid or a load balancer answers 500 to each request", with(failing_requests)},

@@ -62,6 +62,10 @@ class SamplePlan {
 
     /// The servers for which a query has failed, through any Broker or directly.
     const std::set<std::string>& suspects() const { return suspects_; }
+    /// Whether the Coordinator lists this task, or this Historical with segments.
+    bool has_data(const std::string& server) const {
+        return wanted_.historicals.contains(server) || wanted_.tasks.contains(server);
+    }
     /// Whether the Historical has a replica of the samples in a query that has failed.
     bool is_involved(const cluster::Historical& node) const;
     /// See `cluster::deciding_brokers`.

@@ -101,6 +101,13 @@ json::object timeseries_of(const std::string& data_source, json::value intervals
 
 }  // namespace
 
+bool Sample::has_left(const std::string& server, std::span<const Sample> present) const {
+    const auto is_there = [&](const Sample& one) {
+        return one.is_same_segment(*this) && std::ranges::binary_search(one.servers, server);
+    };
+    return is_there(*this) && std::ranges::none_of(present, is_there);
+}
+
 std::string path_of_intervals(std::string_view data_source, Interval within) {
     return fmt::format("{}?full&interval={}", path_of(data_source), iso_8601(within));
 }

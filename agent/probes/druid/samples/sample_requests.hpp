@@ -36,6 +36,8 @@ struct Sample {
         return version == other.version && partition == other.partition &&
                interval.begin < other.interval.end && other.interval.begin < interval.end;
     }
+    /// Whether the server had this segment at the search, and has it no longer in `present`.
+    bool has_left(const std::string& server, std::span<const Sample> present) const;
     bool operator==(const Sample&) const = default;
 };
 

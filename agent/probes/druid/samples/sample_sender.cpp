@@ -88,7 +88,8 @@ std::vector<SampleRequest> SampleSender::refused_queries_to_repeat() {
 }
 
 net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
-    std::vector<SampleRequest> queries, std::function<bool()> answers) {
+    std::vector<SampleRequest> queries, std::function<bool()> answers,
+    std::set<std::string> suspects) {
     using enum cluster::DataQuery::Outcome;
     const auto& loop = dependencies_.gates.loop();
     const auto began = loop.now();
@@ -105,6 +106,8 @@ net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
         if (went.response) {
             results.push_back(take_response(query, *sent));
             if (results.back().has_failed()) break;
+            if (results.back().outcome == answered)
+                co_await leave_out_missed(suspects, query, results.back());
             continue;
         }
         const auto& failure = went.response.error();
@@ -139,15 +142,39 @@ net::Task<Result<net::HttpResponse>> SampleSender::get(std::string path) {
         Failure{.reason = Reason::exhausted, .answer = std::string(describe(went.error()))});
 }
 
+net::Task<Result<std::vector<Sample>>> SampleSender::locate(const SampleRequest& query) {
+    std::vector<Interval> intervals;
+    for (const auto& sample : query.samples) intervals.push_back(sample.interval);
+    const auto response =
+        co_await get(path_of_candidates(query.samples.front().data_source, intervals));
+    if (!response) co_return std::unexpected(response.error());
+    co_return parse_candidates(response->status, response->body);
+}
+
+/// A success clears the suspects among its servers. But if the Coordinator has moved the sample
+/// since the search, the query has not reached the suspect, whose other segments still fail.
+net::Task<void> SampleSender::leave_out_missed(const std::set<std::string>& suspects,
+                                               const SampleRequest& query,
+                                               cluster::SampleQuery& success) {
+    // No query of a user reaches a server that has left, so any success may clear that server.
+    const auto is_in_doubt = [&](const std::string& server) {
+        return suspects.contains(server) && plan().has_data(server);
+    };
+    if (std::ranges::none_of(success.servers, is_in_doubt)) co_return;
+    const auto present = co_await locate(query);
+    if (!present) co_return;
+    const auto was_missed = [&](const std::string& server) {
+        return is_in_doubt(server) && std::ranges::any_of(query.samples, [&](const Sample& sample) {
+                   return sample.has_left(server, *present);
+               });
+    };
+    if (std::erase_if(success.servers, was_missed) > 0) plan().note_missing_sample();
+}
+
 net::Task<void> SampleSender::keep_samples_on_disk(std::vector<SampleRequest>& queries) {
     if (plan().are_all_on_disk()) co_return;
     for (auto& query : queries) {
-        std::vector<Interval> intervals;
-        for (const auto& sample : query.samples) intervals.push_back(sample.interval);
-        const auto response =
-            co_await get(path_of_candidates(query.samples.front().data_source, intervals));
-        const auto present = response ? parse_candidates(response->status, response->body)
-                                      : std::unexpected(response.error());
+        const auto present = co_await locate(query);
         const auto has_moved = [&](const Sample& sample) {
             return !present || std::ranges::none_of(*present, [&](const Sample& one) {
                 return one.is_same_segment(sample) && plan().is_on_disk(one);

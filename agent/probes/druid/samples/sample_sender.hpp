@@ -23,9 +23,10 @@ class SampleSender {
 
     /// Sends the queries until one fails. A timeout or a lost connection is a failed query if the
     /// node still `answers` other checks, and else a failure of the check. nullopt if the gate
-    /// refuses.
+    /// refuses. `suspects` are the data servers for which this Broker has failed queries.
     net::Task<std::optional<cluster::Observation<cluster::SampleRound>>> send(
-        std::vector<SampleRequest> queries, std::function<bool()> answers);
+        std::vector<SampleRequest> queries, std::function<bool()> answers,
+        std::set<std::string> suspects = {});
 
     /// The last query of each data source that the node has refused, if its pause is over.
     std::vector<SampleRequest> refused_queries_to_repeat();
@@ -44,6 +45,10 @@ class SampleSender {
     cluster::SampleQuery take_response(const SampleRequest& query, const SentQuery& sent);
     void add_refusals(cluster::SampleRound& round);
     net::Task<Result<net::HttpResponse>> get(std::string path);
+    /// The segments at the times of this query's samples, with the servers that have them now.
+    net::Task<Result<std::vector<Sample>>> locate(const SampleRequest& query);
+    net::Task<void> leave_out_missed(const std::set<std::string>& suspects,
+                                     const SampleRequest& query, cluster::SampleQuery& success);
 
     Dependencies& dependencies_;
     Gate& gate_;
