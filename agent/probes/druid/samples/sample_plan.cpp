@@ -72,6 +72,18 @@ void SamplePlan::follow(const DruidView& druid, Instant now, milliseconds max_ag
     follow_failures(druid);
 }
 
+void SamplePlan::note_missed(const Sample& missed) {
+    note_outdated();
+    for (const auto& server : missed.servers) {
+        const auto found = samples_.find(server);
+        if (found == samples_.end()) continue;
+        for (auto& sample : found->second) {
+            if (sample.data_source == missed.data_source && sample.is_same_segment(missed))
+                sample.was_missed = true;
+        }
+    }
+}
+
 void SamplePlan::follow_failures(const DruidView& druid) {
     suspects_.clear();
     involved_.clear();
@@ -259,9 +271,14 @@ const Sample* SamplePlan::sample_of(const std::string& server, std::size_t turn,
                                     const std::set<std::string>& avoided) const {
     const auto found = samples_.find(server);
     if (found == samples_.end()) return nullptr;
+    // A missed sample proves nothing, and while the Brokers hang, no search replaces it. It remains
+    // the last choice, because one Broker may miss a segment that the others have.
+    const bool has_choice = std::ranges::any_of(
+        found->second, [&](const Sample& one) { return !one.was_missed && is_usable(one); });
     std::map<std::string_view, std::vector<const Sample*>> by_source;
     for (const auto& sample : found->second) {
-        if (is_usable(sample)) by_source[sample.data_source].push_back(&sample);
+        if (is_usable(sample) && !(has_choice && sample.was_missed))
+            by_source[sample.data_source].push_back(&sample);
     }
     if (const auto failed = involved_.find(server);
         failed != involved_.end() && by_source.contains(failed->second))

@@ -25,8 +25,10 @@ class SamplePlan {
                                        const SampleSearch& search, Monotonic began, Monotonic now);
     /// For a reload. While queries hang, the gate allows no search, so the old samples must serve.
     void take_samples_of(const SamplePlan& before) { samples_ = before.samples_; }
-    /// A sample was moved, compacted or dropped.
-    void note_missing_sample() { is_outdated_ = true; }
+    /// Lets the next search come early.
+    void note_outdated() { is_outdated_ = true; }
+    /// The sample was moved, compacted or dropped. Until the next search, queries prefer others.
+    void note_missed(const Sample& missed);
 
     // Queries
 

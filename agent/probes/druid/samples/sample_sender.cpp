@@ -63,8 +63,10 @@ cluster::SampleQuery SampleSender::take_response(const SampleRequest& query,
                   sent.went.answered.mono);
     const bool is_new_refusal =
         result.is_refused() && last_refused_.insert_or_assign(result.data_source, query).second;
-    if (result.outcome == cluster::DataQuery::Outcome::no_segments || is_new_refusal)
-        dependencies_.samples->note_missing_sample();
+    if (is_new_refusal) plan().note_outdated();
+    if (result.outcome == cluster::DataQuery::Outcome::no_segments) {
+        for (const auto& sample : query.samples) plan().note_missed(sample);
+    }
     return result;
 }
 
@@ -163,12 +165,12 @@ net::Task<void> SampleSender::leave_out_missed(const std::set<std::string>& susp
     if (std::ranges::none_of(success.servers, is_in_doubt)) co_return;
     const auto present = co_await locate(query);
     if (!present) co_return;
-    const auto was_missed = [&](const std::string& server) {
-        return is_in_doubt(server) && std::ranges::any_of(query.samples, [&](const Sample& sample) {
-                   return sample.has_left(server, *present);
-               });
-    };
-    if (std::erase_if(success.servers, was_missed) > 0) plan().note_missing_sample();
+    for (const auto& sample : query.samples) {
+        const auto was_missed = [&](const std::string& server) {
+            return is_in_doubt(server) && sample.has_left(server, *present);
+        };
+        if (std::erase_if(success.servers, was_missed) > 0) plan().note_missed(sample);
+    }
 }
 
 net::Task<void> SampleSender::keep_samples_on_disk(std::vector<SampleRequest>& queries) {
@@ -180,7 +182,7 @@ net::Task<void> SampleSender::keep_samples_on_disk(std::vector<SampleRequest>& q
                 return one.is_same_segment(sample) && plan().is_on_disk(one);
             });
         };
-        if (std::erase_if(query.samples, has_moved) > 0) plan().note_missing_sample();
+        if (std::erase_if(query.samples, has_moved) > 0) plan().note_outdated();
     }
     std::erase_if(queries, [](const SampleRequest& query) { return query.samples.empty(); });
 }

@@ -155,6 +155,31 @@ TEST_CASE("the queries take three data sources in turn, and stay with one that f
     }
 }
 
+TEST_CASE("if the samples of a suspect are gone, its queries try another data source") {
+    Site site(2, 3);
+    const bool has_other = GENERATE(true, false);
+    site.data_sources = {"b"};
+    if (has_other) site.data_sources.emplace_back("a");
+    site.search();
+    auto& broker = site.druid.brokers.front();
+    const SampleQuery hung{Outcome::times_out, "no answer", "b", {server(0), server(1)}, ""};
+    broker.failed_paths.add(seen_today(SampleRound{{hung}}), 90s);
+    site.plan.follow(site.druid, today, 0s);
+    const auto next = [&] {
+        return site.plan.query_through_broker(broker, server(0), 0, {}).value().samples.front();
+    };
+    for (int i = 0; i < 100 && next().data_source == "b"; ++i) site.plan.note_missed(next());
+
+    CHECK(next().data_source == (has_other ? "a" : "b"));
+    CHECK(next().was_missed == !has_other);
+    const auto direct = site.plan.direct_query(site.druid.historicals.front(), 0).value();
+    CHECK(direct.samples.front().data_source == next().data_source);
+
+    site.search();
+    CHECK(next().data_source == "b");
+    CHECK(!next().was_missed);
+}
+
 TEST_CASE("a cold tier gets samples, unless it may have virtual storage") {
     Site site(2, 6);
     site.cold = 2;
