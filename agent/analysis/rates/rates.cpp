@@ -160,7 +160,7 @@ bool had_error_within(milliseconds time, const Facts& facts, const ProviderGroup
     return is_any_node(groups, [&](const Providers& group, const std::string& name) {
         const auto* window = facts.view.recent_failures.window(group.tier, name, Signal::liveness);
         if (!window || facts.now - window->last_failed_at().mono >= time) return false;
-        // A Broker answers 503 until its start has ended, so its first 200 is no chance.
+        // A Broker answers 503 until its start has ended, so its first 200 proves the repair.
         const auto status = window->last_failure().http_status;
         return status != 0 && status != 503;
     });

@@ -59,7 +59,7 @@ bool may_be_chance(const Facts& facts, const ProviderGroups& groups);
 /// Whether a node has just ended a pause that may be a garbage collection.
 bool may_pause_again(const Facts& facts, const ProviderGroups& groups);
 
-/// Whether a node has answered with an HTTP error within this time.
+/// Whether the last failure of a node was within this time, and an HTTP error other than 503.
 bool had_error_within(milliseconds time, const Facts& facts, const ProviderGroups& groups);
 
 }  // namespace druidwatch::analysis

@@ -157,7 +157,7 @@ net::Task<void> BrokerProbe::query_suspects(Round& round) {
         const auto* broker = serving();
         if (!broker || (i > 0 && !broker->failed_paths.awaits_confirmation())) break;
         auto query = next_suspect(*broker);
-        // A missed sample is likely to neither clear nor confirm, so a look sends at most one.
+        // A missed sample rarely clears or confirms a suspect, so only the first query may use it.
         if (!query || (i > 0 && query->samples.front().was_missed)) break;
         std::vector queries{*std::move(query)};
         co_await query_samples(std::move(queries), round);

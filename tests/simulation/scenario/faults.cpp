@@ -237,7 +237,7 @@ const std::vector<Fault>& faults() {
         {"backfill", "", "no fault: segments come faster than they are loaded", turned_by([](World& world) { world.druid.segments.has_backfill ^= true; })},
         {"overshadow", "", "no fault: the Coordinator keeps an overshadowed segment as a used one", turned_by([](World& world) { world.druid.segments.has_overshadowed ^= true; })},
         {"compact", "", "no fault: a new version replaces each segment", once([](World& world) { ++world.druid.segments.version; })},
-        {"rebalance", "historicals", "no fault: its segments move to the next Historical, and it gets another segment; it drops the moved ones at the end", to_each(move_segments, drop_moved_segments)},
+        {"rebalance", "historicals", "no fault: gives its segments to the next Historical, and gets a new segment; drops the moved segments when the step ends", to_each(move_segments, drop_moved_segments)},
         {"publish-batch", "", "no fault: a new segment waits for the next run of the duties", once([](World& world) { world.druid.segments.publish(false); })},
 
         {"fail-requests", "all", "a process of Druid or a load balancer answers 500 to each request", with(failing_requests)},

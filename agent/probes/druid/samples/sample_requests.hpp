@@ -30,7 +30,7 @@ struct Sample {
     /// All segments at this time, and their servers. A plain query reaches these.
     std::int64_t partitions = 1;
     SharedList<std::string> servers_of_partitions{};
-    bool was_missed = false;  ///< a query has not found it on these servers
+    bool was_missed = false;  ///< a query has not found it, or another sample of that query
 
     /// Call it only for samples of one data source.
     bool is_same_segment(const Sample& other) const {

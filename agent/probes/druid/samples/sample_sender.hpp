@@ -23,7 +23,8 @@ class SampleSender {
 
     /// Sends the queries until one fails. A timeout or a lost connection is a failed query if the
     /// node still `answers` other checks, and else a failure of the check. nullopt if the gate
-    /// refuses. `suspects` are the data servers for which this Broker has failed queries.
+    /// refuses. A success counts for one of the `suspects` only if that server still has the
+    /// sample.
     net::Task<std::optional<cluster::Observation<cluster::SampleRound>>> send(
         std::vector<SampleRequest> queries, std::function<bool()> answers,
         std::set<std::string> suspects = {});
