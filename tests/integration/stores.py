@@ -86,6 +86,7 @@ class StoreStage(Watched):
         for name, store in stores.items():
             cls.prepare(name, store)
         cls.whole = Agent(cls.lab, cls.configuration(stores)).start().await_ready()
+        cls.await_answers(stores.values())
         print(f"{len(stores)} stores stand after {time.monotonic() - began:.1f} s", flush=True)
         glance = Glance(cls.whole)
         pool = concurrent.futures.ThreadPoolExecutor(len(stores))
@@ -110,10 +111,21 @@ class StoreStage(Watched):
         """Does nothing: each test has waited for its own store."""
 
     def await_known(self):
-        """Waits until each node has answered. The agent can't say that a node is gone if it never saw it."""
+        """Waits until the agent knows what a test needs beyond the first answers. Subclasses override it."""
+
+    @classmethod
+    def await_answers(cls, stores):
+        """Waits until each node has answered. The agent can't say that a node is gone if it never saw it.
+
+        One request serves all stores. With a request for each node at once, an agent with sanitizers answers others too late."""
         def strangers():
-            return [node.name for node in self.store.nodes if self.row(node)["state"] == "unknown"]
-        wait.until(lambda: not strangers(), POLL + TIMEOUT, f"{self.agent.name}: every node has answered", poll=0.2)
+            known = {row["node"] for cluster in cls.whole.clusters() for tier in cluster["tiers"] if tier["tier"] == "metadata"
+                     for row in tier["nodes"] if row["state"] != "unknown"}
+            return [node.name for store in stores for node in store.nodes if node.address not in known]
+        try:
+            wait.until(lambda: not strangers(), POLL + TIMEOUT, "every node has answered", poll=0.2)
+        except wait.NotInTime as late:
+            raise AssertionError(f"{late}: {strangers()}") from None
 
     @classmethod
     def configuration(cls, stores):
