@@ -111,13 +111,14 @@ class StoreStage(Watched):
         """Does nothing: each test has waited for its own store."""
 
     def await_known(self):
-        """Waits until the agent knows what a test needs beyond the first answers. Subclasses override it."""
+        """Does nothing. A subclass waits here if its tests need more than a first answer of each node."""
 
     @classmethod
     def await_answers(cls, stores):
         """Waits until each node has answered. The agent can't say that a node is gone if it never saw it.
 
-        One request serves all stores. With a request for each node at once, an agent with sanitizers answers others too late."""
+        One request covers all stores. If each test asked for itself, the requests would queue at an agent that is built with
+        sanitizers, and a request for the alerts could time out."""
         def strangers():
             known = {row["node"] for cluster in cls.whole.clusters() for tier in cluster["tiers"] if tier["tier"] == "metadata"
                      for row in tier["nodes"] if row["state"] != "unknown"}
