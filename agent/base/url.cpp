@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+
 namespace druidwatch {
 namespace {
 
@@ -28,6 +31,10 @@ std::string without_login(std::string_view url) {
     const auto at = without_path(url).rfind('@');
     if (at == std::string_view::npos || at < authority) return std::string(url);
     return std::string(url.substr(0, authority)) + std::string(url.substr(at + 1));
+}
+
+std::string url_encoded(std::string_view text) {
+    return boost::urls::encode(text, boost::urls::unreserved_chars);
 }
 
 }  // namespace druidwatch

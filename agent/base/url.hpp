@@ -15,4 +15,7 @@ std::string_view without_path(std::string_view url);
 /// scheme may be missing.
 std::string without_login(std::string_view url);
 
+/// Makes any text safe as one segment of a path, or as one value of a query: "a/b" becomes "a%2Fb".
+std::string url_encoded(std::string_view text);
+
 }  // namespace druidwatch

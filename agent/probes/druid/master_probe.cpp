@@ -2,9 +2,7 @@
 
 #include <algorithm>
 
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
-
+#include "base/url.hpp"
 #include "cluster/data/count_schedule.hpp"
 
 namespace druidwatch::probes::druid {
@@ -312,8 +310,7 @@ net::Task<void> MasterProbe::ask_about_sizes(Round& round) {
 net::Task<void> MasterProbe::ask_time_chunks(Round& round) {
     const auto name = dependencies().view().data->sizes->rewritten()->first;
     auto what = checks::time_chunks.request;
-    const auto path = fmt::format("{}{}/intervals?simple", what.path,
-                                  boost::urls::encode(name, boost::urls::unreserved_chars));
+    const auto path = fmt::format("{}{}/intervals?simple", what.path, url_encoded(name));
     what.path = path;
     auto went = co_await send(what, std::max(timeout(), cluster::count_timeout));
     if (!went) co_return;
@@ -329,8 +326,7 @@ net::Task<void> MasterProbe::ask_rule_change(Round& round) {
     cluster::Observation<cluster::RuleChange> newest{.asked = loop().now()};
     for (const auto& name : names) {
         auto what = checks::rule_change.request;
-        const auto path = fmt::format("{}{}/history?count=1", what.path,
-                                      boost::urls::encode(name, boost::urls::unreserved_chars));
+        const auto path = fmt::format("{}{}/history?count=1", what.path, url_encoded(name));
         what.path = path;
         auto went = co_await send(what, timeout());
         if (!went && name == names.front()) co_return;

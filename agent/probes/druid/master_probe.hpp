@@ -104,6 +104,7 @@ class MasterProbe final : public HttpProbe {
     net::Task<Passage> read_store(cluster::Role role, cluster::CheckRequest what);
     void report_store(HttpExchange went, Round& round);
 
+    bool lists_workers() const;
     /// Call it with each list of workers of the leading Overlord.
     void follow_workers(std::string_view workers, bool is_first_of_term);
     /// nullopt if the request was not sent, or if the master does not lead any more.

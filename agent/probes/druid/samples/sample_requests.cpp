@@ -3,13 +3,12 @@
 #include <set>
 
 #include <boost/json.hpp>
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/ranges.h>
 
 #include "base/answer_text.hpp"
 #include "base/json_fields.hpp"
 #include "base/text.hpp"
+#include "base/url.hpp"
 #include "config/values.hpp"
 
 namespace druidwatch::probes::druid {
@@ -48,8 +47,7 @@ std::optional<Interval> read_interval(std::string_view text) {
 }
 
 std::string path_of(std::string_view data_source) {
-    return fmt::format("{}/{}", cluster::data_sources_request.path,
-                       boost::urls::encode(data_source, boost::urls::unreserved_chars));
+    return fmt::format("{}/{}", cluster::data_sources_request.path, url_encoded(data_source));
 }
 
 std::optional<Sample> read_candidate(json::object fields) {

@@ -1,0 +1,95 @@
+// The questions of `MasterProbe` about supervisors.
+
+#include <fmt/format.h>
+
+#include "base/text.hpp"
+#include "base/url.hpp"
+#include "probes/druid/master_probe.hpp"
+
+namespace druidwatch::probes::druid {
+
+using cluster::SupervisorReport;
+
+namespace {
+
+/// `task` is empty for the last tasks of the data source.
+std::string path_of_error(const std::string& task, const std::string& data_source) {
+    if (!task.empty()) return fmt::format("/druid/indexer/v1/task/{}/status", url_encoded(task));
+    return fmt::format("/druid/indexer/v1/tasks?state=complete&datasource={}&max=10",
+                       url_encoded(data_source));
+}
+
+}  // namespace
+
+net::Task<std::vector<std::string>> MasterProbe::guess_supervisors() {
+    const auto* overlord = dependencies().view().masters.find(target());
+    const bool may_hide = overlord && (overlord->may_have_authorizer() ||
+                                       dependencies().view().ingestion->may_be_filtered);
+    if (may_hide && !lists_workers() && !dependencies().has_lost_primary() &&
+        loop().now().mono >= next_look_at_pods_) {
+        next_look_at_pods_ = loop().now().mono + 5min;
+        groups_in_pods_ =
+            cluster::running_groups(co_await read_from_overlord("/druid/indexer/v1/runningTasks"));
+    }
+    auto guesses = may_hide ? dependencies().data_sources : std::vector<std::string>();
+    for (const auto* groups : {&groups_on_workers_, &groups_in_pods_}) {
+        for (const auto& group : *groups) guesses.emplace_back(cluster::supervisor_of_group(group));
+    }
+    sort_without_doubles(guesses);
+    co_return guesses;
+}
+
+net::Task<void> MasterProbe::ask_supervisors(Round& round) {
+    auto guesses = co_await guess_supervisors();
+    auto went = co_await ask_leading_overlord(checks::supervisor_list.request);
+    if (!went) co_return;
+    auto list = observe(*std::move(went), checks::supervisor_list.parse);
+    const bool is_answered = list.answer.has_value();
+    if (is_answered) {
+        std::erase_if(guesses, [&](const std::string& id) {
+            return std::ranges::binary_search(list.answer->ids, id);
+        });
+        list.answer->guesses = std::move(guesses);
+    }
+    report(checks::supervisor_list, round, std::move(list));
+    wants_guesses_ = true;
+    if (!is_answered) co_return;
+    for (const auto& question : dependencies().next_supervisors(last_supervisor_)) {
+        if (!co_await ask_supervisor(question, round)) break;
+    }
+}
+
+net::Task<bool> MasterProbe::ask_supervisor(const cluster::IngestionState::Question& question,
+                                            Round& round) {
+    const auto& check = checks::supervisor_status;
+    const auto path_of = [&](std::string_view end) {
+        return fmt::format("{}/{}/{}", cluster::supervisors_path, url_encoded(question.id), end);
+    };
+    auto path = path_of("status");
+    auto what = check.request;
+    what.path = path;
+    auto went = co_await ask_leading_overlord(what);
+    if (!went) co_return false;
+    if (question.is_in_turn) last_supervisor_ = question.id;
+    const bool has_response = went->response.has_value();
+    auto seen = observe(*std::move(went), check.parse);
+    if (seen.answer) seen.answer->id = question.id;
+    if (question.wants_history && seen.answer &&
+        seen.answer->kind == SupervisorReport::Kind::absent) {
+        what.path = path = path_of("history");
+        const auto history = co_await ask_leading_overlord(what);
+        if (history && history->response &&
+            cluster::was_terminated(history->response->status, history->response->body))
+            seen.answer->kind = SupervisorReport::Kind::terminated;
+    }
+    if (question.failed_task && seen.answer &&
+        seen.answer->kind == SupervisorReport::Kind::stream) {
+        const auto tasks = co_await read_from_overlord(
+            path_of_error(*question.failed_task, seen.answer->data_source));
+        seen.answer->task_error = cluster::error_of_task(tasks, question.id);
+    }
+    report(check, round, std::move(seen));
+    co_return has_response;
+}
+
+}  // namespace druidwatch::probes::druid
