@@ -132,7 +132,7 @@ endforeach()
 # These play the logic of the rules in real time, as tests/scenarios does in simulated time, or try further versions.
 # Only `ctest -C Extended` runs them, before a release.
 set(only_for_releases arrival calm calm_databases demo_incidents demo_pictures
-                      druid druid_data druid_footprint druid_hangs druid_logins druid_setups ingestion lost_data
+                      druid druid_data druid_footprint druid_hangs druid_logins druid_setups freshness ingestion lost_data
                       metadata_store mysql_version named_queries notifications one_page_per_cause peers postgresql_versions streams_one_copy
                       pasted_runbooks streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth
                       zookeeper_partition)

@@ -70,7 +70,9 @@ class AnyRelease(Stage):
 
     def test_2_a_lost_historical_with_only_copies_pages_beside_a_new_data_source(self):
         data = self.cluster.data
-        self.enterContext(data.ingesting_slowly("fresh"))
+        data.read_slowly("fresh", None, appendToExisting=True)  # so it has a pending segment, as a new stream has
+        self.addCleanup(data.cancel_tasks, "fresh")
+        wait.for_server(lambda: "GET" in data.row_source.log_tail(), "the task reads", poll=1)
         if self.release >= 37:
             wait.for_server(lambda: data.get("loadstatus").get("fresh") == "NaN", "the Coordinator lists the new data source", poll=1)
         victim = data.holder_of_only_copies()

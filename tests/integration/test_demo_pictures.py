@@ -26,6 +26,8 @@ OTHER_CULPRITS = {
     "leader-terminated": set(),  # a normal restart needs no repair
     "unreachable": set(),
     "stream": {STREAM},  # Kafka is not watched
+    "stream-slow": {STREAM},
+    "task-stuck": set(),  # a task is no node
     "rows-missing": {"double-is-complete"},
     # Two nodes disagree, and the agent does not know which of them is meant to be so.
     "split-brain": {"Metadata store"},

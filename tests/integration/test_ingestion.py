@@ -5,13 +5,12 @@ import time
 import unittest
 
 from lab import kafka
-from lab.ingestion import EXTENSIONS
+from lab.ingestion import EXTENSIONS, SLOWLY
 from stage import DruidCluster, Journal, ask, wait
 
 TOLD_WITHIN = 240  # seconds
 STOPPED = "DruidHaIngestionStopped"
 LONGER_THAN_A_STOP = 230  # seconds
-SLOWLY = {"max.partition.fetch.bytes": 1, "fetch.min.bytes": 1_000_000, "fetch.max.wait.ms": 2000}  # one row in four seconds
 
 
 class Ingestion(unittest.TestCase):

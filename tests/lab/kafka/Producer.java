@@ -9,6 +9,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /**
  * Writes one row a second to each partition. Its arguments are Kafka's address, the number of partitions, and the topics. With -Dseconds,
  * it is idle after that time. With -Dtransactions=3, three writers have a transaction open at once, as in a job of Flink.
+ * With -Dunparseable_percent, that share of the rows has no time. With -Dage_seconds, the times are so old.
  */
 public final class Producer {
   public static void main(String[] arguments) throws InterruptedException {
@@ -23,11 +24,13 @@ public final class Producer {
     if (transactions > 0) writers.forEach(KafkaProducer::initTransactions);
 
     for (long id = 0; id < Long.getLong("seconds", Long.MAX_VALUE); id++) {
+      boolean isParseable = id * 37 % 100 >= Integer.getInteger("unparseable_percent", 0);  // 37 spreads the bad rows
+      String time = isParseable ? Long.toString(System.currentTimeMillis() - 1000 * Long.getLong("age_seconds", 0)) : "soon";
       for (var writer : writers) {
         if (transactions > 0) writer.beginTransaction();
         for (int topic = 2; topic < arguments.length; topic++) {
           for (int partition = 0; partition < Integer.parseInt(arguments[1]); partition++) {
-            writer.send(new ProducerRecord<>(arguments[topic], partition, null, System.currentTimeMillis() + "," + id));
+            writer.send(new ProducerRecord<>(arguments[topic], partition, null, time + "," + id));
           }
         }
         if (transactions > 0) writer.flush();

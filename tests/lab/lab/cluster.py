@@ -3,7 +3,7 @@ take over from each other, Brokers behind a balancer, and a Router."""
 from . import segment_files, table_locks, wait, yaml, znodes
 from .agent import Agent, password_file
 from .artifacts import druid_classpath
-from .data import FAST_COORDINATOR, Data, Indexer
+from .data import FAST_COORDINATOR, STUCK, Data, Indexer
 from .druid import SESSION_TIMEOUT_MS, Broker, Historical, Master, Router, shared_properties
 from .druid_releases import DEFAULT
 from .haproxy import Balancer, Endpoint
@@ -227,6 +227,9 @@ class DruidCluster:
         if self.data:
             self._restart_leader_without_rules()
             self.data.restore_rows()
+            self.data.cancel_tasks(STUCK)
+        if self.ingestion:
+            self.ingestion.restore_speed()
         return self
 
     def _restart_leader_without_rules(self):

@@ -1,15 +1,15 @@
 """Gives a cluster of the lab real segments: an Indexer ingests them, and Historicals serve them."""
-import socket
-from collections.abc import Iterator
-from contextlib import contextmanager
+import uuid
 from pathlib import Path
 from typing import Any
 
 from . import ask, wait
 from .druid import Druid, _processing
+from .row_source import RowSource
 
 COPIES = {"single": 1, "double": 2}  # by data source
 SEGMENTS, ROWS = 12, 300  # of each data source
+STUCK = "nightly"  # the data source of the fault `task-stuck`
 API = "/druid/coordinator/v1/"
 
 # With Druid's defaults, the first segment would be loaded after five minutes.
@@ -39,6 +39,7 @@ class Data:
     def __init__(self, cluster: Any) -> None:
         self.cluster = cluster
         self.deep_storage: Path = cluster.lab.folder("storage") / "deep-storage"
+        self.row_source = RowSource(cluster.lab)
 
     def get(self, path: str) -> Any:
         return ask.get(self.cluster.leader().url + API + path, timeout=30).json
@@ -66,17 +67,17 @@ class Data:
         tasks = ask.get(f"{self.cluster.leader('overlord').url}/druid/indexer/v1/tasks?state=complete&datasource={name}", timeout=30).json
         return [task for task in tasks if task["statusCode"] == status]
 
-    @contextmanager
-    def ingesting_slowly(self, name: str) -> Iterator[None]:
-        """Meanwhile a task has read some rows and waits for more. So the data source has a pending segment, as a new stream has."""
-        with socket.create_server(("127.0.0.1", 0)) as server:
-            server.settimeout(wait.SERVER_SECONDS)
-            source = {"type": "http", "uris": [f"http://127.0.0.1:{server.getsockname()[1]}/rows.csv"]}
-            # Without intervals, the task would read all its input before it asks for a segment.
-            self.start_task(name, {"inputSource": source, "appendToExisting": True}, intervals=["2024-01-01/P1D"])
-            with server.accept()[0] as connection:
-                connection.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n" + b"2024-01-01T00:00:00Z,1\n" * 1000)
-                yield
+    def read_slowly(self, name: str, seconds: int | None, day: int = 1, **io_config: object) -> str:
+        """Starts a task that locks one day, and reads rows for that time. With None, it reads some rows and hangs. Returns its id."""
+        # Without intervals, the task would read all its input before it asks for a lock or a segment.
+        task = index_task(name, {"inputSource": self.row_source.input_source(seconds, day), **io_config},
+                          intervals=[f"2024-01-{day:02}/P1D"])
+        task_id = f"{name}_{'hangs' if seconds is None else 'reads'}_{uuid.uuid4().hex[:8]}"
+        self.post("/druid/indexer/v1/task", task | {"id": task_id}, "overlord")
+        return task_id
+
+    def cancel_tasks(self, name: str) -> None:
+        ask.post_nothing(f"{self.cluster.leader('overlord').url}/druid/indexer/v1/datasources/{name}/shutdownAllTasks")
 
     def load(self) -> None:
         for name, copies in COPIES.items():

@@ -30,9 +30,9 @@ from .receivers import without_webhooks
 from .report import alertmanager_line, coloured, details, headline, table
 from .wait import NotInTime, for_server
 
-FOLLOW_SECONDS = 240  # a stream counts as stopped after three minutes
+FOLLOW_SECONDS = 360  # the alert about a stuck task takes longest
 STREAM = "clicks"
-DRUID = {"data_sources": [STREAM],
+DRUID = {"data_sources": [{"name": STREAM, "max_lag": "90s"}],
          "queries": [{"name": "double-is-complete", "sql": f'SELECT COUNT(*) = {ROWS} FROM "double"', "expect": True, "interval": "15s"}]}
 STREAM_EVERY = 20  # seconds between two lines about its rows
 
@@ -80,6 +80,7 @@ def watch(cluster):
 next:  {me} break leader     kill the leading master and watch what happens
        {me} break historical lose a part of the data
        {me} break stream     freeze Kafka, and see the rows stop
+       {me} break stream-slow let the stream fall behind
        {me} heal             put it back
        {me} maintenance {cluster.brokers[0].address} --for=10m    a maintenance window for a Broker
        {me} faults           what else can be broken

@@ -4,7 +4,9 @@ import signal
 
 from . import master_faults  # noqa: F401 adds its faults to FAULTS
 from . import ask, segment_files, table_locks
+from .data import STUCK
 from .fault import FAULTS, Fault, NotPossible, fault, freeze, kill
+from .ingestion import SLOWLY
 
 __all__ = ["FAULTS", "Fault", "NotPossible"]
 
@@ -144,6 +146,26 @@ def stream(cluster):
     if not cluster.ingestion:
         raise NotPossible("this lab has no stream")
     return freeze(cluster.ingestion.kafka)
+
+
+@fault("stream-slow", "A new spec makes the stream's task read too slowly: the lag grows beyond `max_lag`. That takes three minutes.",
+       "DataLate", "overlord")
+def stream_slow(cluster):
+    if not cluster.ingestion:
+        raise NotPossible("this lab has no stream")
+    topic = cluster.ingestion.topics[0]
+    cluster.ingestion.read(topic, SLOWLY)
+    return [topic]
+
+
+@fault("task-stuck", "The source of a batch task hangs: the task keeps its lock, and the next one waits. The alert takes five minutes.",
+       "TasksNotStarted", "overlord")
+def task_stuck(cluster):
+    if not cluster.data:
+        raise NotPossible("this lab has no tasks")
+    stuck = cluster.data.read_slowly(STUCK, None)
+    cluster.data.ingest(STUCK)
+    return [stuck]
 
 
 # Brokers and their balancer
