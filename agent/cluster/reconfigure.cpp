@@ -89,6 +89,7 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
     view.looks_for_masters = druid.finds_all_kinds() || !druid.coordinators.empty();
     view.looks_for_brokers = druid.finds_all_kinds() || !druid.brokers.empty();
     view.names_in_file = druid.data_sources;
+    view.limits_in_file = druid.limits;
     view.resolve_names();
     view.has_sample_queries = druid.sample_queries;
     const auto old_queries = std::exchange(view.named_queries, {});

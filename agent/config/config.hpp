@@ -10,6 +10,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/time.hpp"
+#include "config/data_limits.hpp"
 #include "config/named_query.hpp"
 
 namespace druidwatch::config {
@@ -263,6 +264,8 @@ struct Druid {
     std::string selector{};
     std::string pod_namespace{};              ///< empty: that of the section `kubernetes`
     std::vector<std::string> data_sources{};  ///< the agent queries each of them
+    /// The entries of `data_sources` that have a limit or a `*`. Those with `*` come last.
+    std::vector<DataLimits> limits{};
     bool sample_queries = true;
     bool has_no_load_balancer = false;  ///< the file says so, with an empty list
     std::vector<NamedQuery> queries{};

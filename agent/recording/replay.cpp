@@ -27,6 +27,7 @@ config::Cluster with_limits(config::Cluster recorded, const config::Config& othe
         recorded.metadata_store->max_lag_bytes = its->metadata_store->max_lag_bytes;
         recorded.metadata_store->max_retained_bytes = its->metadata_store->max_retained_bytes;
     }
+    if (recorded.druid && its->druid) recorded.druid->limits = its->druid->limits;
     return recorded;
 }
 

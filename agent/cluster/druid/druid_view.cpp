@@ -173,15 +173,20 @@ bool DruidView::record_tables(Broker& broker, Observation<Tables> observation) {
 }
 
 void DruidView::resolve_names() {
-    data_sources.clear();
-    for (const auto& name : names_in_file) {
+    const auto data_source_of = [&](const std::string& name) {
         const auto supervisor = ingestion->supervisors.find(name);
         const bool is_supervisor = supervisor != ingestion->supervisors.end() &&
                                    !supervisor->second.data_source.empty() &&
                                    !data->sources.contains(name);
-        const auto& source = is_supervisor ? supervisor->second.data_source : name;
+        return is_supervisor ? supervisor->second.data_source : name;
+    };
+    data_sources.clear();
+    for (const auto& name : names_in_file) {
+        const auto source = data_source_of(name);
         if (std::ranges::count(data_sources, source) == 0) data_sources.push_back(source);
     }
+    limits = limits_in_file;
+    for (auto& entry : limits) entry.name = data_source_of(entry.name);
 }
 
 bool DruidView::has(Role role) const {

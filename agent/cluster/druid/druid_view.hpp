@@ -111,6 +111,8 @@ struct DruidView : DiscoveryState {
     std::vector<std::string>
         names_in_file;  ///< of data sources or supervisors: `druid.data_sources`
     std::vector<std::string> data_sources;  ///< for which these names stand
+    std::vector<config::DataLimits> limits_in_file;
+    std::vector<config::DataLimits> limits;  ///< the same, with no id of a supervisor as a name
     std::vector<NamedQuery> named_queries;
     bool has_sample_queries = true;  ///< by the file
     /// The tables that any Broker has had, of the data sources that still have segments.
@@ -135,8 +137,14 @@ struct DruidView : DiscoveryState {
     /// Does the same for a Broker's tables, and updates `seen_tables` and `Broker::lacked`.
     bool record_tables(Broker& broker, Observation<Tables> observation);
 
-    /// Updates `data_sources`. The id of a supervisor may differ from the name of its data source.
+    /// Updates `data_sources` and `limits`. The id of a supervisor may differ from the name of its
+    /// data source.
     void resolve_names();
+
+    /// nullptr if no entry of the file matches.
+    const config::DataLimits* limits_of(std::string_view data_source) const {
+        return config::limits_of(limits, data_source);
+    }
 
     /// Whether any master has the role.
     bool has(Role role) const;

@@ -79,11 +79,7 @@ Codec<Druid> druid_section() {
          key("routers", &Druid::routers, urls(pages), "Each Router."),
          key("historicals", &Druid::historicals, urls(pages),
              "Each Historical. The Coordinator reports lost segments also without this list."),
-         balancers_key(pages),
-         key("data_sources", &Druid::data_sources, list_of(one_line(), std::identity()),
-             "The data sources that matter. The agent sends a cheap query of each one, and pages "
-             "if it fails everywhere. Its user needs READ on them. The id of a supervisor stands "
-             "for its data source."),
+         balancers_key(pages), data_sources_key(),
          key("sample_queries", &Druid::sample_queries, boolean(),
              "Whether the agent proves with small queries that the Brokers get rows from each "
              "Historical and streaming task. Its user needs READ on data sources."),

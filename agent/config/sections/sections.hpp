@@ -12,6 +12,7 @@ Codec<Global> global_section();
 Codec<ZooKeeper> zookeeper_section();
 Codec<MetadataStore> metadata_store_section();
 Codec<Druid> druid_section();
+Key<Druid> data_sources_key();
 Codec<std::vector<NamedQuery>> named_queries();
 Codec<Cluster> cluster_section();
 Codec<Alerting> alerting_section();
