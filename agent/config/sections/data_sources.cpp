@@ -49,10 +49,11 @@ Codec<DataLimits> entry() {
 
 void take_entries(Druid& druid, const Entries& entries) {
     for (const auto& one : entries) {
-        if (!one.is_pattern()) druid.data_sources.push_back(one.name);
-        if (one.is_pattern() || one.has_limit()) druid.limits.push_back(one);
+        if (one.is_pattern()) continue;
+        druid.data_sources.push_back(one.name);
+        if (one.has_limit()) druid.limits.push_back(one);
     }
-    std::ranges::stable_partition(druid.limits, std::not_fn(&DataLimits::is_pattern));
+    std::ranges::copy_if(entries, std::back_inserter(druid.limits), &DataLimits::is_pattern);
 }
 
 Entries entries_of(const Druid& druid) {
