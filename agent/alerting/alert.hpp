@@ -81,6 +81,7 @@ struct Alert {
     /// Set while it stays pending because of a normal restart: when it fires at the latest.
     std::optional<WallTime> restart_awaited_until{};
     std::string_view runbook_case{};  ///< see `Verdict::runbook_case`
+    std::string all_clear{};  ///< how things stand after the fault: see `invariants::holds_again`
 
     bool is_violated() const { return basis == Basis::violation; }
     bool lacks_repair() const { return basis == Basis::removed || basis == Basis::accepted; }

@@ -89,6 +89,7 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
             input.is_accepted = verdict.is_accepted;
             input.if_disputed = verdict.if_disputed;
             input.last_proof = verdict.last_proof;
+            if (verdict.is_all_clear) input.all_clear = verdict.text;
             if (is_wrong) find_causes(input, *invariant, evaluated);
             if (is_wrong || !alerts) {
                 input.text = verdict.text;

@@ -79,6 +79,7 @@ bool Lifecycle::apply(const AlertInput& input, Instant now) {
     auto& entry = found->second;
     entry.evaluated = true;
     entry.alert.severity = input.severity;  // also while nothing can be proved
+    entry.alert.all_clear = input.all_clear;
     entry.violated.pause(now.mono);
     entry.last_step = now.mono;
     entry.unseen_until.reset();

@@ -48,6 +48,7 @@ struct AlertInput {
     bool is_event = false;                     ///< see `Invariant::is_event`
     Absence absence{};
     std::string_view runbook_case{};  ///< see `Verdict::runbook_case`
+    std::string all_clear{};          ///< see `Alert::all_clear`
 };
 
 /// Turns verdicts into alerts: pending, firing, resolved.

@@ -60,6 +60,7 @@ struct Verdict {
     /// For `holds`: the fault was not repaired, but counts as normal now. So its alert ends without
     /// an all-clear.
     bool is_accepted = false;
+    bool is_all_clear = false;  ///< see `holds_again`
     /// All nodes of a service are silent, and nothing shows why.
     bool lacks_witness = false;
     std::optional<Series>
@@ -110,6 +111,10 @@ struct Verdict {
 };
 
 inline Verdict holds() { return {.state = State::holds}; }
+/// If this verdict ends an alert, the all-clear has this sentence.
+inline Verdict holds_again(std::string text) {
+    return {.state = State::holds, .text = std::move(text), .is_all_clear = true};
+}
 /// The agent can't see the nodes themselves, but another node proves that they work.
 Verdict holds_by_witness(std::string text, cluster::EvidenceList evidence);
 Verdict violated(std::string text, cluster::EvidenceList evidence);

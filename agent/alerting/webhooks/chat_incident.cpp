@@ -1,5 +1,7 @@
 #include "alerting/webhooks/chat_incident.hpp"
 
+#include <fmt/ranges.h>
+
 #include "alerting/runbooks.hpp"
 
 namespace druidwatch::alerting {
@@ -104,6 +106,14 @@ void ChatIncident::end_with(const Incident* incident, std::span<const Alert> ale
         alert_->is_withdrawn = true;
         alert_->basis = unrepaired->basis;
     }
+    std::set<std::string_view> all_clears;
+    for (const auto& alert : alerts) {
+        const bool is_of_incident = alert.key == alert_->key ||
+                                    (incident && alert.firing_since >= incident->began &&
+                                     std::ranges::count(incident->fired, row_of_alert(alert)) > 0);
+        if (is_of_incident && !alert.all_clear.empty()) all_clears.insert(alert.all_clear);
+    }
+    alert_->all_clear = fmt::format("{}", fmt::join(all_clears, " "));
     alert_->state = AlertState::resolved;
     alert_->news = IncidentNews{.incident = incident ? *incident : Incident()};
 }

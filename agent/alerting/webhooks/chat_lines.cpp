@@ -43,6 +43,10 @@ std::string why_withdrawn(const Alert& alert) {
                                                                 : "The configuration has changed");
 }
 
+void add_all_clear(const Alert& alert, std::vector<ChatLine>& lines) {
+    if (!alert.all_clear.empty()) lines.push_back({.quoted = harmless(alert.all_clear, 300)});
+}
+
 void add_first_step(const Alert& alert, const AgentLinks& links, std::vector<ChatLine>& lines) {
     if (const auto step = first_step(alert); !step.empty())
         lines.push_back({.plain = fmt::format("First: {}", step),
@@ -55,7 +59,7 @@ void add_lines(const NotifiedAlert& alert, const Notification& message, const Ag
     if (alert.state == AlertState::resolved) {
         lines.push_back({.plain = identity_of(alert)});
         if (alert.is_withdrawn) lines.back().plain += ". " + why_withdrawn(alert);
-        return;
+        return add_all_clear(alert, lines);
     }
     if (!message.is_brief) lines.push_back({.quoted = harmless(alert.description)});
     add_first_step(alert, links, lines);
@@ -150,6 +154,7 @@ void add_end_of_incident(const NotifiedAlert& alert, std::vector<ChatLine>& line
     }
     lines.push_back({.bold = fmt::format("[RESOLVED] {}: The incident is over after {}.",
                                          alert.key.cluster, human(incident.duration))});
+    add_all_clear(alert, lines);
     lines.push_back({.plain = "Probable cause: " + cause});
     add_nodes(incident.nodes, lines);
     std::vector<std::string> parts;

@@ -90,6 +90,7 @@ bool WebhookOutbox::update(const std::string& cluster, std::span<const Alert> al
         const bool lacks_repair = alert && alert->lacks_repair();
         entry.resolve(has_resolved ? alert->resolved_at : ends_when_sent,
                       has_other_labels || lacks_repair);
+        if (has_resolved) entry.alert.all_clear = alert->all_clear;
         if (lacks_repair) entry.alert.basis = alert->basis;
     }
     if (settings_.tells_incidents) join_ends_of_warnings(state, now);

@@ -1,3 +1,4 @@
+#include "alerting/lifecycle.hpp"
 #include "alerting/remembered_json.hpp"
 #include "alerting/runbooks.hpp"
 #include "alerting/webhooks/chat_message.hpp"
@@ -35,6 +36,31 @@ TEST_CASE("a chat message says what is broken and what to do, and quotes the ser
               "warning DruidHaNodeDown (broker), fault since 1970-01-01T00:00:00.000Z\n"
               "The same alert for `b2:8082`");
     CHECK(chat_text(mattermost, message, links).contains("[Runbook](http://w/broker/NodeDown)"));
+}
+
+TEST_CASE("an all-clear has the sentence of the verdict that has ended the alert") {
+    const WebhookTarget target{.settings = {.format = GENERATE(alertmanager, slack)}};
+    WebhookOutbox outbox;
+    outbox.configure(outbox_settings(target, {}));
+    Lifecycle lifecycle;
+    AlertInput input{.key = {"eu", Tier::overlord, "StreamUnreachable", "views"},
+                     .state = invariants::State::violated};
+    std::vector<std::string> bodies;
+    for (auto time = 0s; time < 10min; time += 1s) {
+        if (time == 5min) {
+            input.state = invariants::State::holds;
+            input.all_clear = "views now has lag 2 s.";
+        }
+        const auto now = Instant{} + 1h + time;
+        lifecycle.step(std::array{input}, now);
+        outbox.update("eu", lifecycle.alerts(), {}, now.mono);
+        const auto message = outbox.take(now.mono);
+        if (!message) continue;
+        bodies.push_back(webhook_request(target, *message, {}, {}).body);
+        outbox.report(*message, {}, now.mono);
+    }
+    REQUIRE(bodies.size() == 2);
+    CHECK(bodies.back().contains(input.all_clear));
 }
 
 TEST_CASE("every alert has a first step of one line") {
