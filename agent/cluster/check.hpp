@@ -31,6 +31,9 @@ enum class Cost : std::uint8_t {
     /// The same. But it may soon follow a read that hangs, and shows whether other connections of
     /// the leader work.
     tests_store,
+    /// The Overlord asks tasks for it, and waits for minutes if one of them is frozen. That says
+    /// nothing about the Overlord, so it must delay no other request.
+    asks_tasks,
 };
 
 /// What `probes::Gate` proves right before it sends a request.

@@ -30,6 +30,8 @@ bool BlockingRequestPolicy::allows(Sender sender, Cost cost, Monotonic now) cons
         return false;
     if (open_.empty()) return true;
     const auto& other = *open_.front();
+    if (cost == Cost::asks_tasks) return false;
+    if (other.cost == Cost::asks_tasks) return true;
     if (sender == Sender::on_demand) return other.sender == Sender::poll && now < other.due;
     if (cost == Cost::query_of_samples) return true;
     if (waits_for_store(other.cost) && !waits_for_store(cost)) return true;
@@ -57,7 +59,9 @@ void BlockingRequestPolicy::note_in_time(const SentRequest& request) {
 }
 
 void BlockingRequestPolicy::note_overdue(const SentRequest& request, milliseconds interval) {
-    if (waits_for_store(request.cost) || request.cost == Cost::query_of_samples) return;
+    if (waits_for_store(request.cost) || request.cost == Cost::query_of_samples ||
+        request.cost == Cost::asks_tasks)
+        return;
     auto& pause = pauses_[std::to_underlying(request.sender)];
     pause.length = std::min(2 * std::max(pause.length, interval), longest_pause);
     pause.until = request.due + pause.length;

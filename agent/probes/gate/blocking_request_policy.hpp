@@ -28,7 +28,8 @@ struct SentRequest {
 /// hangs, only the polls go on: a poll that hangs is followed by one more after three minutes. A
 /// request that waits for the metadata store holds back only polls of its own kind, because the
 /// others must still show whether the leader works. A sample query that hangs is followed by a
-/// second one at once.
+/// second one at once. A request that waits for a task is sent only while no other one is open, and
+/// holds back only its own kind.
 class BlockingRequestPolicy {
   public:
     using Request = std::shared_ptr<SentRequest>;

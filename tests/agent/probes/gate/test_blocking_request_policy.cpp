@@ -82,6 +82,19 @@ TEST_CASE("a request that waits for the metadata store stops only its own kind o
     CHECK(!node.allows(poll));
 }
 
+TEST_CASE("a request that waits for a task stops only its own kind") {
+    Node node;
+    const auto sent = node.send(poll, "stats");
+    sent->cost = Cost::asks_tasks;
+    node.now += 2s;
+    node.policy.note_overdue(*sent, 15s);
+    CHECK(node.allows(poll));
+    CHECK(node.allows(poll, Cost::reads_store));
+    CHECK(node.allows(on_demand));
+    node.now += 5min;
+    CHECK(!node.allows(poll, Cost::asks_tasks));
+}
+
 TEST_CASE("a read of the store that hangs is soon followed by one test of the store") {
     Node node;
     node.send(poll, "first")->cost = GENERATE(Cost::reads_store, Cost::tests_store);
