@@ -273,6 +273,13 @@ struct AnswerRecorder {
         effects.changed = effects.changed || !druid.ingestion->supervisors.empty();
     }
 
+    void conclude(const Master&, const Observation<RowStats>& seen) const {
+        effects.suspect.reset();  // a task may be slow
+        if (!seen.answer) return;
+        view.druid->ingestion.edit().take(*seen.answer, seen.answered);
+        effects.changed = true;
+    }
+
     static void conclude(const auto&, const auto&) {}
 
     template <class Node>

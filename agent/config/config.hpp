@@ -58,6 +58,9 @@ struct Poll {
     PollInterval failover_manager{5s, 2s};
     PollInterval patroni_config{15s, 15s};
 
+    /// The row counts of one supervisor. `StatsSchedule` decides which one is asked.
+    PollInterval supervisor_stats{1min, 1min};
+
     /// The list of Druid's processes, if ZooKeeper does not tell it.
     PollInterval processes{30s, 5s};
     /// Which Broker answers through a balancer. Many balancers take the Brokers in turn. If nobody

@@ -917,6 +917,24 @@ std::vector<Invariant> of_overlord() {
          .summary = "The tasks of a stream read rows, but do not publish them.",
          .phrase = "has a stream whose rows are not published",
          .rule = rule<ingestion::rows_not_published>});
+    rows.push_back({.id = not_kept,
+                    .severity = warning,
+                    .hold = 5s,
+                    .found_after = cluster::KeptRows::answers_for_proof * 1min,
+                    .of_a_node = true,
+                    .summary = "The tasks of a stream read rows, but keep none.",
+                    .phrase = "has a stream whose rows are not kept",
+                    .rule = rule<ingestion::rows_not_kept>});
+    rows.push_back(
+        {.id = {Tier::overlord, "StreamUnreachable"},
+         .severity = warning,
+         .hold = 5s,
+         .found_after = cluster::stopped_after,
+         .looks_back = cluster::stopped_after,  // after a start, the tasks must move first
+         .of_a_node = true,
+         .summary = "The Overlord has lost contact with a stream, but its tasks read on.",
+         .phrase = "has a stream that the Overlord can't reach",
+         .rule = rule<ingestion::stream_unreachable>});
     rows.push_back(
         {.id = other_stream_stopped,
          .severity = warning,

@@ -38,6 +38,7 @@ inline constexpr InvariantId leader_without_database{Tier::metadata, "LeaderWith
 inline constexpr InvariantId no_workers{Tier::overlord, "NoWorkers"};
 inline constexpr InvariantId other_stream_stopped{Tier::overlord, "IngestionStopped"};
 inline constexpr InvariantId not_published{Tier::overlord, "RowsNotPublished"};
+inline constexpr InvariantId not_kept{Tier::overlord, "RowsNotKept"};
 inline constexpr InvariantId tasks_wait{Tier::overlord, "TasksNotStarted"};
 inline constexpr InvariantId tasks_fail{Tier::overlord, "TasksFail"};
 inline constexpr InvariantId lost_worker{Tier::overlord, "WorkerUnreachable"};

@@ -193,6 +193,8 @@ void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered
                 key.node, now + (one.alert.violated_since - now.wall));
         if (row->id == invariants::rows::not_published && view_.druid)
             view_.druid->ingestion.edit().remember_failed_publishing(key.node, now.mono);
+        if (row->id == invariants::rows::not_kept && view_.druid)
+            view_.druid->ingestion.edit().remember_rows_not_kept(key.node, now.mono);
         if (row->of_a_host) view_.lost_hosts.try_emplace(view_.host_of(key.node));
         restore_proof(view_.recent_failures, *row, key.node,
                       now.mono + alerting::Lifecycle::settling);

@@ -273,8 +273,8 @@ PartState state_of_ingestion(const HealthInput& input) {
     const auto awaits_proof = [](const Alert& alert) {
         return fires_without_proof(alert) && !alert.over;
     };
-    if (has(stopped) || has(lost) || has(not_publishing) || has_alert(is_critical_now) ||
-        is_violated(invariants::rows::tasks_wait))
+    if (has(stopped) || has(lost) || has(not_publishing) || has(keeps_no_rows) ||
+        has_alert(is_critical_now) || is_violated(invariants::rows::tasks_wait))
         return PartState::broken;
     if (has(unknown) || has_alert(awaits_proof) || is_violated(invariants::rows::lost_worker) ||
         is_violated(invariants::rows::tasks_fail))
@@ -300,8 +300,8 @@ std::string why_ingestion_is_not_proved(const HealthInput& input) {
     using namespace invariants::rows;
     for (const auto& [invariant, verdicts] : input.evaluated) {
         const auto id = invariant->id;
-        const bool is_of_streams =
-            id.tier == Tier::ingestion || id == other_stream_stopped || id == not_published;
+        const bool is_of_streams = id.tier == Tier::ingestion || id == other_stream_stopped ||
+                                   id == not_published || id == not_kept;
         if (!is_of_streams && id != tasks_wait && id != lost_worker && id != tasks_fail) continue;
         for (const auto& verdict : verdicts) {
             if (verdict.state == State::violated ||
@@ -491,7 +491,7 @@ history::PartSet parts_broken_by(const Alert& alert) {
     for (std::size_t i = 0; i < part_rules.size(); ++i)
         parts[i] = is_grave && part_rules[i].has(id.tier);
     parts[ingestion_part] = id.tier == Tier::ingestion || id == other_stream_stopped ||
-                            id == not_published || id == tasks_wait;
+                            id == not_published || id == not_kept || id == tasks_wait;
     return parts;
 }
 

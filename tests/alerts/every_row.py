@@ -79,6 +79,8 @@ overlord     WorkerUnreachable        warning
 overlord     TasksNotStarted          warning
 overlord     TasksFail                warning
 overlord     RowsNotPublished †       warning
+overlord     RowsNotKept †            warning
+overlord     StreamUnreachable †      warning
 overlord     IngestionStopped †       warning
 ingestion    IngestionStopped †       critical
 ingestion    SupervisorLost †         critical

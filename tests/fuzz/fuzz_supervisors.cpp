@@ -1,5 +1,6 @@
+#include "cluster/ingestion/kept_rows.hpp"
 #include "cluster/ingestion/publishing.hpp"
-#include "cluster/ingestion/stream.hpp"
+#include "cluster/ingestion/stream_lag.hpp"
 #include "cluster/ingestion/task_answers.hpp"
 #include "cluster/ingestion/task_list.hpp"
 #include "fuzz/target.hpp"
@@ -22,6 +23,15 @@ void examine(std::string_view bytes) {
         names.put_into(*list);
         for (const auto& task : list->tasks) require_one_line(task.id + task.worker + task.error);
     }
+    if (const auto stats =
+            parsed([&] { return cluster::parse_row_stats(200, bytes); }, http_failures)) {
+        for (const auto& group : stats->groups) require_one_line(group.name);
+        require_one_line(describe(*stats));
+        cluster::KeptRows rows;
+        for (int i = 0; i < 2; ++i) rows.take(*stats, Instant{});
+        require(rows.totals().value_or(cluster::RowCounts{}).read() == 0);
+    }
+    require(!cluster::has_bounds(bytes) || bytes.contains('{'));
     require(!cluster::was_terminated(404, bytes));
     const auto report =
         parsed([&] { return cluster::parse_supervisor_report(200, bytes); }, http_failures);
@@ -29,7 +39,13 @@ void examine(std::string_view bytes) {
     require_one_line(report->error);
     require(report->offsets_age.value_or(0ms) >= 0ms);
     for (const auto& partition : report->partitions) require_one_line(partition.name);
-    cluster::Stream().take(*report, Instant{} + 24h);
+    cluster::Stream stream;
+    cluster::StreamLag lag;
+    for (const auto now : {Instant{} + 24h, Instant{} + 25h}) {
+        stream.take(*report, now);
+        lag.take(*report, &stream, now);
+        require(lag.time(now.mono).value_or(0ms) >= 0ms);
+    }
     cluster::Publishing publishing;
     publishing.take(*report);
     require(!publishing.fails());

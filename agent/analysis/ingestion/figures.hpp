@@ -15,6 +15,9 @@ namespace druidwatch::analysis {
 struct Lag {
     enum class Trend { steady, growing, shrinking };  ///< by the number of rows
 
+    /// Druid reads the offsets so often. A smaller lag has no trend.
+    static constexpr milliseconds usual = 30s;
+
     milliseconds time{};       ///< for how long the oldest unread row has been in the stream
     bool is_at_least = false;  ///< that row is older than the agent's first sample
     std::optional<std::int64_t> rows{};  ///< Kinesis does not tell them
@@ -27,11 +30,7 @@ BOOST_DESCRIBE_ENUM(Lag::Trend, steady, growing, shrinking)
 std::string describe(const Lag& lag);
 
 /// The rows that the tasks of a stream have read since the agent's start.
-struct RowCounts {
-    std::int64_t kept = 0;
-    std::int64_t unparseable = 0;
-    std::int64_t thrown_away = 0;
-};
+using RowCounts = cluster::RowCounts;
 
 /// The streams of one data source together.
 struct StreamFigures {

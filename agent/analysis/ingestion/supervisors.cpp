@@ -88,6 +88,7 @@ std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Mono
             return is(stopped, describe(stop->cause, id, *leader, now));
         if (one.publishing->fails())
             return is(not_publishing, "the tasks read the same rows again and again");
+        if (one.keeps_no_rows()) return is(keeps_no_rows, "the tasks read rows, and keep none");
         return one.stream->was_proved() ? is(reading)
                                         : is(not_watched, "the agent waits for the next offsets");
     };
@@ -95,6 +96,23 @@ std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Mono
     all.reserve(ingestion.supervisors.size());
     for (const auto& [id, known] : ingestion.supervisors) all.push_back(status_of(id, known));
     return all;
+}
+
+std::optional<Lag> lag_of(const SupervisorStatus& supervisor, Monotonic now) {
+    const auto& stream = supervisor.known.stream;
+    if (!stream || stream->is_bounded() || supervisor.state == SupervisorState::unknown) return {};
+    // In these stops, Druid's lag is 0 or old.
+    const auto& stop = stream->stop();
+    if (stop && (stop->cause == Cause::beyond_end || stop->cause == Cause::tasks_fail)) return {};
+    const auto& known = *supervisor.known.lag;
+    const auto time = known.time(now);
+    if (!time) return {};
+    Lag lag{.time = *time, .is_at_least = known.is_at_least(), .rows = known.rows()};
+    if (lag.time < Lag::usual) return lag;
+    lag.gone_in = known.gone_in();
+    if (lag.gone_in) lag.trend = Lag::Trend::shrinking;
+    if (known.grows()) lag.trend = Lag::Trend::growing;
+    return lag;
 }
 
 std::optional<cluster::Evidence> unreported_supervisors(const cluster::ClusterView& view,

@@ -4,13 +4,14 @@
 #include <vector>
 
 #include "analysis/gap.hpp"
+#include "analysis/ingestion/figures.hpp"
 #include "cluster/cluster_view.hpp"
 
 namespace druidwatch::analysis {
 
 /// The names are public: the API and the metrics have them.
 BOOST_DEFINE_ENUM_CLASS(SupervisorState, reading, stopped, lost, suspended, unknown, not_watched,
-                        not_publishing, completed)
+                        not_publishing, completed, keeps_no_rows)
 
 std::string_view name_of(SupervisorState state);
 
@@ -26,6 +27,9 @@ struct SupervisorStatus {
 
 /// Ordered by their ids.
 std::vector<SupervisorStatus> supervisors(const cluster::ClusterView& view, Monotonic now);
+
+/// nullopt if it is not known, or if the supervisor is suspended or reads only up to bounds.
+std::optional<Lag> lag_of(const SupervisorStatus& supervisor, Monotonic now);
 
 /// For TargetUnknown: the supervisors whose status an Overlord that works does not report.
 std::optional<cluster::Evidence> unreported_supervisors(const cluster::ClusterView& view,

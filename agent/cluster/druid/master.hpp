@@ -5,6 +5,7 @@
 #include "cluster/druid/master_answers.hpp"
 #include "cluster/druid/properties.hpp"
 #include "cluster/druid/store_read.hpp"
+#include "cluster/ingestion/row_stats.hpp"
 #include "cluster/ingestion/supervisor_answers.hpp"
 #include "cluster/ingestion/task_answers.hpp"
 #include "cluster/ingestion/task_list.hpp"
@@ -75,6 +76,7 @@ struct Master : Process {
     // Of the leading Overlord. `IngestionState` has what follows from them.
     ObservationHistory<SupervisorList> supervisors{};
     ObservationHistory<SupervisorReport> supervisor_status{};
+    ObservationHistory<RowStats> supervisor_stats{};
     ObservationHistory<PendingTasks> pending_tasks{};
     ObservationHistory<FailedWorkers> failed_workers{};
     ObservationHistory<TaskList> tasks{};  ///< `BatchTasks` has what follows from them
@@ -384,6 +386,20 @@ inline constexpr Check<Master, SupervisorReport> supervisor_status{
                     hides_page("ingestion IngestionStopped")),
     stored_in<&Master::supervisor_status>, parse_supervisor_report};
 
+/// The probe adds the id of one supervisor to the path. It needs the same right as the status.
+inline constexpr Check<Master, RowStats> supervisor_stats{
+    {.tier = Tier::overlord,
+     .id = "supervisor_stats",
+     .title = "row counts of a supervisor",
+     .interval = &config::Poll::supervisor_stats,
+     .failure = hides_no_page,
+     .request = {.path = supervisors_path,
+                 .max_body = leader_request_limit,
+                 .cost = Cost::asks_tasks},
+     .schedule = Schedule::by_probe},
+    stored_in<&Master::supervisor_stats>,
+    parse_row_stats};
+
 inline constexpr Check<Master, PendingTasks> pending_tasks{
     about_ingestion("pending_tasks", "pending tasks", hides_no_page,
                     "/druid-internal/v1/httpRemoteTaskRunner/pendingTasksQueue"),
@@ -413,6 +429,6 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues,
     checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
     checks::failed_workers, checks::own_failures<Master>, checks::loaded_sizes, checks::rule_change,
-    checks::task_list, checks::clock<Master>, checks::time_chunks);
+    checks::task_list, checks::clock<Master>, checks::time_chunks, checks::supervisor_stats);
 
 }  // namespace druidwatch::cluster

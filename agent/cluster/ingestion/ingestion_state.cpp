@@ -15,6 +15,9 @@ constexpr milliseconds together_within = 5min;
 /// A wrong guess does not read the metadata store. So even a full round has time for some guesses.
 constexpr std::size_t fewest_guesses = 5;
 
+/// Druid keeps the last errors of a supervisor for as long as it runs.
+constexpr milliseconds error_is_recent_for = 15min;
+
 /// The error should be known before the alert fires.
 bool may_stop_soon(const Supervisor& supervisor, Monotonic now) {
     return supervisor.stream && supervisor.stream->stalled_at() &&
@@ -29,6 +32,23 @@ void follow_tasks(Supervisor& supervisor, const SupervisorReport& report, Instan
     supervisor.stream.edit().take(report, answered);
     if (publishing.failed_task().empty() && !may_stop_soon(supervisor, answered.mono))
         supervisor.task_error.reset();
+    if (const auto moved_at = supervisor.stream->moved_at()) supervisor.last_read = moved_at;
+    if (report.is_bounded) supervisor.spec_asked = answered.mono;
+}
+
+void forget_tasks(Supervisor& supervisor) {
+    supervisor.stream = {};
+    supervisor.publishing = {};
+    supervisor.spec_asked.reset();
+    if (supervisor.rows) supervisor.rows.edit().forget_fault();
+}
+
+/// Bounds matter only if rows wait. A new spec may remove them.
+bool is_spec_due(const Supervisor& supervisor, Monotonic now) {
+    if (!supervisor.stream) return false;
+    const auto& asked = supervisor.spec_asked;
+    if (supervisor.stream->is_bounded()) return !asked || now - *asked >= 5min;
+    return supervisor.lag->time(now) >= 20s && (!asked || now - *asked >= 1h);
 }
 
 /// A new leader starts each supervisor anew, and has its first offsets after about 20 s (Druid 33).
@@ -62,6 +82,11 @@ bool have_same_cause(const Stream::Stop& a, const Stream::Stop& b) {
 }
 
 }  // namespace
+
+bool Supervisor::has_fault() const {
+    return stream && (stream->stop() || stream->unreachable_since() || publishing->fails() ||
+                      keeps_no_rows());
+}
 
 bool IngestionState::note_absence(Supervisor& supervisor, const Leader& leader, Instant now) {
     supervisor.is_listed = false;
@@ -121,17 +146,32 @@ void IngestionState::take(const SupervisorReport& report, const Leader& leader,
     supervisor.state = report.state;
     supervisor.is_suspended = report.is_suspended;
     supervisor.is_state_unknown = report.is_state_unknown;
+    const bool is_error_recent = !report.is_running || report.error_age <= error_is_recent_for;
+    supervisor.recent_error = is_error_recent && !report.is_suspended ? report.error : "";
     if (report.kind == Kind::stream && !report.is_suspended) {
         follow_tasks(supervisor, report, answered);
     } else {
-        supervisor.stream = {};
-        supervisor.publishing = {};
+        forget_tasks(supervisor);
     }
+    if (report.kind == Kind::stream) {
+        supervisor.lag.edit().take(report, supervisor.stream.get(), answered);
+    } else {
+        supervisor.lag = {};
+    }
+    if (supervisor.has_fault()) supervisor.last_fault = answered.mono;
     if (!supervisor.stream || !supervisor.stream->stop()) {
         supervisor.incident.reset();
     } else if (!supervisor.incident) {
         join_incident(report.id, named, answered.mono);
     }
+}
+
+void IngestionState::take(const RowStats& stats, Instant answered) {
+    const auto known = supervisors.find(stats.id);
+    if (known == supervisors.end() || !known->second.stream) return;
+    auto& supervisor = known->second;
+    supervisor.rows.edit().take(stats, answered);
+    if (supervisor.has_fault()) supervisor.last_fault = answered.mono;
 }
 
 void IngestionState::take(const PendingTasks& tasks, bool is_room_free, Instant asked) {
@@ -145,6 +185,12 @@ void IngestionState::remember_failed_publishing(const std::string& id, Monotonic
     supervisors.try_emplace(id, Supervisor{.first_listed = now})
         .first->second.publishing.edit()
         .assume_failure();
+}
+
+void IngestionState::remember_rows_not_kept(const std::string& id, Monotonic now) {
+    supervisors.try_emplace(id, Supervisor{.first_listed = now})
+        .first->second.rows.edit()
+        .assume_fault();
 }
 
 void IngestionState::remember_loss(const std::string& id, Instant since) {
@@ -216,7 +262,7 @@ std::vector<IngestionState::Question> IngestionState::next_round(
         if (is_newly_lost || is_new_and_named) {
             round.push_back({.id = id, .wants_history = is_newly_lost});
         } else {
-            in_turn.push_back({.id = id, .is_in_turn = true});
+            in_turn.push_back({.id = id, .is_in_turn = true, .wants_spec = is_spec_due(one, now)});
         }
     }
     std::ranges::rotate_copy(in_turn,

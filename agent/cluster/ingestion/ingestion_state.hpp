@@ -4,8 +4,10 @@
 
 #include "base/copy_on_write.hpp"
 #include "cluster/epoch.hpp"
+#include "cluster/ingestion/kept_rows.hpp"
 #include "cluster/ingestion/publishing.hpp"
 #include "cluster/ingestion/stream.hpp"
+#include "cluster/ingestion/stream_lag.hpp"
 #include "cluster/ingestion/task_answers.hpp"
 
 namespace druidwatch::cluster {
@@ -40,7 +42,13 @@ struct Supervisor {
     bool is_state_unknown = false;
     CopyOnWrite<Stream> stream{};          ///< empty unless it is a stream, and is not suspended
     CopyOnWrite<Publishing> publishing{};  ///< the same
+    CopyOnWrite<StreamLag> lag{};          ///< empty unless it is a stream
+    CopyOnWrite<KeptRows> rows{};          ///< empty until the first `stats`
     std::optional<TaskError> task_error{};
+    std::string recent_error{};             ///< of the supervisor itself
+    std::optional<Instant> last_read{};     ///< when a position last moved
+    std::optional<Monotonic> spec_asked{};  ///< for `has_bounds`
+    std::optional<Monotonic> last_fault{};  ///< the last report in which it `has_fault`
 
     std::string seen_at{};  ///< the Overlord that last had it
     Monotonic seen{};
@@ -48,6 +56,12 @@ struct Supervisor {
     std::optional<Incident> incident{};
     std::optional<Loss> loss{};
 
+    bool keeps_no_rows() const { return rows && rows->keeps_none(); }
+    bool has_fault() const;
+    /// Of the supervisor, or else of a failed task; empty if there is no recent one.
+    std::string last_error() const {
+        return recent_error.empty() && task_error ? task_error->text : recent_error;
+    }
     /// Whether a stop is critical. `named`: the data sources of the file.
     bool may_page(const std::vector<std::string>& named) const {
         return !is_state_unknown && std::ranges::count(named, data_source) > 0;
@@ -72,6 +86,7 @@ class IngestionState {
         bool is_in_turn = false;     ///< the next round goes on after the last such question
         /// The task whose error is wanted; an empty text for the newest one that has ended.
         std::optional<std::string> failed_task{};
+        bool wants_spec = false;
     };
 
     /// Each `status` reads the metadata store. So a round asks only so many.
@@ -83,11 +98,13 @@ class IngestionState {
     /// `named`: the data sources of the file. Their stops are not mixed with others.
     void take(const SupervisorReport& report, const Leader& leader,
               const std::vector<std::string>& named, Instant answered);
+    void take(const RowStats& stats, Instant answered);
     /// `is_room_free`: the workers could take any task now.
     void take(const PendingTasks& tasks, bool is_room_free, Instant asked);
     /// For alerts from before the agent's start.
     void remember_loss(const std::string& id, Instant since);
     void remember_failed_publishing(const std::string& id, Monotonic now);
+    void remember_rows_not_kept(const std::string& id, Monotonic now);
 
     /// Whom to ask in the next round. It goes on after `last_asked`. `named`: the names in the
     /// file. `data_sources`: all of the cluster, because most supervisors have such a name.

@@ -27,17 +27,21 @@ std::optional<milliseconds> age_of(const json::object& object, std::string_view 
     return std::max(std::chrono::floor<milliseconds>(now - *time), 0ms);
 }
 
-/// The highest position that any active task tells, by partition. Kafka's are numbers, and are left
-/// empty here.
-std::map<std::string_view, std::string_view> positions_of(const json::array& tasks) {
-    std::map<std::string_view, std::string_view> positions;
+/// Kafka's offsets are numbers, and those of Kinesis are texts.
+std::string digits_of(const json::value& offset) {
+    if (offset.is_int64()) return std::to_string(offset.get_int64());
+    return offset.is_string() ? std::string(offset.get_string()) : json::serialize(offset);
+}
+
+/// The highest position that any active task tells, by partition.
+std::map<std::string_view, const json::value*> positions_of(const json::array& tasks) {
+    std::map<std::string_view, const json::value*> positions;
     for (const auto& task : tasks) {
         const auto* offsets = object_at(task, "currentOffsets");
         if (!offsets) continue;
         for (const auto& [partition, offset] : *offsets) {
             auto& highest = positions[partition];
-            if (offset.is_string() && is_before(highest, offset.get_string()))
-                highest = offset.get_string();
+            if (!highest || is_before(digits_of(*highest), digits_of(offset))) highest = &offset;
         }
     }
     return positions;
@@ -50,12 +54,19 @@ void read_offsets(const json::object& ends, const json::object& lags, const json
     for (const auto& [partition, end] : ends) {
         if (!end.is_int64()) continue;
         const auto* reported = number_at(lags, partition);
-        const auto lag = reported ? *reported : end.get_int64();
+        auto lag = reported ? *reported : end.get_int64();
         std::int64_t position = 0;
         if (__builtin_sub_overflow(end.get_int64(), lag, &position)) continue;
+        // Druid 39 renews the lag only together with the end (KafkaSupervisor.java).
+        const auto task = read.find(partition);
+        if (report.offsets_age >= offsets_are_old_after && task != read.end() &&
+            task->second->is_int64()) {
+            position = task->second->get_int64();
+            if (__builtin_sub_overflow(end.get_int64(), position, &lag)) continue;
+        }
         report.partitions.push_back({excerpt(partition, 300),
                                      std::to_string(std::max(position, {})), lag,
-                                     read.contains(partition)});
+                                     task != read.end()});
     }
 }
 
@@ -67,16 +78,12 @@ void read_shards(const json::object& lags, const json::array& tasks, SupervisorR
         if (!lag.is_int64()) continue;
         const auto position = read.find(shard);
         const bool has_task = position != read.end();
-        report.partitions.push_back({excerpt(shard, 300), has_task ? excerpt(position->second) : "",
-                                     lag.get_int64(), has_task});
+        const auto* number = has_task ? position->second->if_string() : nullptr;
+        report.partitions.push_back(
+            {excerpt(shard, 300), number ? excerpt(*number) : "", lag.get_int64(), has_task});
     }
     if (report.is_running) report.offsets_age = 0ms;
     report.may_lag_be_old = true;
-}
-
-/// Kafka's offsets are numbers, and those of Kinesis are texts.
-std::string digits_of(const json::value& offset) {
-    return offset.is_string() ? std::string(offset.get_string()) : json::serialize(offset);
 }
 
 TaskGroup read_task(const json::value& task, const json::object& start) {
@@ -177,9 +184,9 @@ Result<SupervisorReport> parse_supervisor_report(int status, std::string_view bo
         return report;
     }
     if (const auto* lags = object_at(*payload, "minimumLag")) {
+        report.offsets_age = age_of(fields, "offsetsLastUpdated", *now);
         if (const auto* ends = object_at(*payload, "latestOffsets"))
             read_offsets(*ends, *lags, *tasks, report);
-        report.offsets_age = age_of(fields, "offsetsLastUpdated", *now);
     } else if (const auto* delays = object_at(*payload, "minimumLagMillis")) {
         read_shards(*delays, *tasks, report);
     } else {
@@ -195,6 +202,13 @@ Result<SupervisorReport> parse_supervisor_report(int status, std::string_view bo
 std::string describe(const SupervisorReport& report) {
     const std::string_view kind = boost::describe::enum_to_string(report.kind, "");
     return fmt::format("{}: {}", report.id, report.kind == Kind::stream ? report.state : kind);
+}
+
+bool has_bounds(std::string_view spec) {
+    const auto document = parse_json(spec);
+    boost::system::error_code error;
+    const auto* bounds = document.find_pointer("/spec/ioConfig/boundedStreamConfig", error);
+    return bounds && bounds->is_object();
 }
 
 bool was_terminated(int status, std::string_view body) {

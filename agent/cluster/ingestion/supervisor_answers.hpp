@@ -34,6 +34,10 @@ std::string describe(const SupervisorList& list);
 ///     ["clicks","views"]
 Result<SupervisorList> parse_supervisor_list(int status, std::string_view body);
 
+/// Druid reads the offsets of the tasks, and then the end of the stream. It does that every 30 s,
+/// or every minute. If the end is older than this, the stream has not answered the supervisor.
+inline constexpr milliseconds offsets_are_old_after = 70s;
+
 /// How far the tasks have read one partition of Kafka, or one shard of Kinesis.
 struct PartitionReport {
     std::string name;
@@ -87,14 +91,16 @@ struct SupervisorReport {
     bool is_state_unknown = false;  ///< to the agent
     std::vector<TaskGroup> groups{};
     std::optional<std::string> task_error{};  ///< see `error_of_task`; nullopt if it was not asked
+    std::optional<bool> is_bounded{};         ///< see `has_bounds`; nullopt if it was not asked
 
+    bool is_of_kinesis() const { return may_lag_be_old; }
     bool operator==(const SupervisorReport&) const = default;
 };
 BOOST_DESCRIBE_ENUM(SupervisorReport::Kind, stream, other, hidden, absent, terminated, completed)
 BOOST_DESCRIBE_STRUCT(SupervisorReport, (),
                       (id, kind, data_source, state, is_suspended, is_running, offsets_age,
                        partitions, error, error_age, may_lag_be_old, do_tasks_fail,
-                       is_state_unknown, groups, task_error))
+                       is_state_unknown, groups, task_error, is_bounded))
 std::string describe(const SupervisorReport& report);
 
 /// Each answer is about another supervisor. `IngestionState` finds out what is new.
@@ -111,6 +117,12 @@ inline bool same_meaning(const SupervisorReport&, const SupervisorReport&) { ret
 /// Kinesis has `minimumLagMillis` in place of the three fields about offsets
 /// (KinesisSupervisorReportPayload.java).
 Result<SupervisorReport> parse_supervisor_report(int status, std::string_view body);
+
+/// Reads `supervisor/ID`. True if the supervisor reads only up to fixed offsets, as a backfill does
+/// since Druid 38. Its status does not show that.
+///
+///     {"type":"kafka","spec":{"ioConfig":{"boundedStreamConfig":{"endSequenceNumbers":{"0":80}}}}}
+bool has_bounds(std::string_view spec);
 
 /// Reads `supervisor/ID/history`. True if its first entry, the newest one, ends the supervisor:
 ///

@@ -12,5 +12,7 @@ Verdicts others_stopped(const cluster::ClusterView& view, Monotonic now);
 
 Verdicts supervisor_lost(const cluster::ClusterView& view, Monotonic now);
 Verdicts rows_not_published(const cluster::ClusterView& view, Monotonic now);
+Verdicts rows_not_kept(const cluster::ClusterView& view, Monotonic now);
+Verdicts stream_unreachable(const cluster::ClusterView& view, Monotonic now);
 
 }  // namespace druidwatch::invariants::ingestion

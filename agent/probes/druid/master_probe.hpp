@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/druid/master.hpp"
+#include "cluster/ingestion/stats_schedule.hpp"
 #include "probes/druid/http_probe.hpp"
 
 namespace druidwatch::probes::druid {
@@ -119,6 +120,7 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> ask_supervisors(Round& round);
     /// Returns false if the round must end, because the Overlord has not answered.
     net::Task<bool> ask_supervisor(const cluster::IngestionState::Question& question, Round& round);
+    net::Task<void> ask_row_stats(Round& round);
 
     std::vector<RoleState> roles_;  ///< the Coordinator's first
     Poller& properties_;
@@ -135,6 +137,7 @@ class MasterProbe final : public HttpProbe {
     std::size_t blocking_rounds_ = 0;  ///< how many have begun
     Poller* supervisors_ = nullptr;    ///< once it has led as Overlord
     std::string last_supervisor_;
+    cluster::StatsSchedule stats_schedule_;
     std::vector<std::string> groups_on_workers_;  ///< see `running_groups`
     std::vector<std::string> types_on_workers_;
     cluster::WorkerNames worker_names_;

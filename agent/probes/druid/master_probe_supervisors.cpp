@@ -19,6 +19,10 @@ std::string path_of_error(const std::string& task, const std::string& data_sourc
                        url_encoded(data_source));
 }
 
+std::string path_of_supervisor(const std::string& id, std::string_view end = {}) {
+    return concatenate(cluster::supervisors_path, "/", url_encoded(id), end);
+}
+
 }  // namespace
 
 net::Task<std::vector<std::string>> MasterProbe::guess_supervisors() {
@@ -55,17 +59,35 @@ net::Task<void> MasterProbe::ask_supervisors(Round& round) {
     wants_guesses_ = true;
     if (!is_answered) co_return;
     for (const auto& question : dependencies().next_supervisors(last_supervisor_)) {
-        if (!co_await ask_supervisor(question, round)) break;
+        if (!co_await ask_supervisor(question, round)) co_return;
+    }
+    // A command ends before a second answer could show what is new.
+    if (!dependencies().caller.is_command && !does_store_fail_ &&
+        !dependencies().has_lost_primary())
+        co_await ask_row_stats(round);
+}
+
+net::Task<void> MasterProbe::ask_row_stats(Round& round) {
+    const auto& check = checks::supervisor_stats;
+    const auto ids =
+        stats_schedule_.next_round(*dependencies().view().ingestion, loop().now().mono);
+    for (const auto& id : ids) {
+        const auto path = path_of_supervisor(id, "/stats");
+        auto what = check.request;
+        what.path = path;
+        auto went = co_await ask_leading_overlord(what);
+        if (!went) co_return;
+        stats_schedule_.note_asked(id, loop().now().mono);
+        auto seen = observe(*std::move(went), check.parse);
+        if (seen.answer) seen.answer->id = id;
+        report(check, round, std::move(seen));
     }
 }
 
 net::Task<bool> MasterProbe::ask_supervisor(const cluster::IngestionState::Question& question,
                                             Round& round) {
     const auto& check = checks::supervisor_status;
-    const auto path_of = [&](std::string_view end) {
-        return fmt::format("{}/{}/{}", cluster::supervisors_path, url_encoded(question.id), end);
-    };
-    auto path = path_of("status");
+    auto path = path_of_supervisor(question.id, "/status");
     auto what = check.request;
     what.path = path;
     auto went = co_await ask_leading_overlord(what);
@@ -76,14 +98,18 @@ net::Task<bool> MasterProbe::ask_supervisor(const cluster::IngestionState::Quest
     if (seen.answer) seen.answer->id = question.id;
     if (question.wants_history && seen.answer &&
         seen.answer->kind == SupervisorReport::Kind::absent) {
-        what.path = path = path_of("history");
+        what.path = path = path_of_supervisor(question.id, "/history");
         const auto history = co_await ask_leading_overlord(what);
         if (history && history->response &&
             cluster::was_terminated(history->response->status, history->response->body))
             seen.answer->kind = SupervisorReport::Kind::terminated;
     }
-    if (question.failed_task && seen.answer &&
-        seen.answer->kind == SupervisorReport::Kind::stream) {
+    const bool is_stream = seen.answer && seen.answer->kind == SupervisorReport::Kind::stream;
+    if (question.wants_spec && is_stream) {
+        const auto spec = co_await read_from_overlord(path_of_supervisor(question.id));
+        seen.answer->is_bounded = cluster::has_bounds(spec);
+    }
+    if (question.failed_task && is_stream) {
         const auto tasks = co_await read_from_overlord(
             path_of_error(*question.failed_task, seen.answer->data_source));
         seen.answer->task_error = cluster::error_of_task(tasks, question.id);

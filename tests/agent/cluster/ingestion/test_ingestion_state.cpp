@@ -65,6 +65,25 @@ TEST_CASE("a supervisor that goes is lost only after an election") {
     CHECK_FALSE(stage.is_lost("c"));
 }
 
+TEST_CASE("the spec is asked only if rows wait, and then once in an hour") {
+    Stage stage;
+    stage.lists({"a"});
+    const auto tells_lag = [&](std::int64_t lag, std::optional<bool> is_bounded = {}) {
+        stage.now = stage.now + 30s;
+        stage.state.take({.id = "a",
+                          .offsets_age = 0s,
+                          .partitions = {{"0", "1", lag}},
+                          .is_bounded = is_bounded},
+                         stage.leader(), {}, stage.now);
+        return stage.round().at(0).wants_spec;
+    };
+    CHECK_FALSE(tells_lag(0));
+    CHECK(tells_lag(500));
+    CHECK_FALSE(tells_lag(1000, false));
+    stage.now = stage.now + 1h;
+    CHECK(tells_lag(1500));
+}
+
 TEST_CASE("the history of a lost supervisor is asked first, and once") {
     Stage stage;
     stage.lists({"a", "y", "z"});

@@ -25,6 +25,14 @@ struct Stage {
         }
     }
 
+    /// The Overlord gets only the position of the task.
+    void pass_without_offsets(seconds time, std::int64_t read) {
+        for (; time > 0s; time -= 30s) {
+            *report.offsets_age += 30s;
+            pass(30s, 0, read);
+        }
+    }
+
     Instant now = Instant{} + 24h;
     std::int64_t end = 990;
     std::int64_t position = 990;
@@ -131,11 +139,92 @@ TEST_CASE("a new partition gets six minutes") {
     CHECK(stage.stream.stop().value().partitions == std::vector<std::string>{"2"});
 }
 
-TEST_CASE("a partition of a backfill may stand at its bound") {
+TEST_CASE("a partition of a bounded supervisor may stand") {
     Stage stage;
-    stage.report.id = "clicks_backfill_abcdefgh";
+    stage.report.is_bounded = true;
+    stage.pass(30s, 500, 0);
+    stage.report.is_bounded.reset();
     stage.pass(10min, 500, 0);
     CHECK_FALSE(stage.stream.stop());
+}
+
+TEST_CASE("all partitions of a bounded supervisor may stand only while its tasks publish") {
+    const bool publishes = GENERATE(true, false);
+    Stream stream;
+    for (auto time = 0s; time <= 10min; time += 30s) {
+        stream.take({.offsets_age = 0ms,
+                     .partitions = {{"0", "80", 500, !publishes}},
+                     .groups = {{.tasks = {"a"}, .is_at_end = publishes}},
+                     .is_bounded = true},
+                    Instant{} + 24h + time);
+    }
+    CHECK(stream.stop().has_value() == !publishes);
+}
+
+TEST_CASE("one jump of the end is an aborted transaction, if the stream has transactions") {
+    const auto [markers, jumps, stops] =
+        GENERATE(table<int, int, bool>({{1, 1, false}, {0, 1, true}, {1, 2, true}}));
+    Stage stage;
+    stage.pass(30s, markers, 0);
+    stage.pass(60s, 30, 30);
+    stage.pass(60s, 0, 0);
+    stage.pass(jumps * 30s, 5000, 0);
+    stage.pass(10min, 0, 0);
+    CHECK(stage.stream.stop().has_value() == stops);
+}
+
+TEST_CASE("if the offsets are old and the task reads on, only the Overlord has lost the stream") {
+    Stage stage;
+    stage.pass(60s, 30, 30);
+    const auto lost = stage.now;
+    stage.pass_without_offsets(150s, 30);
+    CHECK_FALSE(stage.stream.unreachable_since());
+    stage.pass_without_offsets(10min, 30);
+    CHECK_FALSE(stage.stream.stop());
+    CHECK(stage.stream.unreachable_since() == lost);
+
+    SECTION("a new leader has time for its first offsets") {
+        stage.report.offsets_age.reset();
+        stage.pass(60s, 30, 30);
+        CHECK_FALSE(stage.stream.stop());
+        stage.report.offsets_age = 0ms;
+        stage.pass(30s, 1000, 30);
+        CHECK_FALSE(stage.stream.unreachable_since());
+    }
+    SECTION("the stream stops when the task does") {
+        stage.pass_without_offsets(3min, 0);
+        CHECK(stage.stream.stop().value().cause == Cause::no_offsets);
+    }
+}
+
+TEST_CASE("the last rows before the stream failed do not show that the task reads on") {
+    Stage stage;
+    stage.pass(60s, 30, 30);
+    stage.pass_without_offsets(60s, 30);
+    stage.pass_without_offsets(2min, 0);
+    CHECK_FALSE(stage.stream.stop().value().may_be_refuted);
+    CHECK_FALSE(stage.stream.unreachable_since());
+}
+
+TEST_CASE("without offsets, a partition that was busy must move on") {
+    Stage stage;
+    for (const auto* position : {"100", "200"}) {
+        stage.new_partition = {"2", position, 0, true};
+        stage.pass(30s, 30, 30);
+    }
+    stage.pass_without_offsets(7min, 30);
+    CHECK(stage.stream.stop().value().partitions == std::vector<std::string>{"2"});
+}
+
+TEST_CASE("a new agent watches the tasks before it is sure of a stop") {
+    const int read = GENERATE(0, 30);
+    Stage stage;
+    stage.report.offsets_age = 1h;
+    stage.pass_without_offsets(30s, read);
+    CHECK(stage.stream.stop().value().may_be_refuted);
+    stage.pass_without_offsets(90s, read);
+    CHECK(stage.stream.unreachable_since().has_value() == (read > 0));
+    CHECK((stage.stream.stop() && !stage.stream.stop()->may_be_refuted) == (read == 0));
 }
 
 TEST_CASE("while tasks fail, the lag of Kinesis counts only if the task has got records") {

@@ -51,6 +51,23 @@ TEST_CASE("a supervisor that has not started has no offsets, but an error") {
     CHECK(report_of("offsets-out-of-range").error.contains("is no longer available"));
 }
 
+TEST_CASE("if the offsets are old, the position is that of the task") {
+    const auto [updated, expected] = GENERATE(table<std::string, PartitionReport>(
+        {{"15:08:30", {"0", "78", 2, true}}, {"15:05:00", {"0", "1000", -920, true}}}));
+    const auto body = fmt::format(
+        R"({{"generationTime":"2026-12-30T15:08:41.934Z","payload":{{"activeTasks":[)"
+        R"({{"currentOffsets":{{"0":1000}}}},{{"currentOffsets":{{"0":990}}}}],"latestOffsets":{{"0":80}},)"
+        R"("minimumLag":{{"0":2}},"offsetsLastUpdated":"2026-12-30T{}.000Z"}}}})",
+        updated);
+    CHECK(parse_supervisor_report(200, body).value().partitions.at(0) == expected);
+}
+
+TEST_CASE("the spec tells whether a supervisor is bounded") {
+    CHECK(has_bounds(R"({"spec":{"ioConfig":{"boundedStreamConfig":{"endSequenceNumbers":{}}}}})"));
+    CHECK_FALSE(has_bounds(R"({"spec":{"ioConfig":{"boundedStreamConfig":null}}})"));
+    CHECK_FALSE(has_bounds(""));
+}
+
 TEST_CASE("Kinesis has no time of its offsets, so they count while the supervisor runs") {
     const auto status = [](std::string_view state) {
         const auto body = fmt::format(
