@@ -11,6 +11,8 @@ bool is_request_of(const cluster::CheckInfo& check, const Request& request) {
     if (!what.sql.empty()) return request.body.contains(what.sql);
     if (check.id == "supervisor_status")
         return request.path.starts_with(what.path) && request.path.ends_with("/status");
+    if (check.id == "supervisor_stats")
+        return request.path.starts_with(what.path) && request.path.ends_with("/stats");
     if (check.id == "sample_search") return request.path.starts_with("/druid/v2/datasources/");
     if (check.id == "rule_history")
         return request.path.starts_with(what.path) && request.path.contains("/history?");

@@ -34,6 +34,16 @@ std::string status_of(const Supervisor& supervisor, Time now) {
         supervisor.is_suspended ? "SUSPENDED" : "RUNNING");
 }
 
+/// The name of a task has a checksum of the offsets at which it has started.
+std::string stats_of(const Supervisor& supervisor) {
+    if (!supervisor.has_task()) return "{}";
+    const auto& rows = supervisor.rows_of_task();
+    return fmt::format(R"({{"0":{{"index_kafka_events_{}_{}":{{"totals":{{"buildSegments":)"
+                       R"({{"processed":{},"unparseable":{},"thrownAway":{}}}}}}}}}}})",
+                       supervisor.published(), supervisor.task_number(), rows.kept,
+                       rows.unparseable, rows.thrown_away);
+}
+
 /// The tasks of two data sources take turns. Two of them have succeeded before the trouble.
 std::string batch_tasks(const Worker& worker, Time now) {
     constexpr seconds apart{20};
@@ -62,6 +72,9 @@ HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
     const bool runs = world.setup.has_supervisor && supervisor.runs_on(overlord);
     if (path == "supervisor") return http(200, runs ? R"(["events"])" : "[]");
     if (path.ends_with("/status") && !runs) return http(404);
+    if (path == "supervisor/events") return runs ? http(200, R"({"type":"kafka"})") : http(404);
+    if (path == "supervisor/events/stats")
+        return runs ? http(200, stats_of(supervisor)) : http(404);
     if (!world.databases.take_writes() || !world.databases.admit(overlord) ||
         overlord.has(Defect::failing_supervisor_status))
         return http(500);

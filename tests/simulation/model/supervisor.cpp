@@ -28,10 +28,31 @@ void Supervisor::step(Time now, const Election::Master* leader, const Worker& wo
     const bool can_store = without_database_.of(!has_database, now) < reads_without_database;
     if (is_kafka_frozen) return;
     if (!is_producer_idle) ++rows_;
-    if (has_task() && !is_task_held_ && can_store) position_ = rows_;
-    if (!runs || !has_database || now < next_reading_) return;
+    ++steps_;
+    if (has_task() && !is_task_held_ && can_store) {
+        for (auto left = readable_rows(); left > 0; --left) read_row();
+    }
+    if (!runs || !has_database || is_kafka_hidden || now < next_reading_) return;
     offsets_ = {now, rows_ + markers, position_};
     next_reading_ = now + offsets_every;
+}
+
+std::int64_t Supervisor::readable_rows() const {
+    const auto waiting = rows_ - position_;
+    const std::int64_t each_fourth_step = steps_ % 4 == 0 ? 1 : 0;
+    if (is_task_slow) return std::min(waiting, each_fourth_step);
+    return is_task_at_limit ? std::min(waiting, 1 + each_fourth_step) : waiting;
+}
+
+void Supervisor::read_row() {
+    ++position_;
+    if (are_rows_unparseable || (are_some_rows_unparseable && position_ % 3 == 0)) {
+        ++rows_of_task_.unparseable;
+    } else if (are_rows_too_old || (has_strict_filter && position_ % (4min / step_length) != 0)) {
+        ++rows_of_task_.thrown_away;
+    } else {
+        ++rows_of_task_.kept;
+    }
 }
 
 seconds Supervisor::time_left(Time now) const {
@@ -53,6 +74,7 @@ void Supervisor::step_task(Time now, bool can_start, const Worker& worker) {
     if (without_task_.of(!has_task() && can_start && has_slot, now) >= task_starts_within) {
         task_began_ = now;
         ++task_number_;
+        rows_of_task_ = {};
     }
     is_task_held_ = has_task() ? is_task_paused : !has_slot || is_task_held_;
 }

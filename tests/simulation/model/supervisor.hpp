@@ -47,6 +47,13 @@ class Supervisor {
         std::int64_t position;
     };
 
+    /// What the task has done with the rows that it has read.
+    struct Rows {
+        std::int64_t kept = 0;
+        std::int64_t unparseable = 0;
+        std::int64_t thrown_away = 0;
+    };
+
     /// `leader`: the Overlord that does its work; else nullptr.
     void step(Time now, const Election::Master* leader, const Worker& worker, bool has_database);
 
@@ -59,17 +66,30 @@ class Supervisor {
         return !is_suspended && !is_terminated &&
                (is_kafka_frozen || (has_waiting_rows() && is_task_held_));
     }
+    /// Whether the task reads rows, and loses all of them.
+    bool keeps_no_rows() const { return (are_rows_unparseable || are_rows_too_old) && reads(); }
+    bool reads() const {
+        return !is_suspended && !is_terminated && !is_producer_idle && !has_fault();
+    }
     bool has_task() const { return task_began_.has_value(); }
     int task_number() const { return task_number_; }
     seconds time_left(Time now) const;
     std::int64_t published() const { return published_; }
     std::int64_t position() const { return position_; }
+    const Rows& rows_of_task() const { return rows_of_task_; }
     /// How many tasks have ended with unpublished rows since rows were last published.
     int failures() const { return failures_; }
     const std::optional<Offsets>& offsets() const { return offsets_; }
 
     bool is_kafka_frozen = false;
+    bool is_kafka_hidden = false;  ///< from the Overlords only
     bool is_task_paused = false;
+    bool is_task_slow = false;      ///< it reads a quarter of the rows that come
+    bool is_task_at_limit = false;  ///< it reads five rows while four come
+    bool are_rows_unparseable = false;
+    bool are_some_rows_unparseable = false;  ///< a third
+    bool are_rows_too_old = false;
+    bool has_strict_filter = false;  ///< it keeps one row in four minutes
     bool is_producer_idle = false;
     bool is_suspended = false;
     bool is_terminated = false;
@@ -78,12 +98,16 @@ class Supervisor {
 
   private:
     bool has_waiting_rows() const { return position_ < rows_; }
+    std::int64_t readable_rows() const;
+    void read_row();
     void end_task(bool publishes);
     void step_task(Time now, bool can_start, const Worker& worker);
 
     std::int64_t rows_ = 0;  ///< one for each step of the world
     std::int64_t position_ = 0;
     std::int64_t published_ = 0;
+    std::int64_t steps_ = 0;
+    Rows rows_of_task_;
     int task_number_ = 0;
     int failures_ = 0;
     std::optional<Time> task_began_ = Time{0};
