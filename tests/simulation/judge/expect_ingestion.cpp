@@ -49,6 +49,17 @@ void expect_of_ingestion(Expectations& alerts) {
     });
     alerts.may("overlord RowsNotPublished events", [&] { return supervisor.failures() >= 2; }, 30s);
 
+    alerts.must("overlord RowsNotKept events", 6min, by_overlord,
+                [&, runs] { return supervisor.keeps_no_rows() && runs(); });
+    alerts.may(
+        "overlord RowsNotKept events",
+        [&] { return supervisor.are_rows_unparseable || supervisor.are_rows_too_old; }, 90s);
+
+    alerts.must("overlord StreamUnreachable events", 4min, by_overlord,
+                [&, runs] { return supervisor.is_kafka_hidden && supervisor.reads() && runs(); });
+    alerts.may(
+        "overlord StreamUnreachable events", [&] { return supervisor.is_kafka_hidden; }, 30s);
+
     // Without the metadata store, the Overlord reports no status.
     for (const auto* its : masters)
         alerts.may("agent TargetUnknown " + its->name,

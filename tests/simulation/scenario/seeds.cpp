@@ -437,6 +437,8 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {0, 7min, happens("fill-workers")},
         {0, 7min, happens("fail-publishing"), has_supervisor},
         {0, 5min, happens("crash-tasks"), has_supervisor},
+        {0, 7min, happens("spoil-rows"), has_supervisor},
+        {0, 5min, happens("hide-kafka"), has_supervisor},
         {0, 6min, followed_by(happens("hang-loads", these("h1")), {{0s}, "publish-batch"})},
         {0, 6min, happens("fail-tasks")},
         // Rows are missing, and Druid misses nothing.
