@@ -1,6 +1,7 @@
 #include "cluster/ingestion/task_list.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include <boost/json.hpp>
@@ -20,16 +21,11 @@ using TaskState = ListedTask::State;
 
 namespace {
 
-/// Bounds the memory and the recording. The oldest tasks are those that may hang.
-constexpr std::size_t most_running = 200;
+/// The error of each task that was stopped through the API (OverlordResource.java).
+constexpr std::string_view error_of_canceled = "Shutdown request from user";
 
-/// A task that writes no segment also succeeds while deep storage takes nothing.
-bool is_of_interest(const ListedTask& task) {
-    const bool is_early_phase = task.type.starts_with("partial_") && !task.type.ends_with("_merge");
-    if (task.state == TaskState::succeeded && (is_early_phase || task.type == "query_worker"))
-        return false;
-    return task.type != "kill" && task.type != "noop" && task.data_source != "__query_select" &&
-           supervisor_of_group(group_of_task(task.id)).empty();
+bool is_of_stream(const ListedTask& task) {
+    return !supervisor_of_group(group_of_task(task.id)).empty();
 }
 
 std::string address_of(const json::value& task) {
@@ -40,31 +36,106 @@ std::string address_of(const json::value& task) {
     return to_string(Endpoint{host, static_cast<std::uint16_t>(port)});
 }
 
-/// nullopt if the task waits, or has a state that is not known.
-std::optional<ListedTask> read_task(const json::value& value) {
-    const auto code = string_at(value, "statusCode");
-    const bool runs = code == "RUNNING" && string_at(value, "runnerStatusCode") == "RUNNING";
-    if (!runs && code != "SUCCESS" && code != "FAILED") return {};
-    const auto& fields = value.get_object();
-    const auto error = string_at(value, "errorMsg");
-    ListedTask task{
-        .id = excerpt(string_at(value, "id"), 300),
-        .job = excerpt(string_at(value, "groupId"), 300),
-        .data_source = excerpt(string_at(value, "dataSource"), 300),
-        .type = text_of(fields, "type"),
-        .state = runs                ? TaskState::runs
-                 : code == "SUCCESS" ? TaskState::succeeded
-                                     : TaskState::failed,
-        .worker = address_of(value),
-        .created = config::parse_wall_time(text_of(fields, "createdTime")).value_or(WallTime()),
-        .error = excerpt(error.substr(0, error.find('\n')), 400)};  // without the stack trace
-    if (task.job.empty()) task.job = task.id;
-    if (const auto* duration = number_at(fields, "duration"); duration && *duration >= 0 && !runs)
-        task.duration = std::min<milliseconds>(milliseconds(*duration), 24h * 365);
-    return task;
+std::optional<TaskState> state_of(const json::value& task) {
+    const auto code = string_at(task, "statusCode");
+    if (code == "SUCCESS") return TaskState::succeeded;
+    if (code == "FAILED")
+        return string_at(task, "errorMsg") == error_of_canceled ? TaskState::canceled
+                                                                : TaskState::failed;
+    if (code != "RUNNING") return {};
+    const auto in_runner = string_at(task, "runnerStatusCode");
+    if (in_runner == "WAITING") return TaskState::waits_for_lock;
+    return in_runner == "PENDING" ? TaskState::waits_for_slot : TaskState::runs;
+}
+
+/// A subtask has the same type in each kind of job. The list may have lost a job that has ended,
+/// but the id that Druid gives a compaction has its type (IdUtils.java).
+void mark_subtasks_of_compactions(std::vector<ListedTask>& tasks) {
+    std::set<std::string_view> compactions;
+    for (const auto& task : tasks) {
+        if (task.type == "compact") compactions.insert(task.id);
+    }
+    for (auto& task : tasks) {
+        task.is_subtask_of_compaction =
+            task.is_subtask() && (compactions.contains(task.job) ||
+                                  task.job.starts_with("compact_" + task.data_source) ||
+                                  task.job.starts_with("coordinator-issued_compact_"));
+    }
+}
+
+std::vector<TaskCounts> count_active(const std::vector<ListedTask>& tasks) {
+    std::map<std::string_view, TaskCounts> by_name;
+    for (const auto& task : tasks) {
+        if (task.has_ended()) continue;
+        auto& counts = by_name.try_emplace(task.data_source, task.data_source).first->second;
+        ++(task.waits() ? counts.waiting : counts.running);
+    }
+    std::vector<TaskCounts> all;
+    for (auto& [name, counts] : by_name) all.push_back(std::move(counts));
+    return all;
+}
+
+/// Chooses what `TaskList::tasks` has. `all` begins with the oldest task.
+TaskList summarize(const std::vector<ListedTask>& all) {
+    TaskList list{.counts = count_active(all)};
+    std::set<std::tuple<TaskState, std::string_view, std::string_view>> kinds_of_waiting;
+    std::size_t jobs = 0;
+    std::size_t subtasks = 0;
+    for (const auto& task : all) {
+        if (task.waits()) {
+            const auto job = task.is_subtask() ? std::string_view(task.job) : std::string_view();
+            if (kinds_of_waiting.size() == TaskList::most_kept ||
+                !kinds_of_waiting.emplace(task.state, task.data_source, job).second)
+                continue;
+        } else if (is_of_stream(task)) {
+            continue;
+        } else if (task.state == TaskState::runs &&
+                   ++(task.is_subtask() ? subtasks : jobs) > TaskList::most_kept) {
+            list.has_all_running = false;
+            continue;
+        }
+        list.tasks.push_back(task);
+    }
+    return list;
 }
 
 }  // namespace
+
+bool ListedTask::is_subtask() const {
+    return type == "single_phase_sub_task" || type == "index_sub" || type == "query_worker" ||
+           type.starts_with("partial_");
+}
+
+bool ListedTask::brings_rows() const {
+    // These names stand for no data source (MSQControllerTask.java).
+    if (data_source == "__query_select" || data_source == "__query_export") return false;
+    if (is_subtask_of_compaction) return false;
+    return is_subtask() || type == "index" || type == "index_parallel" || type == "index_hadoop" ||
+           type == "query_controller";
+}
+
+std::optional<ListedTask> read_task(const json::value& status) {
+    const auto state = state_of(status);
+    if (!state) return {};
+    const auto& fields = status.get_object();
+    const auto error = string_at(status, "errorMsg");
+    ListedTask task{
+        .id = excerpt(string_at(status, "id"), 300),
+        .job = {},
+        .data_source = excerpt(string_at(status, "dataSource"), 300),
+        .type = text_of(fields, "type"),
+        .state = *state,
+        .worker = address_of(status),
+        .created = config::parse_wall_time(text_of(fields, "createdTime")).value_or(WallTime()),
+        .error = excerpt(error.substr(0, error.find('\n')), 400)};  // without the stack trace
+    // All tasks that append to a data source share one group, too (IndexTask.java).
+    if (task.is_subtask()) task.job = excerpt(string_at(status, "groupId"), 300);
+    if (task.job.empty()) task.job = task.id;
+    const auto* duration = number_at(fields, "duration");
+    if (duration && *duration >= 0 && task.has_ended())
+        task.duration = std::min<milliseconds>(milliseconds(*duration), 24h * 365);
+    return task;
+}
 
 Result<TaskList> parse_task_list(int status, std::string_view body) {
     if (status == 403 || status == 404) return TaskList{.is_known = false};
@@ -72,22 +143,13 @@ Result<TaskList> parse_task_list(int status, std::string_view body) {
         return std::unexpected(failure_of_answer(status, body, Permission::state_read));
     const auto document = parse_json(body);
     if (!document.is_array()) return std::unexpected(unreadable(body));
-    TaskList list;
-    std::set<std::string_view> parents;
+    std::vector<ListedTask> all;
     for (const auto& value : document.get_array()) {
-        if (const auto job = string_at(value, "groupId"); job != string_at(value, "id"))
-            parents.insert(job);
-        if (auto task = read_task(value); task && is_of_interest(*task))
-            list.tasks.push_back(*std::move(task));
+        if (auto task = read_task(value)) all.push_back(*std::move(task));
     }
-    std::ranges::sort(list.tasks, {},
-                      [](const ListedTask& one) { return std::tie(one.created, one.id); });
-    // A parallel task runs as long as all its subtasks together.
-    std::erase_if(list.tasks, [&, running = 0UZ](const ListedTask& task) mutable {
-        return task.state == TaskState::runs &&
-               (parents.contains(task.id) || ++running > most_running);
-    });
-    return list;
+    std::ranges::sort(all, {}, [](const ListedTask& one) { return std::tie(one.created, one.id); });
+    mark_subtasks_of_compactions(all);
+    return summarize(all);
 }
 
 std::string describe(const TaskList& list) {
