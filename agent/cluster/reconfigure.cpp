@@ -130,6 +130,7 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
         })) {
         view.data.edit() = {};
         view.ingestion.edit() = {};
+        view.waiting_tasks.edit() = {};
         view.batch_tasks.edit() = {};
         view.had_workers = false;
     }

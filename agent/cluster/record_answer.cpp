@@ -9,6 +9,15 @@ namespace druidwatch::cluster {
 
 namespace {
 
+WaitingTasks::Capacity capacity_for_tasks(const Master& master, Monotonic now) {
+    const auto* role = master.role(Role::overlord);
+    const auto* list = role ? role->request.current(now) : nullptr;
+    const auto* properties = master.properties.last_answer();
+    return {.may_lack_slots = list && list->workers && !list->is_room_free(),
+            .has_full_worker = list && list->full_workers > 0,
+            .queue_size = properties ? properties->answer->task_queue_size : std::nullopt};
+}
+
 /// Most answers are only stored. The overloads are for those from which the agent concludes more.
 /// Each returns whether the answer means something new.
 struct AnswerRecorder {
@@ -235,13 +244,22 @@ struct AnswerRecorder {
         effects.suspect.reset();  // the master itself is well
     }
 
-    void conclude(const Master&, const Observation<TaskList>& seen) const {
+    void conclude(const Master& master, const Observation<TaskList>& seen) const {
         effects.suspect.reset();
         if (!seen.answer) return;
         const auto has_segments = [&](const std::string& name) {
             return view.druid->data->sources.contains(name);
         };
         view.druid->batch_tasks.edit().take(*seen.answer, has_segments, seen.answered.mono);
+        view.druid->waiting_tasks.edit().take(
+            *seen.answer, capacity_for_tasks(master, seen.answered.mono), seen.asked.mono);
+        effects.changed |= std::ranges::any_of(seen.answer->tasks, &ListedTask::waits);
+    }
+
+    void conclude(const Master&, const Observation<TaskReport>& seen) const {
+        effects.suspect.reset();
+        if (seen.answer) view.druid->waiting_tasks.edit().take(*seen.answer, seen.asked.mono);
+        effects.changed = true;  // the same counters at a later time may be a proof
     }
 
     void conclude(const Master& master, const Observation<PendingTasks>& seen) const {
@@ -249,7 +267,8 @@ struct AnswerRecorder {
         const auto* role = master.role(Role::overlord);
         const auto* workers = role ? role->request.current(seen.answered.mono) : nullptr;
         if (seen.answer && workers)
-            view.druid->ingestion.edit().take(*seen.answer, workers->is_room_free(), seen.asked);
+            view.druid->waiting_tasks.edit().take(*seen.answer, workers->is_room_free(),
+                                                  seen.asked.mono);
     }
 
     /// Passes the answers of the leading Overlord about supervisors on to `IngestionState`.

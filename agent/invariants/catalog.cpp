@@ -15,6 +15,7 @@
 #include "invariants/data/segments.hpp"
 #include "invariants/data/sizes.hpp"
 #include "invariants/ingestion/ingestion.hpp"
+#include "invariants/ingestion/tasks.hpp"
 #include "invariants/ingestion/workers.hpp"
 #include "invariants/intermittent/service_states.hpp"
 #include "invariants/masters/master.hpp"
@@ -892,8 +893,8 @@ std::vector<Invariant> of_overlord() {
                     .found_after = ingestion::task_starts_within,
                     .looks_back = ingestion::task_starts_within + 30s,
                     .because_of = {quorum_lost, no_primary, leader_without_database, writes_blocked,
-                                   lost_worker},
-                    .summary = "Tasks wait although the workers have free slots.",
+                                   no_workers, lost_worker},
+                    .summary = "Tasks do not start, or the Overlord refuses them.",
                     .phrase = "has tasks that do not start",
                     .rule = rule<ingestion::tasks_not_started>});
     // After an outage of the Overlord or the metadata store, tasks go on within the hold.
@@ -903,9 +904,10 @@ std::vector<Invariant> of_overlord() {
                     .found_after = cluster::BatchTasks::fails_for,
                     .looks_back = 10min,  // after a start, the next task must fail first
                     .because_of = {quorum_lost, no_primary, leader_without_database, writes_blocked,
-                                   rights_missing, no_master, no_overlord, no_workers, lost_worker},
-                    .summary = "The batch tasks of several data sources all fail or hang.",
-                    .phrase = "has batch tasks that all fail or hang",
+                                   rights_missing, no_master, no_overlord, no_workers, lost_worker,
+                                   tasks_wait},
+                    .summary = "The batch tasks of several data sources keep failing.",
+                    .phrase = "has batch tasks that keep failing",
                     .applies_to = has_role<Role::overlord>,
                     .rule = rule<ingestion::tasks_fail>});
     rows.push_back(

@@ -11,6 +11,7 @@ foreach(source
         cluster/data/usable_copies cluster/ingestion/stream cluster/ingestion/supervisor_answers
         cluster/ingestion/kept_rows cluster/ingestion/row_stats cluster/ingestion/stream_lag
         cluster/ingestion/publishing cluster/ingestion/task_answers cluster/ingestion/task_list cluster/named_queries/query_round
+        cluster/ingestion/task_report
         probes/mysql/dialect probes/mysql/druid_activity probes/mysql/figures probes/mysql/group_state
         probes/mysql/mariadb_positions probes/mysql/node_state probes/mysql/replica_channels
         probes/postgresql/node_state cluster/metadata/manager_answers

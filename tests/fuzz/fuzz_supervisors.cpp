@@ -3,6 +3,7 @@
 #include "cluster/ingestion/stream_lag.hpp"
 #include "cluster/ingestion/task_answers.hpp"
 #include "cluster/ingestion/task_list.hpp"
+#include "cluster/ingestion/task_report.hpp"
 #include "fuzz/target.hpp"
 
 namespace druidwatch::fuzz {
@@ -32,6 +33,9 @@ void examine(std::string_view bytes) {
         require(rows.totals().value_or(cluster::RowCounts{}).read() == 0);
     }
     require(!cluster::has_bounds(bytes) || bytes.contains('{'));
+    if (const auto counters =
+            parsed([&] { return cluster::parse_task_report(200, bytes); }, http_failures))
+        require(counters->id.empty() && counters->rows_kept >= 0 && counters->rows_dropped >= 0);
     require(!cluster::was_terminated(404, bytes));
     const auto report =
         parsed([&] { return cluster::parse_supervisor_report(200, bytes); }, http_failures);

@@ -133,7 +133,9 @@ SEEDS = {
     "admin_server": admin_bodies,
     "is_leader": lambda: http_bodies("druid/*isLeader*.txt"),
     "leader_request": lambda: http_bodies("druid/*loadstatus*.txt") | http_bodies("druid/*workers*.txt") | locations(),
-    "supervisors": lambda: captures("supervisors/*.json"),
+    "supervisors": lambda: captures("supervisors/*.json") | {
+        "report": b'{"ingestionStatsAndErrors":{"payload":{"ingestionState":"BUILD_SEGMENTS",'
+                  b'"rowStats":{"totals":{"buildSegments":{"processed":1000,"thrownAway":2}}}}}}'},
     "named_query": lambda: {"rows": b'[[true,"a"],[1.5,null]]', "error": b'{"errorMessage":"Lookup [a] not found","host":"h1:8083"}'},
     "duties": lambda: http_bodies("druid/*duties*.txt") | durations(),
     "store_read": lambda: http_bodies("druid/*config-history.txt"),

@@ -16,6 +16,7 @@
 #include "cluster/druid/router.hpp"
 #include "cluster/ingestion/batch_tasks.hpp"
 #include "cluster/ingestion/ingestion_state.hpp"
+#include "cluster/ingestion/waiting_tasks.hpp"
 #include "cluster/named_queries/named_query.hpp"
 #include "cluster/probe_status.hpp"
 
@@ -107,6 +108,7 @@ struct DruidView : DiscoveryState {
     NodesOfKind<Historical> historicals;
     CopyOnWrite<DataState> data{DataState()};
     CopyOnWrite<IngestionState> ingestion{IngestionState()};
+    CopyOnWrite<WaitingTasks> waiting_tasks{WaitingTasks()};
     CopyOnWrite<BatchTasks> batch_tasks{BatchTasks()};
     std::vector<std::string>
         names_in_file;  ///< of data sources or supervisors: `druid.data_sources`

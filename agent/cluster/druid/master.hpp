@@ -9,6 +9,7 @@
 #include "cluster/ingestion/supervisor_answers.hpp"
 #include "cluster/ingestion/task_answers.hpp"
 #include "cluster/ingestion/task_list.hpp"
+#include "cluster/ingestion/task_report.hpp"
 
 namespace druidwatch::cluster {
 
@@ -79,7 +80,9 @@ struct Master : Process {
     ObservationHistory<RowStats> supervisor_stats{};
     ObservationHistory<PendingTasks> pending_tasks{};
     ObservationHistory<FailedWorkers> failed_workers{};
-    ObservationHistory<TaskList> tasks{};  ///< `BatchTasks` has what follows from them
+    // `BatchTasks` and `WaitingTasks` have what follows from these.
+    ObservationHistory<TaskList> tasks{};
+    ObservationHistory<TaskReport> task_report{};
     std::vector<DutyProgress> duty_progress{};
     ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
     std::vector<QueueMismatch> queue_mismatches{};
@@ -405,6 +408,22 @@ inline constexpr Check<Master, PendingTasks> pending_tasks{
                     "/druid-internal/v1/httpRemoteTaskRunner/pendingTasksQueue"),
     stored_in<&Master::pending_tasks>, parse_pending_tasks};
 
+/// The probe adds the id of one task, and the rest of the path. The Overlord fetches the report
+/// from the task, and waits for it (HttpRemoteTaskRunner.java). So a frozen task must not take the
+/// places of the other requests that may block.
+inline constexpr Check<Master, TaskReport> task_report{
+    {.tier = Tier::overlord,
+     .id = "task_report",
+     .title = "report of a task",
+     .interval = &config::Poll::supervisors,
+     .failure = hides_no_page,
+     .request = {.path = "/druid/indexer/v1/task/",
+                 .max_body = leader_request_limit,
+                 .cost = Cost::query_of_data},
+     .schedule = Schedule::by_probe},
+    stored_in<&Master::task_report>,
+    parse_task_report};
+
 inline constexpr Check<Master, FailedWorkers> failed_workers{
     about_ingestion("worker_sync", "contact with workers", hides_no_page,
                     "/druid-internal/v1/httpRemoteTaskRunner/workerSyncerDebugInfo"),
@@ -429,6 +448,7 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::unavailable_segments, checks::missing_copies, checks::autoscaling, checks::load_queues,
     checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
     checks::failed_workers, checks::own_failures<Master>, checks::loaded_sizes, checks::rule_change,
-    checks::task_list, checks::clock<Master>, checks::time_chunks, checks::supervisor_stats);
+    checks::task_list, checks::clock<Master>, checks::time_chunks, checks::supervisor_stats,
+    checks::task_report);
 
 }  // namespace druidwatch::cluster

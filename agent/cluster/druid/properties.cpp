@@ -258,6 +258,7 @@ DruidProperties properties_of(const json::object& properties) {
         .has_authorizer = authorizers != "[]" && authorizers != R"(["allowAll"])",
         .has_audit_table = value("druid.audit.manager.type", "sql") == "sql",
         .has_remote_runner = runner == "httpRemote" || runner == "remote",
+        .task_queue_size = to_integer<std::size_t>(value("druid.indexer.queue.maxSize")),
     };
     if (auto& path = reported.coordinator_path; path && !path->empty())
         path = normalised_path(*path);

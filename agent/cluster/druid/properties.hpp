@@ -46,6 +46,7 @@ struct DruidProperties {
     std::optional<milliseconds> config_poll = 1min;  ///< druid.manager.config.pollDuration
     std::optional<milliseconds> rules_poll = 1min;   ///< druid.manager.rules.pollDuration
     bool is_session_timeout_unknown = false;
+    std::optional<std::size_t> task_queue_size{};  ///< druid.indexer.queue.maxSize, if it is set
 
     bool operator==(const DruidProperties&) const = default;
 };
@@ -54,7 +55,8 @@ BOOST_DESCRIBE_STRUCT(DruidProperties, (),
                        tables_base, discovery, time_zone, start_delay, coordinator_path, host,
                        plaintext_port, tls_port, has_tls, database_user, coordinator_period,
                        default_rule, has_authorizer, runs_tasks_without_workers, has_audit_table,
-                       has_remote_runner, config_poll, rules_poll, is_session_timeout_unknown))
+                       has_remote_runner, config_poll, rules_poll, is_session_timeout_unknown,
+                       task_queue_size))
 std::string describe(const DruidProperties& properties);
 
 /// What a Broker's properties say about its place among the Brokers.

@@ -8,8 +8,8 @@
 
 namespace druidwatch::cluster {
 
-/// Concludes from the Overlord's lists whether the batch tasks of several data sources all fail or
-/// hang: on one worker, or in the whole cluster.
+/// Concludes from the Overlord's lists whether the batch jobs of several data sources keep failing:
+/// in the whole cluster, or on one worker while other workers succeed.
 ///
 /// Druid does not tell a bad task from a bad worker. But a user's mistake concerns few tasks or one
 /// data source, and other tasks succeed beside it.
@@ -17,19 +17,16 @@ class BatchTasks {
   public:
     /// All tasks of a worker fail together when it restarts. So failures must go on for this time.
     static constexpr milliseconds fails_for = 1min;
-    /// A task hangs after this time, and after ten times the usual time of its kind.
-    static constexpr milliseconds hangs_after = 2min;
     /// Without further tasks, nothing shows a repair. So failures count only for this time after
     /// the last of them.
     static constexpr milliseconds failure_lasts = 1h;
 
     struct Trouble {
         std::string worker;  ///< empty: the tasks are of several workers, or pods
-        std::set<std::string> data_sources{};
+        bool do_other_workers_succeed = false;
+        std::vector<std::string> data_sources{};
         std::size_t failed = 0;
-        std::size_t hanging = 0;
-        std::string last_task{};  ///< the last one that has failed; else the first one that hangs
-        std::string error{};
+        ListedTask last{};
     };
 
     void take(const TaskList& list, const std::function<bool(const std::string&)>& has_segments,
@@ -39,24 +36,28 @@ class BatchTasks {
     std::vector<Trouble> troubles(Monotonic now) const;
 
   private:
-    /// A task that runs or has failed, without a later success on its worker.
-    struct Unfinished {
+    struct FailedTask {
         ListedTask task;
-        Monotonic began;  ///< when a list first had it
-        Monotonic seen;   ///< when it last ran, or when a list first had its failure
-        bool has_hung = false;
-        bool is_after_all_successes = true;
+        Monotonic seen;  ///< when a list first had the failure
+    };
+    using FailedTasks = std::vector<FailedTask>;  ///< the oldest first
+
+    struct Worker {
+        FailedTasks failed;                     ///< since its last success; also subtasks
+        bool do_other_workers_succeed = false;  ///< since the first of these
     };
 
     void note_success(const ListedTask& task);
-    void note_unfinished(const ListedTask& task, Monotonic now);
-    std::optional<Trouble> trouble_among(auto is_concerned, Monotonic now) const;
+    void note_failure(const ListedTask& task, Monotonic now);
+    void forget_old(const std::function<bool(const std::string&)>& has_segments, Monotonic now);
+    std::optional<Trouble> trouble_among(const FailedTasks& tasks, Monotonic now) const;
 
-    std::vector<Unfinished> unfinished_;              ///< the oldest first
-    std::map<std::string, ListedTask::State> known_;  ///< the tasks of the last list
-    /// By data source and type: how long the last successes took, the oldest first.
-    std::map<std::pair<std::string, std::string>, std::vector<milliseconds>> durations_;
-    /// Their last task has failed on a worker that has then run another task well.
+    std::set<std::string> ended_;            ///< the ids in the last list
+    FailedTasks failed_jobs_;                ///< since the last job has succeeded
+    std::map<std::string, Worker> workers_;  ///< those with failures; pods have an empty name
+    // Names of data sources.
+    std::set<std::string> have_succeeded_;
+    /// Their last task has failed on a worker that has then run another job well.
     std::set<std::string> failing_by_themselves_;
 };
 

@@ -174,13 +174,6 @@ void IngestionState::take(const RowStats& stats, Instant answered) {
     if (supervisor.has_fault()) supervisor.last_fault = answered.mono;
 }
 
-void IngestionState::take(const PendingTasks& tasks, bool is_room_free, Instant asked) {
-    const auto before = std::exchange(waiting_tasks, {});
-    if (!is_room_free) return;
-    for (const auto& id : tasks.oldest)
-        waiting_tasks[id] = before.contains(id) ? before.at(id) : asked;
-}
-
 void IngestionState::remember_failed_publishing(const std::string& id, Monotonic now) {
     supervisors.try_emplace(id, Supervisor{.first_listed = now})
         .first->second.publishing.edit()

@@ -99,8 +99,6 @@ class IngestionState {
     void take(const SupervisorReport& report, const Leader& leader,
               const std::vector<std::string>& named, Instant answered);
     void take(const RowStats& stats, Instant answered);
-    /// `is_room_free`: the workers could take any task now.
-    void take(const PendingTasks& tasks, bool is_room_free, Instant asked);
     /// For alerts from before the agent's start.
     void remember_loss(const std::string& id, Instant since);
     void remember_failed_publishing(const std::string& id, Monotonic now);
@@ -120,8 +118,6 @@ class IngestionState {
     std::map<std::string, Supervisor> supervisors;
     std::optional<SupervisorList> list;  ///< the last one
     bool may_be_filtered = false;        ///< by the rights of the agent's user
-    /// Since when each pending task has waited although the workers had room.
-    std::map<std::string, Instant> waiting_tasks;
 
   private:
     /// Returns whether to forget the supervisor.

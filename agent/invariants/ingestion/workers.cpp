@@ -4,6 +4,7 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/ingestion/workers.hpp"
+#include "invariants/ingestion/task_runner.hpp"
 
 namespace druidwatch::invariants::ingestion {
 namespace {
@@ -41,46 +42,6 @@ Verdicts lacks_workers(const ClusterView& view, Monotonic now, bool (*is_so)(con
                 .proved_by(role->request)};
 }
 
-/// Calls `judge(leader)` if the leading Overlord has answered this check about its task runner.
-/// `judge` returns the text of the violation, or an empty text.
-template <class T>
-Verdicts by_task_runner(const ClusterView& view, Monotonic now,
-                        cluster::ObservationHistory<T> Master::* check, auto judge) {
-    const auto may_tell = [&](const Master& master) {
-        const auto* last = (master.*check).last_answer();
-        return last ? last->answer->is_known : (master.*check).newest() != nullptr;
-    };
-    if (!view.druid || std::ranges::none_of(view.druid->masters, may_tell)) return {};
-    const auto* leader = view.druid->sole_leader(Role::overlord, now);
-    const auto* list = leader ? leader->role(Role::overlord)->request.current(now) : nullptr;
-    if (list && list->fate == LeaderRequest::Status::answered && !list->workers)
-        return {};  // its tasks run as pods now
-    if (!leader || !(leader->*check).current(now, leader->role(Role::overlord)->term()))
-        return {unknown("No leading Overlord tells whether its workers get their tasks." +
-                        (leader ? last_error(leader->node, leader->*check, now) : ""))};
-    if (!may_tell(*leader)) return {};
-    auto text = judge(*leader);
-    if (text.empty()) return {holds()};
-    const auto& seen = *(leader->*check).newest();
-    return {violated(std::move(text), {said(leader->node, seen, describe(*seen.answer))})
-                .proved_by(leader->*check)};
-}
-
-std::string describe_trouble(const cluster::BatchTasks::Trouble& trouble) {
-    const auto& sources = trouble.data_sources;
-    std::vector<std::string> counts;
-    if (trouble.failed > 0) counts.push_back(fmt::format("{} have failed", trouble.failed));
-    if (trouble.hanging > 0)
-        counts.push_back(fmt::format("{} run far longer than usual", trouble.hanging));
-    return fmt::format(
-        "No batch task of {} succeeds {}: {}. {}", enumerate_some({sources.begin(), sources.end()}),
-        trouble.worker.empty() ? "in the cluster" : "on the worker " + trouble.worker,
-        enumerate(counts),
-        trouble.error.empty()
-            ? fmt::format("See the log of the task {}.", trouble.last_task)
-            : fmt::format("The task {} says \"{}\".", trouble.last_task, trouble.error));
-}
-
 }  // namespace
 
 Verdicts no_workers(const ClusterView& view, Monotonic now) {
@@ -108,48 +69,6 @@ Verdicts worker_unreachable(const ClusterView& view, Monotonic now) {
             "does not learn when a task ends.",
             leader.node, workers.size() > 1 ? "s" : "", enumerate_some(workers));
     });
-}
-
-Verdicts tasks_not_started(const ClusterView& view, Monotonic now) {
-    return by_task_runner(view, now, &Master::pending_tasks, [&](const Master& leader) {
-        const auto& tasks = view.druid->ingestion->waiting_tasks;
-        const auto oldest =
-            std::ranges::min_element(tasks, {}, [](const auto& task) { return task.second.mono; });
-        if (oldest == tasks.end() ||
-            leader.pending_tasks.newest()->asked.mono - oldest->second.mono < task_starts_within)
-            return std::string();
-        const auto why = why_workers_take_no_task(leader, now);
-        return fmt::format(
-            "The task {} waits at the Overlord {}, although each enabled worker has a free slot{}.",
-            oldest->first, leader.node, why.empty() ? "" : ": " + why);
-    });
-}
-
-Verdicts tasks_fail(const ClusterView& view, Monotonic now) {
-    const auto* leader = view.druid->sole_leader(Role::overlord, now);
-    const auto troubles = view.druid->batch_tasks->troubles(now);
-    if (troubles.empty()) {
-        const auto* last = leader ? leader->tasks.newest() : nullptr;
-        if (!last || (last->answer && !last->answer->is_known)) return {};
-        if (last->answer) return {holds()};
-        return {unknown("It is not known whether batch tasks succeed." +
-                        last_error(leader->node, leader->tasks, now))};
-    }
-    std::vector<std::string> workers;
-    for (const auto& one : troubles) {
-        if (!one.worker.empty()) workers.push_back(one.worker);
-    }
-    auto text = describe_trouble(troubles.front());
-    if (workers.size() > 1)
-        text = fmt::format("Tasks fail on {}. {}", enumerate_some(workers), text);
-    cluster::EvidenceList evidence;
-    if (leader)
-        add_evidence(evidence, leader->node, leader->tasks,
-                     [](const auto& list) { return describe(list); });
-    const auto* list = leader ? leader->tasks.last_answer() : nullptr;
-    return {violated(std::move(text), std::move(evidence))
-                .blaming(std::move(workers))
-                .proved_at(list ? list->answered.mono : Monotonic())};
 }
 
 }  // namespace druidwatch::invariants::ingestion

@@ -113,6 +113,10 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> ask_about_ingestion(Round& round);
     net::Task<void> ask_task_runner(Round& round);
     net::Task<void> ask_tasks(Round& round);
+    /// Requests the reports of the tasks that are in the way of others.
+    net::Task<void> ask_reports(Round& round);
+    /// Returns false if the request was not sent.
+    net::Task<bool> ask_report(std::string task, Round& round);
     /// Returns the body; empty if the request has failed. The request may read the table of tasks.
     net::Task<std::string> read_from_overlord(std::string path);
     /// Names that may be supervisors which the Overlord does not list.

@@ -1,5 +1,10 @@
 // The questions of `MasterProbe` about tasks.
 
+#include <set>
+
+#include <fmt/format.h>
+
+#include "base/url.hpp"
 #include "probes/druid/master_probe.hpp"
 
 namespace druidwatch::probes::druid {
@@ -17,8 +22,35 @@ net::Task<void> MasterProbe::ask_tasks(Round& round) {
         is_too_large ? longest
                      : std::clamp(pause_per_100_kb * bytes / 100'000, pause_per_100_kb, longest));
     auto seen = observe(*std::move(went), checks::task_list.parse);
-    if (seen.answer) worker_names_.put_into(*seen.answer);
+    const bool is_answered = seen.answer.has_value();
+    if (is_answered) worker_names_.put_into(*seen.answer);
     report(checks::task_list, round, std::move(seen));
+    if (is_answered) co_await ask_reports(round);
+}
+
+net::Task<void> MasterProbe::ask_reports(Round& round) {
+    const auto waits = dependencies().view().waiting_tasks->followed();
+    std::set<std::string> asked;
+    for (const auto& wait : waits) {
+        for (const auto& task : wait.in_its_way) {
+            if (asked.insert(task.id).second) {
+                if (!co_await ask_report(task.id, round)) co_return;
+            }
+            if (dependencies().view().waiting_tasks->may_work(task.id)) break;
+        }
+    }
+}
+
+net::Task<bool> MasterProbe::ask_report(std::string task, Round& round) {
+    auto what = checks::task_report.request;
+    const auto path = fmt::format("{}{}/reports", what.path, url_encoded(task));
+    what.path = path;
+    auto went = co_await ask_leading_overlord(what);
+    if (!went) co_return false;
+    auto seen = observe(*std::move(went), checks::task_report.parse);
+    if (seen.answer) seen.answer->id = std::move(task);
+    report(checks::task_report, round, std::move(seen));
+    co_return true;
 }
 
 net::Task<void> MasterProbe::ask_task_runner(Round& round) {

@@ -43,6 +43,7 @@ std::string properties_of(const World& world, const Server& server) {
         R"("druid.advertisedPlaintextPort":"{11}",)"
         R"("druid.zk.service.host":"{9}","druid.segmentCache.virtualStorage":"{10}",)"
         R"("druid.coordinator.period":"PT{5}S","druid.coordinator.startDelay":"PT{5}S",)"
+        R"("druid.indexer.queue.maxSize":"{12}",)"
         R"("druid.metadata.storage.type":"{6}","druid.metadata.storage.connector.user":"druid",)"
         R"("druid.metadata.storage.connector.connectURI":"jdbc:{6}://db:5432/{7}"}})",
         server.own_host, server.port, setup.has_zookeeper() ? "curator" : "k8s",
@@ -51,7 +52,7 @@ std::string properties_of(const World& world, const Server& server) {
         server.has(Defect::other_database) ? "other" : "druid",
         setup.has_cold_tier ? R"("druid.broker.segment.watchedTiers":"[\"hot\"]",)" : "",
         fmt::join(members, ","), setup.has_virtual_storage(server),
-        server.advertised_port.value_or(-1));
+        server.advertised_port.value_or(-1), Worker::queue_size);
 }
 
 std::string list_of_processes(const World& world) {
@@ -181,7 +182,7 @@ std::string work_of_overlord(const World& world, std::string_view path) {
     return fmt::format(
         R"([{{"worker":{{"scheme":"http","host":"w1:8091","version":"{}","capacity":2}},)"
         R"("currCapacityUsed":{},"currCapacityUsedByTaskType":{{"compact":1}},"availabilityGroups":[]}}])",
-        worker.is_disabled ? "" : "0", worker.is_full ? 2 : 0);
+        worker.is_disabled ? "" : "0", worker.has_free_slot() ? 0 : 2);
 }
 
 const Election& election_for(const World& world, std::string_view path) {

@@ -44,26 +44,6 @@ std::string stats_of(const Supervisor& supervisor) {
                        rows.unparseable, rows.thrown_away);
 }
 
-/// The tasks of two data sources take turns. Two of them have succeeded before the trouble.
-std::string batch_tasks(const Worker& worker, Time now) {
-    constexpr seconds apart{20};
-    const auto listed = [&](std::int64_t number, std::string_view status) {
-        return fmt::format(
-            R"({{"id":"index_{}_{}","type":"index","dataSource":"{}","statusCode":"{}",)"
-            R"("createdTime":"{}","runnerStatusCode":"RUNNING","duration":5000,)"
-            R"("location":{{"host":"w1","port":8100}},"errorMsg":"{}"}})",
-            worker.repairs, number, number % 2 == 0 ? "orders" : "views", status,
-            rfc3339(story_begins + number * apart),
-            status == "FAILED" ? "No space left on device" : "");
-    };
-    std::vector tasks{listed(0, "SUCCESS"), listed(1, "SUCCESS")};
-    const auto begun = worker.trouble_since ? (now - *worker.trouble_since) / apart : 0;
-    for (std::int64_t i = 0; i < (worker.hangs_tasks ? std::min<std::int64_t>(begun, 2) : begun);
-         ++i)
-        tasks.push_back(listed(2 + i, worker.hangs_tasks ? "RUNNING" : "FAILED"));
-    return fmt::format("[{}]", fmt::join(tasks, ","));
-}
-
 }  // namespace
 
 HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
@@ -79,7 +59,8 @@ HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
         overlord.has(Defect::failing_supervisor_status))
         return http(500);
     if (path.starts_with("tasks?max="))
-        return http(200, batch_tasks(world.druid.worker, world.now));
+        return http(200, list_of_tasks(world.druid.worker, world.now));
+    if (path.ends_with("/reports")) return http(200, report_of_task(world.druid.worker, world.now));
     if (path.starts_with("tasks?")) return http(200, "[" + ended_task(supervisor) + "]");
     if (path.starts_with("task/")) return http(200, R"({"status":)" + ended_task(supervisor) + "}");
     if (path.ends_with("/status")) return http(200, status_of(supervisor, world.now));

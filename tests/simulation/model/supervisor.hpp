@@ -9,14 +9,33 @@ namespace druidwatch::simulation {
 /// The only worker, and a user's task that waits while this worker takes none.
 class Worker {
   public:
+    /// What the batch jobs do. Each kind lets a further task wait.
+    enum class Jobs {
+        none,
+        backfill,  ///< two of them take all slots
+        merge,     ///< the same
+        hang_in_slots,
+        hang_with_lock,
+        wait_for_subtasks,
+        fill_queue,
+    };
+    static constexpr int queue_size = 30;
+
     void step(Time now) {
         cut_for_ = cut_.of(is_cut, now);
-        const bool has_trouble = fails_tasks || hangs_tasks;
-        if (has_trouble && !trouble_since) trouble_since = now;
-        if (!has_trouble && std::exchange(trouble_since, std::nullopt)) ++repairs;
+        const bool do_any_fail = fails_tasks || fails_compactions;
+        if (do_any_fail && !fails_since) fails_since = now;
+        if (!do_any_fail && std::exchange(fails_since, std::nullopt)) ++repairs;
+        if (jobs == Jobs::none) jobs_since = now;
+    }
+    /// Begins these jobs, or ends them.
+    void turn(Jobs kind) { jobs = jobs == kind ? Jobs::none : kind; }
+    bool has_free_slot() const {
+        return !is_full &&
+               (jobs == Jobs::none || jobs == Jobs::hang_with_lock || jobs == Jobs::fill_queue);
     }
     bool takes_tasks() const {
-        return is_listed && !is_disabled && !is_full && !is_cut && !ignores_tasks;
+        return is_listed && !is_disabled && has_free_slot() && !is_cut && !ignores_tasks;
     }
     milliseconds cut_for() const { return cut_for_; }
 
@@ -26,8 +45,10 @@ class Worker {
     bool is_cut = false;  ///< from the Overlords
     bool ignores_tasks = false;
     bool fails_tasks = false;  ///< those of batch jobs
-    bool hangs_tasks = false;
-    std::optional<Time> trouble_since;  ///< of either kind
+    bool fails_compactions = false;
+    std::optional<Time> fails_since;  ///< either kind
+    Jobs jobs = Jobs::none;
+    Time jobs_since{};
     int repairs = 0;
     bool has_task_limit = false;
     bool uses_zookeeper = false;  ///< the task runner is `remote`

@@ -25,6 +25,8 @@ TEST_CASE("a property that is not set has Druid's default") {
     CHECK(reported->base_path == "/druid");
     CHECK(reported->zookeeper == "localhost");
     CHECK(reported->connect_uri.empty());
+    CHECK(!reported->task_queue_size);
+    CHECK(parse_properties(200, R"({"druid.indexer.queue.maxSize":"30"})")->task_queue_size == 30U);
     CHECK(parse_properties(200, R"({"druid.zk.paths.base":"druid/a/"})")->base_path == "/druid/a");
     CHECK(parse_properties(200, R"({"druid.zk.service.enabled":"false"})")->zookeeper.empty());
     CHECK(parse_properties(200, R"({"druid.zk.service.sessionTimeoutMs":"-1"})")->session_timeout ==
