@@ -72,8 +72,8 @@ void WaitingTasks::follow_subtasks(const TaskList& list, const Capacity& capacit
 }
 
 void WaitingTasks::follow_queue(const TaskList& list, const Capacity& capacity) {
-    const auto tasks =
-        std::ranges::fold_left(list.counts | std::views::transform(total_of), 0UZ, std::plus());
+    std::size_t tasks = 0;
+    for (const auto& counts : list.counts) tasks += total_of(counts);
     if (tasks == 0 || !capacity.queue_size || tasks < *capacity.queue_size) {
         full_queue_.reset();
         return;
