@@ -28,10 +28,17 @@ void expect_of_ingestion(Expectations& alerts) {
     must_tell("overlord WorkerUnreachable", 6min,
               [&] { return worker.is_listed && worker.is_cut; });
     must_tell("overlord TasksNotStarted", 6min, [&] {
-        return !worker.takes_tasks() && worker.is_listed && !worker.is_disabled && !worker.is_full;
+        return !worker.takes_tasks() && worker.is_listed && !worker.is_disabled &&
+               worker.has_free_slot();
     });
-    must_tell("overlord TasksFail", 5min, [&] { return worker.trouble_since.has_value(); });
-    alerts.may("overlord TasksFail", [&] { return worker.trouble_since.has_value(); }, 30s);
+    const auto are_jobs_in_the_way = [&] {
+        using enum Worker::Jobs;
+        return worker.jobs != none && worker.jobs != backfill && worker.jobs != merge;
+    };
+    must_tell("overlord TasksNotStarted", 6min, are_jobs_in_the_way);
+    alerts.may("overlord TasksNotStarted", are_jobs_in_the_way, 90s);
+    must_tell("overlord TasksFail", 5min, [&] { return worker.fails_tasks; });
+    alerts.may("overlord TasksFail", [&] { return worker.fails_tasks; }, 30s);
     if (!world.setup.has_supervisor) return;
 
     const auto runs = [&] {
