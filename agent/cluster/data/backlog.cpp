@@ -42,11 +42,12 @@ void Backlog::update(double waiting, Monotonic now, milliseconds patience, Loadi
     const bool stands_still = now - changes_.back().at >= patience;
     const bool is_nothing_new = loading.pace == Loading::Pace::none && waiting == oldest_work_;
     const auto since = stalled_since_.value_or(now);
-    if (patience == 0s || is_nothing_new || (stands_still && is_more_than_new(loading.new_per_run)))
-        proved_until_ = now + life_of_proof(now - since);
-    const bool stalls = now < proved_until_ ||
-                        is_more_than_new(std::max(loading.new_per_run, largest_turnover({})));
-    stalled_since_ = stalls ? std::optional(since) : std::nullopt;
+    const bool is_proved =
+        patience == 0s || is_nothing_new || (stands_still && is_more_than_new(loading.new_per_run));
+    if (is_proved) proved_until_ = now + life_of_proof(now - since);
+    shows_stall_ =
+        is_proved || is_more_than_new(std::max(loading.new_per_run, largest_turnover({})));
+    stalled_since_ = shows_stall_ || now < proved_until_ ? std::optional(since) : std::nullopt;
 }
 
 std::vector<Backlog::Change>::const_iterator Backlog::valid_at(Monotonic time) const {

@@ -40,6 +40,8 @@ class Backlog {
     bool is_suspect() const { return suspect_since_.has_value(); }
     /// There was no progress for the whole patience.
     bool is_stalled() const { return stalled_since_.has_value(); }
+    /// The last count shows the stall. Otherwise new work hides whether the stall has ended.
+    bool shows_stall() const { return is_stalled() && shows_stall_; }
 
     /// These two know the last ten minutes. Both are 0 without a count.
     double lowest(Monotonic from, Monotonic to) const;
@@ -60,6 +62,7 @@ class Backlog {
     std::optional<Monotonic> suspect_since_;
     std::optional<Monotonic> stalled_since_;
     Monotonic proved_until_{};  ///< until then, new work does not hide the stall
+    bool shows_stall_ = false;
 };
 
 }  // namespace druidwatch::cluster

@@ -423,6 +423,7 @@ void DataState::take(const MissingCopies& missing, Instant asked) {
                    (source.replicated_at == asked.mono || source.has_only_cold_segments());
     }
     follow_stop_of_loading(asked.mono);
+    if (!missing.copies.empty()) follow_progress_of_tiers(asked.mono);
     if (!missing.copies.empty()) copies_counted_at = asked;
     if (!is_whole) return;
     for (auto& [name, server] : servers) server.absence.reset();

@@ -5,6 +5,7 @@
 #include "base/copy_on_write.hpp"
 #include "cluster/data/data_memory.hpp"
 #include "cluster/data/data_source.hpp"
+#include "cluster/data/tier_progress.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/releases.hpp"
 #include "cluster/observation.hpp"
@@ -142,6 +143,8 @@ struct DataState {
                                      const std::set<std::string>& failing = {}) const;
     /// Whether a segment may have had all its copies on absent servers.
     bool is_exposed(const DataSource& source) const;
+    /// Whether it lacks replicas, but only in tiers whose number of missing replicas falls.
+    bool waits_in_filling_tiers(const DataSource& source) const;
 
   private:
     void note_change(Monotonic now);
@@ -161,11 +164,14 @@ struct DataState {
     void follow_bytes(double change, Instant asked);
     void excuse_servers_emptied_by_rules();
     void follow_stop_of_loading(Monotonic asked);
+    void follow_progress_of_tiers(Monotonic asked);
 
     bool may_count_cold_segments(const DataSource& source) const;
     std::optional<std::int64_t> without_cold_segments(DataSource& source,
                                                       std::int64_t reported) const;
     bool can_hold_all_copies(const std::string& tier, const DataSource& source) const;
+    /// `missing_by_tier`, with only the tiers that lack replicas and can hold them.
+    ByDruidTier<std::int64_t> loadable_copies(const DataSource& source) const;
     /// How long an amount of new work may stay the same.
     milliseconds patience() const { return std::max<milliseconds>(3min, 3 * period_); }
     bool lacks_only_new_segments(const DataSource& source) const;
@@ -178,6 +184,7 @@ struct DataState {
 
     CopyOnWrite<DataMemory> remembered_;  ///< empty once a list and a count were compared with it
     std::optional<Monotonic> accepted_at_;
+    ByDruidTier<TierProgress> progress_;
 
     Release release_ = since_32;
     milliseconds period_ = 1min;                ///< of the duties

@@ -35,6 +35,32 @@ void DataState::follow_stop_of_loading(Monotonic asked) {
         is_loading_stopped = true;
 }
 
+ByDruidTier<std::int64_t> DataState::loadable_copies(const DataSource& source) const {
+    ByDruidTier<std::int64_t> loadable;
+    if (!source.missing_by_tier) return loadable;
+    for (const auto& [tier, count] : *source.missing_by_tier) {
+        if (count > 0 && can_hold_all_copies(tier, source)) loadable[tier] = count;
+    }
+    return loadable;
+}
+
+void DataState::follow_progress_of_tiers(Monotonic asked) {
+    ByDruidTier<std::int64_t> missing;
+    for (const auto& source : sources | std::views::values) {
+        for (const auto& [tier, count] : loadable_copies(source)) missing[tier] += count;
+    }
+    std::erase_if(progress_, [&](const auto& one) { return !missing.contains(one.first); });
+    for (const auto& [tier, count] : missing) progress_[tier].update(count, asked, patience());
+}
+
+bool DataState::waits_in_filling_tiers(const DataSource& source) const {
+    const auto missing = loadable_copies(source);
+    return !missing.empty() &&
+           std::ranges::all_of(missing | std::views::keys, [&](const std::string& tier) {
+               return progress_.contains(tier) && progress_.at(tier).falls();
+           });
+}
+
 bool DataState::takes_segments(const std::string& name) const {
     const auto& server = servers.at(name);
     const bool is_full =
@@ -92,8 +118,7 @@ double DataState::new_segments_per_run(const DataSource& source, Monotonic now) 
 /// its replicas as missing (SegmentReplicaCountMap.java).
 Loading DataState::loading_of_copies(const DataSource& source, Monotonic now) const {
     Loading loading{.pace = Loading::Pace::busy};
-    for (const auto& [tier, count] : *source.missing_by_tier) {
-        if (count == 0 || !can_hold_all_copies(tier, source)) continue;
+    for (const auto& [tier, count] : loadable_copies(source)) {
         const auto wanted = source.most_copies_in(tier);
         loading.pace = std::min(loading.pace, pace_in(tier, wanted, now));
         if (tasks_ > 0) loading.new_per_run += wanted;

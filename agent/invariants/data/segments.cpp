@@ -20,6 +20,9 @@ using Loss = cluster::Loss::State;
 namespace {
 
 constexpr std::string_view short_results = "Queries now return less data, without an error.";
+/// One slow run of the duties looks like a stall. If new work then hides the end of that stall, the
+/// hold must be longer than the proof of a `Backlog` lasts.
+constexpr milliseconds hidden_stall_hold = 10min;
 
 /// "events (10 unavailable, 66.6 % loaded)". It says nothing about rows: one missing partition
 /// hides its whole time chunk, and a tombstone has no rows.
@@ -50,8 +53,8 @@ std::string name_servers(const ClusterView& view, std::set<std::string> servers)
 }
 
 /// Names the Historicals that could load the missing segments or replicas of these data sources,
-/// and load nothing. A sentence after a space, or an empty text.
-std::string idle_servers(const ClusterView& view, Monotonic now, auto is_concerned) {
+/// and have loaded nothing since then. A sentence after a space, or an empty text.
+std::string idle_servers(const ClusterView& view, Monotonic since, auto is_concerned) {
     const auto& data = *view.druid->data;
     std::set<std::string> tiers;
     for (const auto& [name, source] : data.sources) {
@@ -62,8 +65,7 @@ std::string idle_servers(const ClusterView& view, Monotonic now, auto is_concern
     }
     std::set<std::string> idle;
     for (const auto& [name, server] : data.servers) {
-        if (tiers.contains(server.tier) && data.takes_segments(name) &&
-            now - server.resized_at >= unloaded_copies_hold)
+        if (tiers.contains(server.tier) && data.takes_segments(name) && server.resized_at <= since)
             idle.insert(name);
     }
     if (idle.empty()) return {};
@@ -406,9 +408,13 @@ Verdict segments_not_loaded(const ClusterView& view, Monotonic now) {
     if (may_be_overshadowed(view, now))
         return unknown(fmt::format(
             "Segments of {} are not loaded, but they may only be overshadowed.", stalled));
+    // `check` counts once, and a new agent has seen no second run of the duties.
+    const bool has_compared = data.counted_at->mono - view.started.mono >= 2min;
     return violated(
-        fmt::format("Segments of {} are unavailable, and their number does not fall.{} {}", stalled,
-                    idle_servers(view, now, std::mem_fn(&DataSource::is_stalled)), short_results),
+        fmt::format("Segments of {} are unavailable{}.{} {}", stalled,
+                    has_compared ? ", and their number does not fall" : "",
+                    idle_servers(view, now - 10min, std::mem_fn(&DataSource::is_stalled)),
+                    short_results),
         evidence_of_counts(view, now));
 }
 
@@ -417,12 +423,14 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
     const auto& data = *view.druid->data;
     std::vector<std::string> stalled;
     bool is_known = true;
+    bool shows_stall = false;
     auto absent = never_listed(view, now);
     // After this time, a stall would be known. A stream may hand a segment off in each count.
     const bool is_watch_new =
         !view.druid->sole_leader(Role::coordinator, now)->coordinator_term().contains(now - 10min);
     for (const auto& [name, source] : data.sources) {
-        if (!wants_several_copies(source)) continue;
+        if (!wants_several_copies(source) || data.waits_in_filling_tiers(source)) continue;
+        shows_stall = shows_stall || source.unloaded_copies.shows_stall();
         // One count may show a hand-off. If a second one has no fewer copies missing, an alert
         // from before the agent's start must go on.
         const bool was_never_whole = source.missing_copies > 0 && !source.replicated_at;
@@ -441,10 +449,10 @@ Verdict under_replicated(const ClusterView& view, Monotonic now) {
                     "these replicas are not loaded.{}{}",
                     enumerate_some(stalled), full_tiers_of(data, lacks_copies),
                     absent.empty()
-                        ? idle_servers(view, now, lacks_copies)
+                        ? idle_servers(view, now - unloaded_copies_hold, lacks_copies)
                         : fmt::format(" Replicas were on {}.", name_servers(view, absent))),
         evidence_of_counts(view, now));
-    if (absent.empty()) verdict.hold = unloaded_copies_hold;
+    if (absent.empty()) verdict.hold = shows_stall ? unloaded_copies_hold : hidden_stall_hold;
     return verdict;
 }
 

@@ -135,7 +135,8 @@ struct DataCluster {
     cluster::DynamicConfig config;
     std::optional<std::size_t> workers = 0;
     bool autoscales = false;
-    std::vector<std::string> unreadable_sources;  ///< beside "events"
+    std::vector<std::string> unreadable_sources;          ///< beside "events"
+    std::optional<std::int64_t> missing_in_newer_source;  ///< replicas; it has all its segments
     std::set<const cluster::CheckInfo*> forbidden;
     std::function<void()> each_step;
     std::function<void()> before_data_check;
@@ -165,6 +166,10 @@ struct DataCluster {
         if (config.is_paused) return;
         unavailable_ = {};
         missing_ = {};
+        if (missing_in_newer_source) {
+            unavailable_.segments["newer"] = 0;
+            missing_.copies["hot"]["newer"] = *missing_in_newer_source;
+        }
         for (const auto& segment : segments) {
             auto wanted = rules.at(segment.rule).copies;
             if (rules.at(segment.rule).action == cluster::Rule::Action::broadcast) {
@@ -257,6 +262,7 @@ struct DataCluster {
         const auto loaded = std::ranges::count_if(
             segments, [&](const Segment& one) { return copies_of(one, true) > 0; });
         cluster::LoadedShares shares{.unreadable = unreadable_sources};
+        if (missing_in_newer_source) shares.percent["newer"] = 100;
         if (!segments.empty())
             shares.percent["events"] =
                 100.0 * static_cast<double>(loaded) / static_cast<double>(segments.size());

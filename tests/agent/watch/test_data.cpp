@@ -208,6 +208,26 @@ TEST_CASE("too few servers for the rule warn only if there were enough") {
     CHECK(two.headroom() == 0);
 }
 
+TEST_CASE("missing replicas warn only when their number in the tier no longer falls") {
+    DataCluster druid(1, 2);
+    druid.pass(1min);
+    druid.rules = {load({{"hot", 2}})};
+    druid.missing_in_newer_source = 130;
+    druid.each_step = [&] {
+        if (druid.time % 1min == 0s) *druid.missing_in_newer_source -= 4;
+    };
+    druid.pass(25min);
+    CHECK(druid.fired.empty());
+
+    druid.each_step = {};
+    druid.pass(9min);
+    CHECK_THAT(druid.firing()[few_copies], Catch::Contains("events (30 missing)"));
+
+    *druid.missing_in_newer_source -= 4;
+    druid.pass(2min);
+    CHECK(druid.firing().empty());
+}
+
 TEST_CASE("with missing replicas, the headroom of three is unknown, and a loss pages") {
     const int copies = GENERATE(2, 3);
     DataCluster druid(copies);
