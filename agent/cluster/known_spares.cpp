@@ -53,6 +53,7 @@ void accept_missing_spares(ClusterView& view, Monotonic now) {
     auto& druid = *view.druid;
     druid.had_workers = std::ranges::any_of(
         druid.masters, [&](const Master& master) { return lists_any_worker(master, now); });
+    druid.lost_workers.edit().accept_losses();
     std::erase_if(druid.unresolved, [](const UnresolvedName& name) {
         return name.tier == Tier::router && name.node == KubernetesView::node;
     });

@@ -133,6 +133,7 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
         view.waiting_tasks.edit() = {};
         view.batch_tasks.edit() = {};
         view.had_workers = false;
+        view.lost_workers.edit() = {};
     }
     view.ingestion.edit().interval = global.poll.supervisors.interval;
 }

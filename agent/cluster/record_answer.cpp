@@ -232,6 +232,9 @@ struct AnswerRecorder {
         auto& druid = *view.druid;
         if (!seen.answer || seen.answer->fate != LeaderRequest::Status::answered) return;
         if (seen.answer->workers > 0U) druid.had_workers = true;
+        if (seen.answer->workers &&
+            druid.sole_leader(Role::overlord, seen.answered.mono) == &master)
+            druid.lost_workers.edit().take(seen.answer->listed_workers, seen.answered.mono);
         if (tier != Tier::coordinator || master.node != druid.data->leader) return;
         const bool had_queues = std::ranges::any_of(druid.data->servers, [](const auto& server) {
             return server.second.queued_since.has_value();

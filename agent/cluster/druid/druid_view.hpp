@@ -120,6 +120,7 @@ struct DruidView : DiscoveryState {
     /// The tables that any Broker has had, of the data sources that still have segments.
     CopyOnWrite<std::set<std::string>> seen_tables{std::set<std::string>()};
     bool had_workers = false;  ///< a leading Overlord has listed some
+    CopyOnWrite<LostWorkers> lost_workers{LostWorkers()};
     /// How long the election keeps a master that has died. See `follow_session_timeout`.
     milliseconds session_timeout = default_session_timeout;
 

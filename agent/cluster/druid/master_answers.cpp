@@ -130,16 +130,40 @@ std::int64_t count_at(const json::value& value, std::string_view pointer) {
     return count && count->is_int64() ? count->get_int64() : 0;
 }
 
-/// [{"worker":{"capacity":16,"version":"0"},"currCapacityUsed":7,"currParallelIndexCapacityUsed":0}]
+ListedWorker::State state_of_worker(const json::value& worker) {
+    using enum ListedWorker::State;
+    boost::system::error_code missing;
+    const auto* version = worker.find_pointer("/worker/version", missing);
+    if (version && *version == "") return disabled;
+    const auto* until = worker.find_pointer("/blacklistedUntil", missing);
+    return until && !until->is_null() ? blacklisted : enabled;
+}
+
+ListedWorker read_worker(const json::value& worker) {
+    const auto slots_at = [&](std::string_view pointer) {
+        return static_cast<std::size_t>(
+            std::clamp<std::int64_t>(count_at(worker, pointer), 0, 1'000'000));
+    };
+    const auto* fields = object_at(worker, "worker");
+    return {.node = fields ? text_of(*fields, "host") : "",
+            .state = state_of_worker(worker),
+            .slots = slots_at("/worker/capacity"),
+            .used_slots = slots_at("/currCapacityUsed")};
+}
+
+/// [{"worker":{"host":"w1:8091","capacity":16,"version":"0"},"currCapacityUsed":7,
+///   "currParallelIndexCapacityUsed":0}]
 LeaderRequest with_workers(const json::array& workers) {
     LeaderRequest request{.workers = workers.size(), .usable_workers = 0};
     for (const auto& worker : workers) {
-        if (!takes_tasks(worker)) continue;
+        const auto listed = read_worker(worker);
+        if (!listed.node.empty()) request.listed_workers.push_back(listed);
+        if (listed.state != ListedWorker::State::enabled) continue;
         ++*request.usable_workers;
-        if (count_at(worker, "/currCapacityUsed") >= count_at(worker, "/worker/capacity"))
-            ++request.full_workers;
+        if (listed.used_slots >= listed.slots) ++request.full_workers;
         if (count_at(worker, "/currParallelIndexCapacityUsed") > 0) request.may_limit_slots = true;
     }
+    std::ranges::sort(request.listed_workers, {}, &ListedWorker::node);
     return request;
 }
 
@@ -194,10 +218,7 @@ Result<bool> parse_plain_leader_request(int status, std::string_view body) {
 }
 
 bool takes_tasks(const json::value& worker) {
-    boost::system::error_code missing;
-    const auto* version = worker.find_pointer("/worker/version", missing);
-    const auto* blacklisted = worker.find_pointer("/blacklistedUntil", missing);
-    return (!version || *version != "") && (!blacklisted || blacklisted->is_null());
+    return state_of_worker(worker) == ListedWorker::State::enabled;
 }
 
 Result<bool> parse_autoscaling(int status, std::string_view body) {

@@ -6,6 +6,7 @@
 
 #include "base/shared_list.hpp"
 #include "cluster/druid/process.hpp"
+#include "cluster/ingestion/listed_workers.hpp"
 
 namespace druidwatch::cluster {
 
@@ -39,6 +40,8 @@ struct LeaderRequest {
     bool may_limit_slots = false;
     /// The Historicals with segments in their load queues at a leading Coordinator; sorted.
     SharedList<std::string> loading{};
+    /// Ordered by `node`, so that a recording has only the changes. Older recordings lack it.
+    std::vector<ListedWorker> listed_workers{};
 
     /// Whether the workers have room for any task. A category or an affinity may bind a task to one
     /// worker, so each worker must have room.
@@ -50,7 +53,7 @@ struct LeaderRequest {
 };
 BOOST_DESCRIBE_STRUCT(LeaderRequest, (),
                       (fate, location, workers, usable_workers, full_workers, may_limit_slots,
-                       loading))
+                       loading, listed_workers))
 std::string describe(const LeaderRequest& request);
 /// Leaves out the slots and the queues, because they change all the time.
 bool same_meaning(const LeaderRequest& a, const LeaderRequest& b);

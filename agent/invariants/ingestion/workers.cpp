@@ -24,6 +24,13 @@ std::optional<bool> has_other_capacity(const Master& leader, Monotonic now) {
     return autoscales ? std::optional(autoscales->answer == true) : std::nullopt;
 }
 
+/// A sentence after a space; empty if no worker is lost.
+std::string name_lost_workers(const ClusterView& view) {
+    if (!view.druid || view.druid->lost_workers->by_node().empty()) return {};
+    const auto nodes = view.druid->lost_workers->by_node() | std::views::keys;
+    return fmt::format(" Tasks were running on {}.", enumerate_some({nodes.begin(), nodes.end()}));
+}
+
 Verdicts lacks_workers(const ClusterView& view, Monotonic now, bool (*is_so)(const LeaderRequest&),
                        std::string_view problem, std::string_view answer) {
     if (!view.druid || !view.druid->had_workers) return {};
@@ -47,7 +54,8 @@ Verdicts lacks_workers(const ClusterView& view, Monotonic now, bool (*is_so)(con
 Verdicts no_workers(const ClusterView& view, Monotonic now) {
     return lacks_workers(
         view, now, [](const LeaderRequest& list) { return list.workers == 0U; },
-        "had MiddleManagers or Indexers, and has none now. Tasks wait, and no data is ingested.",
+        "had MiddleManagers or Indexers, and has none now. Tasks wait, and no data is ingested." +
+            name_lost_workers(view),
         "lists no workers");
 }
 
