@@ -134,6 +134,7 @@ void configure(DruidView& view, const config::Druid& druid, const std::optional<
         view.batch_tasks.edit() = {};
         view.had_workers = false;
         view.lost_workers.edit() = {};
+        view.arrivals.edit() = {};
     }
     view.ingestion.edit().interval = global.poll.supervisors.interval;
 }

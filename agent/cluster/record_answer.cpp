@@ -304,6 +304,23 @@ struct AnswerRecorder {
 
     static void conclude(const auto&, const auto&) {}
 
+    template <class T>
+        requires requires(Arrivals& arrivals, const T& answer) { arrivals.take(answer, {}); }
+    void follow_arrivals(const Master& master, const Observation<T>& seen) const {
+        effects.suspect.reset();  // the master itself is well
+        if (!seen.answer) return;
+        auto& druid = *view.druid;
+        auto& arrivals = druid.arrivals.edit();
+        const auto* clock = master.clock.last_answer();
+        arrivals.take(*seen.answer, {seen.asked.wall, clock ? clock->answer->ahead : 0s});
+        const auto is_gone = [&](const std::string& name) {
+            return druid.data->counted_at && !druid.data->sources.contains(name) &&
+                   std::ranges::count(druid.data_sources, name) == 0;
+        };
+        if constexpr (std::same_as<T, TaskList>) arrivals.forget(is_gone, seen.asked.wall);
+    }
+    static void follow_arrivals(const auto&, const auto&) {}
+
     template <class Node>
     static std::size_t index_in(const std::vector<Node>& nodes, const Node& node) {
         return static_cast<std::size_t>(&node - nodes.data());
@@ -320,6 +337,7 @@ Effects record_answer(ClusterView& view, const Answer& answer, const config::Glo
         const AnswerRecorder recorder{view, effects, check.tier};
         effects.changed = recorder.record(node, check, seen);
         recorder.conclude(node, seen);
+        recorder.follow_arrivals(node, seen);
         if (check.signal != Signal::none) record_outcome(view, node, check, seen);
         if (is_first || !effects.changed) effects.suspect.reset();
     });

@@ -55,7 +55,7 @@ inline constexpr int recording_format = 3;
 /// The names of the kinds of `watch::Input`, in its order.
 inline constexpr auto input_names = std::to_array<std::string_view>(
     {"answer", "nodes", "hosts", "peer", "pause", "servers", "kubernetes", "certificates",
-     "windows", "sizes", "answered_queries", "known_spares"});
+     "windows", "sizes", "answered_queries", "known_spares", "arrivals"});
 static_assert(input_names.size() == std::variant_size_v<watch::Input>);
 
 /// The first line of a file.

@@ -23,6 +23,7 @@ bool lasts(const watch::Input& input) {
     return !std::holds_alternative<watch::PeerUpdate>(input) &&
            !std::holds_alternative<watch::Pause>(input) &&
            !std::holds_alternative<cluster::SizeHistory>(input) &&
+           !std::holds_alternative<cluster::Arrivals>(input) &&
            !std::holds_alternative<cluster::AnsweredQueries>(input);
 }
 
@@ -44,6 +45,8 @@ std::string FrameWriter::begin_file(const watch::Snapshot& snapshot) {
         const auto& druid = known.view.druid;
         if (druid && !druid->data->sizes->is_empty())
             cluster.others.push_back({known.view.name, snapshot.taken, *druid->data->sizes});
+        if (druid && druid->arrivals->listed_at)
+            cluster.others.push_back({known.view.name, snapshot.taken, *druid->arrivals});
         if (druid && !druid->named_queries.empty())
             cluster.others.push_back(
                 {known.view.name, snapshot.taken, answered_among(druid->named_queries)});

@@ -19,6 +19,7 @@ constexpr std::string_view words_of_druid =
     "coordinator overlord broker router historical middle_manager indexer peon _coordinator "
     "_overlord _default _default_tier historicalmanagementduties indexingserviceduties "
     "metadatastoremanagementduties compactsegmentsduties curator k8s consul derby utc localhost "
+    "index index_parallel index_hadoop query_controller __query_select __query_export "
     "jdbc http https api v1 v2 sql loadqueue simple workers get post";
 constexpr std::string_view words_of_databases =
     "replication loadbalance sequential aurora failover targetservertype loadbalancehosts "

@@ -20,6 +20,7 @@ void Agent::restore_past(const std::vector<RememberedPast>& remembered) {
             loop_.now().mono - started_.mono < cluster::SizeHistory::rotated_after;
         if (is_in_time || one.sizes.total_loss > 0) cluster->known().apply(one.sizes, loop_.now());
         cluster->known().apply(one.queries, loop_.now());
+        cluster->known().apply(one.arrivals, loop_.now());
     }
     next_remembered_past_ = {};
     remember_past();
@@ -36,6 +37,7 @@ void Agent::remember_past() {
         if (!druid) continue;
         past.coordinators = cluster.config().druid->coordinators;
         past.sizes = *druid->data->sizes;
+        past.arrivals = *druid->arrivals;
         past.queries = answered_among(druid->named_queries);
     }
     listeners_.remember_past(all);

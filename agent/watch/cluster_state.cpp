@@ -128,6 +128,11 @@ cluster::Effects ClusterState::take(const cluster::KnownSpares& known, Instant) 
     return {.changed = true};
 }
 
+cluster::Effects ClusterState::take(const cluster::Arrivals& earlier, Instant) {
+    if (view_.druid) view_.druid->arrivals.edit().restore(earlier);
+    return {.changed = true};
+}
+
 cluster::Effects ClusterState::take(const cluster::SizeHistory& sizes, Instant) {
     if (view_.druid) view_.druid->data.edit().sizes.edit() = sizes;
     return {.changed = true};

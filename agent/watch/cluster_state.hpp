@@ -88,6 +88,7 @@ class ClusterState {
     cluster::Effects take(const cluster::SizeHistory& sizes, Instant at);
     cluster::Effects take(const cluster::AnsweredQueries& answered, Instant at);
     cluster::Effects take(const cluster::KnownSpares& known, Instant at);
+    cluster::Effects take(const cluster::Arrivals& earlier, Instant at);
     void accept_loss(WallTime given, Instant now);
     bool is_removed(const std::string& node) const;
     void count_failovers();

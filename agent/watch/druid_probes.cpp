@@ -88,6 +88,11 @@ std::shared_ptr<probes::druid::Dependencies> druid_dependencies(
                 return leader ? due_check_of_sizes(*known->view().druid, *leader, loop.now().mono)
                               : nullptr;
             },
+        .due_arrival_questions =
+            [known, &loop] {
+                const auto& view = known->view();
+                return due_arrival_questions(*view.druid, view.started.wall, loop.now().wall);
+            },
         .had_workers = [known] { return known->view().druid->had_workers; },
         .has_lost_primary = [known,
                              &loop] { return known->view().has_lost_primary(loop.now().mono); },

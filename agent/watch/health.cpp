@@ -7,6 +7,7 @@
 #include "alerting/maintenance.hpp"
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
+#include "analysis/ingestion/batch_figures.hpp"
 #include "analysis/ingestion/supervisors.hpp"
 #include "analysis/ingestion/workers.hpp"
 #include "analysis/metadata/failover_manager.hpp"
@@ -439,6 +440,7 @@ void add_gaps_of_druid(analysis::Gaps& gaps, const cluster::ClusterView& view, M
     std::ranges::move(analysis::gaps_of_own_failures(druid, now), std::back_inserter(gaps));
     std::ranges::move(analysis::unwatched_ingestion(view, now), std::back_inserter(gaps));
     add_gap(gaps, analysis::unwatched_contact_with_workers(druid, now));
+    add_gap(gaps, analysis::unwatched_batch_jobs(druid));
     add_gap(gaps, unwatched_sizes(druid, now));
     add_gap(gaps, invariants::metadata::unwatched_access(view, now));
     if (invariants::role::lists_no_duties(view, now))

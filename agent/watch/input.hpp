@@ -6,6 +6,7 @@
 #include "cluster/data/size_history.hpp"
 #include "cluster/discovery/node_list.hpp"
 #include "cluster/discovery/server_list.hpp"
+#include "cluster/ingestion/arrivals.hpp"
 #include "cluster/known_spares.hpp"
 #include "cluster/named_queries/named_query.hpp"
 #include "cluster/peer_reach.hpp"
@@ -50,7 +51,8 @@ BOOST_DESCRIBE_STRUCT(OtherWindows, (), (windows))
 /// alerts.
 using Input = std::variant<cluster::Answer, cluster::NodeList, HostNames, PeerUpdate, Pause,
                            cluster::ServerList, cluster::KubernetesView, Certificates, OtherWindows,
-                           cluster::SizeHistory, cluster::AnsweredQueries, cluster::KnownSpares>;
+                           cluster::SizeHistory, cluster::AnsweredQueries, cluster::KnownSpares,
+                           cluster::Arrivals>;
 
 struct InputEvent {
     std::string cluster;

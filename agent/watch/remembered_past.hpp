@@ -13,7 +13,8 @@ struct RememberedPast {
     cluster::SizeHistory sizes;
     cluster::AnsweredQueries queries;
     ClusterMemory memory{};
+    cluster::Arrivals arrivals{};
 };
-BOOST_DESCRIBE_STRUCT(RememberedPast, (), (past_of, coordinators, sizes, queries, memory))
+BOOST_DESCRIBE_STRUCT(RememberedPast, (), (past_of, coordinators, sizes, queries, memory, arrivals))
 
 }  // namespace druidwatch::watch

@@ -50,7 +50,7 @@ struct ActiveTasks {
 
 /// The batch jobs of one data source. Compactions and canceled tasks don't count.
 struct BatchFigures {
-    /// When a job or a segment last brought new rows; by the agent's clock.
+    /// When the last job ended that has succeeded; by the agent's clock.
     std::optional<WallTime> last_arrival{};
     std::size_t failed_since = 0;
     std::string last_error{};  ///< of these

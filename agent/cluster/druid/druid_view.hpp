@@ -14,6 +14,7 @@
 #include "cluster/druid/master.hpp"
 #include "cluster/druid/nodes_of_kind.hpp"
 #include "cluster/druid/router.hpp"
+#include "cluster/ingestion/arrivals.hpp"
 #include "cluster/ingestion/batch_tasks.hpp"
 #include "cluster/ingestion/ingestion_state.hpp"
 #include "cluster/ingestion/waiting_tasks.hpp"
@@ -121,6 +122,7 @@ struct DruidView : DiscoveryState {
     CopyOnWrite<std::set<std::string>> seen_tables{std::set<std::string>()};
     bool had_workers = false;  ///< a leading Overlord has listed some
     CopyOnWrite<LostWorkers> lost_workers{LostWorkers()};
+    CopyOnWrite<Arrivals> arrivals{Arrivals()};
     /// How long the election keeps a master that has died. See `follow_session_timeout`.
     milliseconds session_timeout = default_session_timeout;
 

@@ -5,6 +5,7 @@
 #include "cluster/druid/master_answers.hpp"
 #include "cluster/druid/properties.hpp"
 #include "cluster/druid/store_read.hpp"
+#include "cluster/ingestion/job_answers.hpp"
 #include "cluster/ingestion/row_stats.hpp"
 #include "cluster/ingestion/supervisor_answers.hpp"
 #include "cluster/ingestion/task_answers.hpp"
@@ -74,6 +75,9 @@ struct Master : Process {
     ObservationHistory<TimeChunks> time_chunks{};
     ObservationHistory<RuleChange> rule_change{};
     ObservationHistory<bool> autoscales{};  ///< of the leading Overlord, while its workers are gone
+    // Of the leading Overlord. `Arrivals` has what follows from them.
+    ObservationHistory<JobStatus> job_status{};
+    ObservationHistory<JobHistory> job_history{};
     // Of the leading Overlord. `IngestionState` has what follows from them.
     ObservationHistory<SupervisorList> supervisors{};
     ObservationHistory<SupervisorReport> supervisor_status{};
@@ -429,6 +433,20 @@ inline constexpr Check<Master, FailedWorkers> failed_workers{
                     "/druid-internal/v1/httpRemoteTaskRunner/workerSyncerDebugInfo"),
     stored_in<&Master::failed_workers>, parse_failed_workers};
 
+/// The probe adds the id of a job to the path. Druid reads that row of its table of tasks twice.
+inline constexpr Check<Master, JobStatus> job_status{
+    about_ingestion("job_status", "status of a batch job", hides_no_page, "/druid/indexer/v1/task/",
+                    &config::Poll::tasks),
+    stored_in<&Master::job_status>, parse_job_status};
+
+/// The probe adds a data source, a number of tasks and their greatest age. Druid puts all three
+/// into its SQL. Druid 25 has no index of the data source, so its database may read all old tasks.
+inline constexpr Check<Master, JobHistory> job_history{
+    about_ingestion(
+        "job_history", "last jobs of a data source", hides_no_page,
+        "/druid/indexer/v1/tasks?state=complete&createdTimeInterval=", &config::Poll::tasks),
+    stored_in<&Master::job_history>};
+
 /// Druid reads the active tasks and the 50 newest others, both by an index of its table of tasks
 /// (SQLMetadataStorageActionHandler.java). So old tasks cost nothing.
 inline constexpr Check<Master, TaskList> task_list{
@@ -449,6 +467,6 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
     checks::failed_workers, checks::own_failures<Master>, checks::loaded_sizes, checks::rule_change,
     checks::task_list, checks::clock<Master>, checks::time_chunks, checks::supervisor_stats,
-    checks::task_report);
+    checks::task_report, checks::job_status, checks::job_history);
 
 }  // namespace druidwatch::cluster

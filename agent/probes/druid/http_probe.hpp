@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/druid/druid_view.hpp"
+#include "cluster/ingestion/arrival_schedule.hpp"
 #include "probes/druid/special_requests.hpp"
 #include "probes/gate/gates.hpp"
 #include "probes/probe.hpp"
@@ -22,6 +23,10 @@ struct Dependencies {
     /// The same by `cluster::due_check_of_sizes`.
     std::function<const cluster::CheckInfo*(const std::string& node)> due_check_of_sizes =
         [](const auto&) { return nullptr; };
+    /// See `cluster::due_arrival_questions`.
+    std::function<std::vector<cluster::ArrivalQuestion>()> due_arrival_questions = [] {
+        return std::vector<cluster::ArrivalQuestion>();
+    };
     std::function<bool()> had_workers = [] { return false; };
     std::function<bool()> has_lost_primary = [] { return false; };
     /// See `IngestionState::next_round`. Empty: no supervisor is asked.

@@ -111,6 +111,13 @@ class MasterProbe final : public HttpProbe {
     /// nullopt if the request was not sent, or if the master does not lead any more.
     net::Task<std::optional<HttpExchange>> ask_leading_overlord(cluster::CheckRequest what);
     net::Task<void> ask_about_ingestion(Round& round);
+    net::Task<void> ask_about_arrivals(Round& round);
+    /// These two return false if the Overlord has given no usable answer.
+    net::Task<bool> ask_job_status(const std::string& job, Round& round);
+    net::Task<bool> ask_job_history(const cluster::ArrivalQuestion& question, Round& round);
+    /// As `ask_leading_overlord`. Also sets `next_arrival_question_` by what the answer has cost.
+    net::Task<std::optional<HttpExchange>> ask_about_jobs(const cluster::CheckInfo& check,
+                                                          std::string end_of_path);
     net::Task<void> ask_task_runner(Round& round);
     net::Task<void> ask_tasks(Round& round);
     /// Requests the reports of the tasks that are in the way of others.
@@ -147,6 +154,8 @@ class MasterProbe final : public HttpProbe {
     cluster::WorkerNames worker_names_;
     Monotonic next_list_of_tasks_{};
     std::vector<std::string> groups_in_pods_;
+    Monotonic next_arrival_question_ = Monotonic::min();
+    std::map<std::string, Monotonic> failed_arrival_questions_;  ///< by job or data source: when
     Monotonic next_look_at_pods_{};
     bool wants_guesses_ = true;  ///< once in each round, because the list may have megabytes
 };

@@ -49,6 +49,7 @@ net::Task<void> MasterProbe::ask_about_ingestion(Round& round) {
     if (!dependencies().caller.is_command && !does_store_fail_ &&
         !dependencies().has_lost_primary())
         co_await ask_tasks(round);
+    co_await ask_about_arrivals(round);
 }
 
 net::Task<std::string> MasterProbe::read_from_overlord(std::string path) {

@@ -41,6 +41,7 @@ HttpAnswer answer_of_historical(const World& world, const Server& server, Reques
 HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
                                     std::string_view path);
 std::string list_of_tasks(const Worker& worker, Time now);
+std::string nightly_success(std::string id);
 std::string report_of_task(const Worker& worker, Time now);
 /// The roles under which the process is announced, as ZooKeeper has them.
 std::vector<std::string_view> roles_of(const World& world, const Server& server);

@@ -51,13 +51,19 @@ HttpAnswer answer_about_supervisors(const World& world, const Server& overlord,
     const auto& supervisor = world.druid.supervisor;
     const bool runs = world.setup.has_supervisor && supervisor.runs_on(overlord);
     if (path == "supervisor") return http(200, runs ? R"(["events"])" : "[]");
-    if (path.ends_with("/status") && !runs) return http(404);
+    const bool is_of_job = path.starts_with("task/nightly_");
+    if (path.ends_with("/status") && !runs && !is_of_job) return http(404);
     if (path == "supervisor/events") return runs ? http(200, R"({"type":"kafka"})") : http(404);
     if (path == "supervisor/events/stats")
         return runs ? http(200, stats_of(supervisor)) : http(404);
     if (!world.databases.take_writes() || !world.databases.admit(overlord) ||
         overlord.has(Defect::failing_supervisor_status))
         return http(500);
+    if (is_of_job) return http(200, R"({"status":)" + nightly_success("nightly_2") + "}");
+    if (path.contains("createdTimeInterval="))
+        return http(200, path.contains("datasource=events&")
+                             ? "[" + nightly_success("nightly_1") + "]"
+                             : "[]");
     if (path.starts_with("tasks?max="))
         return http(200, list_of_tasks(world.druid.worker, world.now));
     if (path.ends_with("/reports")) return http(200, report_of_task(world.druid.worker, world.now));

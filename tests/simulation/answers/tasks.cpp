@@ -71,6 +71,11 @@ std::vector<Task> active_tasks(const Worker& worker) {
     return tasks;
 }
 
+/// A job of `events` that was created two days ago, and so is in no list of ended tasks.
+Task nightly_job(std::string id, std::string_view state) {
+    return {std::move(id), "events", state, -48h, "index_parallel"};
+}
+
 std::int64_t rows_read(const Worker& worker, Time now) {
     if (worker.jobs == Jobs::merge) return 20'000'000;
     if (worker.jobs == Jobs::hang_in_slots || worker.jobs == Jobs::hang_with_lock) return 1000;
@@ -83,7 +88,12 @@ std::string list_of_tasks(const Worker& worker, Time now) {
     std::vector<std::string> all;
     for (const auto& task : ended_tasks(worker, now)) all.push_back(listed(task));
     for (const auto& task : active_tasks(worker)) all.push_back(listed(task));
+    if (worker.runs_nightly_job) all.push_back(listed(nightly_job("nightly_2", "RUNNING")));
     return fmt::format("[{}]", fmt::join(all, ","));
+}
+
+std::string nightly_success(std::string id) {
+    return listed(nightly_job(std::move(id), "SUCCESS"));
 }
 
 std::string report_of_task(const Worker& worker, Time now) {

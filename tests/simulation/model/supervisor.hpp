@@ -51,7 +51,8 @@ class Worker {
     Time jobs_since{};
     int repairs = 0;
     bool has_task_limit = false;
-    bool uses_zookeeper = false;  ///< the task runner is `remote`
+    bool runs_nightly_job = false;  ///< when it has ended, no list of tasks has it
+    bool uses_zookeeper = false;    ///< the task runner is `remote`
 
   private:
     Duration cut_;

@@ -215,6 +215,7 @@ const std::vector<Fault>& faults() {
         {"lose-workers", "", "the Overlord has no workers", turned_by([](World& world) { world.druid.worker.is_listed ^= true; })},
         {"disable-workers", "", "no worker takes a new task", turned_by([](World& world) { world.druid.worker.is_disabled ^= true; })},
         {"fill-workers", "", "no fault: tasks wait, because all slots are used", turned_by([](World& world) { world.druid.worker.is_full ^= true; })},
+        {"run-nightly-job", "", "no fault: a job runs, and leaves the list of tasks when it succeeds", turned_by([](World& world) { world.druid.worker.runs_nightly_job ^= true; })},
         {"limit-tasks", "", "no fault: the tasks that wait may be above a limit for their type. Needs judge=no", turned_by([](World& world) { world.druid.worker.has_task_limit ^= true; })},
         {"cut-worker", "", "the Overlord can't reach the worker", turned_by([](World& world) { world.druid.worker.is_cut ^= true; })},
         {"use-remote-runner", "", "no fault: the Overlord has the task runner `remote`", turned_by([](World& world) { world.druid.worker.uses_zookeeper ^= true; })},
