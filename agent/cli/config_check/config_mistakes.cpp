@@ -13,6 +13,7 @@
 
 #include "base/url.hpp"
 #include "cli/config_check/certificate_dates.hpp"
+#include "cli/config_check/limit_mistakes.hpp"
 #include "cli/config_check/unusable_matches.hpp"
 #include "config/conninfo.hpp"
 #include "config/http_client.hpp"
@@ -410,6 +411,7 @@ std::vector<ConfigError> probable_mistakes(const ConfigFile& file, const watch::
     std::ranges::move(mistakes_in_ports(file), std::back_inserter(mistakes));
     std::ranges::move(files_in_working_folder(file), std::back_inserter(mistakes));
     std::ranges::move(queries_of_system_tables(file), std::back_inserter(mistakes));
+    std::ranges::move(mistakes_in_limits(file), std::back_inserter(mistakes));
     std::ranges::move(unusable_apis(file, true), std::back_inserter(mistakes));
     const auto nodes = all_nodes(file);
     std::map<std::string, const Listed*> known;  // by identity

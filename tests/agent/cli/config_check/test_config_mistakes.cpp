@@ -409,6 +409,22 @@ TEST_CASE("named queries and data sources are no processes") {
               .mistakes() == Lines{});
 }
 
+TEST_CASE("a limit that can't work is a warning") {
+    const auto mistakes = [](const std::string& entries, const std::string& discovery = "router") {
+        return Written(
+                   "clusters:\n- name: a\n  druid:\n    routers: [http://r:1]\n    discovery: " +
+                   discovery + "\n    data_sources: [" + entries + "]")
+            .mistakes();
+    };
+    using Catch::Contains;
+    CHECK(mistakes("a, 'tmp_*', {name: '*', max_age: 1h}, {name: b, max_lag: 1m}") == Lines{});
+    CHECK_THAT(mistakes("b, 'ads_*'").at(0), Catch::StartsWith("druidwatch.yml:6:23: a name with"));
+    CHECK_THAT(mistakes("{name: 'a*', max_age: 1h}, {name: 'ab*c', max_age: 2h}").at(0),
+               Contains("because `a*` matches first"));
+    CHECK_THAT(mistakes("{name: a, max_lag: 20s}").at(0), Contains("write at least 1m"));
+    CHECK_THAT(mistakes("{name: a, max_lag: 5m}", "static").at(0), Contains("needs the Overlord"));
+}
+
 TEST_CASE("a named query of a system table is a warning") {
     const auto mistakes = [](const std::string& sql) {
         return Written(
