@@ -10,6 +10,7 @@
 #include "base/endpoint.hpp"
 #include "base/text.hpp"
 #include "cluster/druid/properties.hpp"
+#include "config/data_limits.hpp"
 #include "config/sql_text.hpp"
 #include "recording/harmless_words.hpp"
 
@@ -94,12 +95,34 @@ std::string Anonymizer::replaced(std::string_view text) {
     return other;
 }
 
+/// A pattern such as ads_* matches none of the new names. So it becomes one entry for each data
+/// source that it matches. These end with `*`, because a plain name would mean more than limits.
+void Anonymizer::expand_patterns(std::vector<config::Value>& entries) const {
+    auto unmatched = data_sources_;
+    for (auto& entry : std::exchange(entries, {})) {
+        const auto key = std::ranges::find(entry.entries, "name", &config::Entry::key);
+        auto& name = key == entry.entries.end() ? entry.text : key->value.text;
+        const config::DataLimits pattern{name};
+        if (!pattern.is_pattern() || name == "*") {
+            entries.push_back(entry);
+            continue;
+        }
+        std::erase_if(unmatched, [&](const std::string& data_source) {
+            if (!pattern.matches(data_source)) return false;
+            name = data_source + '*';
+            entries.push_back(entry);
+            return true;
+        });
+    }
+}
+
 void Anonymizer::replace_in(config::Value& value) {
     value.text = replaced(value.text);
     for (auto& item : value.items) replace_in(item);
     for (auto& entry : value.entries) {
         // `--` counts as a word. Replaced, it would make the comment a part of the query.
         if (entry.key == "sql") entry.value.text = config::without_sql_comments(entry.value.text);
+        if (entry.key == "data_sources") expand_patterns(entry.value.items);
         entry.key = replaced(entry.key);
         replace_in(entry.value);
     }
@@ -114,6 +137,7 @@ void Anonymizer::replace_in(json::value& value, std::string_view key) {
     }
     if (!value.is_string()) return;
     const std::string_view text = value.get_string();
+    if ((key == "data_source" || key == "sources") && !text.empty()) data_sources_.emplace(text);
     if (key == "config") {
         auto document = config::parse_yaml(text).value_or(config::Value{});
         replace_in(document);

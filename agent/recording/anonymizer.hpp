@@ -34,11 +34,13 @@ class Anonymizer {
     };
 
     void replace_in(config::Value& value);
+    void expand_patterns(std::vector<config::Value>& entries) const;
     std::string replaced_word(std::string_view word, char next);
     const std::string& name_for(std::string_view word, char next);
 
     std::set<std::string, std::less<>> kept_;
     std::map<std::string, Name> names_;
+    std::set<std::string> data_sources_;
 };
 
 /// Reads a recording twice, and gives its anonymous lines to `write`. Damage stays visible.

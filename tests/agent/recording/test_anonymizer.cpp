@@ -84,6 +84,27 @@ TEST_CASE("a named query with comments stays valid, and is still the one that Dr
     CHECK(read->clusters[0].druid->queries.at(0).sql == line.at("sql").get_string().c_str());
 }
 
+TEST_CASE("an anonymous data source keeps the limits of its pattern") {
+    auto config = config::default_config();
+    config.clusters[0].druid->limits = {{"acme_eu*", 1h}, {"acme_*", 2h}, {"zeta*", 3h}, {"*", 4h}};
+    boost::json::value line{{"config", config_as_yaml(config)},
+                            {"data_source", boost::json::array{"acme_eu1", "acme_us.x", "quux"}}};
+    auto copy = line;
+    Anonymizer names;
+    names.replace_in(copy, "");
+    names.choose_names();
+    names.replace_in(line, "");
+    CHECK_THAT(serialize(line), !Catch::Contains("acme") && !Catch::Contains("zeta"));
+    const auto read = config::parse_config(line.at("config").get_string(), "");
+    REQUIRE(read);
+    const auto& druid = *read->clusters[0].druid;
+    std::vector<std::optional<milliseconds>> ages;
+    for (const auto& name : line.at("data_source").as_array())
+        ages.push_back(limits_of(druid.limits, name.get_string())->max_age);
+    CHECK(ages == std::vector<std::optional<milliseconds>>{1h, 2h, 4h});
+    CHECK(druid.data_sources.empty());
+}
+
 TEST_CASE("an anonymous recording raises the same alerts") {
     const std::string name = GENERATE("druid-data", "druid-faults", "released-11430b2");
     const auto events_of = [](const Lines& lines) {
