@@ -99,11 +99,10 @@ class NamedQueries(unittest.TestCase):
         self.assertEqual(alert["nodes"], [self.victim.address])
         self.assertIn("names", alert["description"])
 
-    def test_a_stream_whose_rows_are_all_thrown_away(self):
-        self.start_agent()
-        self.addCleanup(self.cluster.ingestion.read, STREAM)
-        self.cluster.ingestion.read(STREAM, inputFormat={"type": "csv", "columns": ["id", "other"]})
-        self.assertIn("the data is not as expected", self.await_alert(f"{STREAM}-is-fresh")["description"])
+    def test_a_stream_gets_an_entry_of_data_sources_and_no_query_of_freshness(self):
+        self.assertRegex(self.suggested, rf'(?m)^#      data_sources:\n#        - {{name: "{STREAM}"')
+        self.assertRegex(self.suggested, r'(?m)^#        - {name: "orders", max_age: 26h}')
+        self.assertNotIn("is-fresh", self.suggested)
 
     def test_check_tells_a_mistake_from_a_fault(self):
         def check(sql):

@@ -18,7 +18,7 @@ set_source_files_properties(${net} PROPERTIES UNITY_GROUP net)
 # The rest of the library druidwatch_cli needs the real network.
 set(check first_view gap_text nagios terminal
           discover/address discover/conf_folder discover/draft discover/java_properties discover/members
-          discover/search discover/tree discover/suggested_queries discover/trial discover/yaml)
+          discover/search discover/tree discover/suggested_limits discover/suggested_queries discover/trial discover/yaml)
 list(TRANSFORM check REPLACE ".+" "${PROJECT_SOURCE_DIR}/agent/cli/\\0.cpp")
 set_source_files_properties(${check} PROPERTIES UNITY_GROUP commands)
 

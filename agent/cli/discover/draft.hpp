@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cli/discover/found.hpp"
+#include "cli/discover/suggested_limits.hpp"
 #include "watch/gaps/gap_list.hpp"
 
 namespace druidwatch::cli::discovering {
@@ -8,6 +9,7 @@ namespace druidwatch::cli::discovering {
 /// What a configuration for the found cluster has. A section that it lacks becomes a comment.
 struct Draft : config::Cluster {
     watch::GapList gaps{};
+    std::vector<SuggestedLimit> suggested_limits{};
     std::vector<config::NamedQuery> suggested_queries{};
 };
 

@@ -17,26 +17,16 @@ constexpr std::size_t most_groupings = 3;
 /// About so many bytes of segments are read by one groupBy.
 constexpr double bytes_of_grouping = 20e6;
 
-/// "clicks-is-fresh". The letters that a name can't have become `_`.
-std::string name_of_query(const std::string& data_source, std::string_view purpose) {
+/// "clicks-groups". The letters that a name can't have become `_`.
+std::string name_of_query(const std::string& data_source) {
     auto name = data_source.substr(0, 48);
     std::ranges::replace_if(
         name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-'; }, '_');
-    return fmt::format("{}-{}", name, purpose);
+    return name + "-groups";
 }
 
 std::string quoted_table(const std::string& name) {
     return fmt::format("\"{}\"", boost::replace_all_copy(name, "\"", "\"\""));
-}
-
-NamedQuery of_freshness(const std::string& name) {
-    return {
-        .name = name_of_query(name, "is-fresh"),
-        .sql = fmt::format(
-            "SELECT COUNT(*) > 0 FROM {} WHERE __time > CURRENT_TIMESTAMP - INTERVAL '2' MINUTE",
-            quoted_table(name)),
-        .expect = NamedQuery::Expect::truth,
-        .interval = 30s};
 }
 
 /// With one column to group by, Druid would run a timeseries or a topN, which need no merge buffer.
@@ -54,7 +44,7 @@ NamedQuery of_grouping(const std::string& name, const cluster::LoadedSize& size,
     };
     const auto at = [](WallTime time) { return fmt::format("TIME_PARSE('{}')", rfc3339(time)); };
     const bool is_growing = now - end < 48h;
-    return {.name = name_of_query(name, "groups"),
+    return {.name = name_of_query(name),
             .sql = fmt::format(
                 "SELECT COUNT(*) FROM {} WHERE __time >= {} AND __time < {} "
                 "GROUP BY TIME_EXTRACT(__time, 'HOUR'), TIME_EXTRACT(__time, 'MINUTE')",
@@ -64,11 +54,10 @@ NamedQuery of_grouping(const std::string& name, const cluster::LoadedSize& size,
 
 }  // namespace
 
-std::vector<NamedQuery> suggested_queries(const std::set<std::string>& streams,
-                                          const cluster::LoadedSizes& sizes, WallTime now) {
+std::vector<NamedQuery> suggested_queries(const cluster::LoadedSizes& sizes, WallTime now) {
     std::vector<NamedQuery> queries;
     const auto add = [&](NamedQuery query) {
-        if (queries.size() < NamedQuery::most_in_a_cluster && !config::has_variable(query.sql) &&
+        if (!config::has_variable(query.sql) &&
             std::ranges::count(queries, query.name, &NamedQuery::name) == 0)
             queries.push_back(std::move(query));
     };
@@ -79,7 +68,6 @@ std::vector<NamedQuery> suggested_queries(const std::set<std::string>& streams,
     }
     for (const auto& [bytes, name] : by_size | std::views::take(most_groupings))
         add(of_grouping(name, sizes.sources.at(name), now));
-    for (const auto& name : streams) add(of_freshness(name));
     return queries;
 }
 

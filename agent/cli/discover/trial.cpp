@@ -22,6 +22,11 @@ constexpr milliseconds longest_trial = 7s;
 
 bool was_all_asked(const watch::Snapshot& snapshot) { return snapshot.clusters.front().complete; }
 
+bool were_queries_sent(const watch::Snapshot& snapshot) {
+    return std::ranges::all_of(snapshot.clusters.front().view.druid->named_queries,
+                               [](const auto& query) { return query.rounds.newest() != nullptr; });
+}
+
 /// The text of the first verdict that will become a critical alert; else empty.
 std::string coming_page(const watch::ClusterSnapshot& cluster) {
     for (const auto& [row, verdicts] : cluster.evaluated) {
@@ -87,8 +92,7 @@ class Trial {
         }
         add_gaps_of_agent();
         if (!is_safe(lacks_processes)) co_return without_file();
-        const auto sizes = co_await read_sizes();
-        draft_.suggested_queries = suggested_queries(streams(), sizes, snapshot_->taken.wall);
+        if (takes_queries()) co_await add_suggestions();
         co_return TriedFile{yaml_of(found_, draft_), draft_.gaps, remarks_};
     }
 
@@ -118,28 +122,57 @@ class Trial {
         co_return false;
     }
 
-    std::set<std::string> streams() const {
-        std::set<std::string> names;
-        for (const auto& [id, one] : seen().view.druid->ingestion->supervisors) {
-            if (one.stream && !one.data_source.empty()) names.insert(one.data_source);
-        }
-        return names;
+    /// Both `data_sources` and `queries` need that.
+    bool takes_queries() const {
+        return !facts().druid().brokers.empty() || !facts().druid().routers.empty();
     }
 
-    /// Empty if the leading Coordinator does not tell them.
-    net::Task<cluster::LoadedSizes> read_sizes() {
+    net::Task<void> add_suggestions() {
+        const auto now = snapshot_->taken;
+        const auto& druid = *seen().view.druid;
+        const auto* coordinator = druid.sole_leader(cluster::Role::coordinator, now.mono);
+        const auto* overlord = druid.sole_leader(cluster::Role::overlord, now.mono);
+        cluster::LoadedSizes sizes;
+        cluster::TaskList tasks;
+        if (coordinator && may_ask_for_sizes(*coordinator))
+            sizes = co_await read(*coordinator, cluster::checks::loaded_sizes);
+        // Druid repeats this read for minutes while the metadata store fails.
+        const auto* store = overlord ? overlord->store_read.current(now.mono) : nullptr;
+        if (store && store->status != cluster::StoreRead::Status::failed)
+            tasks = co_await read(*overlord, cluster::checks::task_list);
+        draft_.suggested_limits =
+            suggested_limits(analysis::data_source_statuses(seen().view, now.mono), tasks);
+        draft_.suggested_queries = co_await answered_among(suggested_queries(sizes, now.wall));
+    }
+
+    /// An empty answer if the request fails.
+    template <class T>
+    net::Task<T> read(const cluster::Master& leader,
+                      const cluster::Check<cluster::Master, T>& check) {
         const auto now = snapshot_->taken.mono;
-        const auto* leader = seen().view.druid->sole_leader(cluster::Role::coordinator, now);
-        if (!leader || !may_ask_for_sizes(*leader)) co_return cluster::LoadedSizes();
         const watch::Settings settings{*snapshot_->config, secrets_, watch::Purpose::check};
         auto caller =
             druid_caller(settings.config.clusters.front(), settings, probes::Sender::on_demand,
                          [&] { return watch::may_send_blocking_requests(seen().view, now); });
-        const auto& check = cluster::checks::loaded_sizes;
-        const auto gate = gates_.of(leader->url);
-        const auto sizes =
+        const auto gate = gates_.of(leader.url);
+        const auto observed =
             co_await gate->ask(caller, check.request, check.parse, cluster::count_timeout);
-        co_return sizes.answer.value_or(cluster::LoadedSizes());
+        co_return observed.answer.value_or(T());
+    }
+
+    /// Lets an agent send the queries, because it knows which of them are safe to send.
+    net::Task<std::vector<config::NamedQuery>> answered_among(
+        std::vector<config::NamedQuery> queries) {
+        if (queries.empty()) co_return queries;
+        auto config = *snapshot_->config;
+        config.clusters.front().druid->queries = std::move(queries);
+        watch::LocalAgent agent(gates_, {std::move(config), secrets_, watch::Purpose::check}, {});
+        const auto tried = co_await agent.first_view(were_queries_sent, longest_trial);
+        std::vector<config::NamedQuery> answered;
+        for (const auto& query : tried->clusters.front().view.druid->named_queries) {
+            if (query.answered && !query.has_failed_lately()) answered.push_back(*query.settings);
+        }
+        co_return answered;
     }
 
     /// `then` is the step that follows the remedy of the failure.

@@ -28,6 +28,10 @@ class Writer {
     void comment(std::size_t depth, std::string_view text) {
         line(depth, "# " + without_control_characters(text));
     }
+    /// A line of the section `druid` that works when a person removes its first character.
+    void suggestion(std::string_view text) {
+        line(0, "#      " + without_control_characters(text));
+    }
 
     /// Each line of a section that is left out begins with #.
     void begin_section(std::string_view name, bool is_left_out) {
@@ -132,20 +136,35 @@ void write_druid(Writer& out, const Found& found, const config::Druid& druid) {
     if (found.client.proxy.url.contains('@')) out.comment(3, "Add the login to proxy_url again.");
 }
 
+/// Writes "26h", which is easier to read than "1d2h".
+std::string entry_as_yaml(const config::DataLimits& entry) {
+    auto text = "{name: " + yaml_text(entry.name);
+    if (entry.max_lag) text += ", max_lag: " + config::print_duration(*entry.max_lag);
+    if (entry.max_age) text += fmt::format(", max_age: {}h", *entry.max_age / 1h);
+    return text + '}';
+}
+
+void write_suggestions(Writer& out, const std::vector<SuggestedLimit>& limits) {
+    if (limits.empty()) return;
+    out.comment(3,
+                "Limits warn you of late data. To use these, check the times, and remove the # "
+                "before their lines.");
+    out.comment(
+        3, "A data source in this list also pages if its stream stops, or if its queries fail.");
+    out.suggestion("data_sources:");
+    for (const auto& [entry, comment] : limits)
+        out.suggestion(fmt::format("  - {}  # {}", entry_as_yaml(entry), comment));
+}
+
 void write_suggestions(Writer& out, const std::vector<config::NamedQuery>& queries) {
     if (queries.empty()) return;
     out.comment(3,
                 "Your own queries can be checks. To use these, remove the # before their lines.");
-    out.comment(3, "If a stream may have no new row for two minutes, write a longer time.");
-    const auto line = [&](std::string_view text) { out.line(0, fmt::format("#      {}", text)); };
-    line("queries:");
+    out.suggestion("queries:");
     for (const auto& query : queries) {
-        line("  - name: " + query.name);
-        line("    sql: |-");
-        line("      " + without_control_characters(query.sql));
-        if (query.expect == config::NamedQuery::Expect::truth) line("    expect: true");
-        if (query.interval != config::NamedQuery().interval)
-            line("    interval: " + config::print_duration(query.interval));
+        out.suggestion("  - name: " + query.name);
+        out.suggestion("    sql: |-");
+        out.suggestion("      " + query.sql);
     }
 }
 
@@ -176,6 +195,7 @@ std::string yaml_of(const Found& found, const Draft& draft) {
     if (whole.metadata_store)
         write_store(out, *found.properties_from, *whole.metadata_store, !draft.metadata_store);
     if (draft.druid) write_druid(out, found, *draft.druid);
+    write_suggestions(out, draft.suggested_limits);
     write_suggestions(out, draft.suggested_queries);
     out.line(0, sections_to_fill_in);
     std::istringstream gaps(gap_text(draft.gaps));
