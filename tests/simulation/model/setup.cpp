@@ -17,6 +17,16 @@ std::string list_of(const Servers& servers, Kind kind, std::string_view format) 
     return fmt::format("[{}]", fmt::join(items, ", "));
 }
 
+std::string data_sources_key(const Setup& setup) {
+    std::string limits;
+    if (setup.max_age > 0s) limits += fmt::format(", max_age: {}ms", setup.max_age.count());
+    if (setup.max_lag > 0s) limits += fmt::format(", max_lag: {}ms", setup.max_lag.count());
+    if (limits.empty()) return setup.names_data_source ? "    data_sources: [events]\n" : "";
+    return fmt::format("    data_sources: [{{name: '{}'{}, severity: {}}}]\n",
+                       setup.names_data_source ? "events" : "even*", limits,
+                       setup.has_critical_limits ? "critical" : "warning");
+}
+
 std::string druid_section(const Setup& setup, const Servers& servers) {
     auto text = fmt::format("  druid:\n    discovery: {}\n",
                             discovery_words[static_cast<std::size_t>(setup.discovery)]);
@@ -33,7 +43,7 @@ std::string druid_section(const Setup& setup, const Servers& servers) {
             "    queries: [{{name: fresh, sql: SELECT is_fresh FROM events, expect: true, "
             "severity: {}}}]\n",
             named_query_words[static_cast<std::size_t>(setup.named_query)]);
-    return setup.names_data_source ? text + "    data_sources: [events]\n" : text;
+    return text + data_sources_key(setup);
 }
 
 std::string alerting_section(const Setup& setup) {

@@ -99,6 +99,10 @@ struct Setup {
     ByKind<bool> has_key{{true, true, true, true, true, true, true, true}};
     bool has_second_agent = false;
     bool names_data_source = false;
+    /// Of the data source `events`. 0: no limit.
+    milliseconds max_age{0};
+    milliseconds max_lag{0};
+    bool has_critical_limits = false;
     bool has_sample_queries = true;
     NamedQuery named_query = NamedQuery::none;
     Pace pace = Pace::usual;

@@ -28,8 +28,10 @@ void Supervisor::step(Time now, const Election::Master* leader, const Worker& wo
     const bool can_store = without_database_.of(!has_database, now) < reads_without_database;
     if (is_kafka_frozen) return;
     if (!is_producer_idle) ++rows_;
+    written_at_.resize(static_cast<std::size_t>(rows_), now);
     ++steps_;
     if (has_task() && !is_task_held_ && can_store) {
+        if (readable_rows() > 0) last_read_ = now;
         for (auto left = readable_rows(); left > 0; --left) read_row();
     }
     if (!runs || !has_database || is_kafka_hidden || now < next_reading_) return;

@@ -98,6 +98,11 @@ class Supervisor {
     seconds time_left(Time now) const;
     std::int64_t published() const { return published_; }
     std::int64_t position() const { return position_; }
+    /// For how long the oldest unread row has been in the stream.
+    milliseconds lag(Time now) const {
+        return has_waiting_rows() ? now - written_at_[static_cast<std::size_t>(position_)] : 0ms;
+    }
+    Time last_read() const { return last_read_; }
     const Rows& rows_of_task() const { return rows_of_task_; }
     /// How many tasks have ended with unpublished rows since rows were last published.
     int failures() const { return failures_; }
@@ -125,7 +130,9 @@ class Supervisor {
     void end_task(bool publishes);
     void step_task(Time now, bool can_start, const Worker& worker);
 
-    std::int64_t rows_ = 0;  ///< one for each step of the world
+    std::int64_t rows_ = 0;         ///< one for each step of the world
+    std::vector<Time> written_at_;  ///< of each row
+    Time last_read_{0};
     std::int64_t position_ = 0;
     std::int64_t published_ = 0;
     std::int64_t steps_ = 0;
