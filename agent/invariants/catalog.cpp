@@ -15,6 +15,7 @@
 #include "invariants/data/segments.hpp"
 #include "invariants/data/sizes.hpp"
 #include "invariants/ingestion/ingestion.hpp"
+#include "invariants/ingestion/late_data.hpp"
 #include "invariants/ingestion/tasks.hpp"
 #include "invariants/ingestion/workers.hpp"
 #include "invariants/intermittent/service_states.hpp"
@@ -58,7 +59,6 @@ constexpr InvariantId master_down{Tier::master, "NodeDown"};
 constexpr InvariantId view_diverges{Tier::broker, "ViewDiverges"};
 constexpr InvariantId cut_from_data{Tier::broker, "DataServersUnreachable"};
 constexpr InvariantId no_overlord{Tier::overlord, "NoLeader"};
-constexpr InvariantId named_stream_stopped{Tier::ingestion, "IngestionStopped"};
 constexpr InvariantId routes_to_dead{Tier::balancer, "RoutesToDead"};
 constexpr InvariantId host_of_member{Tier::zookeeper, "HostDown"};
 constexpr InvariantId host_of_database{Tier::metadata, "HostDown"};
@@ -861,6 +861,31 @@ std::vector<Invariant> of_coordinator() {
     return rows;
 }
 
+/// A lag near its limit crosses it in both directions, so the alert waits at both ends.
+Invariant data_late_row(InvariantId id) {
+    const bool is_critical = id == critical_data_late;
+    std::vector causes{quorum_lost,         no_primary,     leader_without_database,
+                       writes_blocked,      rights_missing, no_master,
+                       no_overlord,         no_workers,     lost_supervisor,
+                       named_stream_stopped};
+    if (!is_critical)
+        causes.insert(causes.end(), {other_stream_stopped, not_published, critical_data_late});
+    return {.id = id,
+            .severity = is_critical ? critical : warning,
+            .hold = 1min,
+            .keep_firing = 5min,
+            .of_a_node = true,
+            .because_of = std::move(causes),
+            .has_cause_on_same_node = true,
+            .shared_runbook = "ingestion/DataLate",
+            .summary = is_critical ? "The newest rows of an important data source are late."
+                                   : "The newest rows of a data source are late.",
+            .phrase = "has a data source whose newest rows are late",
+            .impact = "Queries miss the newest rows.",
+            .applies_to = has_druid_section,
+            .rule = is_critical ? rule<late_data::critical> : rule<late_data::warning>};
+}
+
 std::vector<Invariant> of_overlord() {
     auto rows = of_role<Role::overlord>();
     // The hold leaves time to restart the only worker.
@@ -949,6 +974,7 @@ std::vector<Invariant> of_overlord() {
          .summary = "A stream is not ingested.",
          .phrase = "has a stream that is not ingested",
          .rule = rule<ingestion::others_stopped>});
+    rows.push_back(data_late_row(data_late));
     return rows;
 }
 
@@ -964,6 +990,7 @@ std::vector<Invariant> of_ingestion() {
          .summary = "The stream of an important data source is not ingested.",
          .phrase = "has a stream that is not ingested",
          .rule = rule<ingestion::named_stopped>},
+        data_late_row(critical_data_late),
         // Within the hold, the agent asks whether somebody has terminated the supervisor.
         {.id = lost_supervisor,
          .severity = critical,
@@ -1475,8 +1502,8 @@ std::string describe_related(Tier tier, std::string_view cause) {
 }
 
 bool on_the_same_node(const Invariant& row, const Invariant& cause) {
-    return row.of_a_node && cause.of_a_node && row.id.tier == cause.id.tier &&
-           !row.has_cause_on_other_node;
+    return row.of_a_node && cause.of_a_node && !row.has_cause_on_other_node &&
+           (row.id.tier == cause.id.tier || row.has_cause_on_same_node);
 }
 
 std::span<const AgentAlert> agent_alerts() { return alerts_about_agents; }

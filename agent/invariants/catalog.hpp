@@ -42,6 +42,9 @@ inline constexpr InvariantId not_kept{Tier::overlord, "RowsNotKept"};
 inline constexpr InvariantId tasks_wait{Tier::overlord, "TasksNotStarted"};
 inline constexpr InvariantId tasks_fail{Tier::overlord, "TasksFail"};
 inline constexpr InvariantId lost_worker{Tier::overlord, "WorkerUnreachable"};
+inline constexpr InvariantId data_late{Tier::overlord, "DataLate"};
+inline constexpr InvariantId critical_data_late{Tier::ingestion, "DataLate"};
+inline constexpr InvariantId named_stream_stopped{Tier::ingestion, "IngestionStopped"};
 inline constexpr InvariantId lost_supervisor{Tier::ingestion, "SupervisorLost"};
 inline constexpr InvariantId data_vanished{Tier::historical, "DataVanished"};
 inline constexpr InvariantId data_source_shrank{Tier::historical, "DataSourceShrank"};
@@ -96,6 +99,7 @@ struct Invariant {
     /// The first of these that is violated is named as the cause.
     std::vector<InvariantId> because_of{};
     bool has_cause_on_other_node = false;  ///< see `on_the_same_node`
+    bool has_cause_on_same_node = false;   ///< the same
     /// What can't be checked while this row is violated. This inhibits no alert: it only lets
     /// `check` and the page name a fault once.
     struct {
@@ -156,7 +160,8 @@ std::string describe_cause(std::string_view cause);
 std::string describe_related(Tier tier, std::string_view cause);
 
 /// Whether `cause` explains `row` only if both are about the same node. A standby that does not
-/// replicate explains its own lag, but not the lag of another standby.
+/// replicate explains its own lag, but not the lag of another standby. That is the default only
+/// within one tier.
 bool on_the_same_node(const Invariant& row, const Invariant& cause);
 
 /// An alert about the agents themselves. It belongs to no cluster, so it has no rule here.

@@ -12,6 +12,7 @@
 #include "cluster/peer_reach.hpp"
 #include "cluster/zookeeper/memberships.hpp"
 #include "invariants/failing_checks.hpp"
+#include "invariants/ingestion/late_data.hpp"
 #include "invariants/intermittent/service_states.hpp"
 #include "invariants/metadata/metadata.hpp"
 #include "invariants/unknown_verdicts.hpp"
@@ -165,6 +166,7 @@ bool ClusterState::evaluate(Instant now) {
         fast_polling_.note_doubt(id, now.mono);
     evaluated_ = apply_stages(std::move(drafts), facts);
     count_holds(view_.recent_failures, evaluated_, now.mono);
+    if (view_.druid) invariants::late_data::remember(*view_.druid, evaluated_, now.mono);
     auto inputs =
         alerting::make_alert_inputs(view_.name, evaluated_.rows(), overrides_, &lifecycle_);
     const auto is_turned_off = [&](const invariants::Invariant& row, const std::string& node) {
@@ -200,6 +202,8 @@ void ClusterState::restore(std::span<const alerting::RememberedAlert> remembered
             view_.druid->ingestion.edit().remember_failed_publishing(key.node, now.mono);
         if (row->id == invariants::rows::not_kept && view_.druid)
             view_.druid->ingestion.edit().remember_rows_not_kept(key.node, now.mono);
+        if (row->id.name == invariants::rows::data_late.name && view_.druid)
+            view_.druid->found_late[key.node] = now.mono;
         if (row->of_a_host) view_.lost_hosts.try_emplace(view_.host_of(key.node));
         restore_proof(view_.recent_failures, *row, key.node,
                       now.mono + alerting::Lifecycle::settling);

@@ -8,6 +8,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/ingestion/batch_figures.hpp"
+#include "analysis/ingestion/data_sources.hpp"
 #include "analysis/ingestion/supervisors.hpp"
 #include "analysis/ingestion/workers.hpp"
 #include "analysis/metadata/failover_manager.hpp"
@@ -274,6 +275,12 @@ PartState state_of_ingestion(const HealthInput& input) {
     const auto awaits_proof = [](const Alert& alert) {
         return fires_without_proof(alert) && !alert.over;
     };
+    // Not by its verdict: late data must not make `ok-to-stop` refuse each restart for hours.
+    const auto is_data_late = [](const Alert& alert) {
+        return alert.key.name == invariants::rows::data_late.name &&
+               alert.state == AlertState::firing && is_present(alert);
+    };
+    if (has_alert(is_data_late)) return PartState::broken;
     if (has(stopped) || has(lost) || has(not_publishing) || has(keeps_no_rows) ||
         has_alert(is_critical_now) || is_violated(invariants::rows::tasks_wait))
         return PartState::broken;
@@ -301,6 +308,7 @@ std::string why_ingestion_is_not_proved(const HealthInput& input) {
     using namespace invariants::rows;
     for (const auto& [invariant, verdicts] : input.evaluated) {
         const auto id = invariant->id;
+        if (id.name == data_late.name) continue;
         const bool is_of_streams = id.tier == Tier::ingestion || id == other_stream_stopped ||
                                    id == not_published || id == not_kept;
         if (!is_of_streams && id != tasks_wait && id != lost_worker && id != tasks_fail) continue;
@@ -310,7 +318,11 @@ std::string why_ingestion_is_not_proved(const HealthInput& input) {
                 return " " + verdict.text;
         }
     }
-    return " The agent could not check ingestion.";
+    const auto late = std::ranges::find_if(input.alerts, [](const Alert& alert) {
+        return alert.key.name == data_late.name && is_present(alert);
+    });
+    return late == input.alerts.end() ? " The agent could not check ingestion."
+                                      : " " + late->description;
 }
 
 /// Why the part is not proved, as a sentence after a space.
@@ -439,6 +451,9 @@ void add_gaps_of_druid(analysis::Gaps& gaps, const cluster::ClusterView& view, M
     std::ranges::move(invariants::samples::not_watched(view, now), std::back_inserter(gaps));
     std::ranges::move(analysis::gaps_of_own_failures(druid, now), std::back_inserter(gaps));
     std::ranges::move(analysis::unwatched_ingestion(view, now), std::back_inserter(gaps));
+    if (!druid.limits.empty())
+        std::ranges::move(analysis::unwatched_limits(analysis::data_source_statuses(view, now)),
+                          std::back_inserter(gaps));
     add_gap(gaps, analysis::unwatched_contact_with_workers(druid, now));
     add_gap(gaps, analysis::unwatched_batch_jobs(druid));
     add_gap(gaps, unwatched_sizes(druid, now));
@@ -493,7 +508,8 @@ history::PartSet parts_broken_by(const Alert& alert) {
     for (std::size_t i = 0; i < part_rules.size(); ++i)
         parts[i] = is_grave && part_rules[i].has(id.tier);
     parts[ingestion_part] = id.tier == Tier::ingestion || id == other_stream_stopped ||
-                            id == not_published || id == not_kept || id == tasks_wait;
+                            id == not_published || id == not_kept || id == tasks_wait ||
+                            id == data_late;
     return parts;
 }
 

@@ -83,6 +83,8 @@ overlord     RowsNotKept †            warning
 overlord     StreamUnreachable †      warning
 overlord     IngestionStopped †       warning
 ingestion    IngestionStopped †       critical
+overlord     DataLate †               warning
+ingestion    DataLate †               critical
 ingestion    SupervisorLost †         critical
 historical   SegmentsUnavailable      critical
 historical   SegmentsUnderReplicated  warning

@@ -16,6 +16,7 @@ constexpr std::pair<SupervisorState, DataSourceState> states_of_streams[] = {
     {SupervisorState::lost, lost},
     {SupervisorState::stopped, stopped},
     {SupervisorState::not_publishing, not_publishing},
+    {SupervisorState::keeps_no_rows, keeps_no_rows},
     {SupervisorState::unknown, unknown},
     {SupervisorState::reading, reading},
     {SupervisorState::not_watched, not_watched},
@@ -126,13 +127,20 @@ void describe_tasks(const DataSourceStatus& status, Phrases& phrases) {
 
 }  // namespace
 
+WallTime wall_time_of_figures(const cluster::ClusterView& view, Monotonic now) {
+    constexpr auto overlord = cluster::Role::overlord;
+    const auto* leader = view.druid->sole_leader(overlord, now);
+    const auto* seen = leader ? leader->role(overlord)->request.newest() : nullptr;
+    return seen ? (seen->answered + (now - seen->answered.mono)).wall : wall_time(view, now);
+}
+
 std::vector<DataSourceStatus> data_source_statuses(const cluster::ClusterView& view,
                                                    Monotonic now) {
     if (!view.druid) return {};
     return data_source_statuses(*view.druid,
                                 {supervisors(view, now), stream_figures(view, now),
                                  active_tasks(view, now), batch_figures(view, now)},
-                                wall_time(view, now));
+                                wall_time_of_figures(view, now));
 }
 
 std::vector<DataSourceStatus> data_source_statuses(const cluster::DruidView& druid,

@@ -36,6 +36,9 @@ struct DataSourceStatus {
 /// Each data source that has segments, a supervisor or tasks; ordered by name.
 std::vector<DataSourceStatus> data_source_statuses(const cluster::ClusterView& view, Monotonic now);
 
+/// `now` on the clock of the last arrivals. Unlike `wall_time`, it follows a clock that was set.
+WallTime wall_time_of_figures(const cluster::ClusterView& view, Monotonic now);
+
 /// All that is measured about the ingestion of a cluster.
 struct IngestionFigures {
     std::vector<SupervisorStatus> supervisors{};

@@ -116,6 +116,8 @@ struct DruidView : DiscoveryState {
     std::vector<std::string> data_sources;  ///< for which these names stand
     std::vector<config::DataLimits> limits_in_file;
     std::vector<config::DataLimits> limits;  ///< the same, with no id of a supervisor as a name
+    /// When DataLate was last violated for each data source. An evaluation leaves it here.
+    std::map<std::string, Monotonic> found_late;
     std::vector<NamedQuery> named_queries;
     bool has_sample_queries = true;  ///< by the file
     /// The tables that any Broker has had, of the data sources that still have segments.

@@ -69,6 +69,14 @@ CommandValues common_values(const Occasion& occasion, const analysis::Facts& fac
     if (supervisors.size() == 1) values.supervisor = supervisors.front().id;
     if (!occasion.alert) return values;
     const auto& name = occasion.alert->key.node;
+    if (occasion.alert->key.name == invariants::rows::data_late.name) {
+        const auto is_its = [&](const auto& one) { return one.known.data_source == name; };
+        values.data_source = name;
+        values.supervisor = std::ranges::count_if(supervisors, is_its) == 1
+                                ? std::ranges::find_if(supervisors, is_its)->id
+                                : "";
+        return values;
+    }
     for (const auto& one : supervisors) {
         if (one.id != name && !(one.known.incident && one.known.incident->name == name)) continue;
         values.supervisor = one.id;

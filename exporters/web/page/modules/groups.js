@@ -18,7 +18,7 @@ const groupOfTier = (tier) => tier === "coordinator" || tier === "overlord" ? "m
 /** These alerts have another tier, because only one severity belongs to a tier and a name. */
 const OTHER_GROUP = {
   DruidHaIngestionStopped: "ingestion", DruidHaRowsNotPublished: "ingestion", DruidHaTasksFail: "ingestion",
-  DruidHaCertificateExpiring: "certificates", DruidHaNamedQueryFails: "named_queries",
+  DruidHaCertificateExpiring: "certificates", DruidHaNamedQueryFails: "named_queries", DruidHaDataLate: "ingestion",
 };
 
 function roomOf({tier, headroom, druid_tiers = []}) {
