@@ -2,6 +2,40 @@
 
 namespace druidwatch::simulation {
 
+namespace {
+
+void expect_of_late_data(Expectations& alerts, const Proof& by_overlord) {
+    const auto& world = alerts.world;
+    const auto& setup = world.setup;
+    const auto& supervisor = world.druid.supervisor;
+    const auto is_watched = [&] {
+        const auto* leader = world.druid.election(Role::overlord).leader();
+        return leader && supervisor.runs_on(leader->server()) && world.databases.take_writes() &&
+               !supervisor.is_suspended && !supervisor.is_kafka_hidden;
+    };
+    const auto is_beyond_limit = [&] {
+        return !supervisor.is_suspended &&
+               ((setup.max_lag > 0s && supervisor.lag(world.now) > setup.max_lag) ||
+                (setup.max_age > 0s && world.now - supervisor.last_read() > setup.max_age));
+    };
+    // The alert stays for five minutes, and Druid reads the offsets every 30 s.
+    constexpr milliseconds ends_within = 6min;
+    const auto of_limit =
+        fmt::format("{} DataLate events", setup.has_critical_limits ? "ingestion" : "overlord");
+    alerts.must(of_limit, 150s, by_overlord, [=] { return is_beyond_limit() && is_watched(); });
+    alerts.may(of_limit, is_beyond_limit, ends_within);
+
+    const auto is_far_behind = [&] { return supervisor.lag(world.now) > 10min; };
+    alerts.must("overlord DataLate events", 5min, by_overlord, [=, &supervisor] {
+        return is_far_behind() && supervisor.is_task_slow && supervisor.reads() && is_watched();
+    });
+    alerts.may(
+        "overlord DataLate events",
+        [=, &supervisor] { return is_far_behind() && supervisor.is_task_slow; }, ends_within);
+}
+
+}  // namespace
+
 void expect_of_ingestion(Expectations& alerts) {
     const auto& world = alerts.world;
     const auto& supervisor = world.druid.supervisor;
@@ -66,6 +100,8 @@ void expect_of_ingestion(Expectations& alerts) {
                 [&, runs] { return supervisor.is_kafka_hidden && supervisor.reads() && runs(); });
     alerts.may(
         "overlord StreamUnreachable events", [&] { return supervisor.is_kafka_hidden; }, 30s);
+
+    expect_of_late_data(alerts, by_overlord);
 
     // Without the metadata store, the Overlord reports no status.
     for (const auto* its : masters)
