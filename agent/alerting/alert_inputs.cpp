@@ -32,6 +32,8 @@ void find_causes(AlertInput& input, const Invariant& invariant,
         if (input.cause.empty() && is_violated(*row, same_node ? input.key.node : "")) {
             input.cause = to_string(id);
         }
+        // The stop of a stream is proved only after minutes. A short limit is exceeded before.
+        if (invariant.has_cause_on_same_node && row->invariant->found_after > 0ms) continue;
         const auto is_holding = [](const Verdict& one) { return one.state == State::holds; };
         if (std::ranges::all_of(row->verdicts, is_holding)) input.absent_causes.push_back(id);
     }
