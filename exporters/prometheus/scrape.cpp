@@ -9,7 +9,8 @@ Scrape scrape_of(const watch::Snapshot& snapshot) {
     for (const auto& cluster : snapshot.clusters) {
         analysis::Facts facts(cluster.view, now);
         auto tiers = node_rows(facts);
-        scrape.clusters.push_back({cluster, std::move(tiers), std::move(facts), now});
+        scrape.clusters.push_back(
+            {cluster, std::move(tiers), ingestion_rows(cluster.view, now), std::move(facts), now});
     }
     return scrape;
 }

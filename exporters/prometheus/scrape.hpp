@@ -5,6 +5,7 @@
 
 #include "analysis/facts.hpp"
 #include "exporters/process_usage.hpp"
+#include "exporters/rows/ingestion_rows.hpp"
 #include "exporters/rows/node_rows.hpp"
 #include "watch/snapshot.hpp"
 
@@ -14,6 +15,7 @@ namespace druidwatch::exporters {
 struct ClusterScrape {
     const watch::ClusterSnapshot& snapshot;
     std::vector<TierRows> tiers;
+    IngestionRows ingestion;
     analysis::Facts facts;
     Monotonic now;
 

@@ -36,6 +36,7 @@ Subject replication_metrics();
 Subject metadata_metrics();
 Subject druid_metrics();
 Subject data_metrics();
+Subject data_source_metrics();
 Subject ingestion_metrics();
 Subject named_query_metrics();
 Subject watched_probe_metrics();

@@ -10,7 +10,7 @@ namespace druidwatch::exporters {
 /// One culprit of a fault.
 struct ToRepair {
     Tier tier;
-    /// A node, a supervisor or a named query. Empty if the agent knows only the tier.
+    /// A node, a supervisor, a data source or a named query. Empty if only the tier is known.
     std::string node;
 
     auto operator<=>(const ToRepair&) const = default;

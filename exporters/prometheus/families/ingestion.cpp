@@ -1,3 +1,5 @@
+#include <boost/describe/enum_to_string.hpp>
+
 #include "analysis/ingestion/supervisors.hpp"
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
@@ -28,6 +30,21 @@ auto of_workers(std::optional<std::size_t> cluster::LeaderRequest::* number) {
     });
 }
 
+void worker_states(const ClusterScrape& cluster, Samples& samples) {
+    for (const auto& worker : cluster.ingestion.workers)
+        samples.add(
+            {cluster.name(), worker.node, boost::describe::enum_to_string(worker.state, "")}, 1);
+}
+
+auto per_listed_worker(std::size_t analysis::WorkerStatus::* slots) {
+    return each_cluster([slots](const ClusterScrape& cluster, Samples& samples) {
+        for (const auto& worker : cluster.ingestion.workers) {
+            if (worker.state != analysis::WorkerState::lost)
+                samples.add({cluster.name(), worker.node}, static_cast<double>(worker.*slots));
+        }
+    });
+}
+
 }  // namespace
 
 Subject ingestion_metrics() {
@@ -41,7 +58,7 @@ Subject ingestion_metrics() {
                  .unit = "state",
                  .labels = {"datasource", "druid_cluster", "state", "supervisor"},
                  .help = "1, with the state of a supervisor: reading, stopped, not_publishing, "
-                         "lost, suspended, completed, unknown or not_watched.",
+                         "keeps_no_rows, lost, suspended, completed, unknown or not_watched.",
                  .absent = "for its other states",
                  .sample = each_cluster(supervisor_states)},
                 {.name = "druid_ha_ingestion_proved_timestamp_seconds",
@@ -64,6 +81,32 @@ Subject ingestion_metrics() {
                      "Workers of the leading Overlord that are neither disabled nor blacklisted.",
                  .absent = unlisted,
                  .sample = of_workers(&cluster::LeaderRequest::usable_workers)},
+                {.name = "druid_ha_worker_state",
+                 .unit = "state",
+                 .labels = {"druid_cluster", "node", "state"},
+                 .help = "1, with the state of a worker as the leading Overlord sees it: enabled, "
+                         "disabled, blacklisted, unreachable or lost.",
+                 .absent = "for its other states",
+                 .sample = each_cluster(worker_states)},
+                {.name = "druid_ha_worker_slots",
+                 .unit = "slots",
+                 .labels = of_node,
+                 .help = "How many tasks a worker can run at once.",
+                 .absent = "while the leading Overlord does not list it",
+                 .sample = per_listed_worker(&analysis::WorkerStatus::slots)},
+                {.name = "druid_ha_worker_slots_used",
+                 .unit = "slots",
+                 .labels = of_node,
+                 .help = "Slots of a worker that its tasks hold.",
+                 .absent = "while the leading Overlord does not list it",
+                 .sample = per_listed_worker(&analysis::WorkerStatus::used_slots)},
+                {.name = "druid_ha_task_slots_free",
+                 .unit = "slots",
+                 .labels = of_cluster,
+                 .help = "Slots that a new task can get. Only enabled workers count.",
+                 .absent = "while no worker is known",
+                 .sample = per_cluster(
+                     [](const ClusterScrape& cluster) { return cluster.ingestion.free_slots(); })},
             },
     };
 }

@@ -6,6 +6,7 @@
 #include "analysis/queries/named_queries.hpp"
 #include "cluster/all_checks.hpp"
 #include "exporters/rows/picture.hpp"
+#include "exporters/web/api/ingestion_json.hpp"
 #include "exporters/web/api/json_parts.hpp"
 #include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
@@ -248,22 +249,24 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
     const auto healthy = cluster.health.is_healthy;
     stopping::Situation situation(cluster.view, snapshot.taken.mono);
     const auto rows = node_rows(situation.facts);
-    return {{"name", cluster.view.name},
-            {"stands", healthy ? json::value(*healthy) : json::value(nullptr)},
-            {"sentence", cluster.health.sentence},
-            {"fault_age", fault_age_json(cluster.health)},
-            {"parts", parts_json(cluster.health)},
-            {"complete", cluster.complete},
-            {"headroom", headroom_json(cluster)},
-            {"tiers", tiers_json(snapshot, cluster, situation, rows)},
-            {"picture", picture_json(picture_of(cluster, situation.facts, rows))},
-            {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
-            {"named_queries", named_queries_json(cluster.view, snapshot.taken.mono)},
-            {"certificates", certificates_json(cluster.view)},
-            {"invariants", invariants_json(cluster)},
-            {"refused_questions", refused_questions_json(snapshot, cluster)},
-            {"windows", windows_of_cluster(snapshot, cluster.view.name)},
-            {"not_watched", gaps_json(gaps_of(snapshot, cluster))}};
+    json::object object{{"name", cluster.view.name},
+                        {"stands", healthy ? json::value(*healthy) : json::value(nullptr)},
+                        {"sentence", cluster.health.sentence},
+                        {"fault_age", fault_age_json(cluster.health)},
+                        {"parts", parts_json(cluster.health)},
+                        {"complete", cluster.complete},
+                        {"headroom", headroom_json(cluster)},
+                        {"tiers", tiers_json(snapshot, cluster, situation, rows)},
+                        {"picture", picture_json(picture_of(cluster, situation.facts, rows))},
+                        {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
+                        {"named_queries", named_queries_json(cluster.view, snapshot.taken.mono)},
+                        {"certificates", certificates_json(cluster.view)},
+                        {"invariants", invariants_json(cluster)},
+                        {"refused_questions", refused_questions_json(snapshot, cluster)},
+                        {"windows", windows_of_cluster(snapshot, cluster.view.name)},
+                        {"not_watched", gaps_json(gaps_of(snapshot, cluster))}};
+    add_ingestion(object, ingestion_rows(cluster.view, snapshot.taken.mono), snapshot.taken.wall);
+    return object;
 }
 
 json::array clusters_json(const watch::Snapshot& snapshot) {

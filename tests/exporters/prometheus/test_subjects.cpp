@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "exporters/prometheus/ingestion_metrics.hpp"
 #include "exporters/prometheus/metrics.hpp"
 #include "exporters/prometheus/reference.hpp"
 #include "exporters/prometheus/subjects.hpp"
@@ -61,7 +62,7 @@ void add_named_query(test::Scene& scene) {
     query.record(scene.answer(cluster::QueryRound{{{.value = 1}}}));
 }
 
-/// A snapshot that has a value for every metric.
+/// A snapshot that has a value for every metric, but for the figures of data sources and workers.
 watch::Snapshot all_there_is() {
     auto snapshot = test::story("healthy").until(1s).snapshot();
     test::Scene scene;
@@ -108,7 +109,9 @@ std::vector<Family> all_declared() {
 TEST_CASE("every declared metric is exported, and no other") {
     std::set<std::string> declared;
     for (const auto& family : all_declared()) declared.insert(std::string(family.name));
-    CHECK(names_in(exported(all_there_is())) == declared);
+    const auto of_ingestion = test::metrics_of_example(data_source_metrics()) +
+                              test::metrics_of_example(ingestion_metrics());
+    CHECK(names_in(exported(all_there_is()) + of_ingestion) == declared);
 }
 
 TEST_CASE("alerts are counted by cluster, severity and state, without those in maintenance") {
