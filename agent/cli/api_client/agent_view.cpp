@@ -84,7 +84,24 @@ ApiSupervisor read_supervisor(const json::object& object) {
             text_of(object, "note"),
             maybe_time_of(object, "last_answer_at"),
             maybe_time_of(object, "proved_at"),
-            maybe_time_of(object, "stalled_at")};
+            maybe_time_of(object, "stalled_at"),
+            object.contains("data_source") ? text_of(object, "data_source") : ""};
+}
+
+ApiDataSource read_data_source(const json::object& object) {
+    return {
+        .name = text_of(object, "name"),
+        .state = text_of(object, "state"),
+        .note = text_of(object, "note"),
+        .is_in_trouble = object.at("in_trouble").as_bool(),
+        .last_arrival = maybe_time_of(object, "last_arrival_at"),
+        .lag_seconds = maybe_number_of(object, "lag_seconds"),
+        .is_lag_at_least = object.contains("lag_at_least") && object.at("lag_at_least") == true};
+}
+
+ApiWorker read_worker(const json::object& object) {
+    return {text_of(object, "node"), text_of(object, "state"), text_of(object, "note"),
+            maybe_count_of(object, "slots"), maybe_count_of(object, "used_slots")};
 }
 
 ApiNode read_named_query(const json::object& object) {
@@ -132,6 +149,10 @@ ApiCluster read_cluster(const json::object& object) {
     if (object.contains("windows")) cluster.windows = each_of(object, "windows", read_window);
     if (object.contains("supervisors"))
         cluster.supervisors = each_of(object, "supervisors", read_supervisor);
+    if (object.contains("data_sources"))
+        cluster.data_sources = each_of(object, "data_sources", read_data_source);
+    if (object.contains("workers")) cluster.workers = each_of(object, "workers", read_worker);
+    cluster.free_slots = maybe_count_of(object, "free_slots");
     if (object.contains("named_queries"))
         cluster.named_queries = each_of(object, "named_queries", read_named_query);
     if (const auto& healthy = object.at("stands"); !healthy.is_null()) {

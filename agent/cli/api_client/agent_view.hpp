@@ -79,6 +79,25 @@ struct ApiSupervisor {
     std::optional<WallTime> last_answer{};
     std::optional<WallTime> proved_at{};
     std::optional<WallTime> stalled_at{};
+    std::string data_source{};  ///< empty if the Overlord has not told it
+};
+
+struct ApiDataSource {
+    std::string name;
+    std::string state;  ///< "batch", "behind", ...: a name of analysis::DataSourceState
+    std::string note{};
+    bool is_in_trouble = false;
+    std::optional<WallTime> last_arrival{};
+    std::optional<double> lag_seconds{};
+    bool is_lag_at_least = false;
+};
+
+struct ApiWorker {
+    std::string node;
+    std::string state;  ///< "enabled", "lost", ...: a name of analysis::WorkerState
+    std::string note{};
+    std::optional<std::int64_t> slots{};
+    std::optional<std::int64_t> used_slots{};
 };
 
 /// An invariant that could not be checked.
@@ -120,6 +139,9 @@ struct ApiCluster {
     std::vector<ApiGap> gaps{};  ///< only those that nodes show
     std::vector<ApiWindow> windows{};
     std::vector<ApiNode> named_queries{};
+    std::vector<ApiDataSource> data_sources{};  ///< trouble first; empty from an older agent
+    std::vector<ApiWorker> workers{};           ///< empty from an older agent
+    std::optional<std::int64_t> free_slots{};
 };
 
 /// An Alertmanager that does not take what is sent to it.

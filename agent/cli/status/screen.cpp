@@ -36,6 +36,7 @@ std::string status_screen(const AgentView& view, const Look& look) {
         text += painted(wrapped(without_control_characters(cluster.sentence), 0, look.columns),
                         colour_of(cluster, view), look);
         text += "\n\n" + tier_table(cluster, view.taken, look);
+        text += with_gap(data_source_table(cluster, look));
         text += with_gap(window_list(cluster, look));
         text += with_gap(alert_list(view, cluster.name, look));
         text += with_gap(unknown_list(cluster, look));

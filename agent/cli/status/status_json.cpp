@@ -51,6 +51,23 @@ json::object json_of(const ApiTier& tier) {
     return {{"tier", tier.tier}, {"headroom", or_null(tier.headroom)}, {"nodes", std::move(nodes)}};
 }
 
+json::object json_of(const ApiDataSource& source) {
+    return {{"name", source.name},
+            {"state", source.state},
+            {"note", source.note},
+            {"in_trouble", source.is_in_trouble},
+            {"last_arrival_at", or_null(source.last_arrival.transform(rfc3339))},
+            {"lag_seconds", or_null(source.lag_seconds)},
+            {"lag_at_least", source.is_lag_at_least}};
+}
+
+json::object json_of(const ApiWorker& worker) {
+    return {{"node", worker.node},
+            {"state", worker.state},
+            {"slots", or_null(worker.slots)},
+            {"used_slots", or_null(worker.used_slots)}};
+}
+
 json::object json_of(const ApiCluster& cluster) {
     json::array tiers;
     for (const auto& tier : cluster.tiers) tiers.push_back(json_of(tier));
@@ -68,6 +85,10 @@ json::object json_of(const ApiCluster& cluster) {
     for (const auto& one : cluster.supervisors)
         supervisors.push_back(
             json::object{{"id", one.id}, {"state", one.state}, {"note", one.note}});
+    json::array sources;
+    for (const auto& source : cluster.data_sources) sources.push_back(json_of(source));
+    json::array workers;
+    for (const auto& worker : cluster.workers) workers.push_back(json_of(worker));
     json::array queries;
     for (const auto& one : cluster.named_queries)
         queries.push_back(
@@ -82,6 +103,9 @@ json::object json_of(const ApiCluster& cluster) {
             {"unknown", std::move(unknown)},
             {"refused_questions", std::move(refused)},
             {"supervisors", std::move(supervisors)},
+            {"data_sources", std::move(sources)},
+            {"workers", std::move(workers)},
+            {"free_slots", or_null(cluster.free_slots)},
             {"named_queries", std::move(queries)},
             {"windows", std::move(windows)}};
 }

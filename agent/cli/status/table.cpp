@@ -1,9 +1,11 @@
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include <fmt/format.h>
 
 #include "cli/status/parts.hpp"
+#include "cli/status/shapes.hpp"
 
 namespace druidwatch::cli {
 namespace {
@@ -16,42 +18,11 @@ struct Row : std::array<std::string, 6> {
 constexpr std::size_t node_column = 2;
 constexpr std::size_t state_column = 3;
 constexpr std::size_t note_column = 4;
-/// Of more Historicals or supervisors, only those in trouble get a row.
-constexpr std::size_t most_with_a_row = 10;
-constexpr std::string_view column_gap = "  ";
-
-struct Shape {
-    std::string_view state;
-    std::string_view mark;
-    Colour colour;
-};
-
-// The same shapes as on the page. Shape and word show the state; the colour is only an addition.
-constexpr std::array shapes{
-    Shape{"up", "●", Colour::green},           Shape{"leading", "♛", Colour::green},
-    Shape{"degraded", "◐", Colour::yellow},    Shape{"down", "○", Colour::red},
-    Shape{"rejected", "◐", Colour::yellow},    Shape{"silent", "?", Colour::yellow},
-    Shape{"not_allowed", "?", Colour::yellow}, Shape{"reading", "●", Colour::green},
-    Shape{"stopped", "○", Colour::red},        Shape{"lost", "○", Colour::red},
-    Shape{"suspended", "⏸", Colour::none},     Shape{"not_publishing", "○", Colour::red},
-    Shape{"completed", "●", Colour::none},     Shape{"works", "●", Colour::green},
-    Shape{"fails", "○", Colour::red},          Shape{"fails_in_part", "◐", Colour::yellow}};
-
-Shape shape_of(std::string_view state) {
-    const auto* found = std::ranges::find(shapes, state, &Shape::state);
-    return found == shapes.end() ? Shape{state, "?", Colour::yellow} : *found;
-}
 
 std::string describe_headroom(const std::optional<std::int64_t>& headroom) {
     if (!headroom) return "?";
     if (*headroom < 0) return "stopped";
     return std::to_string(*headroom);
-}
-
-std::string describe_state(const ApiNode& node) {
-    auto description = without_control_characters(node.state);
-    std::ranges::replace(description, '_', ' ');
-    return fmt::format("{} {}", shape_of(node.state).mark, description);
 }
 
 std::string age_of(const std::optional<WallTime>& answer, WallTime now) {
@@ -61,9 +32,9 @@ std::string age_of(const std::optional<WallTime>& answer, WallTime now) {
 Row row_of(const ApiNode& node, WallTime now) {
     auto note = without_control_characters(node.note);
     if (node.in_maintenance) note += note.empty() ? "in maintenance" : " · in maintenance";
-    return {{"", "", without_control_characters(node.node), describe_state(node), note,
+    return {{"", "", without_control_characters(node.node), state_with_shape(node.state), note,
              age_of(node.last_answer, now)},
-            shape_of(node.state).colour};
+            colour_of_state(node.state)};
 }
 
 Row row_of(const ApiDruidTier& tier) {
@@ -72,6 +43,39 @@ Row row_of(const ApiDruidTier& tier) {
         tier.can_heal ? "spare: " + describe_headroom(tier.headroom) : "no room to heal";
     return {{"", "", without_control_characters(tier.name), fmt::format("{} serving", tier.serving),
              has_loss ? "segments lost" : spare}};
+}
+
+void add_workers(const ApiCluster& cluster, std::vector<Row>& rows) {
+    if (cluster.workers.empty()) return;
+    const auto enabled = std::ranges::count(cluster.workers, "enabled", &ApiWorker::state);
+    rows.push_back(
+        {{"worker", "-", "all workers", fmt::format("{} enabled", enabled),
+          cluster.free_slots ? fmt::format("free slots: {}", *cluster.free_slots) : ""}});
+    for (const auto& one : cluster.workers) {
+        if (cluster.workers.size() > most_with_a_row && one.state == "enabled") continue;
+        rows.push_back({{"", "", without_control_characters(one.node), state_with_shape(one.state),
+                         without_control_characters(one.note)},
+                        colour_of_state(one.state)});
+    }
+}
+
+/// Leaves out the supervisors that the line of their data source stands for. One line can't tell
+/// which of several supervisors does not read.
+std::vector<ApiSupervisor> supervisors_without_line(const ApiCluster& cluster) {
+    const auto source_of = [](const ApiSupervisor& one) -> std::string_view {
+        return one.data_source.empty() ? one.id : one.data_source;
+    };
+    std::map<std::string_view, int> streams;  // of each data source that has a line
+    for (const auto& source : cluster.data_sources) streams[source.name] = 0;
+    for (const auto& one : cluster.supervisors) {
+        if (const auto line = streams.find(source_of(one)); line != streams.end()) ++line->second;
+    }
+    auto supervisors = cluster.supervisors;
+    std::erase_if(supervisors, [&](const ApiSupervisor& one) {
+        const auto line = streams.find(source_of(one));
+        return line != streams.end() && (line->second == 1 || one.state == "reading");
+    });
+    return supervisors;
 }
 
 void add_supervisors(const std::vector<ApiSupervisor>& supervisors, WallTime now,
@@ -110,7 +114,8 @@ std::vector<Row> rows_of(const ApiCluster& cluster, WallTime now) {
         // A cluster works without Routers, so the agent counts no spare ones.
         rows[first][1] = tier.tier == "router" ? "-" : describe_headroom(tier.headroom);
     }
-    add_supervisors(cluster.supervisors, now, rows);
+    add_workers(cluster, rows);
+    add_supervisors(supervisors_without_line(cluster), now, rows);
     for (const auto& query : cluster.named_queries) {
         rows.push_back(row_of(query, now));
         if (&query == &cluster.named_queries.front()) rows.back()[0] = "queries";
