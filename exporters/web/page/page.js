@@ -8,6 +8,7 @@ import {follow} from "./modules/live.js";
 import {followNode} from "./modules/node.js";
 import {drawPicture} from "./modules/picture.js";
 import {drawWrong} from "./modules/alerts.js";
+import {drawDataSources} from "./modules/sources.js";
 import {drawUnchecked} from "./modules/unchecked.js";
 import {followHistory, redrawTimeline} from "./modules/timeline.js";
 import {announce, drawClusters, drawLiveness, drawTab, drawVerdict, drawWindows} from "./modules/summary.js";
@@ -36,6 +37,7 @@ function draw() {
   drawIncident(cluster);
   drawPicture(byId("picture"), cluster, alerts, clock.past);
   drawWrong(cluster, alerts);
+  drawDataSources(cluster);
   drawUnchecked(cluster);
   redrawTimeline();
   followNode();

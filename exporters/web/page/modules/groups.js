@@ -10,7 +10,7 @@ export const TITLES = {
   master: "Masters", zookeeper: "ZooKeeper", metadata: "Metadata store",
 };
 
-const WORKING = ["up", "leading", "reading", "works", "completed"];
+const WORKING = ["up", "leading", "reading", "works", "completed", "enabled"];
 export const isWell = (node) => WORKING.includes(node.state) && !node.isCulprit && !node.in_maintenance;
 
 const groupOfTier = (tier) => tier === "coordinator" || tier === "overlord" ? "master" : tier;
@@ -18,7 +18,8 @@ const groupOfTier = (tier) => tier === "coordinator" || tier === "overlord" ? "m
 /** These alerts have another tier, because only one severity belongs to a tier and a name. */
 const OTHER_GROUP = {
   DruidHaIngestionStopped: "ingestion", DruidHaRowsNotPublished: "ingestion", DruidHaTasksFail: "ingestion",
-  DruidHaCertificateExpiring: "certificates", DruidHaNamedQueryFails: "named_queries", DruidHaDataLate: "ingestion",
+  DruidHaDataLate: "ingestion", DruidHaRowsNotKept: "ingestion", DruidHaStreamUnreachable: "ingestion", DruidHaTasksNotStarted: "ingestion",
+  DruidHaCertificateExpiring: "certificates", DruidHaNamedQueryFails: "named_queries",
 };
 
 function roomOf({tier, headroom, druid_tiers = []}) {
@@ -65,10 +66,11 @@ function groupsOfNodes(cluster) {
   }));
 }
 
-function otherGroups({supervisors = [], named_queries: queries = [], certificates = []}) {
+function otherGroups({supervisors = [], workers, free_slots: free, named_queries: queries = [], certificates = []}) {
   const counted = (name, nodes, verb) => ({name, nodes, room: `${nodes.filter(isWell).length} of ${nodes.length} ${verb}`});
   const groups = [
     counted("ingestion", supervisors.map(({id, state, note}) => ({node: id, state, note})), "read"),
+    {name: "workers", nodes: workers.map(({node, state, note}) => ({node, state, note})), room: `${free || "no"} free slot${free > 1 ? "s" : ""}`},
     counted("named_queries", queries.map(({name, state, note}) => ({node: name, state, note})), "work"),
   ].filter((each) => each.nodes.length);
   if (certificates.length === 0) return groups;
@@ -78,13 +80,20 @@ function otherGroups({supervisors = [], named_queries: queries = [], certificate
   return [...groups, {name: "certificates", nodes, lines}];
 }
 
-/** A culprit that the agent does not ask itself, such as a task, is added to its group. */
-function markCulprits(groups, {culprits, connections}) {
-  const known = Map.groupBy([...groups.values()].flatMap((each) => each.nodes), (each) => each.node);
-  for (const {tier, node} of culprits) {
-    const group = groups.get(tier === "overlord" && node ? "ingestion" : groupOfTier(tier));
+/** Whether the culprit may be a supervisor, a data source, a worker or a task. */
+export const isOfIngestion = ({tier, node}) => node !== "" && (tier === "overlord" || tier === "ingestion");
+
+/** A culprit that is no node of a group, such as a task or a data source without a stream, is added to its group. */
+function markCulprits(groups, {picture: {culprits, connections}, data_sources: sources}) {
+  const byName = (some) => Map.groupBy(some.flatMap((each) => each.nodes), (each) => each.node);
+  // A named query may have the name of a data source.
+  const [ofIngestion, ofOthers] = ["named_queries", "ingestion"].map((name) => byName([...groups.values()].filter((each) => each.name !== name)));
+  for (const culprit of culprits) {
+    const {tier, node} = culprit;
+    const [group, known] = isOfIngestion(culprit) ? [groups.get("ingestion"), ofIngestion] : [groups.get(groupOfTier(tier)), ofOthers];
+    const source = isOfIngestion(culprit) && sources.find((each) => each.name === node && each.in_trouble);
     if (known.has(node)) known.get(node).forEach((each) => { each.isCulprit = true; });
-    else if (group && node) group.nodes.push({node, state: "named", note: "", isCulprit: true});
+    else if (group && node) group.nodes.push({node, state: source?.state ?? "named", note: "", isCulprit: true});
     else if (group) group.isCulprit = true;
   }
   for (const {from, to, cuts} of connections) {
@@ -101,7 +110,7 @@ export function groupsOf(cluster, alerts) {
   for (const group of [...groupsOfNodes(cluster), ...otherGroups(cluster)]) groups.set(group.name, {...group, isWatched: true});
   const streams = groups.get("ingestion");
   if (!streams.isWatched && cluster.parts.ingestion === "proved") Object.assign(streams, {isWatched: true, room: "no stream"});
-  markCulprits(groups, cluster.picture);
+  markCulprits(groups, cluster);
   const faults = alerts.filter((each) => each.state === "firing" && isFault(each) && !each.in_maintenance);
   for (const group of groups.values()) {
     group.hasCauseElsewhere = cluster.picture.culprits.length > 0 || cluster.picture.connections.some((each) => each.cuts.length);

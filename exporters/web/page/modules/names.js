@@ -1,4 +1,4 @@
-// The names of parts, tiers, severities and alerts that several modules use.
+// The names of parts, tiers, states, severities and alerts that several modules use.
 
 import {duration} from "./time.js";
 
@@ -20,7 +20,44 @@ export const TIERS = {
   zookeeper: "ZooKeeper", metadata: "Metadata store", master: "Masters",
   coordinator: "Coordinator", overlord: "Overlord", ingestion: "Ingestion", historical: "Historical",
   broker: "Broker", balancer: "Balancer", router: "Router", cluster: "Cluster", agent: "Agent", certificates: "Certificates",
-  named_queries: "Named queries",
+  named_queries: "Named queries", workers: "Workers",
+};
+
+/** state of the API → class, shape and word */
+export const STATES = {
+  up: ["serving", "serving", "serving"],
+  leading: ["leading", "leading", "leading"],
+  degraded: ["affected", "degraded", "degraded"],
+  down: ["affected", "down", "down"],
+  rejected: ["affected", "rejects", "rejects requests"],
+  silent: ["unknown", "unknown", "silent"],
+  not_allowed: ["unknown", "unknown", "access denied"],
+  unknown: ["unknown", "unknown", "unknown"],
+  // Of supervisors, named queries and certificates.
+  reading: ["serving", "serving", "reading"],
+  stopped: ["affected", "down", "stopped"],
+  lost: ["affected", "down", "lost"],
+  not_publishing: ["affected", "down", "not publishing"],
+  keeps_no_rows: ["affected", "down", "keeps no rows"],
+  completed: ["suspended", "paused", "completed"],
+  suspended: ["suspended", "paused", "suspended"],
+  not_watched: ["unknown", "unknown", "not watched"],
+  works: ["serving", "serving", "works"],
+  fails: ["affected", "down", "fails"],
+  fails_in_part: ["affected", "degraded", "fails in part"],
+  mistake: ["unknown", "unknown", "refused"],
+  expiring: ["affected", "degraded", "ends soon"],
+  // Of data sources and workers.
+  batch: ["suspended", "serving", "batch"],
+  behind: ["affected", "degraded", "behind"],
+  late: ["affected", "degraded", "late"],
+  enabled: ["serving", "serving", "enabled"],
+  disabled: ["suspended", "paused", "disabled"],
+  blacklisted: ["affected", "rejects", "blacklisted"],
+  unreachable: ["affected", "down", "unreachable"],
+  // Of culprits that are no watched node.
+  named: ["", "", "named by an alert"],
+  cut: ["", "", "the connection fails"],
 };
 
 export const SEVERITIES = ["critical", "warning", "info"];

@@ -2,35 +2,8 @@
 
 import {element, part, reconcile, setAddress, setShape, setText, shape, showText} from "./elements.js";
 import {TITLES, groupsOf, isWell} from "./groups.js";
+import {STATES} from "./names.js";
 import {openNode} from "./node.js";
-
-/** state of the API → class, shape and word */
-const STATES = {
-  up: ["serving", "serving", "serving"],
-  leading: ["leading", "leading", "leading"],
-  degraded: ["affected", "degraded", "degraded"],
-  down: ["affected", "down", "down"],
-  rejected: ["affected", "rejects", "rejects requests"],
-  silent: ["unknown", "unknown", "silent"],
-  not_allowed: ["unknown", "unknown", "access denied"],
-  unknown: ["unknown", "unknown", "unknown"],
-  // Of supervisors, named queries and certificates.
-  reading: ["serving", "serving", "reading"],
-  stopped: ["affected", "down", "stopped"],
-  lost: ["affected", "down", "lost"],
-  not_publishing: ["affected", "down", "not publishing"],
-  completed: ["suspended", "paused", "completed"],
-  suspended: ["suspended", "paused", "suspended"],
-  not_watched: ["unknown", "unknown", "not watched"],
-  works: ["serving", "serving", "works"],
-  fails: ["affected", "down", "fails"],
-  fails_in_part: ["affected", "degraded", "fails in part"],
-  mistake: ["unknown", "unknown", "refused"],
-  expiring: ["affected", "degraded", "ends soon"],
-  // Of culprits that are no watched node.
-  named: ["", "", "named by an alert"],
-  cut: ["", "", "the connection fails"],
-};
 
 /** state of the API → shape and word */
 const CONNECTIONS = {
