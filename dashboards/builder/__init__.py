@@ -3,11 +3,12 @@ dashboards/json. Each panel must have a title, a unit and a description, and eac
 the agents and the cluster."""
 from .agent import AGENT
 from .classic import classic
+from .ingestion import INGESTION
 from .metadata import METADATA
 from .overview import OVERVIEW
 from .tiers import TIERS
 from .zookeeper import ZOOKEEPER
 
-DASHBOARDS = (OVERVIEW, ZOOKEEPER, METADATA, TIERS, AGENT)
+DASHBOARDS = (OVERVIEW, ZOOKEEPER, METADATA, TIERS, INGESTION, AGENT)
 
 __all__ = ["DASHBOARDS", "classic"]

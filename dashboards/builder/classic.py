@@ -174,7 +174,7 @@ def _options(panel: Panel) -> Json:
                            "calcs": ["last", "max"]},
                 "tooltip": {"mode": "multi", "sort": "desc"}}
     if isinstance(panel, Table):
-        order = [{"displayName": panel.sort, "desc": False}] if panel.sort else []
+        order = [{"displayName": panel.sort, "desc": panel.descending}] if panel.sort else []
         return {"showHeader": True, "cellHeight": "sm", "sortBy": order}
     raise TypeError(type(panel))
 

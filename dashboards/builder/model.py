@@ -137,6 +137,7 @@ class Table(Panel):
     height: int = 8
     silent: str = "unknown"
     sort: str | None = None  # the title of a column
+    descending: bool = False
 
 
 @dataclass(frozen=True)

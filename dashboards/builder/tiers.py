@@ -1,6 +1,5 @@
 """Druid's own processes: masters with their two roles, Brokers, load balancers and Routers."""
 from .data import data
-from .ingestion import ingestion
 from .model import (Color, Column, Dashboard, Lines, Query, Section, Stat, State, Table, Timeline,
                     Unit)
 from .promql import coded, each_tier, of_cluster, over
@@ -151,6 +150,6 @@ def addresses() -> Table:
 
 TIERS = Dashboard(
     "druidwatch-tiers", "Druid HA: Druid's processes",
-    "Coordinators and Overlords, the data, ingestion, Brokers, the load balancer and Routers.",
-    (state(), nodes(), roles(), data(), ingestion(), front(), named_queries(),
+    "Coordinators and Overlords, the data, Brokers, the load balancer and Routers.",
+    (state(), nodes(), roles(), data(), front(), named_queries(),
      Section("Verdicts", (verdicts(f"{DRUID}|master", 34),))))

@@ -64,16 +64,36 @@ def series_of_minutes(agent, letters):
         yield {**series("druid_ha_part_seconds_total", 0, instance=agent, part="queries", state=state), "values": " ".join(values)}
 
 
+def series_of_ingestion(agent, state, lag):
+    """What an agent exports about one stream, one data source of batch jobs and one worker."""
+    of_views = {"instance": agent, "datasource": "views"}
+    yield series("druid_ha_data_source_state", 1, **of_views, state=state)
+    yield series("druid_ha_data_source_state", 1, instance=agent, datasource="nightly", state="batch")
+    yield series("druid_ha_supervisor_state", 1, **of_views, supervisor="views", state="reading")
+    for name, value in {"lag_seconds": lag, "lag_at_least": 0, "lag_rows": 3162, "last_arrival_timestamp_seconds": 20, "failed_jobs": 3,
+                        "oldest_wait_seconds": 30, "proved_timestamp_seconds": 20}.items():
+        yield series(f"druid_ha_ingestion_{name}", value, **of_views)
+    for outcome in ("kept", "unparseable", "thrown_away"):
+        yield series("druid_ha_ingestion_rows_total", "0+60", **of_views, outcome=outcome)
+    for of_tasks, tasks in {"running": 1, "waiting": 2}.items():
+        yield series("druid_ha_ingestion_tasks", tasks, **of_views, state=of_tasks)
+    yield series("druid_ha_worker_state", 1, instance=agent, node="w1:8091", state="enabled")
+    for name, value in {"worker_slots": 4, "worker_slots_used": 1}.items():
+        yield series(f"druid_ha_{name}", value, instance=agent, node="w1:8091")
+    for name, value in {"task_slots_free": 3, "workers": 1, "workers_enabled": 1}.items():
+        yield series(f"druid_ha_{name}", value, instance=agent)
+
+
 def panel(dashboard, title):
     (found,) = [each for each in panels(dashboards()[dashboard]) if each["title"] == title]
     return found
 
 
 class Panels(unittest.TestCase):
-    def assert_values(self, panel, cases):
+    def assert_values(self, panel, cases, **chosen):
         """`cases` has pairs: the series, and the value of the panel's query (None: no value)."""
         (target,) = panel["targets"]
-        question = substituted(target["expr"], **CLUSTER)
+        question = substituted(target["expr"], **CLUSTER | chosen)
         tests = [{"interval": "1m", "input_series": list(exported), "promql_expr_test": [
                      {"expr": question, "eval_time": "1m",
                       "exp_samples": [] if value is None else [{"labels": "{}", "value": value}]}]}
@@ -100,6 +120,20 @@ class Panels(unittest.TestCase):
             {"expr": f"round({substituted(target['expr'], druid_cluster='production', **times)}, 0.01)", "eval_time": "20m1s",
              "exp_samples": [{"labels": '{part="queries"}', "value": value}]}
             for target, value in zip(targets, (round(7 / 11, 2), 180, 60, 120, 420), strict=True)]}])
+
+    def test_ingestion_counts_two_agents_once_and_shows_the_worse(self):
+        calm = [*series_of_ingestion("watch1:19105", "reading", 2)]
+        both = [*calm, *series_of_ingestion("watch2:19105", "behind", 1620)]
+        for title, of_one, of_both in (("Data sources without fresh rows", 0, 1), ("Largest lag", 2, 1620), ("Tasks that wait", 2, 2)):
+            self.assert_values(panel("ingestion", title), [(calm, of_one), (both, of_both), ([], None)], instance=".+")
+
+    def test_every_query_about_ingestion_has_data(self):
+        # The cluster of integration/test_dashboards.py has no data source.
+        targets = [target for each in panels(dashboards()["ingestion"]) for target in each["targets"]]
+        self.assert_promtool_passes([{
+            "interval": "1m", "input_series": list(series_of_ingestion("watch1:19105", "behind", 1620)), "promql_expr_test": [
+                {"expr": f"count({substituted(target['expr'], **CLUSTER, __rate_interval='2m')}) > bool 0", "eval_time": "2m",
+                 "exp_samples": [{"labels": "{}", "value": 1}]} for target in targets]}])
 
     def test_a_broker_without_an_answer_is_not_counted_as_not_ready(self):
         ready = panel("tiers", "Brokers that are ready")

@@ -22,7 +22,8 @@ NOT_HERE = {
     "_certificate_expiry_": "it has no TLS",
     **dict.fromkeys(("druid_ha_segments_loaded", "druid_ha_segments_unavailable", "druid_ha_segment_copies", "druid_ha_data_headroom"),
                     "it has no segments; test_druid_data.py asks these"),
-    **dict.fromkeys(("druid_ha_supervisor_", "druid_ha_ingestion_"), "it has no streams; test_dashboards_in_trouble.py asks these"),
+    **dict.fromkeys(("druid_ha_supervisor_", "druid_ha_ingestion_", "druid_ha_data_source_"),
+                    "it has no data source; test_dashboards_in_trouble.py and dashboards/test_panels.py ask these"),
 }
 
 

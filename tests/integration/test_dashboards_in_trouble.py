@@ -82,12 +82,15 @@ class InTrouble(unittest.TestCase):
             self.assertEqual(self.tiles("tiers", title, "unreachable"), {"coordinator": UNKNOWN, "overlord": UNKNOWN}, title)
 
     def test_each_supervisor_is_shown_with_its_state(self):
-        self.assertEqual(self.tiles("tiers", "Supervisors", "stopped-stream"),
+        self.assertEqual(self.tiles("ingestion", "Supervisors", "stopped-stream"),
                          {"clicks": ("reading", "green"), "orders": ("stopped", "red"), "views": ("suspended", "blue")})
-        (panel,) = [panel for panel in panels(self.documents["tiers"]) if panel["title"] == "Time since the last progress"]
+        (panel,) = [panel for panel in panels(self.documents["ingestion"]) if panel["title"] == "Time since the last progress"]
         question = substituted(panel["targets"][0]["expr"], job="stopped-stream", druid_cluster=CLUSTER)
         seconds = {labels["supervisor"]: value for labels, value in self.prometheus.query(question)}
         self.assertGreater(seconds["orders"], seconds["clicks"] + 180)
+
+    def test_a_stopped_stream_counts_as_a_data_source_without_fresh_rows(self):
+        self.assertEqual(self.one("Data sources without fresh rows", "stopped-stream", "ingestion"), ("1", "red"))
 
     def test_nothing_is_well_where_no_agent_tells(self):
         for name, document in self.documents.items():
