@@ -5,7 +5,7 @@ import axe
 import fetched
 from chromium import Browser, PageServer
 
-STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "unreachable", "starting", "refused",
+STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "lagging-stream", "unreachable", "starting", "refused",
            "maintenance")
 WINDOWS = ({"width": 360, "height": 740, "dark": True}, {"width": 1280, "height": 900})
 

@@ -54,6 +54,11 @@ class Lines(unittest.TestCase):
             self.assertEqual(page.run(NAMES), ["orders", "clicks", "views"])
             self.assertRegex(page.text("#source-lines li"), r"to repair: stopped\s+the stream does not answer")
 
+    def test_have_the_lag_of_a_story_beside_its_workers(self):
+        with page_of("lagging-stream", 100) as (page, _):
+            self.assertRegex(page.text("#source-lines"), r"^views\s+reading\s+lag \d+")
+            self.assertRegex(page.text("#picture [data-key=workers]"), r"(?s)3 free slots.*w1:8091\s+enabled.*w2:8091\s+disabled")
+
     def test_are_absent_without_data_sources(self):
         with page_with(data_sources=[]) as page:
             self.assertNotIn("Data sources", page.text())

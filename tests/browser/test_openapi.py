@@ -13,7 +13,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lab"))
 from lab import ask  # noqa: E402
 from lab.openapi import Description  # noqa: E402
 
-STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "unreachable", "starting")
+STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "lagging-stream", "unreachable", "starting")
 
 
 def first_message(url):

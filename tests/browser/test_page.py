@@ -11,7 +11,7 @@ from chromium import Browser, PageServer, page_of
 from lab import wait  # found because chromium.py has added tests/lab to sys.path
 
 PHONE = {"width": 360, "height": 740}
-STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "unreachable", "starting", "refused",
+STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "lagging-stream", "unreachable", "starting", "refused",
            "maintenance")
 DESK = {"width": 1280, "height": 900}
 WALL = {"width": 3840, "height": 2160}

@@ -17,7 +17,7 @@ from tiles import WORDS, Tiles  # noqa: E402
 CLUSTER = "production"
 LATER = 110  # seconds after the start of a story: by then its alerts fire
 STORIES = {"healthy": LATER, "two-leaders": LATER, "quorum-lost": LATER, "silent-zookeeper": LATER, "silent-broker": LATER,
-           "unreachable": LATER, "stopped-stream": LATER, "starting": 0}
+           "unreachable": LATER, "stopped-stream": LATER, "lagging-stream": LATER, "starting": 0}
 NOBODY = "nobody"  # a job without targets
 GONE = "gone"  # a job whose agent has ended
 UNKNOWN = ("unknown", "purple")
@@ -91,6 +91,10 @@ class InTrouble(unittest.TestCase):
 
     def test_a_stopped_stream_counts_as_a_data_source_without_fresh_rows(self):
         self.assertEqual(self.one("Data sources without fresh rows", "stopped-stream", "ingestion"), ("1", "red"))
+
+    def test_a_lag_and_free_slots_are_shown(self):
+        self.assertGreater(float(self.one("Largest lag", "lagging-stream", "ingestion")[0]), 20)
+        self.assertEqual(self.one("Free slots", "lagging-stream", "ingestion")[0], "3")
 
     def test_nothing_is_well_where_no_agent_tells(self):
         for name, document in self.documents.items():

@@ -146,6 +146,25 @@ void rows_are_not_published(Scene& scene, seconds at) {
     ingestion.remember_failed_publishing("clicks", scene.now());
 }
 
+/// The tasks read half of the new rows of a stream. Of two workers, one is disabled.
+void stream_lags(Scene& scene, seconds at) {
+    nothing_new(scene, at);
+    constexpr std::string_view workers = R"([
+        {"worker": {"host": "w1:8091", "capacity": 4, "version": "0"}, "currCapacityUsed": 1},
+        {"worker": {"host": "w2:8091", "capacity": 4, "version": ""}, "currCapacityUsed": 0}])";
+    scene.answers_as_leader("m1", Role::overlord,
+                            cluster::parse_leader_request(200, workers, "").value());
+    if (at % 15s != 0s) return;
+    const auto rows = 100 * at.count();
+    auto& druid = *scene.view().druid;
+    druid.ingestion.edit().take({.id = "views",
+                                 .data_source = "views",
+                                 .state = "RUNNING",
+                                 .offsets_age = 0s,
+                                 .partitions = {{"0", std::to_string(rows), rows, true}}},
+                                {druid.masters.front().node, {}, false}, {}, scene.instant());
+}
+
 /// One certificate ends in a week, and three Historicals are 80 % full.
 void early_warnings(Scene& scene, seconds at) {
     nothing_new(scene, at);
@@ -244,6 +263,7 @@ Story story(std::string_view name) {
         {"refused", conf_is_refused},
         {"stopped-stream", stream_is_stopped},
         {"not-publishing", rows_are_not_published},
+        {"lagging-stream", stream_lags},
         {"early-warnings", early_warnings},
         {"maintenance", nothing_new},
     };

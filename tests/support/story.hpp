@@ -45,8 +45,8 @@ class Story {
 
 /// Returns the story with this name: "healthy", "two-leaders", "quorum-lost", "unreachable",
 /// "silent-zookeeper", "silent-broker" (one of two), "starting", "refused" (a question),
-/// "two-leaders-repaired", "not-publishing", "stopped-stream" or "maintenance" (of the Brokers). A
-/// fault begins at `story_breaks`. Throws std::out_of_range for any other name.
+/// "two-leaders-repaired", "not-publishing", "stopped-stream", "lagging-stream" or "maintenance"
+/// (of the Brokers). A fault begins at `story_breaks`. Throws std::out_of_range for any other name.
 Story story(std::string_view name);
 
 inline constexpr seconds story_breaks{60};
