@@ -9,9 +9,9 @@ route:
   receiver: warning
   group_by: [druid_cluster, tier]
   # An alert is inhibited only if its cause fires already when the notification is sent. Some alerts fire
-  # earlier than their cause: up to 45s earlier, and critical alerts up to 10s. So Alertmanager must
+  # earlier than their cause: up to 1m earlier, and critical alerts up to 1m. So Alertmanager must
   # wait that long, plus 5s, because the agent may see the cause later.
-  group_wait: 50s
+  group_wait: 1m5s
   # Only a minute, because this also delays new alerts in a group that fires already. It also delays an
   # alert whose cause has ended.
   group_interval: 1m
@@ -38,13 +38,13 @@ route:
         - tier =~ "coordinator|overlord"
       receiver: critical
       group_by: [druid_cluster, alertname]
-      group_wait: 15s
+      group_wait: 1m5s
       group_interval: 15s
       repeat_interval: 1h
     - matchers:
         - severity = "critical"
       receiver: critical
-      group_wait: 15s
+      group_wait: 1m5s
       repeat_interval: 1h
       routes:
         # If a host is down, its nodes of all tiers are down with it.
@@ -175,7 +175,7 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|LeadersDisagree|LatchMismatch|RedirectBroken|StandbyNotCandidate|LeaderFlapping|FailoverSlow|NoWorkers|NoWorkersEnabled|WorkerUnreachable|TasksNotStarted|TasksFail|IngestionStopped)"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|LeadersDisagree|LatchMismatch|RedirectBroken|StandbyNotCandidate|LeaderFlapping|FailoverSlow|NoWorkers|NoWorkersEnabled|WorkerUnreachable|TasksNotStarted|TasksFail|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -183,7 +183,7 @@ inhibit_rules:
       - tier = "zookeeper"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(IngestionStopped|DataLate)"
       - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
@@ -274,7 +274,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped)"
+      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -282,7 +282,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(IngestionStopped|DataLate)"
       - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
@@ -383,7 +383,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped)"
+      - alertname =~ "DruidHa(TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -391,7 +391,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(IngestionStopped|DataLate)"
       - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
@@ -407,7 +407,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(TasksFail|RowsNotPublished|IngestionStopped)"
+      - alertname =~ "DruidHa(TasksFail|RowsNotPublished|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -415,7 +415,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(IngestionStopped|DataLate)"
       - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
@@ -447,7 +447,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(LeaderNotInitialized|TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped)"
+      - alertname =~ "DruidHa(LeaderNotInitialized|TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -455,7 +455,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(IngestionStopped|DataLate)"
       - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
@@ -487,7 +487,7 @@ inhibit_rules:
       - tier = "master"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|TasksFail|IngestionStopped)"
+      - alertname =~ "DruidHa(NoLeader|LeaderUnhealthy|TasksFail|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -495,7 +495,7 @@ inhibit_rules:
       - tier = "master"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(IngestionStopped|DataLate)"
       - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
@@ -649,7 +649,7 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(RedirectBroken|NoStandby|TasksFail|IngestionStopped)"
+      - alertname =~ "DruidHa(RedirectBroken|NoStandby|TasksFail|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -657,7 +657,7 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(IngestionStopped|DataLate)"
       - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
@@ -723,7 +723,7 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(WorkerUnreachable|TasksFail|IngestionStopped)"
+      - alertname =~ "DruidHa(WorkerUnreachable|TasksNotStarted|TasksFail|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -731,7 +731,7 @@ inhibit_rules:
       - tier = "overlord"
       - severity = "critical"
     target_matchers:
-      - alertname = "DruidHaIngestionStopped"
+      - alertname =~ "DruidHa(IngestionStopped|DataLate)"
       - tier = "ingestion"
     equal: [druid_cluster]
   - source_matchers:
@@ -740,6 +740,15 @@ inhibit_rules:
       - severity !~ "info|none"
     target_matchers:
       - alertname =~ "DruidHa(TasksNotStarted|TasksFail)"
+      - tier = "overlord"
+      - severity != "critical"
+    equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaTasksNotStarted"
+      - tier = "overlord"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaTasksFail"
       - tier = "overlord"
       - severity != "critical"
     equal: [druid_cluster]
@@ -753,6 +762,15 @@ inhibit_rules:
       - severity != "critical"
     equal: [druid_cluster]
   - source_matchers:
+      - alertname = "DruidHaRowsNotPublished"
+      - tier = "overlord"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaDataLate"
+      - tier = "overlord"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
       - alertname = "DruidHaIngestionStopped"
       - tier = "overlord"
       - severity !~ "info|none"
@@ -763,6 +781,15 @@ inhibit_rules:
     equal: [druid_cluster]
   - source_matchers:
       - alertname = "DruidHaIngestionStopped"
+      - tier = "overlord"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaDataLate"
+      - tier = "overlord"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaIngestionStopped"
       - tier = "ingestion"
       - severity = "critical"
     target_matchers:
@@ -782,9 +809,49 @@ inhibit_rules:
       - tier = "ingestion"
       - severity = "critical"
     target_matchers:
+      - alertname = "DruidHaDataLate"
+      - tier = "overlord"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataLate"
+      - tier = "ingestion"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaIngestionStopped"
+      - tier = "ingestion"
+      - severity = "critical"
+    target_matchers:
       - alertname = "DruidHaNamedQueryFails"
       - tier = "broker"
     equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaDataLate"
+      - tier = "ingestion"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataLate"
+      - tier = "overlord"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaSupervisorLost"
+      - tier = "ingestion"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataLate"
+      - tier = "overlord"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaSupervisorLost"
+      - tier = "ingestion"
+      - severity = "critical"
+    target_matchers:
+      - alertname = "DruidHaDataLate"
+      - tier = "ingestion"
+    equal: [druid_cluster, node]
   - source_matchers:
       - alertname = "DruidHaSegmentsUnavailable"
       - tier = "historical"

@@ -281,11 +281,14 @@ PartState state_of_ingestion(const HealthInput& input) {
                alert.state == AlertState::firing && is_present(alert);
     };
     if (has_alert(is_data_late)) return PartState::broken;
-    if (has(stopped) || has(lost) || has(not_publishing) || has(keeps_no_rows) ||
+    const bool has_proved_stop = std::ranges::any_of(all, [](const auto& one) {
+        return one.state == stopped && !one.known.stream->stop()->may_be_refuted;
+    });
+    if (has_proved_stop || has(lost) || has(not_publishing) || has(keeps_no_rows) ||
         has_alert(is_critical_now) || is_violated(invariants::rows::tasks_wait))
         return PartState::broken;
-    if (has(unknown) || has_alert(awaits_proof) || is_violated(invariants::rows::lost_worker) ||
-        is_violated(invariants::rows::tasks_fail))
+    if (has(unknown) || has(stopped) || has_alert(awaits_proof) ||
+        is_violated(invariants::rows::lost_worker) || is_violated(invariants::rows::tasks_fail))
         return PartState::unknown;
     const auto& druid = input.view.druid;
     constexpr auto overlord = cluster::Role::overlord;

@@ -78,9 +78,9 @@ class Streams(Discovered):
         self.print_status()
 
         def lag_is_right_until_15_minutes():
-            true, shown = self.ingestion.age_of_newest_row("slow"), self.data_source("slow")["lag"]
+            true, shown = self.ingestion.age_of_newest_row("slow"), self.data_source("slow")["lag_seconds"]
             print(f"true lag {true:.0f} s, shown {shown}", flush=True)
-            self.assertAlmostEqual(shown["seconds"], true, delta=max(30, true / 5))
+            self.assertAlmostEqual(shown, true, delta=max(30, true / 5))
             return self.told() and true > 900
         wait.until(lag_is_right_until_15_minutes, 1500, "the stream is 15 minutes late", poll=45)
         self.assertIn("slow", self.await_told(("DataLate", "slow"), time.monotonic(), 1))
@@ -135,7 +135,7 @@ class Tasks(Discovered):
         self.print_status()
         wait.until(lambda: self.told() or len(self.data.ended_tasks("visits", "SUCCESS")) == 3, 400, "the tasks succeed", poll=1)
         self.assertEqual(self.told(), {})
-        wait.until(lambda: self.data_source("visits")["last_arrival"], 60, "the last arrival is known", poll=1)
+        wait.until(lambda: self.data_source("visits").get("last_arrival_at"), 60, "the last arrival is known", poll=1)
 
     def test_stuck_lock(self):
         stuck = self.data.read_slowly("orders", None)

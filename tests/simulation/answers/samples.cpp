@@ -9,7 +9,7 @@
 namespace druidwatch::simulation {
 namespace {
 
-constexpr std::string_view task = "w1:8091";
+constexpr std::string_view worker_of_stream = "w1:8091";
 constexpr std::size_t partition_of_task = 10'000;
 
 /// The Historicals among which this Broker chooses.
@@ -106,7 +106,7 @@ HttpAnswer answer_about_segments(const World& world, const Process& broker, std:
         const auto replicas = replicas_of(world, broker, i);
         if (!replicas.empty()) add(i, replicas | std::views::transform(&Server::own_name));
     }
-    if (world.setup.has_supervisor) add(partition_of_task, std::array{task});
+    if (world.setup.has_supervisor) add(partition_of_task, std::array{worker_of_stream});
     return http(200, fmt::format("[{}]", fmt::join(found, ",")));
 }
 
@@ -124,7 +124,7 @@ HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Req
             if (broker.server.has(Defect::dropped_by_task)) return {};
             if (broker.server.has(Defect::refused_by_task) ||
                 broker.server.has(Defect::failing_data_servers))
-                return error_at(task, 500, "Faulty channel in resource pool");
+                return error_at(worker_of_stream, 500, "Faulty channel in resource pool");
             ++found;
         } else if (const auto replicas = replicas_of(world, broker, partition); !replicas.empty()) {
             asked.set(replicas[found++ % replicas.size()]->index);

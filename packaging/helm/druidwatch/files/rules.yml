@@ -2691,7 +2691,7 @@ groups:
           severity: warning
           tier: overlord
         annotations:
-          summary: 'Tasks wait although the workers have free slots.'
+          summary: 'Tasks do not start, or the Overlord refuses them.'
           description: '{{ $labels.druid_cluster }} has tasks that do not start.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/TasksNotStarted{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaTasksFail
@@ -2724,8 +2724,8 @@ groups:
           severity: warning
           tier: overlord
         annotations:
-          summary: 'The batch tasks of several data sources all fail or hang.'
-          description: '{{ $labels.druid_cluster }} has batch tasks that all fail or hang.'
+          summary: 'The batch tasks of several data sources keep failing.'
+          description: '{{ $labels.druid_cluster }} has batch tasks that keep failing.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/TasksFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaRowsNotPublished
         expr: |-
@@ -2760,6 +2760,72 @@ groups:
           summary: 'The tasks of a stream read rows, but do not publish them.'
           description: '{{ $labels.druid_cluster }} has a stream whose rows are not published: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/RowsNotPublished{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaRowsNotKept
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="RowsNotKept",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="RowsNotKept",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="RowsNotKept",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="RowsNotKept",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="RowsNotKept",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaRowsNotKept",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="RowsNotKept",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="RowsNotKept",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5s
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'The tasks of a stream read rows, but keep none.'
+          description: '{{ $labels.druid_cluster }} has a stream whose rows are not kept: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/RowsNotKept{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaStreamUnreachable
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="StreamUnreachable",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="StreamUnreachable",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="StreamUnreachable",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="StreamUnreachable",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="StreamUnreachable",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaStreamUnreachable",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="StreamUnreachable",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="StreamUnreachable",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 5s
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'The Overlord has lost contact with a stream, but its tasks read on.'
+          description: '{{ $labels.druid_cluster }} has a stream that the Overlord can''t reach: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/role/StreamUnreachable{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaIngestionStopped
         expr: |-
           (
@@ -2793,6 +2859,39 @@ groups:
           summary: 'A stream is not ingested.'
           description: '{{ $labels.druid_cluster }} has a stream that is not ingested: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/IngestionStopped{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataLate
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="DataLate",state="violated",tier="overlord"}
+              or last_over_time(druid_ha_invariant{invariant="DataLate",state="violated",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataLate",tier="overlord"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="DataLate",state="unknown",tier="overlord"}
+                or last_over_time(druid_ha_invariant{invariant="DataLate",state="unknown",tier="overlord"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaDataLate",alertstate="firing",tier="overlord"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="DataLate",tier="overlord"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataLate",tier="overlord"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m
+        labels:
+          severity: warning
+          tier: overlord
+        annotations:
+          summary: 'The newest rows of a data source are late.'
+          description: '{{ $labels.druid_cluster }} has a data source whose newest rows are late: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/DataLate{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-ingestion
     rules:
       - alert: DruidHaIngestionStopped
@@ -2828,6 +2927,39 @@ groups:
           summary: 'The stream of an important data source is not ingested.'
           description: '{{ $labels.druid_cluster }} has a stream that is not ingested: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/IngestionStopped{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaDataLate
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="DataLate",state="violated",tier="ingestion"}
+              or last_over_time(druid_ha_invariant{invariant="DataLate",state="violated",tier="ingestion"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="DataLate",tier="ingestion"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="DataLate",state="unknown",tier="ingestion"}
+                or last_over_time(druid_ha_invariant{invariant="DataLate",state="unknown",tier="ingestion"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaDataLate",alertstate="firing",tier="ingestion"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="DataLate",tier="ingestion"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="DataLate",tier="ingestion"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 1m
+        labels:
+          severity: critical
+          tier: ingestion
+        annotations:
+          summary: 'The newest rows of an important data source are late.'
+          description: '{{ $labels.druid_cluster }} has a data source whose newest rows are late: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/ingestion/DataLate{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaSupervisorLost
         expr: |-
           (
