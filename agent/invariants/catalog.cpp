@@ -959,6 +959,8 @@ std::vector<Invariant> of_overlord() {
          .found_after = cluster::stopped_after,
          .looks_back = cluster::stopped_after,  // after a start, the tasks must move first
          .of_a_node = true,
+         // The supervisor also needs the metadata store to compute the lag.
+         .because_of = {no_primary, leader_without_database, writes_blocked, rights_missing},
          .summary = "The Overlord has lost contact with a stream, but its tasks read on.",
          .phrase = "has a stream that the Overlord can't reach",
          .rule = rule<ingestion::stream_unreachable>});

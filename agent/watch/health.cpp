@@ -275,17 +275,17 @@ PartState state_of_ingestion(const HealthInput& input) {
     const auto awaits_proof = [](const Alert& alert) {
         return fires_without_proof(alert) && !alert.over;
     };
-    // Not by its verdict: late data must not make `ok-to-stop` refuse each restart for hours.
-    const auto is_data_late = [](const Alert& alert) {
-        return alert.key.name == invariants::rows::data_late.name &&
-               alert.state == AlertState::firing && is_present(alert);
+    // Late data counts by its alert, or `ok-to-stop` would refuse each restart for hours.
+    const auto tells_of_missing_rows = [](const Alert& alert) {
+        const bool is_late = alert.key.name == invariants::rows::data_late.name;
+        return alert.state == AlertState::firing &&
+               (is_late ? is_present(alert) : is_critical_now(alert));
     };
-    if (has_alert(is_data_late)) return PartState::broken;
     const bool has_proved_stop = std::ranges::any_of(all, [](const auto& one) {
         return one.state == stopped && !one.known.stream->stop()->may_be_refuted;
     });
     if (has_proved_stop || has(lost) || has(not_publishing) || has(keeps_no_rows) ||
-        has_alert(is_critical_now) || is_violated(invariants::rows::tasks_wait))
+        has_alert(tells_of_missing_rows) || is_violated(invariants::rows::tasks_wait))
         return PartState::broken;
     if (has(unknown) || has(stopped) || has_alert(awaits_proof) ||
         is_violated(invariants::rows::lost_worker) || is_violated(invariants::rows::tasks_fail))

@@ -76,7 +76,7 @@ bool Stream::is_idle(const std::string& partition) const {
 }
 
 std::optional<Instant> Stream::unreachable_since() const {
-    if (!contact_lost_at_ || answered_at_ - contact_lost_at_->mono < stopped_after) return {};
+    if (!contact_lost_at_ || moved_at_->mono - contact_lost_at_->mono < stopped_after) return {};
     return contact_lost_at_;
 }
 

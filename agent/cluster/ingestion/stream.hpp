@@ -52,8 +52,7 @@ class Stream {
     Instant unproved_since() const { return proved_at_.value_or(*began_); }
     /// When a position last moved.
     std::optional<Instant> moved_at() const { return moved_at_; }
-    /// When the Overlord last got offsets, if that is `stopped_after` ago and the tasks have read
-    /// on.
+    /// When the Overlord last got offsets, if the tasks have read on for `stopped_after` since.
     std::optional<Instant> unreachable_since() const;
     /// Whether the last offsets show that no row has come to the partition, and that none waits.
     bool is_idle(const std::string& partition) const;

@@ -78,8 +78,7 @@ json::array data_sources_json(const std::vector<DataSourceStatus>& sources, Wall
     for (const auto& source : sources) ordered.emplace(attention_for(source), &source);
     json::array array;
     array.reserve(ordered.size());
-    for (const auto& [attention, source] : ordered)
-        array.push_back(data_source_json(*source, now));
+    for (const auto& [attention, source] : ordered) array.push_back(data_source_json(*source, now));
     return array;
 }
 

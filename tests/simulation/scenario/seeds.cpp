@@ -281,8 +281,19 @@ struct KindOfFault {
     milliseconds alerts_within;  ///< it lasts so long when it is played alone
     Plot plot;
     bool (*fits)(const Setup&) = always;
-    NamedQuery named_query = NamedQuery::none;  ///< of the file, when it is played alone
+    void (*extend_file)(Setup&) = [](Setup&) {};  ///< when it is played alone
 };
+
+template <NamedQuery Severity>
+void add_query(Setup& setup) {
+    setup.named_query = Severity;
+}
+
+template <bool IsCritical>
+void add_max_lag(Setup& setup) {
+    setup.max_lag = 1min;
+    setup.has_critical_limits = IsCritical;
+}
 
 const std::vector<KindOfFault>& kinds_of_faults() {
     constexpr auto has_standby = has_spare<Kind::database>;
@@ -439,6 +450,10 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {0, 5min, happens("crash-tasks"), has_supervisor},
         {0, 7min, happens("spoil-rows"), has_supervisor},
         {0, 5min, happens("hide-kafka"), has_supervisor},
+        {0, 5min, happens("read-slowly"), has_supervisor, add_max_lag<false>},
+        {0, 5min, happens("read-slowly"), has_supervisor, add_max_lag<true>},
+        {0, 7min, happens("hang-tasks")},
+        {0, 7min, happens("run-backfills")},
         {0, 6min, followed_by(happens("hang-loads", these("h1")), {{0s}, "publish-batch"})},
         {0, 6min, happens("fail-tasks")},
         // Rows are missing, and Druid misses nothing.
@@ -446,10 +461,11 @@ const std::vector<KindOfFault>& kinds_of_faults() {
         {0, 5min, happens("add-drop-rule")},
         {0, 2min, happens("set-clock-back", these("m1"))},
         // Only the operator's query fails.
-        {0, 4min, happens("spoil-data"), always, NamedQuery::critical},
-        {0, 4min, happens("use-up-buffers", these("h1")), always, NamedQuery::warning},
-        {0, 5min, happens("miss-column", broker), always, NamedQuery::critical},
-        {0, 4min, happens("forbid-data", these("brokers")), always, NamedQuery::critical},
+        {0, 4min, happens("spoil-data"), always, add_query<NamedQuery::critical>},
+        {0, 4min, happens("use-up-buffers", these("h1")), always, add_query<NamedQuery::warning>},
+        {0, 5min, happens("miss-column", broker), always, add_query<NamedQuery::critical>},
+        {0, 4min, happens("forbid-data", these("brokers")), always,
+         add_query<NamedQuery::critical>},
         // Only the agent's memory has the node.
         {0, 3min, before_agent_starts(happens("kill", these("h1")), 3s), discovers_single_copies},
         {0, 3min, followed_by(happens("stop", these("h1")), {{0s}, "stop-agent", {}, 40s}),
@@ -666,7 +682,7 @@ Scenario draw_scenario(std::uint64_t seed) {
     if (!alone && random.one_in(8))
         scenario.setup.damping = random.one_of(std::array{Damping::off, Damping::early});
     if (alone) {
-        scenario.setup.named_query = alone->named_query;
+        alone->extend_file(scenario.setup);
     } else if (seed % 7 == 0 && scenario.setup.entry_point()) {
         scenario.setup.named_query = seed % 2 == 0 ? NamedQuery::critical : NamedQuery::warning;
     }
