@@ -873,6 +873,7 @@ Invariant data_late_row(InvariantId id) {
     return {.id = id,
             .severity = is_critical ? critical : warning,
             .hold = 1min,
+            .found_after = 1min,  // the shortest limit that works
             .keep_firing = 5min,
             .of_a_node = true,
             .because_of = std::move(causes),

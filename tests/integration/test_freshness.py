@@ -66,8 +66,9 @@ class Streams(Discovered):
         self.ingestion.read("slow")
         self.ingestion.await_rows("unparseable", "too_late", "mostly_good", "slow")
         self.watch()
+        wait.let_pass(60)  # a new spec ends only the tasks that the supervisor has already seen
         self.ingestion.read("slow", SLOWLY)
-        wait.let_pass(300)
+        wait.let_pass(240)
 
         began = time.monotonic()
         self.produce("unparseable", unparseable_percent=100)
@@ -124,7 +125,7 @@ class Tasks(Discovered):
         bad_file.write_text("not compressed")
         for name in ("orders", "visits"):
             self.data.read_slowly(name, 400)
-            self.data.ingest(name)
+            self.data.ingest_after_lock(name)
         for day in range(2, 8):
             for name in ("orders", "visits"):
                 task = self.data.read_slowly(name, 400, day)
@@ -139,7 +140,7 @@ class Tasks(Discovered):
 
     def test_stuck_lock(self):
         stuck = self.data.read_slowly("orders", None)
-        self.data.ingest("orders")
+        self.data.ingest_after_lock("orders")
         self.assert_told_until_canceled(time.monotonic(), stuck)
 
     def test_hogged_slots(self):

@@ -15,10 +15,12 @@ constexpr std::size_t most_kept = 1000;
 
 using JobsByDataSource = std::map<std::string_view, std::set<std::string_view>>;
 
-/// Two data sources have three failed jobs each, or six data sources have one.
+/// Six jobs have failed. A user's mistake concerns one data source, so only three of its jobs
+/// count.
 bool keep_failing(const JobsByDataSource& failed) {
-    const auto fails_again_and_again = [](const auto& one) { return one.second.size() >= 3; };
-    return std::ranges::count_if(failed, fails_again_and_again) >= 2 || failed.size() >= 6;
+    std::size_t count = 0;
+    for (const auto& jobs : failed | std::views::values) count += std::min(jobs.size(), 3UZ);
+    return count >= 6;
 }
 
 /// The other subtasks also succeed while deep storage takes nothing.

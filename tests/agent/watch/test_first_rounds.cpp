@@ -79,8 +79,12 @@ struct TwoClusters {
                                               &asked.check == &cluster::checks::time_chunks;
                     const bool needs_silent_brokers =
                         asked.check.tier != Tier::broker && asked.check.id == "version";
+                    const bool needs_tasks = &asked.check == &cluster::checks::supervisor_stats ||
+                                             &asked.check == &cluster::checks::task_report ||
+                                             &asked.check == &cluster::checks::job_status ||
+                                             &asked.check == &cluster::checks::job_history;
                     if (history.newest() || needs_discovery || needs_lost_workers || needs_shrink ||
-                        needs_silent_brokers)
+                        needs_silent_brokers || needs_tasks)
                         return;
                     questions.push_back(fmt::format("{} {}", asked.check.tier, asked.check.title));
                 });

@@ -54,10 +54,10 @@ class Data:
         """Changes the Coordinator's dynamic configuration."""
         self.post(API + "config", settings)
 
-    def ingest(self, name: str, day: int = 1, count: int = ROWS) -> None:
+    def ingest(self, name: str, day: int = 1, count: int = ROWS, **granularity: object) -> None:
         """Starts a task that writes, or replaces, the rows of one day."""
         rows = "\n".join(f"2024-01-{day:02}T{row % SEGMENTS:02}:00:00Z,{row}" for row in range(count))
-        self.start_task(name, {"inputSource": {"type": "inline", "data": rows}})
+        self.start_task(name, {"inputSource": {"type": "inline", "data": rows}}, **granularity)
 
     def start_task(self, name: str, io_config: dict[str, Any], **granularity: object) -> None:
         self.post("/druid/indexer/v1/task", index_task(name, io_config, **granularity), "overlord")
@@ -75,6 +75,10 @@ class Data:
         task_id = f"{name}_{'hangs' if seconds is None else 'reads'}_{uuid.uuid4().hex[:8]}"
         self.post("/druid/indexer/v1/task", task | {"id": task_id}, "overlord")
         return task_id
+
+    def ingest_after_lock(self, name: str) -> None:
+        """Starts a task that waits in Druid's queue while another one has the first day. Without intervals, it would wait in a slot."""
+        self.ingest(name, intervals=["2024-01-01/P1D"])
 
     def cancel_tasks(self, name: str) -> None:
         ask.post_nothing(f"{self.cluster.leader('overlord').url}/druid/indexer/v1/datasources/{name}/shutdownAllTasks")

@@ -164,7 +164,7 @@ def task_stuck(cluster):
     if not cluster.data:
         raise NotPossible("this lab has no tasks")
     stuck = cluster.data.read_slowly(STUCK, None)
-    cluster.data.ingest(STUCK)
+    cluster.data.ingest_after_lock(STUCK)
     return [stuck]
 
 
