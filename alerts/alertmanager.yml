@@ -9,9 +9,9 @@ route:
   receiver: warning
   group_by: [druid_cluster, tier]
   # An alert is inhibited only if its cause fires already when the notification is sent. Some alerts fire
-  # earlier than their cause: up to 1m earlier, and critical alerts up to 1m. So Alertmanager must
+  # earlier than their cause: up to 45s earlier, and critical alerts up to 10s. So Alertmanager must
   # wait that long, plus 5s, because the agent may see the cause later.
-  group_wait: 1m5s
+  group_wait: 50s
   # Only a minute, because this also delays new alerts in a group that fires already. It also delays an
   # alert whose cause has ended.
   group_interval: 1m
@@ -38,13 +38,13 @@ route:
         - tier =~ "coordinator|overlord"
       receiver: critical
       group_by: [druid_cluster, alertname]
-      group_wait: 1m5s
+      group_wait: 15s
       group_interval: 15s
       repeat_interval: 1h
     - matchers:
         - severity = "critical"
       receiver: critical
-      group_wait: 1m5s
+      group_wait: 15s
       repeat_interval: 1h
       routes:
         # If a host is down, its nodes of all tiers are down with it.
@@ -274,7 +274,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped|DataLate)"
+      - alertname =~ "DruidHa(NoLeader|LeaderNotInitialized|LeaderFlapping|FailoverSlow|TasksNotStarted|TasksFail|RowsNotPublished|StreamUnreachable|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -383,7 +383,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped|DataLate)"
+      - alertname =~ "DruidHa(TasksNotStarted|TasksFail|RowsNotPublished|StreamUnreachable|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -407,7 +407,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(TasksFail|RowsNotPublished|IngestionStopped|DataLate)"
+      - alertname =~ "DruidHa(TasksFail|RowsNotPublished|StreamUnreachable|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:
@@ -447,7 +447,7 @@ inhibit_rules:
       - tier = "metadata"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(LeaderNotInitialized|TasksNotStarted|TasksFail|RowsNotPublished|IngestionStopped|DataLate)"
+      - alertname =~ "DruidHa(LeaderNotInitialized|TasksNotStarted|TasksFail|RowsNotPublished|StreamUnreachable|IngestionStopped|DataLate)"
       - tier = "overlord"
     equal: [druid_cluster]
   - source_matchers:

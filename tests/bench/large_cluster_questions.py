@@ -16,8 +16,11 @@ from lab.usage import cpu_seconds
 
 SIZES, TASKS = "/druid/coordinator/v1/datasources?simple", "/druid/indexer/v1/tasks?max=50"
 TIME_CHUNKS = "/druid/coordinator/v1/datasources/source0/intervals?simple"
+JOB = "/druid/indexer/v1/task/index_source_1/status"
+JOBS = "/druid/indexer/v1/tasks?state=complete&createdTimeInterval=2000-01-01_2001-01-01&datasource=source1&max=20"
 SERVERS, REPLICAS, SEGMENTS_OF_ZNODE = 20, 2, 2000
-PAUSE_PER_COST, SHORTEST_PAUSE_SECONDS, TASKS_EVERY_SECONDS = 2000, 120, 30  # count_schedule.cpp, master_probe_ingestion.cpp
+PAUSE_PER_COST, SHORTEST_PAUSE_SECONDS, TASKS_EVERY_SECONDS = 2000, 120, 30  # count_schedule.cpp, master_probe_tasks.cpp
+JOBS_EVERY_SECONDS = 10  # at most: master_probe_arrivals.cpp
 
 OLD_TASKS = """
 INSERT INTO druid_tasks (id, created_date, datasource, payload, status_payload, active, type, group_id)
@@ -77,8 +80,10 @@ def main() -> None:
         print(f"{SIZES}: {1000 * cpu:.0f} ms of CPU time, every {pause:.0f} s: {100 * cpu / pause:.3f} % of a core")
         cpu, _ = measure(leader, TIME_CHUNKS, 10)
         print(f"{TIME_CHUNKS}: {1000 * cpu:.0f} ms of CPU time, once after a data source has shrunk")
-        cpu, _ = measure(leader, TASKS, 300)
-        print(f"{TASKS}: {1000 * cpu:.1f} ms of CPU time, every {TASKS_EVERY_SECONDS} s: {100 * cpu / TASKS_EVERY_SECONDS:.3f} % of a core")
+        assert len(ask.get(leader.url + JOBS, timeout=60).json) == min(20, wanted.tasks // 1000)
+        for path, pause in {TASKS: TASKS_EVERY_SECONDS, JOBS: JOBS_EVERY_SECONDS, JOB: JOBS_EVERY_SECONDS}.items():
+            cpu, _ = measure(leader, path, 300)
+            print(f"{path}: {1000 * cpu:.1f} ms of CPU time, every {pause} s: {100 * cpu / pause:.3f} % of a core")
 
 
 if __name__ == "__main__":

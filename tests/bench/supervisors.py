@@ -14,16 +14,18 @@ from lab.agent import Agent
 from lab.cluster import DruidCluster
 from lab.place import Lab
 from lab.usage import anonymous_bytes, cpu_seconds_of_threads
+from large_cluster_questions import measure
 
 PARTITIONS = 100
 SUPERVISORS = 500
 TOPICS = ["first", "second", "third"]
 STATUSES_A_DAY = 30 * 24 * 3600 // 15
 SECONDS = 60
+STATS_EVERY_SECONDS = 15  # with 500 supervisors: stats_schedule.cpp
 
 
-def share_of_overlord() -> float:
-    """Of the threads that answer HTTP. It includes all other questions of the agent."""
+def share_of_overlord() -> tuple[float, float]:
+    """Of the threads that answer HTTP, with all other questions of the agent. And of all threads for `stats`, which go to the tasks."""
     cluster = DruidCluster(zookeepers=1, standbys=0, masters=1, brokers=1, router=False, data=True, topics=TOPICS)
     assert cluster.ingestion
     cluster.ingestion.kafka.properties["num.partitions"] = PARTITIONS
@@ -31,12 +33,15 @@ def share_of_overlord() -> float:
         for topic in TOPICS:
             cluster.ingestion.read(topic)
         cluster.ingestion.await_rows(*TOPICS)
-        cluster.agent(cluster.druidwatch_config(**{"global": {"poll": {"supervisors": "1500ms"}}})).start().await_ready()
+        agent = cluster.agent(cluster.druidwatch_config(**{"global": {"poll": {"supervisors": "1500ms"}}})).start().await_ready()
         wait.let_pass(2 * SECONDS)  # the JVM compiles the code that answers
         assert len(cluster.ingestion.status(TOPICS[0])["activeTasks"][0]["currentOffsets"]) == PARTITIONS
         before = cpu_seconds_of_threads(cluster.masters[0], "qtp")
         wait.let_pass(SECONDS)
-        return float(cpu_seconds_of_threads(cluster.masters[0], "qtp") - before) / SECONDS
+        of_all = float(cpu_seconds_of_threads(cluster.masters[0], "qtp") - before) / SECONDS
+        agent.terminate()
+        of_stats, _ = measure(cluster.masters[0], f"/druid/indexer/v1/supervisor/{TOPICS[0]}/stats", 100)
+        return of_all, of_stats / STATS_EVERY_SECONDS
 
 
 def status(name: str) -> dict[str, Any]:
@@ -90,7 +95,8 @@ def main() -> None:
     without, wide = memory_and_recording(0), memory_and_recording(SUPERVISORS)
     print(f"memory of the agent: {(wide[0] - without[0]) / 1e6:.1f} MB more")
     print(f"recording: {(wide[1] - without[1]) / Overlord.statuses * STATUSES_A_DAY / 1e6:.0f} MB more in a day", flush=True)
-    print(f"the Overlord: {share_of_overlord():.2%} of a core")
+    of_all, of_stats = share_of_overlord()
+    print(f"the Overlord: {of_all:.2%} of a core; the counts of rows alone: {of_stats:.3%}")
 
 
 if __name__ == "__main__":

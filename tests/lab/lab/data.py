@@ -81,7 +81,10 @@ class Data:
         self.ingest(name, intervals=["2024-01-01/P1D"])
 
     def cancel_tasks(self, name: str) -> None:
-        ask.post_nothing(f"{self.cluster.leader('overlord').url}/druid/indexer/v1/datasources/{name}/shutdownAllTasks")
+        api = self.cluster.leader("overlord").url + "/druid/indexer/v1"
+        for task in ask.get(f"{api}/tasks?datasource={name}", timeout=30).json:
+            if task["statusCode"] == "RUNNING":  # also while it waits
+                ask.post_nothing(f"{api}/task/{task['id']}/shutdown")
 
     def load(self) -> None:
         for name, copies in COPIES.items():
