@@ -8,7 +8,7 @@ namespace druidwatch::simulation {
 namespace {
 
 std::string_view basis_of(const alerting::Alert& alert) {
-    constexpr std::array words{"violated", "kept", "remembered", "unknown"};
+    constexpr std::array words{"violated", "kept", "remembered", "unknown", "removed", "accepted"};
     return words.at(static_cast<std::size_t>(alert.basis));
 }
 
