@@ -128,7 +128,7 @@ class Tasks(Discovered):
             self.data.ingest_after_lock(name)
         for day in range(2, 8):
             for name in ("orders", "visits"):
-                task = self.data.read_slowly(name, 400, day)
+                task = self.data.read_slowly(name, 15, day)  # an Indexer keeps its slot until the source ends
                 wait.let_pass(5)
                 ask.post_nothing(f"{self.cluster.leader().url}{TASKS}/{task}/shutdown")
             self.data.start_task("mistaken", {"inputSource": {"type": "local", "files": [str(bad_file)]}})
