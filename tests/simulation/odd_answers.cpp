@@ -50,7 +50,7 @@ Occasion occasion_of(const cluster::CheckInfo& check) {
     if (check.id == "loadqueue") return {.cluster = "old_druid=yes"};
     if (check.id == "worker_capacity")
         return {.step = "at 40s lose-workers", .page = "overlord NoWorkers"};
-    if (check.id == "task_report") return {.step = "at 10s run-backfills"};
+    if (check.id == "task_report") return {.step = "at 10s hang-with-lock"};
     if (check.id == "job_status") return {.step = "at 10s run-nightly-job for 1m"};
     if (check.id == "rule_history") return {.step = "at 70s add-drop-rule", .until = "10m"};
     if (check.id == "intervals")

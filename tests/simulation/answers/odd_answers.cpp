@@ -13,6 +13,7 @@ bool is_request_of(const cluster::CheckInfo& check, const Request& request) {
         return request.path.starts_with(what.path) && request.path.ends_with("/status");
     if (check.id == "supervisor_stats")
         return request.path.starts_with(what.path) && request.path.ends_with("/stats");
+    if (check.id == "task_report") return request.path.ends_with("/reports");
     if (check.id == "job_status") return request.path.contains("/task/nightly_");
     if (check.id == "job_history") return request.path.starts_with(what.path);
     if (check.id == "sample_search") return request.path.starts_with("/druid/v2/datasources/");
