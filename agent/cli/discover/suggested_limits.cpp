@@ -12,8 +12,8 @@ constexpr std::size_t most_suggestions = 20;
 
 std::optional<SuggestedLimit> of_stream(const analysis::DataSourceStatus& status) {
     const auto& lag = status.stream->lag;
-    if (!lag) return {};
-    if (lag->is_at_least)
+    if (status.state == analysis::DataSourceState::suspended) return {};
+    if (!lag || lag->is_at_least)
         return SuggestedLimit{{.name = status.name},
                               "add max_lag when `druidwatch status` shows its usual lag"};
     const auto limit = std::max(5min, std::chrono::ceil<std::chrono::minutes>(2 * lag->time));

@@ -55,16 +55,20 @@ TEST_CASE("discover suggests a groupBy for the three largest data sources") {
 }
 
 TEST_CASE("discover suggests a max_lag only from a lag that it has measured") {
+    auto suspended = stream("suspended", std::nullopt);
+    suspended.state = analysis::DataSourceState::suspended;
     const std::vector statuses{stream("idle", Lag{}),
                                stream("busy", Lag{.time = 200s}),
                                stream("waiting", Lag{.is_at_least = true}),
-                               stream("suspended", std::nullopt),
+                               stream("starting", std::nullopt),
+                               suspended,
                                stream("a*", Lag{}),
                                stream("x$(y)", Lag{})};
     CHECK(entries_of(suggested_limits(statuses, jobs_of("suspended", {1h}))) ==
           Entries{{.name = "idle", .max_lag = 5min},
                   {.name = "busy", .max_lag = 7min},
-                  {.name = "waiting"}});
+                  {.name = "waiting"},
+                  {.name = "starting"}});
 }
 
 TEST_CASE("discover suggests a max_age from the longest pause between the jobs of a day") {
