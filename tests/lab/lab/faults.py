@@ -158,7 +158,7 @@ def stream_slow(cluster):
     return [topic]
 
 
-@fault("task-stuck", "The source of a batch task hangs: the task keeps its lock, and the next one waits. The alert takes five minutes.",
+@fault("task-stuck", "The source of a batch task hangs: the task keeps its lock, and the next one waits. The alert takes four minutes.",
        "TasksNotStarted", "overlord")
 def task_stuck(cluster):
     if not cluster.data:
