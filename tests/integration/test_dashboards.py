@@ -24,6 +24,8 @@ NOT_HERE = {
                     "it has no segments; test_druid_data.py asks these"),
     **dict.fromkeys(("druid_ha_supervisor_", "druid_ha_ingestion_", "druid_ha_data_source_"),
                     "it has no data source; test_dashboards_in_trouble.py and dashboards/test_panels.py ask these"),
+    **dict.fromkeys(("druid_ha_worker_state", "druid_ha_worker_slots", "druid_ha_task_slots_free"),
+                    "it has no worker; test_dashboards_in_trouble.py and dashboards/test_panels.py ask these"),
 }
 
 
