@@ -15,6 +15,7 @@ CAPTURES = Path(__file__).resolve().parents[2] / "fixtures" / "druid"
 API = {"coordinator": "/druid/coordinator/v1", "overlord": "/druid/indexer/v1"}
 TASK_RUNNER = "/druid-internal/v1/httpRemoteTaskRunner"
 SQL = "/druid/v2/sql"
+LOOKUPS = "/druid/listen/v1/lookups"
 
 OF_TASK_RUNNER = {"pendingTasksQueue": "[]", "workerSyncerDebugInfo": "{}"}
 WITHOUT_TASKS = {"tasks": "[]", "runningTasks": "[]", "pendingTasks": "[]", **OF_TASK_RUNNER}
@@ -99,7 +100,7 @@ class Process:
         expected, resources = users.get(name, (None, ()))
         if password != expected:
             return captured("secure37.leader.druid-coordinator-v1-leader.wrongpass").answer()
-        needed = "CONFIG" if path == "/status/properties" else "STATE"
+        needed = "CONFIG" if path in ("/status/properties", LOOKUPS) else "STATE"
         free = (path == SQL and "sys.servers" not in body) or self._redirects(path)  # Druid also redirects users without any right
         if needed in resources or free:
             return None
@@ -110,6 +111,8 @@ class Process:
             return plain(200, '{"version":"33.0.0","modules":[]}')
         if path == "/status/health":
             return captured("healthy33.router.status-health").answer()
+        if path == LOOKUPS and self.kind != "master":
+            return captured("healthy33.historical.lookups-none").answer()
         if path == "/status/properties":
             host, port = self.url.partition("//")[2].split(":")
             own = {"druid.host": host, "druid.plaintextPort": port, "druid.service": f"druid/{self.kind}"}
@@ -197,11 +200,12 @@ class Process:
         return timeline_of(tuple(self.facts.get("holders", ())))
 
     def _about_segments(self, path, body):
-        if self.kind == "broker" and path.startswith(SOURCES):
+        asks_historicals = self.kind in ("broker", "router") and self.url.partition("//")[2] not in self.facts.get("holders", ())
+        if asks_historicals and path.startswith(SOURCES):
             return plain(200, json.dumps(self._timeline().describe(path)))
         if path.rstrip("/") != QUERY or '"timeseries"' not in body:
             return None
-        if self.kind != "broker":
+        if not asks_historicals:
             return plain(200, json.dumps(self._timeline().at_historical(json.loads(body), self.url.partition("//")[2])))
         status, document = self._timeline().at_broker(json.loads(body), self.facts.get("unreachable", ()))
         return plain(status, json.dumps(document))

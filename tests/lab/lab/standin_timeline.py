@@ -66,6 +66,9 @@ class Timeline:
             if (node := self._random.choice(holders)) in unreachable:
                 return 500, {"error": "Unknown exception", "errorClass": "org.jboss.netty.channel.ChannelException", "host": node,
                              "errorMessage": "Faulty channel in resource pool"}
+        if not slices and not _is_by_segment(query):  # a Broker makes up a row if the time chunk exists, although the segment does not
+            starts = [start for one in self._segments(query["intervals"]) for _, start, _ in _chunks(one["itvl"])]
+            return 200, [_row(query, min(starts))] if starts and query["dataSource"] in self.sources else []
         return 200, _result(query, [row for _, row in slices])
 
     def at_historical(self, query: Json, node: str) -> list[Json]:
@@ -85,12 +88,20 @@ class Timeline:
                 if query["dataSource"] in self.sources and one["ver"] == VERSION and one["part"] in self._partitions:
                     chunk = _text(START + hour * HOUR), _text(START + (hour + 1) * HOUR)
                     segment = "_".join([SOURCE, *chunk, VERSION]) + (f"_{one['part']}" if one["part"] else "")
-                    result = {"results": [{"timestamp": start, "result": {"t": None}}], "segment": segment, "interval": one["itvl"]}
+                    result = {"results": [_row(query, start)], "segment": segment, "interval": one["itvl"]}
                     yield self._holders[hour, one["part"]], {"timestamp": chunk[0], "result": result}
 
 
+def _row(query: Json, time: str) -> Json:
+    return {"timestamp": time, "result": {aggregator["name"]: None for aggregator in query.get("aggregations", ())}}
+
+
+def _is_by_segment(query: Json) -> bool:
+    return bool(query.get("context", {}).get("bySegment"))
+
+
 def _result(query: Json, by_segment: list[Json]) -> list[Json]:
-    return by_segment if query.get("context", {}).get("bySegment") else [row["result"]["results"][0] for row in by_segment[:1]]
+    return by_segment if _is_by_segment(query) else [row["result"]["results"][0] for row in by_segment[:1]]
 
 
 timeline_of = functools.cache(Timeline)
