@@ -45,7 +45,8 @@ class Data:
         return ask.get(self.cluster.leader().url + API + path, timeout=30).json
 
     def post(self, path: str, document: object, role: str = "coordinator") -> None:
-        wait.for_server(lambda: ask.post(self.cluster.leader(role).url + path, document, 30).status == 200, f"Druid takes {path}", poll=1)
+        wait.for_server(lambda: ask.post(self.cluster.leader(role).url + path, document, 30).status in (200, 202),
+                        f"Druid takes {path}", poll=1)
 
     def set_copies(self, name: str, copies: int) -> None:
         self.post(f"{API}rules/{name}", [{"type": "loadForever", "tieredReplicants": {"_default_tier": copies}}])

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 
 from . import network
+from .path import Path
 from .server import Server
 
 FIRST_GID = 64_000  # Linux needs no entry in /etc/group for a number
@@ -42,6 +43,15 @@ class Firewall:
     def dropped(self, clients: list[Server], ports: list[int]) -> AbstractContextManager[None]:
         """Drops the packets of these connections in both directions."""
         return self._between(clients, ports, "-j DROP")
+
+    def large_answers_lost(self, clients: list[Server], ports: list[int]) -> AbstractContextManager[None]:
+        """Drops each packet of more than 1,400 bytes that the clients get from these ports, as a wrong MTU does."""
+        return self._between(clients, ports, "-m conntrack --ctdir REPLY -m length --length 1401:65535 -j DROP")
+
+    def divert(self, path: Path) -> None:
+        """From now on, each new connection to a target of the path goes through the path. The clients keep the target's address."""
+        for target, port in zip(path.targets, path.ports, strict=True):
+            _run("iptables", *f"-t nat -A OUTPUT -p tcp --dport {target} -m owner ! --gid-owner {path.gid} -j REDIRECT --to {port}".split())
 
     def lossy(self, share: float) -> AbstractContextManager[None]:
         """Drops this share of all packets."""

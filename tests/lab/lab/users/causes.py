@@ -3,16 +3,14 @@ import os
 import shutil
 import signal
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager, suppress
-from functools import partial
-from threading import Event
+from contextlib import AbstractContextManager, contextmanager
 from typing import Any
 
-from .. import ask, table_locks, wait
-from ..data import SEGMENTS
+from .. import table_locks, wait
+from ..busy import repeated_queries, sleeping_filter
 from ..harm import COUNT, SOURCE
 from ..postgresql import DRUID_PASSWORD
-from ..turns import in_background, in_turns, ticks
+from ..turns import in_turns
 from .site import QUERY_LIMIT, Site
 
 Servers = list[Any]
@@ -81,15 +79,8 @@ def errors(_: Site, balancers: Servers, *, percent: int) -> Iterator[None]:
 
 def _slow_queries(servers: Servers, clients: int, **changes: object) -> AbstractContextManager[None]:
     """The queries sleep, so they take threads but no CPU time. They sleep at one row of each segment, because no timeout wakes them."""
-    sleep = f"function(id) {{ if (id < {SEGMENTS}) java.lang.Thread.sleep(10000) }}"
-    query = {**COUNT, "filter": {"type": "javascript", "dimension": "id", "function": sleep},
-             "context": {"useCache": False, "timeout": 10_000, "priority": 1}, **changes}
-
-    def send(url: str, ended: Event) -> None:
-        for _ in ticks(0.3, ended):
-            with suppress(OSError):
-                ask.post(url + "/druid/v2", query, timeout=15)
-    return in_background(*(partial(send, server.url) for server in servers for _ in range(clients)))
+    query = {**COUNT, "filter": sleeping_filter(10), "context": {"useCache": False, "timeout": 10_000, "priority": 1}, **changes}
+    return repeated_queries([(server.url, query) for server in servers] * clients)
 
 
 def threads_used_up(_: Site, historicals: Servers) -> AbstractContextManager[None]:
