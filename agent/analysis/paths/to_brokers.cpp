@@ -102,6 +102,33 @@ std::vector<std::string> lost_to_discovery(const Facts& facts, const Router& rou
     return lost;
 }
 
+/// Whether the host of `name` has watched processes, and all of them were silent after `time`. A
+/// host that accepts connections is not lost.
+bool was_host_silent_after(const Facts& facts, const std::string& name, Monotonic time) {
+    const auto host = facts.view.host_of(name);
+    bool has_process = false;
+    bool were_all_silent = true;
+    for_each_kind(facts.druid(), [&](const auto& nodes) {
+        for (const auto& node : nodes) {
+            if (facts.view.host_of(node.node) != host) continue;
+            for (const auto* check : liveness_checks(node)) {
+                has_process = true;
+                were_all_silent &= !check->timeline().since_silence().contains(time) &&
+                                   !check->timeline().was_accepted_while_silent();
+            }
+        }
+    });
+    return !host.empty() && has_process && were_all_silent;
+}
+
+bool has_query_of_data_passed(const Router& router, Monotonic since) {
+    const auto* seen = router.data_queries.last_answer();
+    return seen && seen->asked.mono > since &&
+           std::ranges::any_of(seen->answer->by_data_source, [](const auto& one) {
+               return one.second.outcome == cluster::DataQuery::Outcome::answered;
+           });
+}
+
 // Load balancers
 
 /// Whether a request has passed while this Broker gave no answer. Then another Broker got it.
@@ -187,6 +214,23 @@ Path path_of_query(const Facts& facts, const Router& router) {
                            router.query.failing_since().value_or(facts.now) < last_query_at(router);
     path.is_single_hang = has_single_hang(router, facts.now);
     return path;
+}
+
+bool may_wait_for_lost_broker(const Facts& facts, const Router& router) {
+    const auto* known = router.brokers.current(facts.now);
+    const auto since = router.query.failing_since();
+    if (!known || !since || facts.now - *since > failover_budget(facts.view)) return false;
+    const auto is_lost = [&](const std::string& name) {
+        return was_host_silent_after(facts, name, *since);
+    };
+    const auto may_serve = [&](const std::string& name) {
+        return !are_recognised(facts.druid().brokers, {name}) && !is_lost(name);
+    };
+    const bool has_passed = has_query_of_data_passed(router, *since);
+    return std::ranges::any_of(known->services, [&](const auto& service) {
+        return service.brokers.size() > 1 && std::ranges::any_of(service.brokers, may_serve) &&
+               (has_passed || std::ranges::any_of(service.brokers, is_lost));
+    });
 }
 
 Path path_of_readiness(const Facts& facts, const Balancer& balancer) {

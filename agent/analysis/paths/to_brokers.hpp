@@ -18,6 +18,11 @@ Path path_of_request(const Facts& facts, const cluster::Router& router, Monotoni
 Path path_of_query(const Facts& facts, const cluster::Balancer& balancer);
 Path path_of_query(const Facts& facts, const cluster::Router& router);
 
+/// Whether the queries that hang at this Router may all wait for one lost Broker, while an
+/// unwatched Broker serves. That needs a witness: the host of a listed Broker is silent, or a query
+/// of data has passed meanwhile. It ends when the Router must have dropped a lost Broker.
+bool may_wait_for_lost_broker(const Facts& facts, const cluster::Router& router);
+
 /// The path of requests for the readiness that all fail. The load balancer asks the Brokers the
 /// same, so this path leaves out those that the load balancer should have dropped.
 Path path_of_readiness(const Facts& facts, const cluster::Balancer& balancer);

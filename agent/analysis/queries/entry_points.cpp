@@ -73,6 +73,9 @@ EntryPoint entry_point(const Facts& facts, const cluster::Balancer& balancer) {
 EntryPoint entry_point(const Facts& facts, const cluster::Router& router) {
     if (!router.healthy.current(facts.now)) return by_liveness(facts, router, router.healthy);
     auto entry = by_query(facts, router, router.healthy);
+    // The agent leaves only two queries open, and both may have gone to the same Broker.
+    if (entry.outcome == Outcome::fails && entry.hangs && may_wait_for_lost_broker(facts, router))
+        entry.outcome = Outcome::untested;
     // Without a Broker in its list, a Router tries the one that it used last
     // (QueryHostFinder.java). So the list counts only if no query was answered.
     if (entry.outcome != Outcome::answers && router.knows_no_broker(facts.now)) {
