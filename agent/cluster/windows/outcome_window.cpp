@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <ranges>
 
 #include "cluster/epoch.hpp"
@@ -21,6 +22,22 @@ constexpr milliseconds repeated_within = 100ms;
 /// Rules are evaluated every two seconds. After a longer time, the agent has had a pause.
 constexpr milliseconds state_known_for = 3s;
 
+/// The thresholds for rates assume that no request waits much longer than the default
+/// `poll_timeout`.
+constexpr milliseconds usual_wait = 2s;
+constexpr milliseconds long_wait_from = usual_wait + 500ms;
+
+/// The number of failures in the run before the present run.
+int failures_of_previous_run(const auto& periods) {
+    const auto has_failed = [](const auto& period) { return period.failed; };
+    int failures = 0;
+    for (const auto& period : periods | std::views::reverse | std::views::drop_while(has_failed) |
+                                  std::views::drop_while(std::not_fn(has_failed)) |
+                                  std::views::take_while(has_failed))
+        failures += period.results;
+    return failures;
+}
+
 double in_seconds(Monotonic::duration time) { return std::chrono::duration<double>(time).count(); }
 milliseconds from_seconds(double time) { return milliseconds(std::lround(1000 * time)); }
 
@@ -30,9 +47,17 @@ void OutcomeWindow::add_request(Monotonic asked, Instant ended, const Failure* f
                                 milliseconds stale_after) {
     const bool has_failed_before = failures_in_a_row_ > 0;
     const auto known_until = periods_.empty() ? asked - sudden_failure_within : periods_.back().end;
-    const bool ends_a_pause = !failure && has_failed_before &&
-                              last_failure_.reason == Reason::timed_out &&
-                              ended.mono - asked >= Timeline::freeze_after;
+    const bool ends_timeouts =
+        !failure && has_failed_before && last_failure_.reason == Reason::timed_out;
+    const bool ends_long_wait =
+        ends_timeouts && last_failed_at_.mono - known_until >= long_wait_from;
+    // A late answer proves that the node has paused until now. But a pause may also end just after
+    // a timeout. Requests that are lost at random look the same, except that they seldom time out
+    // twice in a row, again and again.
+    const bool ends_a_pause =
+        (ends_timeouts && ended.mono - asked >= Timeline::freeze_after) ||
+        (ends_long_wait && asked - last_failed_at_.mono < Timeline::freeze_after &&
+         failures_in_a_row_ >= 2 && failures_of_previous_run(periods_) >= 2);
     const bool still_hangs = asked < known_until || (asked == known_until && has_failed_before);
     const auto end = ends_a_pause || still_hangs ? ended.mono : asked;
 
@@ -46,7 +71,10 @@ void OutcomeWindow::add_request(Monotonic asked, Instant ended, const Failure* f
         weight = sudden_failure_within;
     }
     note_result(ended, failure);
-    append(end, weight, failure || ends_a_pause);
+    // One long wait measures a pause as well as several usual ones.
+    const auto parts = ends_a_pause && ends_long_wait ? std::max(1L, weight / usual_wait) : 1L;
+    for (auto left = parts - 1; left >= 0; --left)
+        append(end - left * (weight / parts), weight / parts, failure || ends_a_pause);
     if (ends_a_pause) append(end, {}, false);
 }
 
