@@ -1,5 +1,7 @@
 #include "cluster/data/data_state.hpp"
 
+#include "cluster/data/replica_proofs.hpp"
+
 namespace druidwatch::cluster {
 
 using Event = Loss::Event;
@@ -350,42 +352,35 @@ bool DataState::lacks_only_new_segments(const DataSource& source) const {
 void DataState::follow_copies(DataSource& source, Monotonic asked) const {
     const auto before = std::exchange(source.missing_copies, std::nullopt);
     if (!source.unavailable || !source.missing_by_tier || source.rules.empty()) return;
-    std::int64_t reported = 0;
-    std::int64_t missing = 0;
+    std::vector<MissingInTier> tiers;
     for (const auto& [tier, count] : *source.missing_by_tier) {
-        if (!can_hold_all_copies(tier, source)) continue;
-        reported += count;
-        missing +=
-            std::max<std::int64_t>(0, count - *source.unavailable * source.most_copies_in(tier));
+        if (can_hold_all_copies(tier, source))
+            tiers.push_back({count, source.most_copies_in(tier)});
     }
-    // A segment that is newer than the run is unavailable, but has no part in `reported`.
-    if (std::exchange(source.reported_copies, reported) == reported && !source.is_stalled())
-        missing = std::max(missing, before.value_or(0));
-    source.missing_copies = missing;
+    const auto missing =
+        corrected_count(tiers, *source.unavailable, {source.reported_copies, before.value_or(0)},
+                        source.is_stalled());
+    source.reported_copies = missing.reported;
+    source.missing_copies = missing.of_available;
+
     const bool is_server_absent = !absent_since(source.replicated_at.value_or(Monotonic{})).empty();
     const auto loading = loading_of_copies(source, asked);
-    source.unloaded_copies.update(static_cast<double>(missing), asked,
+    source.unloaded_copies.update(static_cast<double>(missing.of_available), asked,
                                   is_server_absent ? 0s : patience(), loading);
-    // With a hand-off in each run, no count is ever 0. The first list of Historicals looks like
-    // loading, so this waits until `pace_in` no longer counts that list.
-    const bool lacks_one_hand_off =
-        !is_server_absent && !source.unloaded_copies.is_stalled() &&
-        source.unloaded_copies.was_never_empty_since(asked - patience() / 2) &&
-        static_cast<double>(missing) <= loading.new_per_run;
-    // With such hand-offs, the count also stays above 0 after Druid has replaced the copies of an
-    // absent server. So a count as low as before the server left is enough, three runs later.
-    // This can hide as many missing copies as one hand-off has.
-    const bool are_copies_replaced = is_server_absent && source.replicated_at &&
-                                     changed_at < asked - patience() &&
-                                     reported <= source.reported_when_replicated &&
-                                     static_cast<double>(reported) <= loading.new_per_run;
-    if (are_copies_replaced) source.unloaded_copies = {};
-    // A new segment is reported as unavailable before a run counts its copies. So the difference
-    // may hide the copies that went with a server.
-    if (lacks_one_hand_off || are_copies_replaced ||
-        (missing == 0 && !(is_server_absent && reported > 0))) {
+
+    const ReplicaCount count{.missing = missing,
+                             .asked = asked,
+                             .patience = patience(),
+                             .new_per_run = loading.new_per_run,
+                             .is_server_absent = is_server_absent};
+    const auto at_last_proof =
+        source.replicated_at ? std::optional(source.reported_when_replicated) : std::nullopt;
+    const bool are_replaced = are_replicas_replaced(count, at_last_proof, changed_at);
+    if (are_replaced) source.unloaded_copies = {};
+    if (are_replaced || lacks_no_replica(count) ||
+        lacks_only_one_hand_off(count, source.unloaded_copies)) {
         source.replicated_at = asked;
-        source.reported_when_replicated = reported;
+        source.reported_when_replicated = missing.reported;
     } else if (source.unloaded_copies.is_stalled() && !is_server_absent) {
         source.replicated_at.reset();
     }
