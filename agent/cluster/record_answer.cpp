@@ -54,7 +54,7 @@ struct AnswerRecorder {
     bool record(Master& master, const Check<Master, StoreRead>&,
                 const Observation<StoreRead>& seen) const {
         effects.suspect.reset();  // the probe repeats only this request
-        return master.store_read.record(seen);
+        return master.record_store_read(seen);
     }
 
     /// When a Historical comes or leaves, each Broker has a new list. That is no sign of trouble,

@@ -67,6 +67,7 @@ Poller& Probe::ask_every(config::PollInterval intervals, milliseconds phase, Pol
 }
 
 void Probe::spawn(net::Task<void> task) {
+    std::erase_if(tasks_, [](const net::TaskHandle& one) { return !one.running(); });
     tasks_.push_back(context_.loop.start(keeping(shared_from_this(), std::move(task))));
 }
 

@@ -149,6 +149,25 @@ AccessOfMaster access_of_leader(const ClusterView& view, const Master& leader, M
     return {is_proof ? fails : in_doubt, std::move(evidence)};
 }
 
+std::optional<Slowness> slowness_of(std::span<const cluster::SlowRead> reads, Monotonic now) {
+    using cluster::SlowRead;
+    // A store at full load is often better for a minute.
+    constexpr milliseconds slowness_ends_after = 2min;
+    const auto is_recent = [&](const SlowRead& read) {
+        return now - read.answered.mono < slowness_ends_after;
+    };
+    const auto repeats_another = [&](const SlowRead& read) {
+        return is_recent(read) && std::ranges::any_of(reads, [&](const SlowRead& earlier) {
+                   const auto pause = read.asked.mono - earlier.answered.mono;
+                   return pause >= 0s && pause < slowness_ends_after;
+               });
+    };
+    if (reads.empty() || !is_recent(reads.back())) return {};
+    return Slowness{.longest = std::ranges::max(reads, {}, &SlowRead::took),
+                    .last_answer = reads.back().answered.mono,
+                    .is_repeated = std::ranges::any_of(reads, repeats_another)};
+}
+
 AccessOfMaster access_of_standby(const ClusterView& view, const Master& standby, Monotonic now) {
     using enum DatabaseAccess;
     constexpr milliseconds time_to_read = 15s;

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <span>
+
 #include "cluster/cluster_view.hpp"
 
 // Whether the masters reach the metadata store. A leader shows that itself, by `StoreRead`. A
@@ -24,6 +26,18 @@ std::vector<const cluster::Master*> leading_masters(const cluster::ClusterView& 
 
 AccessOfMaster access_of_leader(const cluster::ClusterView& view, const cluster::Master& leader,
                                 Monotonic now);
+
+/// What the slow reads of a leader show.
+struct Slowness {
+    cluster::SlowRead longest;  ///< of the last five minutes
+    Monotonic last_answer;
+    /// A read was slow although it was sent after a slow answer. That is not so at the end of an
+    /// outage, when only the reads that have hung are answered late.
+    bool is_repeated = false;
+};
+
+/// nullopt if no read was slow in the last two minutes.
+std::optional<Slowness> slowness_of(std::span<const cluster::SlowRead> reads, Monotonic now);
 
 /// Each master reads its configuration from the store once a minute (ConfigManager.java). The
 /// access fails if the master's host has left out two of these reads, while other hosts used the

@@ -85,6 +85,17 @@ bool Master::waits_for_first_run(Monotonic now) const {
     return listed && listed->are_listed && !listed->has_any_begun();
 }
 
+bool Master::record_store_read(Observation<StoreRead> observation) {
+    const SlowRead read{observation.asked, observation.answered};
+    std::erase_if(slow_reads, [&](const SlowRead& old) {
+        return read.answered.mono - old.answered.mono > SlowRead::kept_for;
+    });
+    const bool is_slow = observation.answer == StoreRead() && read.took() >= SlowRead::shortest;
+    if (is_slow) slow_reads.push_back(read);
+    if (is_slow && read.took() > StoreRead::patience) return true;
+    return store_read.record(std::move(observation));
+}
+
 bool Master::record_load_queues(Observation<LoadQueues> observation) {
     if (!observation.answer || !role(Role::coordinator))
         return load_queues.record(std::move(observation));

@@ -88,6 +88,7 @@ struct Master : Process {
     ObservationHistory<TaskList> tasks{};
     ObservationHistory<TaskReport> task_report{};
     std::vector<DutyProgress> duty_progress{};
+    std::vector<SlowRead> slow_reads{};            ///< of `store_read`; the newest answer is last
     ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
     std::vector<QueueMismatch> queue_mismatches{};
     ObservationHistory<OwnFailures> own_failures{};
@@ -117,6 +118,9 @@ struct Master : Process {
     bool record_duties(Observation<Duties> observation);
     /// Does the same with `queue_mismatches`.
     bool record_load_queues(Observation<LoadQueues> observation);
+    /// Does the same with `slow_reads`. An answer after `StoreRead::patience` goes only there,
+    /// because its read has already counted as one that hangs.
+    bool record_store_read(Observation<StoreRead> observation);
 
     /// Since this process leads as Coordinator. Call it only for a master with that role.
     Epoch coordinator_term() const;

@@ -31,6 +31,19 @@ BOOST_DESCRIBE_STRUCT(StoreRead, (), (status, error))
 BOOST_DESCRIBE_ENUM(StoreRead::Status, succeeded, failed, forbidden, not_offered)
 std::string describe(const StoreRead& read);
 
+/// A read that has succeeded, but late.
+struct SlowRead {
+    static constexpr milliseconds shortest = 5s;
+    /// The agent does not wait longer for a late answer. Such a read has hung in an outage.
+    static constexpr milliseconds longest = 2min;
+    static constexpr milliseconds kept_for = 5min;
+
+    Instant asked;
+    Instant answered;
+
+    Monotonic::duration took() const { return answered.mono - asked.mono; }
+};
+
 constexpr std::string_view store_read_path(Role role) {
     return by_role(role, "/druid/coordinator/v1/config/history?interval=1970-01-01/PT1S",
                    "/druid/indexer/v1/worker/history?interval=1970-01-01/PT1S");

@@ -5,6 +5,7 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/metadata/databases.hpp"
 #include "analysis/metadata/store_access.hpp"
+#include "invariants/catalog.hpp"
 #include "invariants/metadata/metadata.hpp"
 
 namespace druidwatch::invariants::metadata {
@@ -47,19 +48,64 @@ bool does_database_explain(const Facts& facts) {
            is_any_violated(rights_missing(view, facts.now));
 }
 
+Verdict slow_store(const cluster::Master& leader, const cluster::SlowRead& longest) {
+    const auto rounded = [](Monotonic::duration time) { return std::chrono::round<seconds>(time); };
+    const auto took = rounded(longest.took());
+    auto verdict = violated(
+        fmt::format("The metadata store is slow: the leader's reads took up to {}.", human(took)),
+        {{leader.node, "a read of the metadata store took " + human(took), longest.answered.wall}});
+    const auto& newest = *leader.store_read.newest();
+    const auto waited = rounded(newest.answered.mono - newest.asked.mono);
+    if (!newest.answer && waited > took)
+        verdict.text += fmt::format(" The newest read has no answer after {}.", human(waited));
+    return std::move(verdict).in_case("slow");
+}
+
 Verdict cut_off_leader(const cluster::Master& leader, cluster::Evidence evidence) {
     const auto& answer = leader.store_read.newest()->answer;
-    const auto cause = answer ? answer->error
-                       : answer.error().reason == Reason::timed_out
-                           ? "its reads hang, although it answers other requests"
-                           : answer.error().answer;
+    const auto cause =
+        answer || answer.error().reason != Reason::timed_out
+            ? (answer ? answer->error : answer.error().answer) + ". So its writes fail"
+            : "its reads hang, although it answers other requests. So its writes hang, too";
     return violated(
-               fmt::format("The leader {} can't use the metadata store: {}. So its writes fail.",
-                           leader.node, cause),
+               fmt::format("The leader {} can't use the metadata store: {}.", leader.node, cause),
                {std::move(evidence)})
-        .blaming({leader.node})
-        .from(leader.store_read.newest()->asked)
+        .blaming({leader.node});
+}
+
+/// For a leader whose newest read has failed or hangs. Slow reads change only the words.
+Verdict failed_read(const cluster::Master& leader, cluster::Evidence evidence, Monotonic now) {
+    const auto& newest = *leader.store_read.newest();
+    const auto slowness = slowness_of(leader.slow_reads, now);
+    const bool hangs = !newest.answer && newest.answer.error().reason == Reason::timed_out;
+    // At the end of an outage, the read that hangs gets a late answer, too.
+    const bool is_slow = hangs && slowness &&
+                         (slowness->is_repeated || slowness->last_answer < newest.answered.mono);
+    return (is_slow ? slow_store(leader, slowness->longest)
+                    : cut_off_leader(leader, std::move(evidence)))
+        .from(newest.asked)
         .proved_by(leader.store_read);
+}
+
+/// Whether LeaderWithoutDatabase was violated for the hold of the catalog, and has not held since.
+bool has_failed_for_hold(const cluster::RecentFailures& recent) {
+    // An alert also counts the time between the last unknown verdict and the first violated one.
+    constexpr milliseconds between_evaluations = 3s;
+    const auto id = rows::leader_without_database;
+    const auto found = recent.violations.find({id.tier, id.name, {}});
+    return found != recent.violations.end() &&
+           (found->second.proved_until ||
+            found->second.hold.counted() + between_evaluations >= find(id)->hold);
+}
+
+/// Slow reads keep a fault that is already proved, but prove none. nullopt if they don't keep it.
+std::optional<Verdict> kept_by_slow_reads(const Facts& facts, const cluster::Master& leader) {
+    const auto slowness = slowness_of(leader.slow_reads, facts.now);
+    if (!slowness || !has_failed_for_hold(facts.view.recent_failures)) return {};
+    if (slowness->is_repeated && !does_database_explain(facts))
+        return slow_store(leader, slowness->longest);
+    if (slowness->last_answer < leader.store_read.newest()->answered.mono) return {};
+    return unknown(fmt::format("{} has read from the metadata store, but slowly.", leader.node));
 }
 
 }  // namespace
@@ -131,8 +177,12 @@ Verdicts leader_without_database(const Facts& facts) {
     for (const auto* leader : leaders) {
         auto [access, evidence] = access_of_leader(facts.view, *leader, facts.now);
         if (access == DatabaseAccess::fails && is_led && !does_database_explain(facts))
-            return {cut_off_leader(*leader, std::move(evidence))};
-        if (access >= DatabaseAccess::in_doubt) {
+            return {failed_read(*leader, std::move(evidence), facts.now)};
+        const bool may_read = access == DatabaseAccess::works || access == DatabaseAccess::in_doubt;
+        if (auto kept = may_read && is_led ? kept_by_slow_reads(facts, *leader) : std::nullopt) {
+            found = {*std::move(kept)};
+            if (found.front().state == State::violated) break;
+        } else if (access >= DatabaseAccess::in_doubt) {
             found = {unknown(
                 fmt::format("{} has not shown that it reaches the metadata store.", leader->node),
                 {std::move(evidence)})};

@@ -104,6 +104,8 @@ class MasterProbe final : public HttpProbe {
     net::Task<void> ask_store(Round& round);
     net::Task<Passage> read_store(cluster::Role role, cluster::CheckRequest what);
     void report_store(HttpExchange went, Round& round);
+    /// Reports the read that hangs again if it still succeeds. Sends no request.
+    net::Task<void> await_late_read(HttpExchange hanging, Round round);
 
     bool lists_workers() const;
     /// Call it with each list of workers of the leading Overlord.
@@ -142,6 +144,7 @@ class MasterProbe final : public HttpProbe {
     bool does_store_fail_ = false;
     bool is_store_held_back_ = false;  ///< by the gate
     Monotonic store_is_suspect_until_{};
+    Monotonic last_awaited_read_{};  ///< when it was sent
     bool has_asked_duties_ = false;
     bool has_counted_once_ = false;
     EarlyRepeat properties_recheck_;

@@ -11,10 +11,17 @@ namespace {
 constexpr milliseconds store_is_suspect_for = 1min;
 constexpr milliseconds pause_while_store_is_suspect = 3s;
 
+bool has_timed_out(const HttpExchange& went) {
+    return !went.response && went.response.error().reason == Reason::timed_out;
+}
+
+/// The plain answer has the last change, which is of no interest.
+void drop_last_change(HttpExchange& went) {
+    if (went.response && went.response->body.starts_with('[')) went.response->body = "[]";
+}
+
 Reply<HttpExchange> reply_about_store(Form form, HttpExchange went) {
-    // The plain answer has the last change, which is of no interest.
-    if (form == Form::plain && went.response && went.response->body.starts_with('['))
-        went.response->body = "[]";
+    if (form == Form::plain) drop_last_change(went);
     const auto read = observe(went, checks::store_read.parse).answer;
     if (!read) return {std::move(went), kind_of(read.error()), read.error().answer};
     using enum cluster::StoreRead::Status;
@@ -40,16 +47,30 @@ net::Task<void> MasterProbe::ask_store(Round& round) {
         co_return report_store(gate().as_failure(went.error(), what), round);
     if (!went) co_return store_->ask_again_within(1s);
 
-    if (!went->response && went->response.error().reason == Reason::timed_out) {
+    if (has_timed_out(*went)) {
         if (!does_store_fail_) {
             report_store(*went, round);
             blocking_round_->ask_now();  // to see whether only the store hangs
         }
         went = co_await gate().wait_longer(*std::move(went), cluster::StoreRead::patience);
+        if (has_timed_out(*went) && went->asked.mono > last_awaited_read_) {
+            last_awaited_read_ = went->asked.mono;
+            spawn(await_late_read(*went, round));
+        }
     }
     const bool has_stopped_leading =
         went->response && (went->response->status == 307 || went->response->status == 503);
     if (!has_stopped_leading) report_store(*std::move(went), round);
+}
+
+net::Task<void> MasterProbe::await_late_read(HttpExchange hanging, Round round) {
+    // A wait keeps the connection open. With short waits, the gate can still give the read up.
+    for (milliseconds patience = cluster::StoreRead::patience + 1s;
+         has_timed_out(hanging) && patience <= cluster::SlowRead::longest; patience += 1s)
+        hanging = co_await gate().wait_longer(std::move(hanging), patience);
+    drop_last_change(hanging);
+    auto seen = observe(std::move(hanging), checks::store_read.parse);
+    if (seen.answer == cluster::StoreRead()) report(checks::store_read, round, std::move(seen));
 }
 
 net::Task<Passage> MasterProbe::read_store(cluster::Role role, cluster::CheckRequest what) {

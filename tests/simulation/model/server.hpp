@@ -84,6 +84,7 @@ enum class Defect {
     revoked_rights,
     changed_password,
     connection_limit,
+    full_load,
     // Of a master.
     old_curator,
     no_candidate,

@@ -187,6 +187,7 @@ const std::vector<Fault>& faults() {
         {"revoke-rights", "databases", "Druid's user may not insert into its tables in PostgreSQL", with(revoked_rights)},
         {"change-password", "databases", "refuses the login of each master", with(changed_password)},
         {"limit-connections", "databases", "Druid's user may have no more sessions than it has", with(connection_limit)},
+        {"overload", "databases", "each read of a leader takes 5 to 30 s. Needs judge=no", with(full_load)},
         {"lose-slot", "databases", "a replication slot of PostgreSQL is lost", with(lost_slot)},
         {"pause-patroni", "databases", "its Patroni is paused", with(paused_patroni)},
         {"lose-patroni-store", "", "no Patroni reaches etcd", turned_by([](World& world) { world.databases.is_store_lost ^= true; })},

@@ -71,7 +71,8 @@ class HttpClient::Impl {
 
         Exchange exchange{request, {path_of_url(request.url), request.body}, network_.world.now};
         simulation::HttpAnswer response;
-        const auto due = network_.answers_at(*connection->server);
+        const auto due = std::max(network_.answers_at(*connection->server),
+                                  network_.world.now + wait_for_database(exchange.at_server.path));
         const bool has_ended = co_await network_.wait(loop_, deadline, [&] {
             if (network_.is_served(*connection) && network_.world.now >= due)
                 response = answer(*connection->server, exchange);
@@ -94,6 +95,14 @@ class HttpClient::Impl {
         auto failed = simulation::failure(has_ended ? Reason::reset : Reason::timed_out);
         failed.error().was_accepted = !has_ended && !is_reused;
         co_return failed;
+    }
+
+    milliseconds wait_for_database(std::string_view path) const {
+        auto& world = network_.world;
+        const bool is_slow =
+            world.databases.used_by_druid().server.has(simulation::Defect::full_load) &&
+            path.contains("/history?");
+        return is_slow ? world.random.between(5s, 30s) : 0s;
     }
 
     void shake_hands(const Origin& origin, const simulation::Server& server) {
