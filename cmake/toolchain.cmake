@@ -11,7 +11,7 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none
 
 # A unity build compiles all sources of a target as one file (0: no limit). Each further file would
 # read the same headers and compile the same templates again.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0 CACHE STRING "How many sources a unity build compiles as one")
 
 set(Python3_FIND_UNVERSIONED_NAMES FIRST)  # the tests run with the python3 of PATH, as the scripts do
 

@@ -2,6 +2,7 @@
 #include <latch>
 #include <mutex>
 
+#include "http_server.hpp"
 #include "net/http/http.hpp"
 #include "net/loop/background.hpp"
 #include "net/postgres/postgres.hpp"

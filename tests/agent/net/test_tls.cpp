@@ -1,6 +1,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
 
+#include "http_server.hpp"
 #include "net/http/http.hpp"
 #include "net/stream.hpp"
 #include "on_loop.hpp"
