@@ -969,6 +969,15 @@ inhibit_rules:
       - severity != "critical"
     equal: [druid_cluster, node]
   - source_matchers:
+      - alertname = "DruidHaFailsOften"
+      - tier = "historical"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNodeSlow"
+      - tier = "historical"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
       - alertname = "DruidHaNodeDown"
       - tier = "historical"
       - severity !~ "info|none"
@@ -978,6 +987,15 @@ inhibit_rules:
       - severity != "critical"
     equal: [druid_cluster]
   - source_matchers:
+      - alertname = "DruidHaNodeDown"
+      - tier = "historical"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname =~ "DruidHa(NodeSlow|LookupMissing)"
+      - tier = "historical"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
       - alertname = "DruidHaSegmentsUnreadable"
       - tier = "historical"
       - severity !~ "info|none"
@@ -986,6 +1004,15 @@ inhibit_rules:
       - tier = "cluster"
       - severity != "critical"
     equal: [druid_cluster]
+  - source_matchers:
+      - alertname = "DruidHaNodeSlow"
+      - tier = "historical"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaQueriesTimeOut"
+      - tier = "historical"
+      - severity != "critical"
+    equal: [druid_cluster, node]
   - source_matchers:
       - alertname = "DruidHaNoneServing"
       - tier = "broker"
@@ -1023,7 +1050,7 @@ inhibit_rules:
       - tier = "broker"
       - severity = "critical"
     target_matchers:
-      - alertname =~ "DruidHa(SegmentsUnreadable|QueriesTimeOut)"
+      - alertname =~ "DruidHa(SegmentsUnreadable|QueriesTimeOut|NodeSlow)"
       - tier = "historical"
     equal: [druid_cluster]
   - source_matchers:
@@ -1101,6 +1128,24 @@ inhibit_rules:
       - severity != "critical"
     equal: [druid_cluster, node]
   - source_matchers:
+      - alertname = "DruidHaFailsOften"
+      - tier = "broker"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNodeSlow"
+      - tier = "broker"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaNodeDown"
+      - tier = "broker"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNodeSlow"
+      - tier = "broker"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
       - alertname = "DruidHaDataServersUnreachable"
       - tier = "broker"
       - severity !~ "info|none"
@@ -1168,6 +1213,24 @@ inhibit_rules:
       - severity !~ "info|none"
     target_matchers:
       - alertname = "DruidHaNodeDown"
+      - tier = "router"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaFailsOften"
+      - tier = "router"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNodeSlow"
+      - tier = "router"
+      - severity != "critical"
+    equal: [druid_cluster, node]
+  - source_matchers:
+      - alertname = "DruidHaNodeDown"
+      - tier = "router"
+      - severity !~ "info|none"
+    target_matchers:
+      - alertname = "DruidHaNodeSlow"
       - tier = "router"
       - severity != "critical"
     equal: [druid_cluster, node]

@@ -134,7 +134,7 @@ endforeach()
 set(only_for_releases arrival calm calm_databases demo_incidents demo_pictures
                       druid druid_data druid_footprint druid_hangs druid_logins druid_setups freshness ingestion lost_data
                       metadata_store mysql_version named_queries notifications one_page_per_cause peers postgresql_versions streams_one_copy
-                      pasted_runbooks streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth
+                      pasted_runbooks slow_and_hidden streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth
                       zookeeper_partition)
 # These have more tests with DRUIDWATCH_EXTENDED=1, so they also run before a release.
 set(longer_for_releases failover_managers)

@@ -98,7 +98,8 @@ std::vector<AlertInput> make_alert_inputs(const std::string& cluster,
                 input.evidence = verdict.evidence;
                 input.runbook_case = verdict.runbook_case;
                 input.nodes = verdict.culprits;
-                if (input.nodes.empty() && !verdict.node.empty()) input.nodes = {verdict.node};
+                if (input.nodes.empty() && !verdict.node.empty() && !verdict.may_pass_on)
+                    input.nodes = {verdict.node};
             }
             apply_overrides(input, overrides);
         }

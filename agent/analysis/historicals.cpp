@@ -61,7 +61,9 @@ std::set<std::string> unproved_servers(const Facts& facts) {
             status.status != Status::reached_by_peer &&
             (node.ready.last_answer() ||
              facts.now - *node.ready.failing_since() < failover_budget(facts.view));
-        if (is_ready ? *is_ready && !node.unannounced_since : !is_silent) continue;
+        // Without a service, only DNS has listed the node. That lags behind Druid's announcements.
+        const bool has_left = node.unannounced_since && !node.service.empty();
+        if (is_ready ? *is_ready && !has_left : !is_silent) continue;
         const auto* server = facts.druid().server_of(node);
         if (server && server->second.bytes != 0) servers.insert(server->first);
     }

@@ -24,6 +24,8 @@ enum class Cost : std::uint8_t {
     query_of_data,
     /// The same. But the next query needs other data servers, and shows which of them hangs.
     query_of_samples,
+    /// The same. But no page needs it, so it must not take the place of a sample query.
+    further_query,
     /// The same. But the operator has written it, so it may be slow, and must delay no other check.
     named_query,
     /// The leader reads the metadata store for it, and waits as long as the store hangs.

@@ -3,6 +3,7 @@
 #include "cluster/all_checks.hpp"
 #include "cluster/data/count_schedule.hpp"
 #include "cluster/metadata/druid_sessions.hpp"
+#include "cluster/queries/record_tries.hpp"
 #include "cluster/windows/record_outcome.hpp"
 
 namespace druidwatch::cluster {
@@ -16,6 +17,19 @@ WaitingTasks::Capacity capacity_for_tasks(const Master& master, Monotonic now) {
     return {.may_lack_slots = list && list->workers && !list->is_room_free(),
             .has_full_worker = list && list->full_workers > 0,
             .queue_size = properties ? properties->answer->task_queue_size : std::nullopt};
+}
+
+/// A round has the times of its last query. A timeout at a Broker or a Router does not count,
+/// because a data server or a connection is the usual cause.
+template <class Node>
+void add_query_time(Node& node, const Observation<SampleRound>& seen) {
+    using enum SampleQuery::Outcome;
+    if (!seen.answer || seen.answer->queries.empty()) return;
+    const auto outcome = seen.answer->queries.back().outcome;
+    if (outcome == answered || (outcome == times_out && std::same_as<Node, Historical>))
+        node.query_times.edit().add(
+            std::chrono::round<milliseconds>(seen.answered.mono - seen.asked.mono),
+            seen.answered.mono);
 }
 
 /// Most answers are only stored. The overloads are for those from which the agent concludes more.
@@ -75,6 +89,7 @@ struct AnswerRecorder {
     bool record(Node& node, const Check<Node, DataQueries>& check,
                 const Observation<DataQueries>& seen) const {
         effects.suspect.reset();
+        record_data_sources(*view.druid, node.node, seen);
         return check.of(node)->record(seen);
     }
 
@@ -95,7 +110,7 @@ struct AnswerRecorder {
     bool record(NamedQuery& query, const Check<NamedQuery, QueryRound>&,
                 const Observation<QueryRound>& seen) const {
         effects.suspect.reset();
-        query.record(seen);
+        record_round(*view.druid, query, seen);
         return true;
     }
 
@@ -105,12 +120,31 @@ struct AnswerRecorder {
         return broker.sample_search.record(seen);
     }
 
-    bool record(Broker& broker, const Check<Broker, SampleRound>&,
+    bool record(Broker& broker, const Check<Broker, SampleRound>& check,
                 const Observation<SampleRound>& seen) const {
         effects.suspect.reset();
-        const bool had_failures = !broker.failed_paths.all.empty();
-        broker.failed_paths.add(seen, broker.sample_queries.stale_after());
-        return broker.sample_queries.record(seen) || had_failures;
+        auto& druid = *view.druid;
+        bool has_failures = false;
+        if (&check == &checks::large_samples) record_large_samples(druid, broker, seen);
+        if (&check == &checks::segment_queries) record_segments(druid, broker, seen);
+        if (&check == &checks::broker_samples) {
+            has_failures = record_samples(druid, broker, seen);
+            add_query_time(broker, seen);
+        }
+        return check.of(broker)->record(seen) || has_failures;
+    }
+
+    bool record(Router& router, const Check<Router, SampleRound>&,
+                const Observation<SampleRound>& seen) const {
+        effects.suspect.reset();
+        add_query_time(router, seen);
+        return router.sample_queries.record(seen);
+    }
+
+    bool record(Historical& node, const Check<Historical, Lookups>&,
+                const Observation<Lookups>& seen) const {
+        effects.suspect.reset();
+        return node.lookups.record(seen);
     }
 
     bool record(Historical& node, const Check<Historical, SampleRound>&,
@@ -118,22 +152,14 @@ struct AnswerRecorder {
         effects.suspect.reset();
         if (seen.answer && seen.answered.mono - seen.asked.mono > 1s)
             node.was_busy_at = seen.answered.mono;
-        if (seen.answer && std::ranges::count(seen.answer->queries, SampleQuery::Outcome::answered,
-                                              &SampleQuery::outcome) > 0)
-            node.read_segment_at = seen.asked.mono;
-        const auto* before = node.sample_queries.last_answer();
-        const auto* failed = before ? before->answer->failed() : nullptr;
-        if (failed && failed->outcome == SampleQuery::Outcome::fails && seen.answer &&
-            !seen.answer->failed())
-            node.repaired_at = seen.asked.mono;
+        record_samples(*view.druid, node, seen);
+        add_query_time(node, seen);
         return node.sample_queries.record(seen);
     }
 
-    /// An error that SELECT 1 gets, too, has nothing to do with the data servers.
-    static bool record(Broker& broker, const Check<Broker, QueryResult>&,
-                       const Observation<QueryResult>& seen) {
-        if (!seen.answer)
-            std::erase_if(broker.failed_paths.all, std::mem_fn(&FailedPath::is_error_of_broker));
+    bool record(Broker& broker, const Check<Broker, QueryResult>&,
+                const Observation<QueryResult>& seen) const {
+        if (!seen.answer) record_failure_of_select_one(*view.druid, broker, seen);
         return broker.query.record(seen);
     }
 

@@ -58,6 +58,14 @@ struct Poll {
     PollInterval failover_manager{5s, 2s};
     PollInterval patroni_config{15s, 15s};
 
+    /// A new connection to each process of Druid.
+    PollInterval new_connection{3min, 3min};
+    /// Sample queries with a large answer, through each Broker.
+    PollInterval large_samples{100s, 100s};
+    /// The longest time between two lists of a Historical's lookups. `HistoricalProbe` decides when
+    /// to ask.
+    PollInterval lookups{10min, 10min};
+
     /// The row counts of one supervisor. `StatsSchedule` decides which one is asked.
     PollInterval supervisor_stats{1min, 1min};
 

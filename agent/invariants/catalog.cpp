@@ -14,6 +14,7 @@
 #include "invariants/data/room.hpp"
 #include "invariants/data/segments.hpp"
 #include "invariants/data/sizes.hpp"
+#include "invariants/degraded_nodes.hpp"
 #include "invariants/ingestion/ingestion.hpp"
 #include "invariants/ingestion/late_data.hpp"
 #include "invariants/ingestion/tasks.hpp"
@@ -27,6 +28,7 @@
 #include "invariants/pods.hpp"
 #include "invariants/queries/balancer.hpp"
 #include "invariants/queries/broker.hpp"
+#include "invariants/queries/data_servers.hpp"
 #include "invariants/queries/data_sources.hpp"
 #include "invariants/queries/named_queries.hpp"
 #include "invariants/queries/router.hpp"
@@ -207,6 +209,41 @@ Invariant fails_often_row(std::string_view node, std::vector<InvariantId> sympto
             .rule = rule<nodes_with_failures, Which>,
             .reports_failure_rate = true,
             .symptoms = std::move(symptoms)};
+}
+
+/// A tier's row for nodes that are far slower than their peers.
+template <Tier Which>
+Invariant node_slow_row(std::string_view node) {
+    std::vector<InvariantId> causes{{Which, "NodeDown"}, {Which, "FailsOften"}};
+    if (Which == Tier::historical) causes.push_back(data_queries_fail);
+    return {.id = {Which, "NodeSlow"},
+            .severity = warning,
+            .hold = 45s,
+            .found_after = 75s,
+            .keep_firing = 90s,
+            .of_a_node = true,
+            .because_of = std::move(causes),
+            .shared_runbook = "cluster/NodeSlow",
+            .summary = fmt::format("A {} is far slower than the others.", node),
+            .phrase = fmt::format("has a slow {}", node),
+            .applies_to = samples::are_sent,
+            .rule = rule<slow_nodes, Which>};
+}
+
+/// A tier's row for processes of Druid that answer only on open connections.
+template <Tier Which>
+Invariant new_connections_fail_row(std::string_view node) {
+    return {.id = {Which, "NewConnectionsFail"},
+            .severity = warning,
+            .hold = 30s,
+            .found_after = 30s,
+            .keep_firing = 1min,
+            .of_a_node = true,
+            .shared_runbook = "cluster/NewConnectionsFail",
+            .summary = fmt::format("A {} accepts no new connection.", node),
+            .phrase = fmt::format("has a {} that accepts no new connection", node),
+            .applies_to = has_druid_section,
+            .rule = rule<processes_without_new_connections, Which>};
 }
 
 /// On a network that fails again and again, a standby streams for a few seconds each time. That is
@@ -650,6 +687,7 @@ std::vector<Invariant> of_master() {
          .phrase = "has a master down",
          .applies_to = has_masters,
          .rule = rule<processes_down, Tier::master>},
+        new_connections_fail_row<Tier::master>("master"),
         {.id = standby_without_database,
          .severity = warning,
          .hold = 30s,
@@ -1095,17 +1133,31 @@ std::vector<Invariant> of_historical() {
          .summary = "A Historical is ready, but fails queries of its segments.",
          .phrase = "has a Historical that fails queries",
          .applies_to = samples::are_sent,
-         .rule = rule<samples::segments_unreadable>},
+         .rule = rule<data_servers::segments_unreadable>},
         {.id = {Tier::historical, "QueriesTimeOut"},
          .severity = warning,
          .hold = data_sources::timeout_hold,
+         .shortest_hold = data_servers::large_answers_hold,
          .of_a_node = true,
          .ends_proof_of = Tier::broker,
-         .because_of = {data_queries_fail},
-         .summary = "A Historical or a task is so busy that small queries time out.",
+         .because_of = {data_queries_fail, {Tier::historical, "NodeSlow"}},
+         .has_cause_on_same_node = true,
+         .summary = "Queries time out at a Historical or a task.",
          .phrase = "has a Historical or a task at which queries time out",
          .applies_to = samples::are_sent,
-         .rule = rule<samples::queries_time_out>},
+         .rule = rule<data_servers::queries_time_out>},
+        node_slow_row<Tier::historical>("Historical"),
+        new_connections_fail_row<Tier::historical>("Historical"),
+        {.id = {Tier::historical, "LookupMissing"},
+         .severity = warning,
+         .hold = data_servers::lookup_hold,
+         .longest_hold = data_servers::loading_lookup_hold,
+         .of_a_node = true,
+         .because_of = {{Tier::historical, "NodeDown"}},
+         .summary = "A Historical lacks a lookup that the others have.",
+         .phrase = "has a Historical that lacks a lookup",
+         .applies_to = has_druid_section,
+         .rule = rule<data_servers::lookup_missing>},
     };
 }
 
@@ -1216,6 +1268,8 @@ std::vector<Invariant> of_broker() {
          .applies_to = samples::are_sent,
          .rule = rule<samples::data_servers_unreachable>},
         not_announced_row<Tier::broker>("Broker"),
+        node_slow_row<Tier::broker>("Broker"),
+        new_connections_fail_row<Tier::broker>("Broker"),
         data_source_fails_row<Tier::broker>("Broker"),
         {.id = view_diverges,
          .severity = warning,
@@ -1328,6 +1382,8 @@ std::vector<Invariant> of_router() {
          .applies_to = has_routers,
          .rule = rule<router::no_broker_route>},
         data_source_fails_row<Tier::router>("Router"),
+        node_slow_row<Tier::router>("Router"),
+        new_connections_fail_row<Tier::router>("Router"),
     };
 }
 

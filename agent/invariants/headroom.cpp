@@ -1,8 +1,8 @@
 #include "invariants/headroom.hpp"
 
 #include "analysis/metadata/failover_manager.hpp"
-#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/queries/brokers.hpp"
+#include "analysis/queries/query_faults.hpp"
 #include "analysis/standbys.hpp"
 #include "analysis/zookeeper/ensemble.hpp"
 #include "invariants/data/segments.hpp"

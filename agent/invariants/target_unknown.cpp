@@ -133,6 +133,8 @@ GapsByNode refused_checks(const ClusterView& view, bool lacks_quorum, Monotonic 
         if (asked.check.tier == Tier::router && is_switched_off(history.failure(now))) return;
         // They matter only to ViewDiverges, which says then that they are not known.
         if (&asked.check == &cluster::checks::broker_properties) return;
+        // Lookups with many rows make this answer too large, and nobody can change that.
+        if (&asked.check == &cluster::checks::historical_lookups) return;
         if (is_optional_command(asked.check) && !history.last_answer()) return;
         const auto reached = probe_status(history, now);
         // With a quorum, latches and announcements can be read through any member. After its start,

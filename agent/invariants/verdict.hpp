@@ -71,6 +71,9 @@ struct Verdict {
     /// For `violated`: the nodes to repair, such as the false leader. Empty if `node` says that, or
     /// if the evidence does not.
     std::vector<std::string> culprits{};
+    /// For `violated`: `node` may only pass on the failure of another node. So it is no culprit,
+    /// also if `culprits` is empty.
+    bool may_pass_on = false;
     /// For `violated`: which case of its runbook this is, such as "connection"; empty if unknown.
     std::string_view runbook_case{};
 

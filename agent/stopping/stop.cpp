@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/paths/to_data_servers.hpp"
+#include "analysis/queries/query_faults.hpp"
 #include "analysis/reported_processes.hpp"
 #include "base/text.hpp"
 #include "cluster/all_checks.hpp"
@@ -84,14 +84,7 @@ cluster::ClusterView without(cluster::ClusterView view, const Names& gone, Monot
                                 [&](const auto& check) { refuse(check.of(node)); });
         if constexpr (std::same_as<One, cluster::DatabaseNode>) refuse(&node.state);
     });
-    if (!view.druid) return view;
-    const auto is_gone = [&](const std::string& server) {
-        return gone.contains(analysis::label_of_server(*view.druid, server));
-    };
-    for (auto& broker : view.druid->brokers)
-        std::erase_if(broker.failed_paths.all, [&](const auto& path) {
-            return std::ranges::all_of(path.suspects, is_gone);
-        });
+    if (view.druid) view.druid->assumed_stopped = std::vector(gone.begin(), gone.end());
     return view;
 }
 

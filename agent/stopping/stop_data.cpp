@@ -1,8 +1,8 @@
 #include <algorithm>
 
 #include "analysis/evidence_lines.hpp"
-#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/queries/limited_brokers.hpp"
+#include "analysis/queries/query_faults.hpp"
 #include "invariants/data/segments.hpp"
 #include "stopping/stop.hpp"
 

@@ -1,8 +1,8 @@
 #include <algorithm>
 
-#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/queries/brokers.hpp"
 #include "analysis/queries/entry_points.hpp"
+#include "analysis/queries/query_faults.hpp"
 #include "cluster/discovery/node_list.hpp"
 #include "invariants/queries/balancer.hpp"
 #include "invariants/queries/data_sources.hpp"

@@ -118,12 +118,16 @@ def front() -> Section:
 
     share = over("max", of_cluster("druid_ha_balancer_share_ratio"), "node", "broker")
     passed = over("min", of_cluster("druid_ha_balancer_success_ratio"), "node")
+    took = over("max", of_cluster("druid_ha_query_seconds"), "tier", "node")
     seen = over("max", of_cluster("druid_ha_servers_seen"), "tier", "node")
     return Section("Brokers, load balancer, Routers", (
         flag("Brokers are ready", "What each Broker's readiness check answers.", "druid_ha_broker_ready",
              "{{node}}", "node"),
         flag("Brokers answer queries", "The query SELECT 1. If a ready Broker fails it, "
              "QueryFails fires.", "druid_ha_broker_query_success", "{{node}}", "node"),
+        trend("Time of a small query", "The median of the agent's last five sample queries, at the ten slowest Historicals, Brokers and "
+              "Routers. If one stays far slower than its peers, NodeSlow fires.", f"topk(10, {took})", "{{tier}} {{node}}", Unit.SECONDS,
+              width=24),
         Lines(title="Requests through the load balancer", description="Share of the last "
               "20 requests that a ready Broker answered.", queries=(Query(passed, "{{node}}"),),
               unit=Unit.RATIO),

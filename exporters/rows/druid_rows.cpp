@@ -4,9 +4,10 @@
 
 #include "analysis/historicals.hpp"
 #include "analysis/masters/latch_place.hpp"
-#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/queries/brokers.hpp"
 #include "analysis/queries/entry_points.hpp"
+#include "analysis/queries/query_faults.hpp"
+#include "analysis/queries/slow_nodes.hpp"
 #include "analysis/standbys.hpp"
 #include "exporters/rows/tier_rows.hpp"
 
@@ -77,6 +78,23 @@ NodeRow ready_row(const std::string& node, const ObservationHistory<bool>& histo
     return row;
 }
 
+/// `rows` has one row for each node, in their order.
+template <class Node>
+void add_query_times(std::vector<NodeRow>& rows, const cluster::NodesOfKind<Node>& nodes,
+                     const analysis::Facts& facts) {
+    using analysis::describe_query_time;
+    auto row = rows.begin();
+    for (const auto& node : nodes) row++->query_time = analysis::query_time_of(node, facts.now);
+    for (const auto& late : late_nodes(facts, Node::kind.tier)) {
+        auto& its = *std::ranges::find(rows, late.node, &NodeRow::node);
+        if (!late.is_slow || its.state != NodeState::up) continue;
+        its.state = NodeState::degraded;
+        its.is_slow = true;
+        its.note = fmt::format("{}, others {}", describe_query_time(late.times.median()),
+                               describe_query_time(late.of_others));
+    }
+}
+
 }  // namespace
 
 std::vector<NodeRow> master_rows(const analysis::Facts& facts, Role role) {
@@ -112,6 +130,7 @@ std::vector<NodeRow> historical_rows(const analysis::Facts& facts) {
         if (std::ranges::count(view.druid->data->config.decommissioning, server->first) > 0)
             row.note += " · decommissioning";
     }
+    add_query_times(rows, view.druid->historicals, facts);
     return rows;
 }
 
@@ -126,12 +145,13 @@ std::vector<NodeRow> broker_rows(const analysis::Facts& facts) {
             row.note = analysis::is_starting(broker, now) ? "starting" : "ready · SELECT 1 fails";
         } else if (row.state == NodeState::up && unusable.contains(broker.node)) {
             row.state = NodeState::degraded;
-            row.note = analysis::data_faults(facts, broker).empty()
+            row.note = analysis::query_faults(facts, broker).empty()
                            ? "ready · not announced"
                            : "ready · queries of data fail";
         }
         rows.push_back(std::move(row));
     }
+    add_query_times(rows, facts.druid().brokers, facts);
     return rows;
 }
 
@@ -155,6 +175,7 @@ std::vector<NodeRow> router_rows(const analysis::Facts& facts) {
             row.note = lacks_broker ? "a service has no Broker" : "SELECT 1 fails";
         }
     }
+    add_query_times(rows, facts.druid().routers, facts);
     return rows;
 }
 

@@ -33,10 +33,12 @@ struct NodeRow {
     std::string note;  ///< "follower", "standby · lag 0 s", "false leader"
     /// Whether it says that it leads this tier; nullopt if it does not say.
     std::optional<bool> claims;
-    std::vector<std::string_view> leads;  ///< all tiers that it says it leads
-    cluster::Lag lag;                     ///< of a database standby
-    std::optional<WallTime> last_answer;  ///< to any check, whatever failed since
-    std::string said;                     ///< its newest answer, or how the check failed
+    std::vector<std::string_view> leads;     ///< all tiers that it says it leads
+    cluster::Lag lag;                        ///< of a database standby
+    std::optional<milliseconds> query_time;  ///< for a small sample query
+    bool is_slow = false;                    ///< then the note has its time
+    std::optional<WallTime> last_answer;     ///< to any check, whatever failed since
+    std::string said;                        ///< its newest answer, or how the check failed
 };
 
 struct TierRows {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "analysis/ingestion/workers.hpp"
-#include "analysis/paths/to_data_servers.hpp"
+#include "analysis/queries/query_faults.hpp"
 #include "cluster/samples/sampling.hpp"
 
 namespace druidwatch::exporters {
@@ -53,6 +53,12 @@ bool needs_repair(const Alert& alert) {
 bool outlasts_its_cause(const Alert& alert) {
     const auto& name = alert.key.name;
     return name == "NodeDown" || name == "MemberDown" || name == "MultipleLeaders";
+}
+
+bool has_culprit_of_query(const Alert& alert) {
+    const auto& name = alert.key.name;
+    return (name == "DataSourceDown" || name == "DataSourceFails" || name == "NamedQueryFails") &&
+           !alert.runbook_case.empty() && alert.runbook_case != "data";
 }
 
 bool is_firing_outage(const Alert& alert) {
@@ -142,8 +148,8 @@ class PictureBuilder {
         if (!states.contains(State::violated))
             return states.contains(State::unknown) ? unknown : proved;
         const bool fails_here =
-            !is_of_samples || std::ranges::any_of(data_faults(facts_), [&](const auto& one) {
-                return tier_of_server(one.path->suspects.front()) == rule.to;
+            !is_of_samples || std::ranges::any_of(query_faults(facts_), [&](const auto& one) {
+                return tier_of_server(one.failed.suspects.front()) == rule.to;
             });
         return fails_here ? affected : unknown;
     }
@@ -166,9 +172,8 @@ class PictureBuilder {
             for (const auto& master : alert.nodes) cut(Tier::master, Tier::metadata, master);
         } else if (id == rows::lost_worker) {
             add_unreachable_workers();
-        } else if (alert.runbook_case == "server") {
-            for (const auto& server : alert.nodes)
-                picture_.culprits.insert({tier_of_server(server), server});
+        } else if (has_culprit_of_query(alert)) {
+            add_culprit_of_query(alert);
         } else if (alert.nodes.empty()) {
             add_fault_of_tier(alert);
         } else {
@@ -176,20 +181,31 @@ class PictureBuilder {
         }
     }
 
+    /// See `analysis::QueryCulprits::kind`.
+    void add_culprit_of_query(const Alert& alert) {
+        const auto& kind = alert.runbook_case;
+        if (kind == "connection") return add_faults_of_samples();
+        for (const auto& node : alert.nodes) {
+            const bool is_server = kind == "historical" || kind == "task" || kind == "busy";
+            const auto tier = kind == "broker" ? Tier::broker : alert.key.tier;
+            picture_.culprits.insert({is_server ? tier_of_server(node) : tier, node});
+        }
+    }
+
     void add_faults_of_samples() {
         if (std::exchange(has_faults_of_samples_, true)) return;
-        for (const auto& fault : data_faults(facts_)) {
+        for (const auto& fault : query_faults(facts_)) {
             if (fault.is_overload()) continue;
             const auto& [culprit, target, stops_source] = fault.blamed;
-            const auto& suspects = fault.path->suspects;
+            const auto& suspects = fault.failed.suspects;
             const auto& server = target.node.empty() ? suspects.front() : target.node;
             const auto label = analysis::label_of_server(facts_.druid(), server);
             if (culprit == analysis::Culprit::target) {
                 picture_.culprits.insert({tier_of_server(server), label});
             } else if (culprit == analysis::Culprit::source) {
-                picture_.culprits.insert({Tier::broker, fault.broker->node});
+                picture_.culprits.insert({Tier::broker, fault.source()});
             } else if (culprit == analysis::Culprit::link) {
-                cut(Tier::broker, tier_of_server(server), fault.broker->node,
+                cut(Tier::broker, tier_of_server(server), fault.source(),
                     suspects.size() == 1 ? label : "");
             }
         }

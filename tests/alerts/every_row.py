@@ -58,6 +58,7 @@ master       NoneFound                warning
 master       HostIsLocalhost          warning
 master       FailsOften †             warning
 master       StandbyWithoutDatabase † warning
+master       NewConnectionsFail †     warning
 role         NoLeader                 critical
 role         MultipleLeaders          critical
 role         LeaderUnhealthy †        critical
@@ -97,6 +98,9 @@ historical   FailsOften †             warning
 historical   NotAnnounced †           warning
 historical   SegmentsUnreadable †     warning
 historical   QueriesTimeOut †         warning
+historical   NodeSlow †               warning
+historical   NewConnectionsFail †     warning
+historical   LookupMissing †          warning
 historical   DataVanished             critical
 historical   DataSourceShrank         warning
 broker       NoneServing              critical
@@ -113,6 +117,8 @@ broker       FailsOften †             warning
 broker       DataServersUnreachable † warning
 broker       NotAnnounced †           warning
 broker       NamedQueryFails †        critical
+broker       NodeSlow †               warning
+broker       NewConnectionsFail †     warning
 balancer     Down †                   critical
 balancer     RoutesToDead †           warning
 balancer     Skewed †                 warning
@@ -125,6 +131,8 @@ router       HostDown †               warning
 router       NoBrokerRoute †          warning
 router       DataSourceFails †        warning
 router       FailsOften †             warning
+router       NodeSlow †               warning
+router       NewConnectionsFail †     warning
 agent        TargetUnknown †          warning
 agent        AddressOfOthers †        info
 agent        VerdictUnknown           warning

@@ -55,6 +55,8 @@ Occasion occasion_of(const cluster::CheckInfo& check) {
     if (check.id == "rule_history") return {.step = "at 70s add-drop-rule", .until = "10m"};
     if (check.id == "intervals")
         return {.step = "at 70s leave-tombstones", .until = "10m", .is_repeated = false};
+    if (check.id == "large_samples") return {.until = "12m"};
+    if (check.id == "segment_queries") return {.until = "12m"};
     if (check.id == "sample_search") return {.is_repeated = false};
     if (check.id == "cluster" && check.tier == Tier::router)
         return {.file = "discovery=router zookeeper=no", .is_repeated = false};

@@ -73,7 +73,8 @@ FAULTS = {
         "agent/analysis/rates/rates.cpp", "is_lost_only_here(facts, tier, node)", "false"),
     "a busy Historical pages": Fault("agent/analysis/paths/blame.cpp", "first_that(busy)", "nullptr"),
     "a query that waits for a dropped Historical pages": Fault(
-        "agent/analysis/paths/to_data_servers.cpp", "since_suspects_changed(facts, path)", "Epoch()"),
+        "agent/analysis/queries/query_faults.cpp", "broker.ready.timeline().since_restart() & since_suspects_changed(facts, failed)",
+        "broker.ready.timeline().since_restart()"),
 }
 
 

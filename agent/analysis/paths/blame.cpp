@@ -16,6 +16,10 @@ Blame find_culprit(const Path& path) {
     if (const auto* target = first_that(hangs_in_use)) return {Culprit::kept_target, *target};
     if (const auto* target = first_that(fails)) return {Culprit::target, *target};
     if (const auto* target = first_that(busy)) return {Culprit::busy_target, *target};
+    if (const auto* target = first_that(pauses)) return {Culprit::target, *target};
+    if (const auto* target = first_that(named)) return {Culprit::target, *target};
+    if (path.fails_only_at_source) return {Culprit::source};
+    if (path.is_wrong_at_all_sources) return {Culprit::data};
     if (path.source_was_in_outage) return {Culprit::late_checks};
     if (!first_that(works))
         return {first_that(has_returned) ? Culprit::late_checks : Culprit::unclear};

@@ -16,6 +16,8 @@ struct Target {
         busy,           ///< it answers, but its queries wait
         has_returned,   ///< so lately that the source may not use it yet
         being_dropped,  ///< it hangs, and the checks of the source will soon find that
+        named,          ///< it answers the agent, but Druid's errors name it
+        pauses,         ///< it answers, but has stood still since the request
         fails,          ///< now, or at the time of the request
         hangs_in_use,   ///< it hangs, and the source has had the time to drop it
     };
@@ -29,9 +31,11 @@ struct Target {
 /// Broker to a data server. A path has only what the agent has seen. `blame` concludes from it.
 struct Path {
     std::vector<Target> to_one_of{};
-    bool source_has_no_target = false;   ///< by its own answer
-    bool source_was_in_outage = false;   ///< it had no target just before the request
-    bool source_reaches_others = false;  ///< nodes that are not in `to_one_of`
+    bool source_has_no_target = false;     ///< by its own answer
+    bool source_was_in_outage = false;     ///< it had no target just before the request
+    bool source_reaches_others = false;    ///< nodes that are not in `to_one_of`
+    bool fails_only_at_source = false;     ///< other sources answer the same request
+    bool is_wrong_at_all_sources = false;  ///< they all answer, but not with the expected data
     /// The request before has ended with an error, too. Proxies take their targets in turn, so one
     /// broken target does not explain that.
     bool is_second_error = false;
@@ -48,6 +52,7 @@ enum class Culprit {
     busy_target,     ///< the request has only waited too long
     leaving_target,  ///< the target for some seconds; after that, the source
     late_checks,     ///< the targets are back, and the source needs some seconds to find that
+    data,            ///< no node
     unclear,         ///< no target is known to work
 };
 

@@ -3,43 +3,83 @@
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
 #include "analysis/masters/leader_routes.hpp"
-#include "cluster/samples/sampling.hpp"
 
 namespace druidwatch::analysis {
 
-using cluster::Broker;
 using cluster::Epoch;
-using cluster::FailedPath;
+using cluster::FailedTries;
 using cluster::Historical;
+using cluster::QueryLog;
+using cluster::TriesOf;
+using cluster::Try;
 
 namespace {
 
+/// Whether the Historical's direct queries have changed from an error to success after `time`. A
+/// timeout is no error here.
+bool was_repaired_after(Monotonic time, std::span<const Try> direct) {
+    return std::ranges::adjacent_find(direct, [&](const Try& one, const Try& next) {
+               return one.outcome == Try::Outcome::fails && next.outcome <= Try::Outcome::wrong &&
+                      next.asked.mono > time;
+           }) != direct.end();
+}
+
+/// Segments move, and even a busy Historical says at once that it lacks a segment. So only a query
+/// that has found its segment counts.
+bool has_read_segment_since(Monotonic time, const Historical& node, std::span<const Try> direct) {
+    const auto* last = node.sample_queries.last_answer();
+    if (direct.empty())
+        return last->asked.mono >= time &&
+               std::ranges::count(last->answer->queries, cluster::SampleQuery::Outcome::answered,
+                                  &cluster::SampleQuery::outcome) > 0;
+    return std::ranges::any_of(
+        direct, [&](const Try& one) { return !one.has_failed() && one.asked.mono >= time; });
+}
+
+/// Whether the agent's direct requests fail now, for more than a peak of load.
+bool fails_directly(const Facts& facts, const Historical& node) {
+    const auto* is_ready = node.ready.current(facts.now);
+    const auto* failed = failed_direct_query(node, facts.now);
+    return facts.status_of(node).status >= Status::silent || (is_ready && !*is_ready) ||
+           (failed && failed->outcome == cluster::SampleQuery::Outcome::fails);
+}
+
+bool was_busy_lately(const Historical& node, Monotonic now) {
+    return node.was_busy_at > now - 1min;
+}
+
+cluster::EvidenceList evidence_of_server(const Facts& facts, const Historical& node) {
+    return node.ready.current(facts.now) ? evidence_of_direct_query(node)
+                                         : facts.status_of(node).evidence();
+}
+
 /// What the agent's direct requests show of a server that a failed query may have needed.
 Target::State state_of_server(const Facts& facts, const std::string& server,
-                              const FailedPath& path) {
+                              const FailedTries& failed) {
     using enum Target::State;
-    using cluster::SampleQuery;
     const auto* node = historical_called(facts.druid(), server);
     // The agent asks no task directly. But a Broker that overruns the timeout has no connection to
     // the task, and queries of any priority wait for that.
     const bool has_overrun =
-        path.last.answered.mono - path.last.asked.mono > cluster::data_query_timeout + 4s;
+        failed.last->answered.mono - failed.last->asked.mono > cluster::data_query_timeout + 4s;
     if (has_overrun && is_task(facts.druid(), server)) return unknown;
     // Only a prompt answer shows that a timeout is more than a peak of load.
-    const auto without_answer = path.has_timed_out() ? busy : unknown;
+    const auto without_answer = failed.last->has_timed_out() ? busy : unknown;
     if (!node || !watches_historicals(facts.druid())) return without_answer;
-    const auto* is_ready = node->ready.current(facts.now);
-    if (facts.status_of(*node).status >= Status::silent || (is_ready && !*is_ready)) return fails;
-    const auto* failed = failed_direct_query(*node, facts.now);
-    if (failed && failed->outcome == SampleQuery::Outcome::fails) return fails;
+    if (fails_directly(facts, *node)) return fails;
     // The Broker's last failure is older than the Historical's repair, so the Historical is still
     // its cause. Only a newer failure would show a fault of the connection.
-    if (node->repaired_at > path.last.answered.mono) return fails;
+    const auto direct = QueryLog::tries(facts.druid(), {TriesOf::Kind::historical, node->node});
+    if (was_repaired_after(failed.last->answered.mono, direct)) return fails;
     // `check` sends the direct query once, at about the same time.
-    const auto since = path.since.mono - (path.has_timed_out() ? 0s : 2s);
-    if (failed || !node->sample_queries.current(facts.now) || node->read_segment_at < since)
+    const auto since = failed.since.mono - (failed.last->has_timed_out() ? 0s : 2s);
+    if (failed_direct_query(*node, facts.now) || !node->sample_queries.current(facts.now) ||
+        !has_read_segment_since(since, *node, direct))
         return without_answer;
-    return path.has_timed_out() && node->was_busy_at > facts.now - 1min ? busy : works;
+    if (!failed.last->has_timed_out()) return works;
+    if (was_busy_lately(*node, facts.now)) return busy;
+    // A prompt answer may have come between two pauses, or after the end of a long one.
+    return has_paused_since(failed.last->asked.mono, node->ready) ? pauses : works;
 }
 
 /// Whether masters or Routers answer, but show no leader of any role. Then ZooKeeper may have no
@@ -79,23 +119,48 @@ std::optional<Monotonic> end_of_announcement(const Facts& facts, const Historica
 
 /// Whether a query has gone on hanging while this Historical restarted on a host that answers. The
 /// end of a process closes its connections, so the query waits for something else, such as a cut.
-bool outlasts_restart(const FailedPath& path, const Historical& node, Monotonic now) {
+bool outlasts_restart(const FailedTries& failed, const Historical& node, Monotonic now) {
     constexpr milliseconds restarts_within = 30s;
     const auto& timeline = node.ready.timeline();
-    const bool still_hangs = path.has_timed_out() && now - path.last.answered.mono < 15s;
-    return still_hangs && timeline.since_silence().contains(path.since.mono) &&
-           !timeline.since_restart().contains(path.last) &&
+    const bool still_hangs = failed.last->has_timed_out() && now - failed.last->answered.mono < 15s;
+    return still_hangs && timeline.since_silence().contains(failed.since.mono) &&
+           !timeline.since_restart().contains(failed.last->asked.mono) &&
            now - timeline.failing_since().value_or(now) < restarts_within;
 }
 
-/// Since a suspect has last left the cluster or come back. An older query says nothing about new
-/// queries, even if it still hangs.
-Epoch since_suspects_changed(const Facts& facts, const FailedPath& path) {
+}  // namespace
+
+Target as_target(const Facts& facts, const std::string& server, const FailedTries& failed) {
+    Target target{server, state_of_server(facts, server, failed)};
+    if (const auto* node = historical_called(facts.druid(), server))
+        target.evidence = evidence_of_server(facts, *node);
+    return target;
+}
+
+std::vector<Target> historicals_in_trouble(const Facts& facts, const Try& failure) {
+    using enum Target::State;
+    std::vector<Target> targets;
+    if (!watches_historicals(facts.druid())) return targets;
+    for (const auto& node : facts.druid().historicals) {
+        const bool is_late =
+            failure.has_timed_out() &&
+            (was_busy_lately(node, facts.now) || has_paused_since(failure.asked.mono, node.ready));
+        const bool does_fail = fails_directly(facts, node);
+        if (!does_fail && !is_late) continue;
+        const auto* server = facts.druid().server_of(node);
+        if (end_of_announcement(facts, node) || (server && !server->second.is_listed)) continue;
+        targets.push_back({server ? server->first : node.node, does_fail ? fails : busy,
+                           evidence_of_server(facts, node)});
+    }
+    return targets;
+}
+
+Epoch since_suspects_changed(const Facts& facts, const FailedTries& failed) {
     const auto& druid = facts.druid();
     Epoch epoch;
-    for (const auto& name : path.suspects) {
+    for (const auto& name : failed.suspects) {
         const auto* node = historical_called(druid, name);
-        if (node && outlasts_restart(path, *node, facts.now)) continue;
+        if (node && outlasts_restart(failed, *node, facts.now)) continue;
         if (const auto server = druid.data->servers.find(name); server != druid.data->servers.end())
             epoch = epoch & Epoch(server->second.listing_changed_at);
         // A Broker that still uses the node fails new queries.
@@ -106,90 +171,10 @@ Epoch since_suspects_changed(const Facts& facts, const FailedPath& path) {
     return epoch;
 }
 
-DataFault fault_of(const Facts& facts, const Broker& broker, const FailedPath& failed,
-                   Epoch epoch) {
-    const auto& query = *failed.last.answer;
-    const bool has_one_suspect = failed.suspects.size() == 1 && !failed.is_error_of_broker &&
-                                 broker.failed_paths.all.size() == 1;
-    Path path{.source_reaches_others =
-                  broker.failed_paths.passed_at > failed.since.mono || has_one_suspect};
-    // A hold may include the two queries that confirm a fault, but no time with another culprit.
-    epoch = epoch & Epoch(facts.now - 25s);
-    // After a wait for one busy server, Druid's timeout may name the next server.
-    for (const auto& server : failed.has_timed_out() ? query.servers : failed.suspects) {
-        const auto* node = historical_called(facts.druid(), server);
-        auto& target =
-            path.to_one_of.emplace_back(Target{server, state_of_server(facts, server, failed)});
-        if (node) {
-            target.evidence = node->ready.current(facts.now) ? evidence_of_direct_query(*node)
-                                                             : facts.status_of(*node).evidence();
-            epoch = epoch & Epoch(node->was_busy_at);
-        }
-        if (target.state == Target::State::unknown) epoch = epoch & Epoch(failed.timed_out_at);
-    }
-    std::ranges::partition(path.to_one_of,
-                           [&](const Target& one) { return one.node == query.host; });
-    return {&broker, &failed, blame(path), epoch.proved_since(failed.since)};
-}
-
-}  // namespace
-
-std::vector<DataFault> data_faults(const Facts& facts, const Broker& broker) {
-    std::vector<DataFault> faults;
-    for (const auto& path : broker.failed_paths.all) {
-        // A silence of the Broker ends no path: the users' queries that hang may have used up its
-        // threads.
-        const auto epoch =
-            broker.ready.timeline().since_restart() & since_suspects_changed(facts, path);
-        const bool is_current =
-            epoch.contains(path.last) &&
-            facts.now - path.last.answered.mono <= broker.sample_queries.stale_after();
-        if (path.is_confirmed && is_current && takes_sample_queries(broker, facts.now))
-            faults.push_back(fault_of(facts, broker, path, epoch));
-    }
-    return faults;
-}
-
-std::vector<DataFault> data_faults(const Facts& facts) {
-    std::vector<DataFault> faults;
-    for (const auto& broker : facts.druid().brokers)
-        std::ranges::move(data_faults(facts, broker), std::back_inserter(faults));
-    return faults;
-}
-
 const cluster::SampleQuery* failed_direct_query(const Historical& node, Monotonic now) {
     const auto* round = node.sample_queries.current(now, node.ready.timeline().since_restart());
     const auto* is_ready = node.ready.current(now);
     return round && is_ready && *is_ready ? round->failed() : nullptr;
-}
-
-std::set<std::string> unusable_servers(const Facts& facts) {
-    std::set<std::string> servers;
-    for (const auto* node : facts.unannounced(Tier::historical)) {
-        servers.insert(node->node);
-        servers.insert(node->also.begin(), node->also.end());
-    }
-    for (const auto& node : facts.druid().historicals) {
-        if (const auto* failed = failed_direct_query(node, facts.now))
-            servers.insert(failed->servers.begin(), failed->servers.end());
-    }
-    for (const auto& fault : data_faults(facts)) {
-        if (fault.blamed.excuses_source()) {
-            servers.insert(fault.blamed.target.node);
-        } else if (fault.blamed.culprit != Culprit::source) {
-            servers.insert(fault.path->suspects.begin(), fault.path->suspects.end());
-        }
-    }
-    return servers;
-}
-
-std::set<std::string> unusable_brokers(const Facts& facts) {
-    std::set<std::string> brokers;
-    for (const auto* broker : facts.unannounced(Tier::broker)) brokers.insert(broker->node);
-    for (const auto& fault : data_faults(facts)) {
-        if (!fault.blamed.excuses_source()) brokers.insert(fault.broker->node);
-    }
-    return brokers;
 }
 
 const Historical* historical_called(const cluster::DruidView& druid, const std::string& server) {
@@ -214,6 +199,13 @@ cluster::EvidenceList evidence_of_direct_query(const Historical& node) {
     add_evidence(list, node.node, node.sample_queries,
                  [](const auto& round) { return "direct query of " + describe(round); });
     return list;
+}
+
+bool has_paused_since(Monotonic time, const cluster::ObservationHistory<bool>& liveness) {
+    const auto& timeline = liveness.timeline();
+    const auto* last = liveness.newest();
+    return !(timeline.since_silence() & timeline.since_freeze()).contains(time) ||
+           (last && last->answered.mono - last->asked.mono >= cluster::Timeline::freeze_after);
 }
 
 }  // namespace druidwatch::analysis

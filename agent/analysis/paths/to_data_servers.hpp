@@ -1,38 +1,27 @@
 #pragma once
 
-// The paths from the Brokers to Historicals and tasks, by the sample queries.
+// What the data servers were like when a query failed, by the agent's direct requests to them.
 
 #include "analysis/facts.hpp"
 #include "analysis/paths/blame.hpp"
+#include "cluster/queries/failed_tries.hpp"
 
 namespace druidwatch::analysis {
 
-/// Sample queries that fail again and again through one Broker, and whose fault that is.
-struct DataFault {
-    const cluster::Broker* broker;
-    const cluster::FailedPath* path;
-    Blame blamed;
-    Instant since;  ///< without the time in which a data server may only have been busy
+/// A server that these tries may have needed.
+Target as_target(const Facts& facts, const std::string& server, const cluster::FailedTries& failed);
 
-    bool is_overload() const { return blamed.culprit == Culprit::busy_target; }
-};
+/// For a try that does not tell its servers: the Historicals that Brokers use, and whose trouble
+/// can explain it.
+std::vector<Target> historicals_in_trouble(const Facts& facts, const cluster::Try& failure);
 
-/// Empty for a Broker that takes no sample queries now.
-std::vector<DataFault> data_faults(const Facts& facts, const cluster::Broker& broker);
-
-/// The faults of all Brokers.
-std::vector<DataFault> data_faults(const Facts& facts);
+/// Since a suspect has last left the cluster or come back. An older query says nothing about new
+/// queries, even if it still hangs.
+cluster::Epoch since_suspects_changed(const Facts& facts, const cluster::FailedTries& failed);
 
 /// The Historical's last direct query, if that has failed and the Historical is ready; else
 /// nullptr.
 const cluster::SampleQuery* failed_direct_query(const cluster::Historical& node, Monotonic now);
-
-/// The data servers that fail queries, that a Broker can't reach, or that are not announced, as
-/// Druid names them.
-std::set<std::string> unusable_servers(const Facts& facts);
-
-/// The Brokers that are not announced, or that don't reach a data server that works.
-std::set<std::string> unusable_brokers(const Facts& facts);
 
 /// nullptr for a task, and for a Historical that the agent does not know.
 const cluster::Historical* historical_called(const cluster::DruidView& druid,
@@ -46,5 +35,8 @@ std::string label_of_server(const cluster::DruidView& druid, const std::string& 
 
 /// The Historical's answer to its last direct query.
 cluster::EvidenceList evidence_of_direct_query(const cluster::Historical& node);
+
+/// Whether a process has answered this liveness check late or not at all since then.
+bool has_paused_since(Monotonic time, const cluster::ObservationHistory<bool>& liveness);
 
 }  // namespace druidwatch::analysis

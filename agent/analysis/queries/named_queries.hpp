@@ -1,6 +1,6 @@
 #pragma once
 
-#include "analysis/facts.hpp"
+#include "analysis/queries/query_culprits.hpp"
 #include "analysis/rates/rates.hpp"
 #include "cluster/evidence.hpp"
 
@@ -16,13 +16,12 @@ struct QueryStatus {
     /// `fails`: at all Brokers that were asked, and most of the time.
     QueryState state = QueryState::unknown;
     std::string text{};  ///< sentences; empty if it works
-    std::vector<std::string> culprits{};
-    std::string_view kind_of_culprit{};  ///< "broker", "server" or "data"; empty if it is not known
+    QueryCulprits culprits{};
     cluster::EvidenceList evidence{};
+    Monotonic last_round{};
     std::optional<Series> series{};  ///< set if it `fails`, although its last round was right
 };
 
-QueryStatus status_of(const cluster::NamedQuery& query, const cluster::DruidView& druid,
-                      Monotonic now);
+QueryStatus status_of(const cluster::NamedQuery& query, const Facts& facts);
 
 }  // namespace druidwatch::analysis

@@ -56,6 +56,8 @@ ApiNode read_node(const json::object& object) {
         .note = text_of(object, "note"),
         .lag_seconds = maybe_number_of(object, "lag_seconds"),
         .lag_bytes = maybe_count_of(object, "lag_bytes"),
+        .query_seconds = maybe_number_of(object, "query_seconds"),
+        .is_slow = object.contains("is_slow"),
         .last_answer = maybe_time_of(object, "last_answer_at"),
         .in_maintenance = object.contains("in_maintenance") && object.at("in_maintenance") == true};
     for (const auto& tier : object.at("leads").as_array()) {

@@ -53,6 +53,8 @@ struct ApiNode {
     std::vector<std::string> leads{};
     std::optional<double> lag_seconds{};
     std::optional<std::int64_t> lag_bytes{};
+    std::optional<double> query_seconds{};
+    bool is_slow = false;
     std::optional<WallTime> last_answer;
     bool in_maintenance = false;
 };

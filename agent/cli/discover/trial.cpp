@@ -7,6 +7,7 @@
 #include "cli/discover/yaml.hpp"
 #include "cli/first_view.hpp"
 #include "cluster/data/count_schedule.hpp"
+#include "cluster/named_queries/recent_rounds.hpp"
 #include "watch/druid_caller.hpp"
 #include "watch/gaps/remedies.hpp"
 #include "watch/local_agent.hpp"
@@ -169,8 +170,10 @@ class Trial {
         watch::LocalAgent agent(gates_, {std::move(config), secrets_, watch::Purpose::check}, {});
         const auto tried = co_await agent.first_view(were_queries_sent, longest_trial);
         std::vector<config::NamedQuery> answered;
-        for (const auto& query : tried->clusters.front().view.druid->named_queries) {
-            if (query.answered && !query.has_failed_lately()) answered.push_back(*query.settings);
+        const auto& druid = *tried->clusters.front().view.druid;
+        for (const auto& query : druid.named_queries) {
+            if (query.answered && !cluster::RecentRounds(druid, query).has_failed_lately())
+                answered.push_back(*query.settings);
         }
         co_return answered;
     }

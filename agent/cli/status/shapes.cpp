@@ -19,6 +19,7 @@ constexpr std::array shapes{
     Shape{"up", "●", Colour::green},
     Shape{"leading", "♛", Colour::green},
     Shape{"degraded", "◐", Colour::yellow},
+    Shape{"slow", "◐", Colour::yellow},
     Shape{"down", "○", Colour::red},
     Shape{"rejected", "◐", Colour::yellow},
     // Supervisors and data sources

@@ -42,7 +42,9 @@ json::object json_of(const ApiNode& node) {
             {"note", node.note},
             {"leads", json::array(node.leads.begin(), node.leads.end())},
             {"lag_seconds", or_null(node.lag_seconds)},
-            {"lag_bytes", or_null(node.lag_bytes)}};
+            {"lag_bytes", or_null(node.lag_bytes)},
+            {"query_seconds", or_null(node.query_seconds)},
+            {"is_slow", node.is_slow}};
 }
 
 json::object json_of(const ApiTier& tier) {

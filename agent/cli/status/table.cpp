@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "analysis/queries/slow_nodes.hpp"
 #include "cli/status/parts.hpp"
 #include "cli/status/shapes.hpp"
 
@@ -31,10 +32,18 @@ std::string age_of(const std::optional<WallTime>& answer, WallTime now) {
 
 Row row_of(const ApiNode& node, WallTime now) {
     auto note = without_control_characters(node.note);
-    if (node.in_maintenance) note += note.empty() ? "in maintenance" : " · in maintenance";
-    return {{"", "", without_control_characters(node.node), state_with_shape(node.state), note,
-             age_of(node.last_answer, now)},
-            colour_of_state(node.state)};
+    const auto add = [&](std::string_view words) {
+        note.append(note.empty() ? "" : " · ").append(words);
+    };
+    if (node.query_seconds && !node.is_slow) {
+        const std::chrono::duration<double> time(*node.query_seconds);
+        add("query " + analysis::describe_query_time(std::chrono::round<milliseconds>(time)));
+    }
+    if (node.in_maintenance) add("in maintenance");
+    return {
+        {"", "", without_control_characters(node.node),
+         state_with_shape(node.is_slow ? "slow" : node.state), note, age_of(node.last_answer, now)},
+        colour_of_state(node.state)};
 }
 
 Row row_of(const ApiDruidTier& tier) {

@@ -1,8 +1,11 @@
 #pragma once
 
+#include "cluster/data/lookups.hpp"
 #include "cluster/druid/answers.hpp"
+#include "cluster/druid/new_connection.hpp"
 #include "cluster/druid/process.hpp"
 #include "cluster/druid/properties.hpp"
+#include "cluster/queries/query_times.hpp"
 #include "cluster/samples/sample_answers.hpp"
 
 namespace druidwatch::cluster {
@@ -17,11 +20,9 @@ struct Historical : Process {
     ObservationHistory<SegmentStorage> storage{};
     ObservationHistory<SampleRound> sample_queries{};
     std::optional<Monotonic> was_busy_at{};  ///< when such a query last took more than a second
-    /// When the last of these queries was sent that found its segment. Segments move, and even a
-    /// busy Historical says at once that it lacks a segment.
-    std::optional<Monotonic> read_segment_at{};
-    /// When these queries last changed from an error to success. A timeout is no error here.
-    std::optional<Monotonic> repaired_at{};
+    CopyOnWrite<QueryTimes> query_times{};   ///< empty until it has answered such a query
+    ObservationHistory<Lookups> lookups{};
+    ObservationHistory<bool> new_connection{};
     ObservationHistory<OwnFailures> own_failures{};
     ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
@@ -62,11 +63,26 @@ inline constexpr Check<Historical, SegmentStorage> historical_storage{
 inline constexpr Check<Historical, SampleRound> historical_samples{
     sample_queries_in(Tier::historical), stored_in<&Historical::sample_queries>};
 
+/// Druid reads no lock for it, but the answer has the whole spec of each lookup
+/// (LookupListeningResource.java).
+inline constexpr Check<Historical, Lookups> historical_lookups{
+    {.tier = Tier::historical,
+     .id = "lookups",
+     .title = "lookups",
+     .interval = &config::Poll::lookups,
+     .failure = hides_no_page,
+     .request = {.path = "/druid/listen/v1/lookups", .max_body = 1 << 20},
+     .schedule = Schedule::by_probe,
+     .is_alike_on_all_nodes = true},
+    stored_in<&Historical::lookups>,
+    parse_lookups};
+
 }  // namespace checks
 
 template <>
 inline constexpr auto checks_of<Historical> =
     std::tie(checks::historical_readiness, checks::historical_storage, checks::historical_samples,
-             checks::own_failures<Historical>, checks::clock<Historical>);
+             checks::own_failures<Historical>, checks::clock<Historical>,
+             checks::historical_lookups, checks::new_connection<Historical>);
 
 }  // namespace druidwatch::cluster

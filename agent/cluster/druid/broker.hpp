@@ -2,9 +2,11 @@
 
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/data_queries.hpp"
+#include "cluster/druid/new_connection.hpp"
 #include "cluster/druid/process.hpp"
 #include "cluster/druid/properties.hpp"
-#include "cluster/samples/failed_paths.hpp"
+#include "cluster/queries/query_times.hpp"
+#include "cluster/samples/sample_answers.hpp"
 
 namespace druidwatch::cluster {
 
@@ -29,7 +31,10 @@ struct Broker : Process {
     ObservationHistory<SegmentStorage> storage{};  ///< of the Historicals, by this Broker's version
     ObservationHistory<SampleCoverage> sample_search{};
     ObservationHistory<SampleRound> sample_queries{};
-    FailedPaths failed_paths{};
+    CopyOnWrite<QueryTimes> query_times{};  ///< empty until it has answered a sample query
+    ObservationHistory<SampleRound> large_samples{};
+    ObservationHistory<SampleRound> segment_queries{};
+    ObservationHistory<bool> new_connection{};
     ObservationHistory<OwnFailures> own_failures{};
     ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
@@ -121,6 +126,15 @@ inline constexpr Check<Broker, SampleCoverage> sample_search{
 
 inline constexpr Check<Broker, SampleRound> broker_samples{sample_queries_in(Tier::broker),
                                                            stored_in<&Broker::sample_queries>};
+inline constexpr Check<Broker, SampleRound> large_samples{
+    further_queries_in(Tier::broker, "large_samples", "sample queries with a large answer",
+                       &config::Poll::large_samples),
+    stored_in<&Broker::large_samples>};
+/// One Broker at a time gets these queries. `SegmentPass` decides when.
+inline constexpr Check<Broker, SampleRound> segment_queries{
+    further_queries_in(Tier::broker, "segment_queries", "queries of each segment",
+                       &config::Poll::segments),
+    stored_in<&Broker::segment_queries>};
 
 }  // namespace checks
 
@@ -129,6 +143,7 @@ inline constexpr auto checks_of<Broker> =
     std::tie(checks::broker_readiness, checks::broker_query, checks::broker_servers,
              checks::broker_properties, checks::broker_tables, checks::broker_data_sources,
              checks::broker_storage, checks::sample_search, checks::broker_samples,
-             checks::own_failures<Broker>, checks::clock<Broker>);
+             checks::own_failures<Broker>, checks::clock<Broker>, checks::large_samples,
+             checks::segment_queries, checks::new_connection<Broker>);
 
 }  // namespace druidwatch::cluster

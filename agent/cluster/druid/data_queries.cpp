@@ -80,7 +80,8 @@ std::string time_boundary_query(std::string_view data_source) {
         json::object{{"queryType", "timeBoundary"}, {"dataSource", data_source}});
 }
 
-std::string with_limits(std::string_view query, std::string_view query_id, milliseconds timeout) {
+std::string with_limits(std::string_view query, std::string_view query_id, milliseconds timeout,
+                        Priority priority) {
     json::object context{{"queryId", query_id},
                          {"timeout", timeout.count()},
                          {"priority", -1},
@@ -88,6 +89,7 @@ std::string with_limits(std::string_view query, std::string_view query_id, milli
                          {"populateCache", false},
                          {"useResultLevelCache", false},
                          {"populateResultLevelCache", false}};
+    if (priority == Priority::of_users) context.erase("priority");
     auto document = parse_json(query);
     auto& own = document.as_object()["context"];
     if (own.is_object()) context.insert(own.get_object().begin(), own.get_object().end());
@@ -131,8 +133,10 @@ DataQuery parse_data_query(int status, std::string_view body) {
     if ((status == 500 || status == 403) && body.contains("] blocked by rule["))
         return {Outcome::not_allowed, error_of_query(status, body), Obstacle::blocklist};
     if (status == 429) return {Outcome::busy};
-    if (status == 504) return {Outcome::times_out, error_of_query(status, body)};
-    if (status >= 500) return {Outcome::fails, error_of_query(status, body)};
+    if (status >= 500)
+        return {.outcome = status == 504 ? Outcome::times_out : Outcome::fails,
+                .error = error_of_query(status, body),
+                .host = data_server_in(parse_json(body))};
     if (status == 403)
         return {Outcome::not_allowed,
                 "HTTP 403; the user of druid.basic_auth needs READ on this DATASOURCE"};

@@ -73,9 +73,12 @@ inline constexpr milliseconds data_query_timeout = 5s;
 /// needs no SQL, whose planning would cost the Broker ten times as much.
 std::string time_boundary_query(std::string_view data_source);
 
-/// Adds to the context of a native query: its id, the timeout, a low priority, and no cache.
+enum class Priority { low, of_users };
+
+/// Adds to the context of a native query: its id, the timeout, the priority, and no cache.
 std::string with_limits(std::string_view query, std::string_view query_id,
-                        milliseconds timeout = data_query_timeout);
+                        milliseconds timeout = data_query_timeout,
+                        Priority priority = Priority::low);
 /// Adds only the id.
 std::string with_id(std::string_view query, std::string_view query_id);
 
@@ -114,13 +117,14 @@ struct DataQuery {
     Outcome outcome = Outcome::answered;
     std::string error{};
     Obstacle obstacle = Obstacle::rights;
+    std::string host{};  ///< the data server that Druid's error names
 
     bool is_refused() const { return outcome == Outcome::not_allowed || outcome == Outcome::busy; }
     bool operator==(const DataQuery&) const = default;
 };
 BOOST_DESCRIBE_ENUM(DataQuery::Outcome, answered, busy, no_segments, fails, times_out, not_allowed)
 BOOST_DESCRIBE_ENUM(DataQuery::Obstacle, rights, login, blocklist, unknown, virtual_storage)
-BOOST_DESCRIBE_STRUCT(DataQuery, (), (outcome, error, obstacle))
+BOOST_DESCRIBE_STRUCT(DataQuery, (), (outcome, error, obstacle, host))
 std::string describe(const DataQuery& query);
 
 /// Reads the answer, or Druid's error:

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +23,8 @@
 #include "cluster/probe_status.hpp"
 
 namespace druidwatch::cluster {
+
+class QueryLog;
 
 /// One change of the leader.
 struct Failover {
@@ -119,7 +122,10 @@ struct DruidView : DiscoveryState {
     /// When DataLate was last violated for each data source. An evaluation leaves it here.
     std::map<std::string, Monotonic> found_late;
     std::vector<NamedQuery> named_queries;
-    bool has_sample_queries = true;  ///< by the file
+    bool has_sample_queries = true;             ///< by the file
+    std::shared_ptr<const QueryLog> query_log;  ///< nullptr while no query has failed lately
+    /// Only in the views of `ok-to-stop`: the nodes whose stop it assumes.
+    SharedList<std::string> assumed_stopped;
     /// The tables that any Broker has had, of the data sources that still have segments.
     CopyOnWrite<std::set<std::string>> seen_tables{std::set<std::string>()};
     bool had_workers = false;  ///< a leading Overlord has listed some

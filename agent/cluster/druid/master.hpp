@@ -3,6 +3,7 @@
 #include "cluster/data/size_answers.hpp"
 #include "cluster/druid/answers.hpp"
 #include "cluster/druid/master_answers.hpp"
+#include "cluster/druid/new_connection.hpp"
 #include "cluster/druid/properties.hpp"
 #include "cluster/druid/store_read.hpp"
 #include "cluster/ingestion/job_answers.hpp"
@@ -91,6 +92,7 @@ struct Master : Process {
     std::vector<SlowRead> slow_reads{};            ///< of `store_read`; the newest answer is last
     ObservationHistory<LoadQueues> load_queues{};  ///< of a leader that does not list its duties
     std::vector<QueueMismatch> queue_mismatches{};
+    ObservationHistory<bool> new_connection{};
     ObservationHistory<OwnFailures> own_failures{};
     ObservationHistory<ClockOffset> clock{};
     Boxed<PeerObservation> peer_observation{};
@@ -471,6 +473,6 @@ inline constexpr auto checks_of<Master> = std::tie(
     checks::supervisor_list, checks::supervisor_status, checks::store_read, checks::pending_tasks,
     checks::failed_workers, checks::own_failures<Master>, checks::loaded_sizes, checks::rule_change,
     checks::task_list, checks::clock<Master>, checks::time_chunks, checks::supervisor_stats,
-    checks::task_report, checks::job_status, checks::job_history);
+    checks::task_report, checks::job_status, checks::job_history, checks::new_connection<Master>);
 
 }  // namespace druidwatch::cluster

@@ -2,6 +2,7 @@
 
 #include "cluster/druid/data_queries.hpp"
 #include "cluster/druid/master.hpp"
+#include "cluster/queries/query_times.hpp"
 #include "cluster/samples/sample_answers.hpp"
 
 namespace druidwatch::cluster {
@@ -46,6 +47,9 @@ struct Router : Process {
     ObservationHistory<RouterBrokers> brokers{};
     /// The masters and Brokers, asked through this Router; only with `discovery: router`.
     ObservationHistory<Announcements> cluster{};
+    ObservationHistory<SampleRound> sample_queries{};  ///< only their time counts
+    CopyOnWrite<QueryTimes> query_times{};             ///< empty until it has answered one
+    ObservationHistory<bool> new_connection{};
     ObservationHistory<OwnFailures> own_failures{};
     Boxed<PeerObservation> peer_observation{};
 
@@ -117,6 +121,10 @@ inline constexpr Check<Router, DataQueries> router_data_sources{data_queries_in(
                                                                 stored_in<&Router::data_queries>};
 inline constexpr Check<Router, SegmentStorage> router_storage{
     version_in(Tier::router), stored_in<&Router::storage>, parse_storage_of_version};
+inline constexpr Check<Router, SampleRound> router_samples{
+    further_queries_in(Tier::router, "sample_queries", "sample queries",
+                       &config::Poll::sample_queries),
+    stored_in<&Router::sample_queries>};
 
 }  // namespace checks
 
@@ -125,6 +133,6 @@ inline constexpr auto checks_of<Router> =
     std::tie(checks::router_health, checks::routed_leader<Role::coordinator>,
              checks::routed_leader<Role::overlord>, checks::router_query, checks::router_brokers,
              checks::router_processes, checks::router_data_sources, checks::router_storage,
-             checks::own_failures<Router>);
+             checks::own_failures<Router>, checks::router_samples, checks::new_connection<Router>);
 
 }  // namespace druidwatch::cluster

@@ -26,22 +26,9 @@ BOOST_DESCRIBE_STRUCT(AnsweredQueries, (), (all))
 
 /// What is known of one query of `druid.queries`. For recordings, it is a node with one check.
 struct NamedQuery {
-    static constexpr std::size_t rounds_kept = 15;
-    /// After so many right rounds, the failures before them are over.
-    static constexpr std::size_t calm_rounds = 6;
     static constexpr milliseconds after_failure = 20s;  ///< the least time until the next round
     /// Druid logs each query that it refuses, so such a query is repeated rarely.
     static constexpr milliseconds after_mistake = 4min;
-
-    /// One round, without the tries that do not count.
-    struct Summary {
-        Instant at;
-        std::vector<QueryTry> failures{};
-        bool has_right_answer = false;
-
-        bool fails() const { return !failures.empty(); }
-        bool fails_everywhere() const { return fails() && !has_right_answer; }
-    };
 
     explicit NamedQuery(const config::NamedQuery& its_settings);
 
@@ -54,18 +41,11 @@ struct NamedQuery {
     /// Brokers of another service or of other tiers may lack the data on purpose. So a failure
     /// counts only in a group that has been right, unless no group has.
     bool counts(const std::string& group) const;
-    /// Whether only the file or the agent's rights can explain this round.
-    bool is_mistake(const Summary& round) const;
-    /// Whether the last round still counts.
-    bool has_current_round(Monotonic now) const;
-    /// Whether any of the last `calm_rounds` has failed.
-    bool has_failed_lately() const;
 
     std::string node;  ///< its name
     CopyOnWrite<config::NamedQuery> settings;
     ObservationHistory<QueryRound> rounds{};
     CopyOnWrite<AnsweredQuery> answered{};  ///< empty if Druid has never answered it
-    CopyOnWrite<std::vector<Summary>> recent{std::vector<Summary>()};  ///< the newest first
 };
 
 AnsweredQueries answered_among(const std::vector<NamedQuery>& queries);

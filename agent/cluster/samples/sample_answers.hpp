@@ -58,12 +58,14 @@ struct SampleQuery {
     std::vector<std::string> servers{};  ///< that have these samples, in ascending order
     std::string host{};                  ///< the data server that Druid's error names
     DataQuery::Obstacle obstacle = DataQuery::Obstacle::rights;
+    std::string segment{};  ///< see `Sample::name`; empty if the query has several
 
     bool is_refused() const { return DataQuery{outcome}.is_refused(); }
     bool has_failed() const { return outcome == Outcome::fails || outcome == Outcome::times_out; }
     bool operator==(const SampleQuery&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(SampleQuery, (), (outcome, error, data_source, servers, host, obstacle))
+BOOST_DESCRIBE_STRUCT(SampleQuery, (),
+                      (outcome, error, data_source, servers, host, obstacle, segment))
 std::string describe(const SampleQuery& query);
 
 /// The queries that one node got in a row. A failure ends a round. A round begins with the last
@@ -94,6 +96,20 @@ constexpr CheckInfo sample_queries_in(Tier tier) {
         .interval = &config::Poll::sample_queries,
         .failure = judged_by_rules,
         .request = {.path = native_query_path, .max_body = 1 << 20, .cost = Cost::query_of_samples},
+        .kind = RequestKind::special,
+        .schedule = Schedule::by_probe};
+}
+
+/// For a further query of samples, whose failure pages nobody.
+constexpr CheckInfo further_queries_in(Tier tier, std::string_view id, std::string_view title,
+                                       config::PollInterval config::Poll::* interval) {
+    return {
+        .tier = tier,
+        .id = id,
+        .title = title,
+        .interval = interval,
+        .failure = hides_no_page,
+        .request = {.path = native_query_path, .max_body = 1 << 20, .cost = Cost::further_query},
         .kind = RequestKind::special,
         .schedule = Schedule::by_probe};
 }

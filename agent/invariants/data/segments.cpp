@@ -4,8 +4,8 @@
 
 #include "analysis/evidence_lines.hpp"
 #include "analysis/historicals.hpp"
-#include "analysis/paths/to_data_servers.hpp"
 #include "analysis/queries/limited_brokers.hpp"
+#include "analysis/queries/query_faults.hpp"
 #include "cluster/data/count_schedule.hpp"
 #include "invariants/data/room.hpp"
 

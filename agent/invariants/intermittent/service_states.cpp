@@ -1,5 +1,6 @@
 #include "invariants/intermittent/service_states.hpp"
 
+#include "analysis/reported_processes.hpp"
 #include "invariants/intermittent/transitions.hpp"
 
 namespace druidwatch::invariants {

@@ -35,13 +35,15 @@ Verdict violation_of_node(const std::string& name, const NodeFailures& node, Mon
     const auto restarts = window.rate(now, span).restarts;
     const auto share = how_often(window, now, span);
     const auto error = describe(window.last_failure());
+    const bool is_late = restarts == 0 && window.last_failure().reason == Reason::timed_out;
+    const std::string_view what = is_late ? "answered late or not at all" : "failed";
     return violated(
         fmt::format(
-            "{} has failed {}{}. Last error, {} ago: {}.", name, share,
+            "{} has {} {}{}. Last error, {} ago: {}.", name, what, share,
             restarts > 1 ? fmt::format(", and was down {} times", restarts) : "",
             human(std::max(1s, std::chrono::floor<seconds>(now - window.last_failed_at().mono))),
             error),
-        {{name, fmt::format("{} (failed {})", error, share), window.last_failed_at().wall}});
+        {{name, fmt::format("{} ({} {})", error, what, share), window.last_failed_at().wall}});
 }
 
 Verdict violation_of_service(const ProviderGroups& groups, const OutcomeWindow* outages,

@@ -7,7 +7,9 @@
 #include "analysis/queries/brokers.hpp"
 #include "analysis/queries/entry_points.hpp"
 #include "analysis/queries/limited_brokers.hpp"
+#include "analysis/queries/query_culprits.hpp"
 #include "analysis/queries/query_gaps.hpp"
+#include "cluster/queries/record_tries.hpp"
 
 namespace druidwatch::invariants::data_sources {
 namespace {
@@ -148,18 +150,29 @@ struct QueriedNode {
     bool may_lack_segments;  ///< on purpose
 };
 
+/// A node that has restarted since its last failure counts as not asked yet.
+QueriedNode unless_outdated(const Facts& facts, QueriedNode at) {
+    const auto tries =
+        cluster::QueryLog::tries(facts.druid(), {cluster::TriesOf::Kind::data_sources, at.node});
+    if (!tries.empty() && at.queries.newest() &&
+        tries.back().answered.mono == at.queries.newest()->answered.mono)
+        at.takes_queries = at.takes_queries && !is_outdated(facts, tries.back());
+    return at;
+}
+
 QueriedNode queried(const Facts& facts, const Broker& broker) {
     const auto* settings = broker.settings.last_answer();
-    return {broker.node, broker.data_queries, serves(facts, broker) == true,
-            settings && settings->answer->usable.is_limited()};
+    return unless_outdated(facts, {broker.node, broker.data_queries, serves(facts, broker) == true,
+                                   settings && settings->answer->usable.is_limited()});
 }
 
 template <class Node>
 QueriedNode queried(const Facts& facts, const Node& node) {
     const auto outcome = entry_point(facts, node).outcome;
-    return {node.node, node.data_queries,
-            outcome == EntryPoint::Outcome::answers || outcome == EntryPoint::Outcome::untested,
-            !limited_brokers(facts.druid()).empty()};
+    return unless_outdated(
+        facts, {node.node, node.data_queries,
+                outcome == EntryPoint::Outcome::answers || outcome == EntryPoint::Outcome::untested,
+                !limited_brokers(facts.druid()).empty()});
 }
 
 /// nullopt if the node has not answered this query lately.
@@ -168,17 +181,7 @@ std::optional<DataQuery> last_query(const QueriedNode& at, const std::string& na
     if (const auto* all = at.queries.current(now); all && all->by_data_source.contains(name))
         return all->by_data_source.at(name);
     const auto* failure = at.queries.failure(now);
-    if (!failure) return {};
-    switch (cluster::probe_status_of(failure->reason)) {
-        case cluster::ProbeStatus::no_response:
-            return DataQuery{Outcome::times_out, "no answer in time"};
-        case cluster::ProbeStatus::rejected:
-            return DataQuery{Outcome::fails, failure->answer};
-        case cluster::ProbeStatus::not_allowed:
-            return DataQuery{Outcome::not_allowed, failure->answer};
-        default:
-            return {};  // the node was down then
-    }
+    return failure ? cluster::query_without_response(*failure) : std::nullopt;
 }
 
 /// What the last queries of one data source show at some nodes.
@@ -212,15 +215,25 @@ Findings findings_about(const std::string& name, std::span<const QueriedNode> no
     return found;
 }
 
+/// Adds whose fault it is that the queries fail at `node`.
+Verdict with_culprit(Verdict verdict, const Facts& facts, const std::string& node) {
+    const auto fault = fault_of_data_sources(facts, node);
+    if (!fault) return verdict;
+    auto culprits = culprits_of(facts.druid(), {&*fault, 1});
+    verdict.text += culprits.sentences;
+    verdict.may_pass_on = culprits.kind != "connection" || fault->source() != node;
+    return std::move(verdict).blaming(std::move(culprits.nodes)).in_case(culprits.kind);
+}
+
 /// Violated if one of the data sources is answered at none of the nodes, and fails at any of them.
 /// `hold` is that for errors; nullopt: that of the row.
 Verdict fail_at_all(const std::vector<std::string>& names, std::span<const QueriedNode> nodes,
-                    std::string_view where, std::optional<milliseconds> hold, Monotonic now) {
+                    std::string_view where, std::optional<milliseconds> hold, const Facts& facts) {
     std::vector<std::string> failing;
     std::vector<std::string> not_asked;
     std::optional<Findings> worst;
     for (const auto& name : names) {
-        auto found = findings_about(name, nodes, now);
+        auto found = findings_about(name, nodes, facts.now);
         if (found.is_answered) continue;
         if (found.failures.empty()) {
             if (!found.is_hidden) not_asked.push_back(name);
@@ -230,12 +243,13 @@ Verdict fail_at_all(const std::vector<std::string>& names, std::span<const Queri
         if (!worst || (worst->do_all_time_out && !found.do_all_time_out)) worst = std::move(found);
     }
     if (worst) {
-        auto verdict = violated(fmt::format("Queries of {} fail {}: {}.", enumerate_some(failing),
-                                            where, worst->error),
-                                std::move(worst->failures))
-                           .proved_at(worst->last_failure);
+        auto verdict =
+            violated(fmt::format("Queries of {} {} {}: {}.", enumerate_some(failing),
+                                 worst->do_all_time_out ? "time out" : "fail", where, worst->error),
+                     worst->failures)
+                .proved_at(worst->last_failure);
         verdict.hold = worst->do_all_time_out ? timeout_hold : hold;
-        return verdict;
+        return with_culprit(std::move(verdict), facts, worst->failures.front().who);
     }
     if (not_asked.empty()) return holds();
     return unknown(fmt::format("It is not known whether queries of {} work {}.",
@@ -250,7 +264,7 @@ Verdict queries_fail_at(const Facts& facts, const auto& node) {
         const auto query = last_query(at, name, facts.now);
         return at.may_lack_segments && query && query->outcome == Outcome::no_segments;
     });
-    return fail_at_all(names, {&at, 1}, "through " + node.node, {}, facts.now);
+    return fail_at_all(names, {&at, 1}, "through " + node.node, {}, facts);
 }
 
 /// A Router or load balancer is not blamed while a Broker fails queries, hangs or has just died.
@@ -314,7 +328,7 @@ Verdict down(const Facts& facts) {
     for (const auto& one : druid.routers) nodes.push_back(queried(facts, one));
     for (const auto& one : druid.balancers) nodes.push_back(queried(facts, one));
     auto of_queries = fail_at_all(druid.data_sources, nodes, "through all Brokers",
-                                  failover_budget(facts.view) + after_failover, facts.now);
+                                  failover_budget(facts.view) + after_failover, facts);
     if (of_queries.state == State::violated)
         of_queries.text += advice_if_dropped(druid, nodes, facts.now);
     return worse(std::move(of_tables), std::move(of_queries));

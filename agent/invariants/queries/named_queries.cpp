@@ -17,24 +17,24 @@ bool warns(const NamedQuery& query, QueryState state) {
            (state == QueryState::fails && !pages(query, state));
 }
 
-Verdict as_violation(const NamedQuery& query, QueryStatus status) {
+Verdict as_violation(QueryStatus status) {
     auto verdict = violated(std::move(status.text), std::move(status.evidence));
     verdict.series = status.series;
     return std::move(verdict)
-        .blaming(std::move(status.culprits))
-        .in_case(status.kind_of_culprit)
-        .proved_at(query.recent->front().at.mono);
+        .blaming(std::move(status.culprits.nodes))
+        .in_case(status.culprits.kind)
+        .proved_at(status.last_round);
 }
 
 Verdict fails_if(bool (*is_so)(const NamedQuery&, QueryState), const NamedQuery& query,
                  const Facts& facts) {
-    auto status = status_of(query, facts.druid(), facts.now);
+    auto status = status_of(query, facts);
     if (status.state == QueryState::unknown) return unknown(std::move(status.text));
     if (!is_so(query, status.state)) return holds();
     // As a cause, its long hold for timeouts would make Alertmanager delay all other pages.
     if (data_sources::down(facts).state == State::violated) return unknown(std::move(status.text));
     // Queries fail until Druid drops a data server that has crashed.
-    return as_violation(query, std::move(status))
+    return as_violation(std::move(status))
         .after(failover_budget(facts.view) + data_sources::after_failover);
 }
 
@@ -57,11 +57,10 @@ Verdicts others_fail(const Facts& facts) {
 Verdicts refused(const Facts& facts) {
     Verdicts verdicts;
     for (const auto& query : facts.druid().named_queries) {
-        auto status = status_of(query, facts.druid(), facts.now);
+        auto status = status_of(query, facts);
         if (status.state == QueryState::unknown) continue;  // `others_fail` says so
         const bool is_mistake = status.state == QueryState::mistake;
-        verdicts.push_back(
-            (is_mistake ? as_violation(query, std::move(status)) : holds()).of(query.node));
+        verdicts.push_back((is_mistake ? as_violation(std::move(status)) : holds()).of(query.node));
     }
     return verdicts;
 }

@@ -19,8 +19,6 @@ bool are_sent(const cluster::ClusterView& view);
 // Each function is the row of the same name in the catalog.
 Verdict data_queries_fail(const Facts& facts);
 Verdicts data_servers_unreachable(const Facts& facts);
-Verdicts segments_unreadable(const Facts& facts);
-Verdicts queries_time_out(const Facts& facts);
 
 /// What no sample query proves, and why, for "Not watched: ...".
 Gaps not_watched(const cluster::ClusterView& view, Monotonic now);

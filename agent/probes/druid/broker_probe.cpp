@@ -13,6 +13,11 @@ BrokerProbe::BrokerProbe(ProbeContext context, std::shared_ptr<Dependencies> sha
     if (dependencies().queries_data())
         samples_ =
             &ask_every(checks::broker_samples, [this](Round& round) { return ask_samples(round); });
+    if (!dependencies().samples || dependencies().caller.is_command) return;
+    large_samples_ = &ask_every(checks::large_samples,
+                                [this](Round& round) { return ask_large_samples(round); });
+    ask_every({SegmentPass::step, SegmentPass::step}, Cadence::phase_of(target()),
+              [this](Round& round) { return take_step_of_pass(round); });
 }
 
 net::Task<void> BrokerProbe::ask_tables(Round& round) {
@@ -94,6 +99,12 @@ const cluster::Broker* BrokerProbe::serving() const {
     return broker && takes_sample_queries(*broker, loop().now().mono) ? broker : nullptr;
 }
 
+std::vector<cluster::FailedTries> BrokerProbe::failures() const {
+    const auto* broker = serving();
+    if (!broker) return {};
+    return failed_samples(dependencies().view(), *broker);
+}
+
 net::Task<void> BrokerProbe::ask_samples(Round& round) {
     const auto* broker = dependencies().view().brokers.find(target());
     samples_->ask_again_within(SampleSender::tick);
@@ -115,8 +126,9 @@ net::Task<void> BrokerProbe::ask_samples(Round& round) {
     } else if (last != number || !broker->sample_queries.current(
                                      round.began, broker->ready.timeline().since_restart())) {
         auto queries = sender_.refused_queries_to_repeat();
-        std::ranges::move(sender_.plan().regular_queries(*broker, number),
-                          std::back_inserter(queries));
+        if (failures().size() < cluster::FailedTries::most_per_broker)
+            std::ranges::move(sender_.plan().regular_queries(*broker, number),
+                              std::back_inserter(queries));
         co_await query_samples(std::move(queries), round);
     }
     co_await query_suspects(round);
@@ -138,8 +150,10 @@ net::Task<void> BrokerProbe::search_samples_if_due(Round& round) {
 
 net::Task<void> BrokerProbe::query_samples(std::vector<SampleRequest> queries, Round& round) {
     co_await sender_.keep_samples_on_disk(queries);
-    std::set<std::string> suspects;
-    if (const auto* broker = serving()) suspects = broker->failed_paths.suspects_to_reach();
+    // Any success ends an error of the Broker itself, whichever server the query has reached.
+    auto at_servers = failures();
+    std::erase_if(at_servers, std::mem_fn(&cluster::FailedTries::is_error_of_broker));
+    auto suspects = suspects_of(at_servers);
     auto seen = co_await sender_.send(
         std::move(queries), [this] { return serving() != nullptr; }, std::move(suspects));
     if (seen) report(checks::broker_samples, round, *std::move(seen));
@@ -150,7 +164,7 @@ net::Task<void> BrokerProbe::query_suspects(Round& round) {
     constexpr auto most_queries = 2 * SamplePlan::most_per_query;
     for (std::size_t i = 0; i < most_queries; ++i) {
         const auto* broker = serving();
-        if (!broker || (i > 0 && !broker->failed_paths.awaits_confirmation())) break;
+        if (!broker || (i > 0 && !awaits_confirmation(failures()))) break;
         auto query = next_suspect(*broker);
         // A missed sample rarely clears or confirms a suspect, so only the first query may use it.
         if (!query || (i > 0 && query->samples.front().was_missed)) break;
@@ -162,7 +176,7 @@ net::Task<void> BrokerProbe::query_suspects(Round& round) {
 std::optional<SampleRequest> BrokerProbe::next_suspect(const cluster::Broker& broker) {
     const auto now = loop().now().mono;
     const auto& plan = sender_.plan();
-    const auto own = broker.failed_paths.suspects();
+    const auto own = suspects_of(failures());
     auto suspects = own;
     if (plan.decides(broker) && own.empty()) suspects = plan.suspects();
     std::erase_if(tries_, [&](const auto& one) { return !suspects.contains(one.first); });
@@ -171,7 +185,7 @@ std::optional<SampleRequest> BrokerProbe::next_suspect(const cluster::Broker& br
     // Broker at three looks, because the fault may come and go. All else waits for a round.
     constexpr std::size_t first_tries = 3;
     const bool is_urgent =
-        !own.empty() && (plan.decides(broker) || broker.failed_paths.awaits_confirmation());
+        !own.empty() && (plan.decides(broker) || awaits_confirmation(failures()));
     const auto pause = is_urgent ? 0ms : interval_of(checks::broker_samples).interval;
     std::vector in_order(suspects.begin(), suspects.end());
     std::ranges::sort(in_order, {}, [&](const std::string& server) { return tries_[server].last; });

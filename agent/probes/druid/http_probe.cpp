@@ -32,9 +32,24 @@ net::Task<Passage> HttpProbe::send(cluster::CheckRequest what, milliseconds with
         .timeout = within, .interval = blocking_interval_, .new_connection = is_proxy_};
     auto went = co_await gate_->send(dependencies_->caller, what, std::move(options));
     if (!went && is_about_node(went.error())) look_at_gate_later();
+    if (went && !what.needs_login) is_alive_ = went->response.has_value();
     if (went && next_look_ && !what.needs_login) look_at_gate();
     if (went && !what.needs_login) watch_for_pauses(went->response, went->answered.mono);
     if (went && !what.needs_login && answer_about_clock_) tell_clock(*went);
+    co_return went;
+}
+
+net::Task<std::optional<HttpExchange>> HttpProbe::send_on_new_connection(
+    cluster::CheckRequest what) {
+    constexpr milliseconds after_failure = 15s;
+    if (!is_alive_) {
+        new_connections_->ask_again_within(after_failure);
+        co_return std::nullopt;
+    }
+    // A handshake takes longer than an answer on a kept connection.
+    SendOptions options{.timeout = 2 * timeout(), .new_connection = true};
+    auto went = *co_await gate_->send(dependencies_->caller, what, std::move(options));
+    if (!went.response) new_connections_->ask_again_within(after_failure);
     co_return went;
 }
 

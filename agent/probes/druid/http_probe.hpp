@@ -67,6 +67,7 @@ class HttpProbe : public Probe {
                 return cluster::Answer(checks::clock<Node>, std::move(label), std::move(seen));
             };
         }
+        if constexpr (!Node::kind.is_proxy) poll_new_connections(checks::new_connection<Node>);
         for_each_check(cluster::checks_of<Node>, [this](const auto& check) {
             if (check.may_block() && blocking_interval_ == 0ms)
                 blocking_interval_ = interval_of(check).interval;
@@ -149,6 +150,17 @@ class HttpProbe : public Probe {
         co_return reply;
     }
 
+    template <class Node>
+    void poll_new_connections(const cluster::Check<Node, bool>& check) {
+        if (!keeps_connections() || dependencies_->caller.is_command) return;
+        new_connections_ = &ask_every(check, [this, &check](Round& round) -> net::Task<void> {
+            if (auto went = co_await send_on_new_connection(check.request))
+                report(check, round, observe(*std::move(went), check.parse));
+        });
+    }
+    /// nullopt while the node does not answer on the kept connection either.
+    net::Task<std::optional<HttpExchange>> send_on_new_connection(cluster::CheckRequest what);
+
     void tell_own_failures();
     void tell_clock(const HttpExchange& went);
     void on_start() override;
@@ -165,6 +177,8 @@ class HttpProbe : public Probe {
     std::unique_ptr<net::Timer> next_look_;  ///< set while a refused check waits for the gate
     milliseconds interval_after_pause_{};    ///< of the liveness checks
     Monotonic may_pause_until_{};
+    bool is_alive_ = false;  ///< it has answered the last liveness check
+    Poller* new_connections_ = nullptr;
     std::vector<Poller*> liveness_pollers_;
     std::vector<Poller*> blocking_pollers_;
     SpecialRequests special_{loop(), [this] { tell_own_failures(); }};

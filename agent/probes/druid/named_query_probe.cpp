@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "cluster/named_queries/recent_rounds.hpp"
 #include "cluster/samples/sampling.hpp"
 #include "cluster/samples/virtual_storage.hpp"
 
@@ -47,9 +48,10 @@ std::vector<NamedQueryProbe::Target> NamedQueryProbe::targets_in_order() const {
     if (view.brokers.empty()) add_entry_points(view.routers);
     if (view.brokers.empty()) add_entry_points(view.balancers);
     std::set<std::string_view> suspects;
-    if (const auto& recent = *known()->recent; !recent.empty() && recent.front().has_right_answer) {
-        for (const auto& one : recent.front().failures | std::views::take(most_suspects))
-            suspects.insert(one.node);
+    const cluster::RecentRounds recent(view, *known());
+    if (!recent.all().empty() && recent.all().front().has_right_answer) {
+        for (const auto* one : recent.all().front().failures | std::views::take(most_suspects))
+            suspects.insert(one->node);
     }
     for (auto& one : targets) one.is_suspect = suspects.contains(one.node);
     std::ranges::sort(targets, {}, [&](const Target& one) {
@@ -152,11 +154,11 @@ net::Task<std::optional<QueryTry>> NamedQueryProbe::ask(Target target) {
 /// After a failure, the next rounds show whether it lasts, or comes and goes.
 void NamedQueryProbe::plan_next_round(const cluster::QueryRound& last) {
     const auto& query = *known();
-    const auto is_mistake = [&](const auto& one) { return query.is_mistake(one); };
-    if (query.recent->size() == query.rounds_kept &&
-        std::ranges::all_of(*query.recent, is_mistake)) {
+    const cluster::RecentRounds recent(dependencies_->view(), query);
+    const auto is_mistake = [&](const auto& one) { return recent.is_mistake(one); };
+    if (recent.all().size() == recent.most && std::ranges::all_of(recent.all(), is_mistake)) {
         paused_until_ = loop().in(query.after_mistake - query_.interval);
-    } else if (query.has_failed_lately()) {
+    } else if (recent.has_failed_lately()) {
         milliseconds spent{};
         for (const auto& one : last.tries) spent += one.took;
         poller_.ask_again_within(

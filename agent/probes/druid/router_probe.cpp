@@ -14,6 +14,9 @@ RouterProbe::RouterProbe(ProbeContext context, std::shared_ptr<Dependencies> dep
     });
     poll(checks::router_health, [this](Round& round) { return ask_health(round); });
     poll(*routed_.front(), [this](Round& round) { return ask_routed_leaders(round); });
+    if (const auto& shared = this->dependencies(); shared.samples && !shared.caller.is_command)
+        samples_ =
+            &ask_every(checks::router_samples, [this](Round& round) { return ask_sample(round); });
 }
 
 net::Task<void> RouterProbe::ask_health(Round& round) {
@@ -63,6 +66,29 @@ net::Task<void> RouterProbe::ask_processes(Round& round) {
     auto went = co_await send(
         {.sql = cluster::sys_processes_query, .max_body = check.request.max_body}, timeout());
     if (went) report(check, round, observe(*std::move(went), cluster::parse_sys_processes));
+}
+
+const cluster::Router* RouterProbe::serving() const {
+    const auto* router = dependencies().view().routers.find(target());
+    return router && router->query.current(loop().now().mono) ? router : nullptr;
+}
+
+net::Task<void> RouterProbe::ask_sample(Round& round) {
+    samples_->ask_again_within(SampleSender::tick);
+    const auto* router = serving();
+    const auto number = number_of_round(checks::router_samples);
+    if (!router || !is_round_due(number, sampled_in_, router->query_times)) co_return;
+    // The Brokers' own queries come first, so that their refusals are known.
+    const auto& druid = dependencies().view();
+    const auto has_answered_sample = [](const cluster::Broker& one) { return !!one.query_times; };
+    if (std::ranges::none_of(druid.brokers, has_answered_sample)) co_return;
+    auto query = sender_.plan().query_through_router(druid, number);
+    if (!query) co_return;
+    sampled_in_ = number;
+    std::vector queries{*std::move(query)};
+    co_await sender_.keep_samples_on_disk(queries);
+    auto seen = co_await sender_.send(std::move(queries), [this] { return serving() != nullptr; });
+    if (seen) report(checks::router_samples, round, *std::move(seen));
 }
 
 }  // namespace druidwatch::probes::druid

@@ -2,6 +2,7 @@
 
 #include "cluster/druid/router.hpp"
 #include "probes/druid/query_probe.hpp"
+#include "probes/druid/samples/sample_sender.hpp"
 
 namespace druidwatch::probes::druid {
 
@@ -17,6 +18,10 @@ class RouterProbe final : public QueryProbe {
     net::Task<void> ask_brokers(Round& round);
     net::Task<void> ask_routed_leaders(Round& round);
     net::Task<void> ask_processes(Round& round);
+    /// Measures how long a small query takes through this Router.
+    net::Task<void> ask_sample(Round& round);
+    /// This Router in the view, if queries pass through it; else nullptr.
+    const cluster::Router* serving() const;
 
     std::array<const cluster::Check<cluster::Router, bool>*, 2> routed_{
         &checks::routed_leader<cluster::Role::coordinator>,
@@ -25,6 +30,9 @@ class RouterProbe final : public QueryProbe {
     bool reaches_coordinator_ = false;
     bool has_management_proxy_ = true;
     bool has_answered_ = false;
+    Poller* samples_ = nullptr;
+    SampleSender sender_{checks::router_samples, dependencies(), gate(), special()};
+    std::optional<std::size_t> sampled_in_;  ///< the number of the last round
 };
 
 }  // namespace druidwatch::probes::druid

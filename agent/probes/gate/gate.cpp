@@ -1,5 +1,6 @@
 #include "probes/gate/gate.hpp"
 
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -60,7 +61,7 @@ Gate::Gate(Gates& gates, std::string url)
 
 net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions options) {
     if (what.cost == Cost::query_of_data || what.cost == Cost::query_of_samples ||
-        what.cost == Cost::named_query)
+        what.cost == Cost::further_query || what.cost == Cost::named_query)
         return send_query_of_data(caller, what, std::move(options));
     if (what.cost != Cost::from_memory) return send_blocking(caller, what, std::move(options));
     return send_quick(caller, what, std::move(options));
@@ -68,6 +69,8 @@ net::Task<Passage> Gate::send(Caller& caller, CheckRequest what, SendOptions opt
 
 net::Task<Passage> Gate::send_quick(Caller& caller, CheckRequest what, SendOptions options) {
     if (!what.sql.empty() && !queries_) queries_ = std::make_unique<QueryLimiter>(gates_.loop());
+    // The failure of a further connection says nothing about the kept one.
+    const bool is_liveness = !what.needs_login && !(options.new_connection && is_watched_);
     auto request = request_for(caller, what, std::move(options));
     auto paused = pause_of_login(caller, what, request);
     if (paused && what.needs_login) co_return *std::move(paused);
@@ -84,7 +87,7 @@ net::Task<Passage> Gate::send_quick(Caller& caller, CheckRequest what, SendOptio
     if (what.path == cluster::properties_request.path && went.response)
         caller.query_timeout.note_limit(cluster::longest_timeout_in_properties(went.response->body),
                                         went.answered.mono);
-    if (!what.needs_login) {
+    if (is_liveness) {
         if (went.response) {
             scheme_.note_answer(went.answered.mono);
         } else if (!caller.credentials || caller.credentials->proxies.for_url(url_).empty()) {
@@ -111,10 +114,12 @@ net::HttpRequest Gate::request_for(const Caller& caller, const CheckRequest& wha
     request.content_type = "application/json";
     if (what.sql.empty()) {
         const auto id = gates_.next_query_id();
-        request.body =
-            what.is_plain ? cluster::with_id(what.native_query, id)
-                          : cluster::with_limits(what.native_query, id,
-                                                 caller.query_timeout.at(gates_.loop().now().mono));
+        const auto now = gates_.loop().now().mono;
+        const auto priority =
+            now < has_users_priority_until_ ? cluster::Priority::of_users : cluster::Priority::low;
+        request.body = what.is_plain ? cluster::with_id(what.native_query, id)
+                                     : cluster::with_limits(what.native_query, id,
+                                                            caller.query_timeout.at(now), priority);
         return request;
     }
     if (const auto* query = what.named_query) {
@@ -154,8 +159,7 @@ void Gate::note_liveness(Sender sender, bool answers) {
     has_answered_ |= answers;
     if (sender != Sender::poll || std::exchange(answers_polls_, answers) || !answers) return;
     if (blocking_) blocking_->note_interruption();
-    if (data_queries_) data_queries_->note_interruption();
-    if (sample_queries_) sample_queries_->note_interruption();
+    for (auto& limiter : data_queries_ | std::views::values) limiter.note_interruption();
     if (named_queries_) named_queries_->note_interruption();
     // Behind a load balancer, this answer and the open queries may be of different processes.
     if (queries_ && is_watched_) queries_->forget_open();
@@ -212,22 +216,24 @@ net::Task<Passage> Gate::send_query_of_data(Caller& caller, CheckRequest what,
 net::Task<Passage> Gate::send_query_once(const Caller& caller, CheckRequest what,
                                          SendOptions options) {
     if (what.named_query) co_return co_await send_named_query(caller, what, std::move(options));
-    auto& limiter = what.cost == Cost::query_of_samples ? sample_queries_ : data_queries_;
-    if (!limiter) limiter = std::make_unique<BlockingRequestLimiter>(gates_.loop());
+    auto& limiter = data_queries_.try_emplace(what.cost, gates_.loop()).first->second;
     const auto turn =
-        co_await limiter->wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
-    if (turn) co_await limiter->wait_for_place();
-    if (!turn || !limiter->allows(caller.sender, what.cost)) {
-        auto hanging = limiter->hanging(name_of_request(what));
+        co_await limiter.wait_for_turn(caller.sender, gates_.loop().in(options.timeout));
+    if (turn) co_await limiter.wait_for_place();
+    if (!turn || !limiter.allows(caller.sender, what.cost)) {
+        auto hanging = limiter.hanging(name_of_request(what));
         co_return hanging ? Passage(*std::move(hanging)) : std::unexpected(Refusal::busy);
     }
     const auto interval = options.interval;
     auto request = request_for(caller, what, std::move(options));
     if (auto paused = pause_of_login(caller, what, request)) co_return *std::move(paused);
-    auto went = co_await limiter->send(caller.sender, client_for(caller.sender, what.cost),
-                                       std::move(request), what.cost, interval);
+    auto went = co_await limiter.send(caller.sender, client_for(caller.sender, what.cost),
+                                      std::move(request), what.cost, interval);
     note_answer_to_login(caller, what, went);
-    if (went.response && went.response->status == 504) limiter->note_timeout_in_druid();
+    if (went.response && went.response->status == 504) limiter.note_timeout_in_druid();
+    if (went.response ? went.response->status == 504
+                      : went.response.error().reason == Reason::timed_out)
+        has_users_priority_until_ = gates_.loop().in(5min);
     co_return went;
 }
 
@@ -317,19 +323,20 @@ std::optional<HttpExchange> Gate::hanging_poll(std::string_view path) const {
 
 bool Gate::is_any_open() {
     return (blocking_ && !blocking_->open().empty()) ||
-           (data_queries_ && !data_queries_->open().empty()) ||
-           (sample_queries_ && !sample_queries_->open().empty()) ||
+           std::ranges::any_of(data_queries_,
+                               [](auto& one) { return !one.second.open().empty(); }) ||
            (named_queries_ && !named_queries_->open().empty()) ||
            (queries_ && queries_->is_any_open());
 }
 
 bool Gate::has_new_request_open(milliseconds within) {
     const auto since = gates_.loop().in(-within);
-    const auto has_one = [&](const auto& limiter) {
-        return limiter && !limiter->open().empty() && limiter->open().back()->asked > since;
+    const auto has_one = [&](auto& limiter) {
+        return !limiter.open().empty() && limiter.open().back()->asked > since;
     };
-    return has_one(blocking_) || has_one(data_queries_) || has_one(sample_queries_) ||
-           has_one(named_queries_) || has_one(queries_);
+    return (blocking_ && has_one(*blocking_)) ||
+           std::ranges::any_of(data_queries_ | std::views::values, has_one) ||
+           (named_queries_ && has_one(*named_queries_)) || (queries_ && has_one(*queries_));
 }
 
 std::string Gate::key_if_left_open(Cost cost) const {

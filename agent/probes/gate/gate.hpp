@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+
 #include "cluster/check.hpp"
 #include "probes/gate/blocking_request_limiter.hpp"
 #include "probes/gate/caller.hpp"
@@ -126,9 +128,11 @@ class Gate {
     // Each is made for its first request.
     std::unique_ptr<BlockingRequestLimiter> blocking_;
     std::unique_ptr<QueryLimiter> queries_;
-    std::unique_ptr<BlockingRequestLimiter> data_queries_;
-    std::unique_ptr<BlockingRequestLimiter> sample_queries_;
+    std::map<cluster::Cost, BlockingRequestLimiter> data_queries_;
     std::unique_ptr<NamedQueryLimiter> named_queries_;
+    /// A query with a low priority may time out while the users' queries work. So after a timeout,
+    /// the queries have the users' priority for a while.
+    Monotonic has_users_priority_until_{};
     bool has_answered_ = false;         ///< a liveness check, ever
     bool is_watched_ = false;           ///< the polls keep a connection, so it is no load balancer
     bool answers_polls_ = true;         ///< the last liveness check of the polls

@@ -1,3 +1,4 @@
+#include "cluster/named_queries/recent_rounds.hpp"
 #include "exporters/prometheus/each.hpp"
 #include "exporters/prometheus/subjects.hpp"
 
@@ -5,14 +6,15 @@ namespace druidwatch::exporters {
 
 namespace {
 
-/// Calls `value(query, round)` with the last round of each query, while that round counts.
+/// Calls `value(recent, round)` with the last round of each query, while that round counts.
 auto of_last_round(auto value) {
     return each_cluster([value](const ClusterScrape& cluster, Samples& samples) {
         if (!cluster.view().druid) return;
         for (const auto& query : cluster.view().druid->named_queries) {
             const auto* round = query.rounds.current(cluster.now);
-            if (round && !round->tries.empty() && query.has_current_round(cluster.now))
-                samples.add({cluster.name(), query.node}, value(query, *round));
+            const cluster::RecentRounds recent(*cluster.view().druid, query);
+            if (round && !round->tries.empty() && recent.is_current(cluster.now))
+                samples.add({cluster.name(), query.node}, value(recent, *round));
         }
     });
 }
@@ -20,8 +22,8 @@ auto of_last_round(auto value) {
 }  // namespace
 
 Subject named_query_metrics() {
-    using cluster::NamedQuery;
     using cluster::QueryRound;
+    using cluster::RecentRounds;
     const LabelNames of_query{"druid_cluster", "query"};
     constexpr std::string_view not_sent = "while no Broker gets the query";
     return {
@@ -33,15 +35,15 @@ Subject named_query_metrics() {
                  .labels = of_query,
                  .help = "1 if each Broker of the last round gave the expected answer, else 0.",
                  .absent = not_sent,
-                 .sample = of_last_round([](const NamedQuery& query, const QueryRound&) {
-                     return query.recent->front().fails() ? 0.0 : 1.0;
+                 .sample = of_last_round([](const RecentRounds& recent, const QueryRound&) {
+                     return recent.all().front().fails() ? 0.0 : 1.0;
                  })},
                 {.name = "druid_ha_named_query_duration_seconds",
                  .unit = "seconds",
                  .labels = of_query,
                  .help = "How long the last Broker took for the query.",
                  .absent = not_sent,
-                 .sample = of_last_round([](const NamedQuery&, const QueryRound& round) {
+                 .sample = of_last_round([](const RecentRounds&, const QueryRound& round) {
                      return std::chrono::duration<double>(round.tries.back().took).count();
                  })},
                 {.name = "druid_ha_named_query_value",
@@ -51,7 +53,7 @@ Subject named_query_metrics() {
                          "false.",
                  .absent =
                      "after an error, and if that column is neither a number nor a truth value",
-                 .sample = of_last_round([](const NamedQuery&, const QueryRound& round) {
+                 .sample = of_last_round([](const RecentRounds&, const QueryRound& round) {
                      return round.tries.back().value;
                  })},
             },

@@ -23,6 +23,11 @@ std::optional<double> up(Tier, const NodeRow& row) {
     std::unreachable();
 }
 
+std::optional<double> query_seconds(Tier, const NodeRow& row) {
+    if (!row.query_time) return {};
+    return std::chrono::duration<double>(*row.query_time).count();
+}
+
 void states(const ClusterScrape& cluster, Tier tier, const NodeRow& row, Samples& samples) {
     static const std::array all{name_of(NodeState::up),          name_of(NodeState::leading),
                                 name_of(NodeState::degraded),    name_of(NodeState::down),
@@ -98,6 +103,13 @@ Subject node_metrics() {
                  .help = "When a node, or Druid's database address, last answered any check.",
                  .absent = "before the first answer",
                  .sample = each_row(last_answers)},
+                {.name = "druid_ha_query_seconds",
+                 .unit = "seconds",
+                 .labels = of_node_in_tier,
+                 .help = "How long a Historical, Broker or Router takes for a small sample query: "
+                         "the median of the last five.",
+                 .absent = "while the node answers no sample query",
+                 .sample = per_node(query_seconds)},
                 {.name = "druid_ha_node_announced",
                  .unit = "0 or 1",
                  .labels = of_node_in_tier,

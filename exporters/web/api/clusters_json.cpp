@@ -44,6 +44,9 @@ json::object node_json(const NodeRow& row) {
         object["lag_seconds"] = std::chrono::duration<double>(*row.lag.time).count();
     }
     if (row.lag.bytes) object["lag_bytes"] = *row.lag.bytes;
+    if (row.query_time)
+        object["query_seconds"] = std::chrono::duration<double>(*row.query_time).count();
+    if (row.is_slow) object["is_slow"] = true;
     object["last_answer_at"] =
         row.last_answer ? json::value(rfc3339(*row.last_answer)) : json::value(nullptr);
     object["said"] = row.said;
@@ -154,11 +157,12 @@ json::array supervisors_json(const cluster::ClusterView& view, Monotonic now) {
     return array;
 }
 
-json::array named_queries_json(const cluster::ClusterView& view, Monotonic now) {
+json::array named_queries_json(const analysis::Facts& facts) {
+    const auto& view = facts.view;
     json::array array;
     if (!view.druid) return array;
     for (const auto& query : view.druid->named_queries) {
-        const auto status = analysis::status_of(query, *view.druid, now);
+        const auto status = analysis::status_of(query, facts);
         const auto* last = query.rounds.newest();
         array.push_back(
             json::object{{"name", query.node},
@@ -259,7 +263,7 @@ json::object cluster_json(const watch::Snapshot& snapshot, const watch::ClusterS
                         {"tiers", tiers_json(snapshot, cluster, situation, rows)},
                         {"picture", picture_json(picture_of(cluster, situation.facts, rows))},
                         {"supervisors", supervisors_json(cluster.view, snapshot.taken.mono)},
-                        {"named_queries", named_queries_json(cluster.view, snapshot.taken.mono)},
+                        {"named_queries", named_queries_json(situation.facts)},
                         {"certificates", certificates_json(cluster.view)},
                         {"invariants", invariants_json(cluster)},
                         {"refused_questions", refused_questions_json(snapshot, cluster)},

@@ -83,8 +83,12 @@ struct TwoClusters {
                                              &asked.check == &cluster::checks::task_report ||
                                              &asked.check == &cluster::checks::job_status ||
                                              &asked.check == &cluster::checks::job_history;
-                    if (history.newest() || needs_discovery || needs_lost_workers || needs_shrink ||
-                        needs_silent_brokers || needs_tasks)
+                    const bool needs_earlier_answer =
+                        asked.check.id == "new_connection" ||
+                        asked.check.request.cost == cluster::Cost::further_query ||
+                        &asked.check == &cluster::checks::router_samples;
+                    if (history.newest() || needs_earlier_answer || needs_discovery ||
+                        needs_lost_workers || needs_shrink || needs_silent_brokers || needs_tasks)
                         return;
                     questions.push_back(fmt::format("{} {}", asked.check.tier, asked.check.title));
                 });

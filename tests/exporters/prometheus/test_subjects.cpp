@@ -71,6 +71,7 @@ watch::Snapshot all_there_is() {
     enrich_zookeeper(scene);
     enrich_data(scene);
     add_named_query(scene);
+    scene.view().druid->brokers.front().query_times.edit().add(40ms, scene.instant().mono);
     scene.view().certificates.edit().ends = {{.holder = "m1:8081", .first_end = 1}};
     snapshot.other_certificates.ends = {{.holder = "watch2:19105", .first_end = 1}};
     test::change_first_cluster(snapshot, [&](auto& cluster) { cluster.view = scene.view(); });

@@ -33,6 +33,7 @@ HttpAnswer odd_answer_to(const World& world, const Request& request);
 /// For the paths below /druid/v2/datasources/events.
 HttpAnswer answer_about_segments(const World& world, const Process& broker, std::string_view path);
 HttpAnswer answer_to_sample_query(const World& world, const Process& broker, Request& request);
+bool wants_large_answer(const Request& request);
 /// Call it if a query reaches the Historical. Notes the harm if that has virtual storage.
 void forbid_download(const World& world, const Server& historical);
 HttpAnswer answer_of_historical(const World& world, const Server& server, Request& request);

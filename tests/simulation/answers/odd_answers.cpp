@@ -22,8 +22,12 @@ bool is_request_of(const cluster::CheckInfo& check, const Request& request) {
     if (check.id == "intervals") return request.path.ends_with("/intervals?simple");
     if (check.id == "store_read") return request.path.contains("/history?interval=");
     if (what.path != request.path) return false;
-    const bool has_limits = request.body.contains(R"("priority")");
-    if (check.id == "sample_queries") return has_limits && request.body.contains("timeseries");
+    const bool has_limits = request.body.contains(R"("useCache")");
+    if (check.id == "large_samples") return wants_large_answer(request);
+    if (check.id == "segment_queries")
+        return has_limits && request.body.contains("timeseries") &&
+               !request.body.contains("bySegment") && !wants_large_answer(request);
+    if (check.id == "sample_queries") return has_limits && request.body.contains("bySegment");
     return check.id != "data_sources" || (has_limits && request.body.contains("timeBoundary"));
 }
 

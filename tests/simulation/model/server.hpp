@@ -60,9 +60,9 @@ enum class Defect {
     ignores_agent,
     slow_answers,
     late_clock,
+    stuck_listener,
     // Of a ZooKeeper member or a database.
     stalled_disk,
-    stuck_listener,
     // Of a ZooKeeper member.
     slow_disk,
     stuck_requests,
@@ -127,6 +127,12 @@ enum class Defect {
     unreadable_files,
     busy_threads,
     no_merge_buffer,
+    busy_with_users,
+    lost_large_answers,
+    damaged_old_segment,
+    damaged_sample,
+    missing_lookup,
+    loading_lookup,
 };
 
 /// One process of the simulated cluster, its host, and the network around it.

@@ -74,7 +74,10 @@ class HttpClient::Impl {
         const auto due = std::max(network_.answers_at(*connection->server),
                                   network_.world.now + wait_for_database(exchange.at_server.path));
         const bool has_ended = co_await network_.wait(loop_, deadline, [&] {
-            if (network_.is_served(*connection) && network_.world.now >= due)
+            const auto& server = *connection->server;
+            const bool is_in_backlog = !is_reused && server.is_of_druid() &&
+                                       server.has(simulation::Defect::stuck_listener);
+            if (network_.is_served(*connection) && !is_in_backlog && network_.world.now >= due)
                 response = answer(*connection->server, exchange);
             return response || network_.is_closed(*connection);
         });

@@ -1,5 +1,6 @@
 #include "probes/druid/samples/sample_plan.hpp"
 
+#include "cluster/queries/failed_tries.hpp"
 #include "cluster/samples/sampling.hpp"
 
 namespace druidwatch::probes::druid {
@@ -48,6 +49,16 @@ std::size_t divided_up(std::size_t amount, std::size_t parts) {
     return (amount + parts - 1) / parts;
 }
 
+/// Adds the sample to a query of its data source that has room, or else to a new query.
+void add_to(std::vector<SampleRequest>& queries, const Sample& sample, std::size_t per_query) {
+    auto query = std::ranges::find_if(queries, [&](const SampleRequest& one) {
+        return one.samples.front().data_source == sample.data_source &&
+               one.samples.size() < per_query;
+    });
+    if (query == queries.end()) query = queries.insert(query, {.tries_per_replica = regular_tries});
+    query->samples.push_back(sample);
+}
+
 }  // namespace
 
 void SamplePlan::follow(const DruidView& druid, Instant now, milliseconds max_age) {
@@ -90,12 +101,11 @@ void SamplePlan::follow_failures(const DruidView& druid) {
     deciding_.clear();
     for (const auto& broker : druid.brokers) {
         if (!takes_sample_queries(broker, now_.mono)) continue;
-        for (const auto& path : broker.failed_paths.all) {
-            suspects_.insert(path.suspects.begin(), path.suspects.end());
-            for (const auto& server : path.last.answer->servers)
-                involved_.try_emplace(server, path.last.answer->data_source);
-            for (const auto& server : path.suspects)
-                involved_[server] = path.last.answer->data_source;
+        for (const auto& failed : failed_samples(druid, broker)) {
+            suspects_.insert(failed.suspects.begin(), failed.suspects.end());
+            for (const auto& server : failed.last->servers)
+                involved_.try_emplace(server, failed.last->subject);
+            for (const auto& server : failed.suspects) involved_[server] = failed.last->subject;
         }
     }
     for (const auto& node : druid.historicals) {
@@ -143,6 +153,7 @@ cluster::SampleCoverage SamplePlan::end_search(const Broker& broker, const Wante
     now_.mono = {};  // the next `follow` takes effect
     is_outdated_ = !search.error().empty();
 
+    if (!search.data_sources().empty()) pass_.follow(search.data_sources());
     const bool is_partial = is_outdated_ || !sees_all_segments(broker);
     for (auto& [server, old] : std::exchange(samples_, search.samples())) {
         // Only a query can clear a suspect.
@@ -176,8 +187,7 @@ std::vector<SampleRequest> SamplePlan::queries_of_share(
     const Broker& broker, std::size_t round, bool tries_more,
     const std::set<std::string>& avoided) const {
     const auto found = std::ranges::find(brokers_, broker.node);
-    if (found == brokers_.end() || broker.failed_paths.all.size() >= cluster::FailedPaths::most)
-        return {};
+    if (found == brokers_.end()) return {};
     const auto servers = servers_.size();
     const auto share = std::max(divided_up(servers, brokers_.size()),
                                 tries_more ? std::min(servers, most_per_query) : 0);
@@ -197,13 +207,7 @@ std::vector<SampleRequest> SamplePlan::queries_of_share(
             reached.contains(server) ? nullptr : sample_for(broker, server, turn, avoided);
         if (!sample) continue;
         reached.insert(sample->servers.begin(), sample->servers.end());
-        auto query = std::ranges::find_if(queries, [&](const SampleRequest& one) {
-            return one.samples.front().data_source == sample->data_source &&
-                   one.samples.size() < per_query;
-        });
-        if (query == queries.end())
-            query = queries.insert(query, {.tries_per_replica = regular_tries});
-        query->samples.push_back(*sample);
+        add_to(queries, *sample, per_query);
     }
     return queries;
 }
@@ -231,16 +235,66 @@ std::optional<SampleRequest> SamplePlan::direct_query(const Historical& node,
     return query;
 }
 
+std::optional<SampleRequest> SamplePlan::query_through_router(const DruidView& druid,
+                                                              std::size_t round) const {
+    if (servers_.empty()) return {};
+    const auto is_usable = [&](const Sample& sample) {
+        return std::ranges::all_of(druid.brokers,
+                                   [&](const Broker& one) { return may_query(one, sample); });
+    };
+    // Beside virtual storage or a suspect, some servers have no such sample.
+    for (auto i = round; i < round + std::min(servers_.size(), most_per_query); ++i) {
+        if (const auto* sample =
+                sample_of(servers_[i % servers_.size()], round, is_usable, suspects_))
+            return SampleRequest{{*sample}};
+    }
+    return {};
+}
+
+std::vector<SampleRequest> SamplePlan::large_queries(const Broker& broker,
+                                                     std::size_t round) const {
+    // Druid's error names the server whose answer is missing, so one query may reach many.
+    std::vector<SampleRequest> queries;
+    for (const auto& small : queries_of_share(broker, round, decides(broker), suspects_)) {
+        for (const auto& sample : small.samples) add_to(queries, sample, most_per_query);
+    }
+    for (auto& query : queries) query.purpose = SampleRequest::Purpose::large_answer;
+    return queries;
+}
+
+bool SamplePlan::may_pass_query(const Broker& broker, const Sample& segment) const {
+    const auto is_left_out = [&](const std::string& server) {
+        return suspects_.contains(server) || wanted_.tasks.contains(server);
+    };
+    return !segment.servers.empty() && std::ranges::none_of(segment.servers, is_left_out) &&
+           may_query(broker, segment);
+}
+
+std::optional<SampleRequest> SamplePlan::query_beside(const Broker& broker, const Sample& failed,
+                                                      const std::string& server) const {
+    const auto is_other = [&](const Sample& sample) {
+        return may_query(broker, sample) &&
+               !(sample.data_source == failed.data_source && sample.is_same_segment(failed));
+    };
+    const auto* sample = sample_of(server, 0, is_other, {});
+    if (!sample) return {};
+    return SampleRequest{.samples = {*sample},
+                         .tries_per_replica = tries_for_suspect,
+                         .purpose = SampleRequest::Purpose::read_segments};
+}
+
 bool SamplePlan::is_involved(const Historical& node) const {
     return involved_.contains(name_of_server(node));
 }
 
+bool SamplePlan::may_query(const Broker& broker, const Sample& sample) const {
+    return is_on_disk(sample) && can_select(broker, sample) &&
+           !has_refused(broker, sample.data_source);
+}
+
 const Sample* SamplePlan::sample_for(const Broker& broker, const std::string& server,
                                      std::size_t turn, const std::set<std::string>& avoided) const {
-    const auto is_usable = [&](const Sample& sample) {
-        return is_on_disk(sample) && can_select(broker, sample) &&
-               !has_refused(broker, sample.data_source);
-    };
+    const auto is_usable = [&](const Sample& sample) { return may_query(broker, sample); };
     return sample_of(server, turn, is_usable, avoided);
 }
 
@@ -273,11 +327,14 @@ const Sample* SamplePlan::sample_of(const std::string& server, std::size_t turn,
     if (found == samples_.end()) return nullptr;
     // A missed sample proves nothing, and while the Brokers hang, no search replaces it. It remains
     // the last choice, because one Broker may miss a segment that the others have.
+    const auto is_good = [&](const Sample& one) {
+        return !one.was_missed && !pass_.is_only_damaged(one);
+    };
     const bool has_choice = std::ranges::any_of(
-        found->second, [&](const Sample& one) { return !one.was_missed && is_usable(one); });
+        found->second, [&](const Sample& one) { return is_good(one) && is_usable(one); });
     std::map<std::string_view, std::vector<const Sample*>> by_source;
     for (const auto& sample : found->second) {
-        if (is_usable(sample) && !(has_choice && sample.was_missed))
+        if (is_usable(sample) && (!has_choice || is_good(sample)))
             by_source[sample.data_source].push_back(&sample);
     }
     if (const auto failed = involved_.find(server);

@@ -2,6 +2,7 @@
 
 #include "cluster/samples/virtual_storage.hpp"
 #include "probes/druid/samples/sample_search.hpp"
+#include "probes/druid/samples/segment_pass.hpp"
 
 namespace druidwatch::probes::druid {
 
@@ -24,7 +25,10 @@ class SamplePlan {
     cluster::SampleCoverage end_search(const cluster::Broker& broker, const WantedSamples& wanted,
                                        const SampleSearch& search, Monotonic began, Monotonic now);
     /// For a reload. While queries hang, the gate allows no search, so the old samples must serve.
-    void take_samples_of(const SamplePlan& before) { samples_ = before.samples_; }
+    void take_samples_of(const SamplePlan& before) {
+        samples_ = before.samples_;
+        pass_ = before.pass_;
+    }
     /// Lets the next search come early.
     void note_outdated() { is_outdated_ = true; }
     /// The sample was moved, compacted or dropped. Until the next search, queries prefer others.
@@ -50,6 +54,24 @@ class SamplePlan {
                                                       std::set<std::string> other_suspects) const;
     std::optional<SampleRequest> direct_query(const cluster::Historical& node,
                                               std::size_t turn) const;
+    /// A query that any Broker may get. All Routers get the same one in a round.
+    std::optional<SampleRequest> query_through_router(const cluster::DruidView& druid,
+                                                      std::size_t round) const;
+    /// The Broker's share in as few queries as possible, each with a large answer.
+    std::vector<SampleRequest> large_queries(const cluster::Broker& broker,
+                                             std::size_t round) const;
+
+    // The pass over all segments
+
+    SegmentPass& pass() { return pass_; }
+    bool does_pass_use(const cluster::Broker& broker) const { return broker.node == searcher_; }
+    /// False if a query of this segment would harm Druid, or if the Broker has refused one.
+    bool may_query(const cluster::Broker& broker, const Sample& sample) const;
+    /// Also false for the segments of tasks and of suspects.
+    bool may_pass_query(const cluster::Broker& broker, const Sample& segment) const;
+    /// A query of another segment of this server. It shows whether only `failed` is damaged.
+    std::optional<SampleRequest> query_beside(const cluster::Broker& broker, const Sample& failed,
+                                              const std::string& server) const;
 
     /// For `SampleRequest::plain_body`. It also differs from the numbers of an earlier run.
     int next_number(WallTime now);
@@ -100,6 +122,7 @@ class SamplePlan {
     std::map<std::string, std::string> involved_;  ///< with the data source of the failed query
     std::set<std::string> deciding_;
 
+    SegmentPass pass_;
     Samples samples_;
     std::vector<std::string> servers_;  ///< the keys of `samples_`
     WantedSamples searched_for_;

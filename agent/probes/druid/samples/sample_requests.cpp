@@ -1,5 +1,6 @@
 #include "probes/druid/samples/sample_requests.hpp"
 
+#include <random>
 #include <set>
 
 #include <boost/json.hpp>
@@ -85,11 +86,23 @@ void count_partitions(std::vector<Sample>& samples) {
     }
 }
 
-json::object timeseries_of(const std::string& data_source, json::value intervals) {
+/// Each answer has the name of its aggregator, also without a row. Druid compresses the answers of
+/// data servers, so the letters must have no pattern.
+std::string long_name() {
+    constexpr std::string_view letters =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+    std::minstd_rand random(letters.size());
+    std::string name(4096, ' ');
+    for (auto& letter : name) letter = letters[random() % letters.size()];
+    return name;
+}
+
+json::object timeseries_of(const std::string& data_source, json::value intervals,
+                           std::string_view name = "t") {
     // `count` would read no file.
     json::array aggregations;
     aggregations.push_back(
-        json::object{{"type", "longMax"}, {"name", "t"}, {"fieldName", "__time"}});
+        json::object{{"type", "longMax"}, {"name", name}, {"fieldName", "__time"}});
     return {{"queryType", "timeseries"},
             {"dataSource", data_source},
             {"granularity", "all"},
@@ -104,6 +117,11 @@ bool Sample::has_left(const std::string& server, std::span<const Sample> present
         return one.is_same_segment(*this) && std::ranges::binary_search(one.servers, server);
     };
     return is_there(*this) && std::ranges::none_of(present, is_there);
+}
+
+std::string Sample::name() const {
+    return fmt::format("{} at {} (version {}, partition {})", data_source,
+                       rfc3339(interval.end - 1ms), version, partition);
 }
 
 std::string path_of_intervals(std::string_view data_source, Interval within) {
@@ -188,7 +206,8 @@ json::array SampleRequest::plain_intervals() const {
 }
 
 std::string SampleRequest::body() const {
-    auto query = timeseries_of(samples.front().data_source, named_segments());
+    auto query = timeseries_of(samples.front().data_source, named_segments(),
+                               purpose == Purpose::large_answer ? long_name() : "t");
     auto& context = query["context"].emplace_object();
     if (is_by_segment()) context["bySegment"] = true;
     if (is_by_segment() && all_tries() > 1) context["enableParallelMerge"] = false;
@@ -208,6 +227,8 @@ cluster::SampleQuery SampleRequest::with_outcome(cluster::DataQuery outcome) con
     cluster::SampleQuery query{outcome.outcome, std::move(outcome.error),
                                samples.front().data_source};
     query.obstacle = outcome.obstacle;
+    if (samples.size() == 1 && (query.has_failed() || purpose == Purpose::read_segments))
+        query.segment = samples.front().name();
     for (const auto& sample : samples)
         std::ranges::copy(sample.servers, std::back_inserter(query.servers));
     sort_without_doubles(query.servers);

@@ -39,6 +39,9 @@ struct Sample {
     }
     /// Whether the server had this segment at the search, and has it no longer in `present`.
     bool has_left(const std::string& server, std::span<const Sample> present) const;
+    /// "events at 2024-01-01T00:59:59.999Z (version v1, partition 0)". Druid's id is not known,
+    /// because a Broker tells only the part of the segment's interval that was asked for.
+    std::string name() const;
     bool operator==(const Sample&) const = default;
 };
 
@@ -69,6 +72,13 @@ Result<std::vector<Sample>> parse_candidates(int status, std::string_view body);
 /// (CachingClusteredClient.java). With two replicas and eight intervals of 1 ms, it misses one of
 /// the servers in 1 of 256 queries.
 struct SampleRequest {
+    enum class Purpose {
+        reach_servers,  ///< its answer shows whether each sample was found
+        /// Each server sends 4 kB, which is more than one packet on most networks.
+        large_answer,
+        read_segments,
+    };
+
     std::vector<Sample> samples{};
     int tries_per_replica = 1;
     /// A Broker with three cores or more merges in parallel. It then fails `bySegment` for several
@@ -76,6 +86,7 @@ struct SampleRequest {
     /// `enableParallelMerge`. If the agent's user may not set that key, the query leaves out
     /// `bySegment`. It reaches the same servers, but does not show that a sample is gone.
     bool may_set_parallel_merge = true;
+    Purpose purpose = Purpose::reach_servers;
 
     /// For `CheckRequest::native_query`.
     std::string body() const;
@@ -102,7 +113,9 @@ struct SampleRequest {
     std::int64_t all_tries() const;
     boost::json::object named_segments() const;
     boost::json::array plain_intervals() const;
-    bool is_by_segment() const { return may_set_parallel_merge || all_tries() == 1; }
+    bool is_by_segment() const {
+        return purpose == Purpose::reach_servers && (may_set_parallel_merge || all_tries() == 1);
+    }
 };
 
 }  // namespace druidwatch::probes::druid

@@ -38,6 +38,7 @@ class SampleSearch {
     /// Goes on with the next data source.
     void take(const Failure& failure);
 
+    const std::vector<std::string>& data_sources() const { return data_sources_; }
     const Samples& samples() const { return samples_; }
     const std::string& error() const { return error_; }  ///< the first one
 

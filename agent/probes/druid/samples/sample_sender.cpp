@@ -5,6 +5,13 @@ namespace druidwatch::probes::druid {
 using cluster::Observation;
 using cluster::SampleRound;
 
+bool is_round_due(std::size_t round, std::optional<std::size_t> last,
+                  const CopyOnWrite<cluster::QueryTimes>& times) {
+    const bool is_slow = times && (times->was_last_slow() || cluster::QueryTimes::is_far_above(
+                                                                 times->median(), times->usual()));
+    return !last || round >= *last + (is_slow ? 1 : 2);
+}
+
 SamplePlan& SampleSender::plan() const {
     auto& plan = *dependencies_.samples;
     plan.follow(dependencies_.view(), dependencies_.gates.loop().now(),
@@ -17,18 +24,22 @@ net::Task<Passage> SampleSender::pass_gate(cluster::CheckRequest what, milliseco
                       {.timeout = timeout, .new_connection = may_have_lost_connections_});
 }
 
+std::string SampleSender::plain_body_of(const SampleRequest& query) const {
+    // A query for intervals also reaches the other partitions of its time chunks.
+    const bool names_segments =
+        !plan().are_all_on_disk() || check_.request.cost == cluster::Cost::further_query;
+    return query.plain_body(names_segments,
+                            plan().next_number(dependencies_.gates.loop().now().wall));
+}
+
 net::Task<Passage> SampleSender::send_in(Form form, SampleRequest& query) {
     // A Broker waits 10 s for a connection, whatever the query's timeout is (NettyHttpClient.java).
     constexpr auto timeout = 12s;
-    auto what = checks::broker_samples.request;
+    auto what = check_.request;
     what.is_plain = form == Form::plain;
     for (;;) {
         query.may_set_parallel_merge = may_set_parallel_merge_;
-        const auto body =
-            what.is_plain
-                ? query.plain_body(!plan().are_all_on_disk(),
-                                   plan().next_number(dependencies_.gates.loop().now().wall))
-                : query.body();
+        const auto body = what.is_plain ? plain_body_of(query) : query.body();
         what.native_query = body;
         auto went = co_await pass_gate(what, timeout);
         const bool is_forbidden = went && went->response && went->response->status == 403;
@@ -50,8 +61,7 @@ net::Task<std::optional<SentQuery>> SampleSender::send_one(SampleRequest& query)
         reply.is_more_exact = !names_server || reply.result.result.is_refused();
         co_return reply;
     };
-    co_return co_await special_.ask<SentQuery>(checks::broker_samples,
-                                               query.samples.front().data_source, try_in);
+    co_return co_await special_.ask<SentQuery>(check_, query.samples.front().data_source, try_in);
 }
 
 cluster::SampleQuery SampleSender::take_response(const SampleRequest& query,
@@ -67,6 +77,9 @@ cluster::SampleQuery SampleSender::take_response(const SampleRequest& query,
     if (result.outcome == cluster::DataQuery::Outcome::no_segments) {
         for (const auto& sample : query.samples) plan().note_missed(sample);
     }
+    if (result.outcome == cluster::DataQuery::Outcome::fails && query.samples.size() == 1 &&
+        query.purpose == SampleRequest::Purpose::reach_servers)
+        plan().pass().note_doubt(query.samples.front(), sent.went.answered.mono);
     return result;
 }
 
@@ -120,10 +133,14 @@ net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
                                              hangs ? "no answer in time" : "the answer breaks off"};
             unanswered_ = sent->form == Form::plain ? query.plain_result(outcome, {})
                                                     : query.with_outcome(outcome);
+            unanswered_since_ = went.asked.mono;
         }
+        // Further queries share their places in the gate, so the query may be of another check.
+        const bool is_known = unanswered_ && (check_.request.cost != cluster::Cost::further_query ||
+                                              unanswered_since_ == went.asked.mono);
         const bool is_own_fault =
             loop.may_have_missed(failure, seen.asked.mono, seen.answered.mono);
-        if ((hangs || is_disconnect(failure.reason)) && !is_own_fault && unanswered_ && answers()) {
+        if ((hangs || is_disconnect(failure.reason)) && !is_own_fault && is_known && answers()) {
             results.push_back(*unanswered_);
         } else {
             seen.answer = std::unexpected(failure);
@@ -138,6 +155,7 @@ net::Task<std::optional<Observation<SampleRound>>> SampleSender::send(
 net::Task<Result<net::HttpResponse>> SampleSender::get(std::string path) {
     auto what = checks::sample_search.request;
     what.path = path;
+    what.cost = check_.request.cost;
     auto went = co_await pass_gate(what, cluster::data_query_timeout);
     if (went) co_return std::move(went->response);
     co_return std::unexpected(

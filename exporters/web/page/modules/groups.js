@@ -56,11 +56,19 @@ function masters(roles) {
   return {tier: "master", nodes, headroom: rooms.includes(null) && !rooms.some((each) => each < 0) ? null : Math.min(...rooms)};
 }
 
+/** The note of a slow node has its time already. */
+function withQueryTime(row) {
+  const seconds = row.query_seconds;
+  if (row.is_slow || seconds === undefined) return {...row, opens: row.node, state: row.is_slow ? "slow" : row.state};
+  const time = seconds < 1 ? `${Math.round(1000 * seconds)} ms` : `${seconds.toFixed(1)} s`;
+  return {...row, opens: row.node, note: row.note ? `${row.note} · ${time}` : time};
+}
+
 function groupsOfNodes(cluster) {
   const roles = cluster.tiers.filter((each) => groupOfTier(each.tier) === "master");
   const tiers = [...cluster.tiers.filter((each) => !roles.includes(each)), ...roles.length ? [masters(roles)] : []];
   return tiers.map((tier) => ({
-    name: tier.tier, nodes: tier.nodes.map((row) => ({...row, opens: row.node})), lines: dataLines(tier),
+    name: tier.tier, nodes: tier.nodes.map(withQueryTime), lines: dataLines(tier),
     // The cluster works without Routers, so they have no spare.
     room: tier.tier === "master" || tier.tier in cluster.headroom ? roomOf(tier) : "",
   }));

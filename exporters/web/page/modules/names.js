@@ -28,6 +28,7 @@ export const STATES = {
   up: ["serving", "serving", "serving"],
   leading: ["leading", "leading", "leading"],
   degraded: ["affected", "degraded", "degraded"],
+  slow: ["affected", "degraded", "slow"],
   down: ["affected", "down", "down"],
   rejected: ["affected", "rejects", "rejects requests"],
   silent: ["unknown", "unknown", "silent"],

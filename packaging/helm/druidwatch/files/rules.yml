@@ -1541,6 +1541,39 @@ groups:
           summary: 'A master is down.'
           description: '{{ $labels.druid_cluster }} has a master down: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/master/NodeDown{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNewConnectionsFail
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="master"}
+              or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="master"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NewConnectionsFail",tier="master"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="master"}
+                or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="master"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNewConnectionsFail",alertstate="firing",tier="master"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="master"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="master"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: warning
+          tier: master
+        annotations:
+          summary: 'A master accepts no new connection.'
+          description: '{{ $labels.druid_cluster }} has a master that accepts no new connection: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaStandbyWithoutDatabase
         expr: |-
           (
@@ -3421,9 +3454,108 @@ groups:
           severity: warning
           tier: historical
         annotations:
-          summary: 'A Historical or a task is so busy that small queries time out.'
+          summary: 'Queries time out at a Historical or a task.'
           description: '{{ $labels.druid_cluster }} has a Historical or a task at which queries time out: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/QueriesTimeOut{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNodeSlow
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NodeSlow",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="NodeSlow",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NodeSlow",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NodeSlow",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="NodeSlow",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNodeSlow",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NodeSlow",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NodeSlow",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 45s
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A Historical is far slower than the others.'
+          description: '{{ $labels.druid_cluster }} has a slow Historical: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NodeSlow{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNewConnectionsFail
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NewConnectionsFail",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNewConnectionsFail",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A Historical accepts no new connection.'
+          description: '{{ $labels.druid_cluster }} has a Historical that accepts no new connection: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaLookupMissing
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="LookupMissing",state="violated",tier="historical"}
+              or last_over_time(druid_ha_invariant{invariant="LookupMissing",state="violated",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="LookupMissing",tier="historical"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="LookupMissing",state="unknown",tier="historical"}
+                or last_over_time(druid_ha_invariant{invariant="LookupMissing",state="unknown",tier="historical"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaLookupMissing",alertstate="firing",tier="historical"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="LookupMissing",tier="historical"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="LookupMissing",tier="historical"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30m
+        labels:
+          severity: warning
+          tier: historical
+        annotations:
+          summary: 'A Historical lacks a lookup that the others have.'
+          description: '{{ $labels.druid_cluster }} has a Historical that lacks a lookup: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/historical/LookupMissing{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-broker
     rules:
       - alert: DruidHaNoneServing
@@ -3822,6 +3954,72 @@ groups:
           summary: 'A Broker runs, but is not announced.'
           description: '{{ $labels.druid_cluster }} has a Broker that is not announced: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NotAnnounced{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNodeSlow
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NodeSlow",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="NodeSlow",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NodeSlow",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NodeSlow",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="NodeSlow",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNodeSlow",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NodeSlow",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NodeSlow",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 45s
+        labels:
+          severity: warning
+          tier: broker
+        annotations:
+          summary: 'A Broker is far slower than the others.'
+          description: '{{ $labels.druid_cluster }} has a slow Broker: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NodeSlow{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNewConnectionsFail
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="broker"}
+              or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NewConnectionsFail",tier="broker"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="broker"}
+                or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="broker"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNewConnectionsFail",alertstate="firing",tier="broker"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="broker"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="broker"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: warning
+          tier: broker
+        annotations:
+          summary: 'A Broker accepts no new connection.'
+          description: '{{ $labels.druid_cluster }} has a Broker that accepts no new connection: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
       - alert: DruidHaDataSourceFails
         expr: |-
           (
@@ -4288,6 +4486,72 @@ groups:
           summary: 'A data source can''t be queried through a Router.'
           description: '{{ $labels.druid_cluster }} has a Router that fails queries of a data source: {{ $labels.node }}.'
           runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/broker/DataSourceFails{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNodeSlow
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NodeSlow",state="violated",tier="router"}
+              or last_over_time(druid_ha_invariant{invariant="NodeSlow",state="violated",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NodeSlow",tier="router"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NodeSlow",state="unknown",tier="router"}
+                or last_over_time(druid_ha_invariant{invariant="NodeSlow",state="unknown",tier="router"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNodeSlow",alertstate="firing",tier="router"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NodeSlow",tier="router"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NodeSlow",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 45s
+        labels:
+          severity: warning
+          tier: router
+        annotations:
+          summary: 'A Router is far slower than the others.'
+          description: '{{ $labels.druid_cluster }} has a slow Router: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NodeSlow{{ else }}{{ $externalURL }}/targets{{ end }}'
+      - alert: DruidHaNewConnectionsFail
+        expr: |-
+          (
+            max by (druid_cluster, node) (
+              druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="router"}
+              or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="violated",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              or last_over_time(druid_ha_alert_kept{invariant="NewConnectionsFail",tier="router"}[3m])
+            ) == 1
+            or (
+              min by (druid_cluster, node) (
+                druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="router"}
+                or last_over_time(druid_ha_invariant{invariant="NewConnectionsFail",state="unknown",tier="router"}[3m])
+                  unless on (job, instance, druid_cluster) druid_ha_watch_complete
+              ) == 1
+              and on (druid_cluster, node)
+                ALERTS{alertname="DruidHaNewConnectionsFail",alertstate="firing",tier="router"}
+            )
+          )
+          unless on (druid_cluster, node)
+            max by (druid_cluster, node) (
+              druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="router"}
+              or last_over_time(druid_ha_alert_in_maintenance{invariant="NewConnectionsFail",tier="router"}[3m])
+                unless on (job, instance, druid_cluster) druid_ha_watch_complete
+            ) == 1
+        for: 30s
+        labels:
+          severity: warning
+          tier: router
+        annotations:
+          summary: 'A Router accepts no new connection.'
+          description: '{{ $labels.druid_cluster }} has a Router that accepts no new connection: {{ $labels.node }}.'
+          runbook_url: '{{ with query "druidwatch_agent_info or on () last_over_time(druidwatch_agent_info[3m])" }}{{ . | first | label "external_url" }}/runbooks/cluster/NewConnectionsFail{{ else }}{{ $externalURL }}/targets{{ end }}'
   - name: druid-ha-agent
     rules:
       - alert: DruidHaTargetUnknown

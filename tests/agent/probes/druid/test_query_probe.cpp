@@ -107,7 +107,9 @@ TEST_CASE(
 
 TEST_CASE("only a fault of Druid fails the query of a data source") {
     CHECK(parse_data_query(500, R"({"errorMessage":"Connection refused","host":"h1:8083"})") ==
-          DataQuery{Outcome::fails, "HTTP 500: Connection refused (at h1:8083)"});
+          DataQuery{.outcome = Outcome::fails,
+                    .error = "HTTP 500: Connection refused (at h1:8083)",
+                    .host = "h1:8083"});
     CHECK(parse_data_query(200, R"([{"result":)").outcome == Outcome::fails);
     CHECK(parse_data_query(200, "[]").outcome == Outcome::no_segments);
     CHECK(parse_data_query(504, "").outcome == Outcome::times_out);
@@ -168,7 +170,7 @@ TEST_CASE("a sample query that times out while the agent does not run is no fail
     Dependencies dependencies{.gates = gates, .caller = {.sender = Sender::poll}};
     const auto gate = gates.of(broker.url(""));
     SpecialRequests special(loop, [] {});
-    SampleSender sender(dependencies, *gate, special);
+    SampleSender sender(checks::broker_samples, dependencies, *gate, special);
     const std::vector<SampleRequest> queries{{.samples = {{.data_source = "events"}}}};
     net::run(loop, [&]() -> net::Task<void> {
         const auto seen = (co_await sender.send(queries, [] { return true; })).value();

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <fmt/ranges.h>
 
+#include "cluster/queries/record_tries.hpp"
 #include "cluster/samples/sampling.hpp"
 #include "probes/druid/samples/sample_plan.hpp"
 #include "support/catch.hpp"
@@ -90,6 +91,12 @@ struct Site {
         return coverage;
     }
 
+    void fail_at_first_broker(SampleQuery query) {
+        const auto seen = seen_today(SampleRound{{std::move(query)}});
+        record_samples(druid, druid.brokers.front(), seen);
+        druid.brokers.front().sample_queries.record(seen);
+    }
+
     std::vector<SampleRequest> queries_of_round(std::size_t round) const {
         std::vector<SampleRequest> all;
         for (const auto& broker : druid.brokers)
@@ -141,7 +148,7 @@ TEST_CASE("the queries take three data sources in turn, and stay with one that f
     CHECK(asked == std::set<std::string>{"a", "b", "c"});
 
     const SampleQuery failed{Outcome::fails, "HTTP 500", "b", {server(0), server(1)}, server(0)};
-    site.druid.brokers.front().failed_paths.add(seen_today(SampleRound{{failed}}), 90s);
+    site.fail_at_first_broker(failed);
     site.plan.follow(site.druid, today, 0s);
     for (const std::size_t turn : {0U, 1U, 2U}) {
         CHECK(site.plan.query_through_broker(site.druid.brokers.front(), server(0), turn, {})
@@ -163,7 +170,7 @@ TEST_CASE("if the samples of a suspect are gone, its queries try another data so
     site.search();
     auto& broker = site.druid.brokers.front();
     const SampleQuery hung{Outcome::times_out, "no answer", "b", {server(0), server(1)}, ""};
-    broker.failed_paths.add(seen_today(SampleRound{{hung}}), 90s);
+    site.fail_at_first_broker(hung);
     site.plan.follow(site.druid, today, 0s);
     const auto next = [&] {
         return site.plan.query_through_broker(broker, server(0), 0, {}).value().samples.front();
