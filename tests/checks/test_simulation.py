@@ -12,8 +12,8 @@ MOST_ALLOWANCES = 29
 MOST_PLACES_THAT_ALLOW = 36
 MOST_PLACES_THAT_EXCUSE = 12
 # Only the expectations of a new alert change these.
-PLACES_THAT_ACCEPT = 69
-PLACES_THAT_DEMAND = 112
+PLACES_THAT_ACCEPT = 70
+PLACES_THAT_DEMAND = 116
 
 # What the agent watches, reaches or has seen.
 SIGHT = re.compile(r"watches|sees_|\.lists\(|in_sight|out_of_sight|cut_off_from_agent|has_seen_whole|may_not_know|restarted_at|blind_at")

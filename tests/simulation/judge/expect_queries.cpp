@@ -207,6 +207,38 @@ void expect_of_samples(Expectations& alerts) {
     }
 }
 
+/// The faults that small queries on a kept connection do not show.
+void expect_of_hidden_faults(Expectations& alerts) {
+    using enum Defect;
+    const auto& world = alerts.world;
+    const auto brokers = world.all(Kind::broker);
+    for (auto* server : world.servers) {
+        if (!server->is_of_druid()) continue;
+        const Proof itself{.about = {server}, .needs_past = true};
+        alerts.must(alert_about(*server, "NewConnectionsFail"), 6min, itself,
+                    [=] { return server->has(stuck_listener); });
+        // It ends when two queries were fast, and then stays for a while.
+        alerts.may(
+            alert_about(*server, "NodeSlow"),
+            [=] {
+                return server->defect == slow_answers || server->has(busy_threads) ||
+                       server->is_silent();
+            },
+            3min);
+        if (server->kind != Kind::historical) continue;
+        const Proof by_brokers{.about = Servers{server} + brokers, .needs_past = true};
+        alerts.must(alert_about(*server, "QueriesTimeOut"), 6min, by_brokers,
+                    [=] { return server->has(lost_large_answers); });
+        alerts.must(alert_about(*server, "SegmentsUnreadable"), 6min, by_brokers, [=] {
+            return server->has(damaged_old_segment) || server->has(damaged_sample);
+        });
+        alerts.must(alert_about(*server, "LookupMissing"), 6min, itself, [=, &world] {
+            const auto others = without(world.all(Kind::historical), *server);
+            return server->has(missing_lookup) && all_of(others, &Server::is_sound);
+        });
+    }
+}
+
 void expect_of_named_query(Expectations& alerts) {
     const auto& world = alerts.world;
     const auto& brokers = world.druid.all(Kind::broker);
@@ -370,6 +402,7 @@ void expect_of_queries(Expectations& alerts) {
     expect_of_data_sources(alerts);
     if (alerts.world.setup.has_sample_queries) expect_of_samples(alerts);
     if (alerts.world.setup.named_query != NamedQuery::none) expect_of_named_query(alerts);
+    expect_of_hidden_faults(alerts);
     expect_of_announcements(alerts);
     if (alerts.world.setup.watches(Kind::router)) expect_of_routers(alerts);
     for (auto* balancer : alerts.world.watched(Kind::balancer))

@@ -20,6 +20,15 @@ const std::map<std::string, std::string_view> never_demanded{
     {"coordinator CoordinationPaused", "it waits for two hours"},
     {"historical TierFull", "it waits for 15 minutes"},
     {"historical NoRoomToHeal", "it waits for 15 minutes"},
+    // scenarios/slow_and_hidden.txt has these.
+    {"historical NodeSlow", "it needs a fast past"},
+    {"broker NodeSlow", "it needs a fast past"},
+    {"router NodeSlow", "it needs a fast past"},
+    {"historical LookupMissing", "no seed has its fault"},
+    {"historical NewConnectionsFail", "no seed has its fault"},
+    {"broker NewConnectionsFail", "no seed has its fault"},
+    {"router NewConnectionsFail", "no seed has its fault"},
+    {"master NewConnectionsFail", "no seed has its fault"},
 };
 
 }  // namespace
