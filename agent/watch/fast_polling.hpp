@@ -23,8 +23,9 @@ class FastPolling {
     /// The answers of a node that fails some requests change all the time. So its changes cause
     /// only this much fast polling, which is enough to measure the share of its failures.
     static constexpr milliseconds longest_for_one_cause = 75s;
-    /// After so long without a change, the node's changes count again.
-    static constexpr milliseconds calm_after = 3min;
+    /// After so long without a change, the node's changes count again. A failed query through a
+    /// Router is repeated, so a Router may show no change for minutes while its Brokers are sick.
+    static constexpr milliseconds calm_after = 5min;
     /// An alert that is pending again and again counts only after this time. Mostly, the next
     /// answers end it before.
     static constexpr milliseconds refuted_within = 2500ms;
