@@ -91,7 +91,8 @@ void count_partitions(std::vector<Sample>& samples) {
 std::string long_name() {
     constexpr std::string_view letters =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
-    std::minstd_rand random(letters.size());
+    // NOLINTNEXTLINE(bugprone-random-generator-seed): the name should be the same each time
+    std::minstd_rand random;
     std::string name(4096, ' ');
     for (auto& letter : name) letter = letters[random() % letters.size()];
     return name;
