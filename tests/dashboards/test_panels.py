@@ -135,6 +135,15 @@ class Panels(unittest.TestCase):
                 {"expr": f"count({substituted(target['expr'], **CLUSTER, __rate_interval='2m')}) > bool 0", "eval_time": "2m",
                  "exp_samples": [{"labels": "{}", "value": 1}]} for target in targets]}])
 
+    def test_the_time_of_a_query_is_that_of_the_slower_agent(self):
+        # The cluster of integration/test_dashboards.py has no segments, so it gets no sample queries.
+        (target,) = panel("tiers", "Time of a small query")["targets"]
+        exported = [series("druid_ha_query_seconds", seconds, instance=agent, tier="historical", node="h2:8083")
+                    for agent, seconds in {"watch1:19105": 0.04, "watch2:19105": 3.1}.items()]
+        self.assert_promtool_passes([{"interval": "1m", "input_series": exported, "promql_expr_test": [
+            {"expr": substituted(target["expr"], **CLUSTER | {"instance": ".+"}), "eval_time": "1m",
+             "exp_samples": [{"labels": '{node="h2:8083",tier="historical"}', "value": 3.1}]}]}])
+
     def test_a_broker_without_an_answer_is_not_counted_as_not_ready(self):
         ready = panel("tiers", "Brokers that are ready")
         self.assert_values(ready, [(series_of_brokers(brokers), count) for brokers, count in BROKERS])

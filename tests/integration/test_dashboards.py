@@ -22,6 +22,7 @@ NOT_HERE = {
     "_certificate_expiry_": "it has no TLS",
     **dict.fromkeys(("druid_ha_segments_loaded", "druid_ha_segments_unavailable", "druid_ha_segment_copies", "druid_ha_data_headroom"),
                     "it has no segments; test_druid_data.py asks these"),
+    "druid_ha_query_seconds": "it has no segments; test_slow_and_hidden.py and dashboards/test_panels.py ask it",
     **dict.fromkeys(("druid_ha_supervisor_", "druid_ha_ingestion_", "druid_ha_data_source_"),
                     "it has no data source; test_dashboards_in_trouble.py and dashboards/test_panels.py ask these"),
     **dict.fromkeys(("druid_ha_worker_state", "druid_ha_worker_slots", "druid_ha_task_slots_free"),
