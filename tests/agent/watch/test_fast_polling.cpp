@@ -59,10 +59,11 @@ TEST_CASE("a node whose answers keep changing causes fast polling only at first"
         fast_polling.note_change(Tier::broker, second(600), "b2");
         CHECK(fast_polling.is_fast(Tier::broker, second(601)));
     }
-    SECTION("after three calm minutes, its changes count again") {
-        fast_polling.note_pending({}, second(800));
-        fast_polling.note_change(Tier::broker, second(800), "b1");
-        CHECK(fast_polling.is_fast(Tier::broker, second(801)));
+    SECTION("only after five calm minutes, its changes count again") {
+        const int now = GENERATE(800, 900);
+        fast_polling.note_pending({}, second(now));
+        fast_polling.note_change(Tier::broker, second(now), "b1");
+        CHECK(fast_polling.is_fast(Tier::broker, second(now + 1)) == (now == 900));
     }
 }
 
