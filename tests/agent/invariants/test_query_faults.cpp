@@ -78,6 +78,10 @@ class Queried {
         scene.view().druid->historicals.front().ready.record(scene.failure<bool>("b1", reason));
         return wait(1s);
     }
+    Queried& silence_b1() {
+        scene.fails_broker("b1", Reason::timed_out);
+        return *this;
+    }
     Queried& restart_b1() {
         scene.fails_broker("b1", Reason::refused);
         return wait(1s);
@@ -172,6 +176,7 @@ TEST_CASE("failed samples get their culprit") {
           PLAY(q.samples(2, fails, {h1}).fail_select_one()), ""},
          {"SELECT 1 fails beside a cut", PLAY(cut(q).fail_select_one()), "connection"},
          {"the Broker has restarted", PLAY(cut(q).restart_b1()), ""},
+         {"the Broker answers nothing", PLAY(cut(q).silence_b1()), ""},
          {"the Historical has restarted", PLAY(cut(q).interrupt_h1(Reason::refused)), ""},
          {"the last failure is old", PLAY(cut(q).wait(91s)), ""},
          {"timeouts without a direct answer", hang, "busy h1:8083"},
@@ -247,6 +252,8 @@ TEST_CASE("a Router that passes on a failure is not its culprit") {
         {"the error names a server", [&](Queried& q) -> Queried& { return for_long(q, h2); },
          "historical h2:8083"},
         {"a Broker is cut off", PLAY(cut(q).data_source(r1, fails)), "connection"},
+        {"the samples have failed before a restart",
+         PLAY(cut(q).interrupt_h1(Reason::refused).data_source(r1, fails)), "unclear"},
         {"a Broker lacks the segments",
          PLAY(
              q.data_source(b2, answered).data_source(b1, no_segments).data_source(r1, no_segments)),
