@@ -217,7 +217,8 @@ void expect_of_hidden_faults(Expectations& alerts) {
         const Proof itself{.about = {server}, .needs_past = true};
         alerts.must(alert_about(*server, "NewConnectionsFail"), 6min, itself,
                     [=] { return server->has(stuck_listener); });
-        // It ends when two queries were fast, and then stays for a while.
+        // The agent counts a query that times out as slow, so a busy or silent server may get this
+        // alert, too. The alert ends 90 s after the second fast query.
         alerts.may(
             alert_about(*server, "NodeSlow"),
             [=] {
