@@ -60,6 +60,7 @@ frontend masters
             answer(200, '{"leader":true}', "asks_who_leads leads"),
             answer(404, '{"leader":false}', "asks_who_leads"),
             answer(200, "true", "{ path /status/health }"),
+            answer(200, '{"version":"33.0.0"}', "{ path /status }"),
             answer(200, leader, "{ path_end /leader }"),
             answer(200, "{}", "{ path /status/properties } or { path /druid/coordinator/v1/config }"),
             answer(404, "", "{ path /druid/coordinator/v1/duties }"),

@@ -1,8 +1,8 @@
 """Imitates Druid's masters: python3 standin.py ADDRESS PORT always|never|first.
 
 It answers what a master says about itself: `isLeader` of both roles with the status and body of Druid 33, `/leader`, `/status/health`,
-and an empty `/status/properties`. A leader also answers the requests that only a leader can answer. Otherwise, druidwatch would be
-suspicious and ask it more often.
+`/status`, and an empty `/status/properties`. A leader also answers the requests that only a leader can answer. Otherwise, druidwatch
+would be suspicious and ask it more often.
 
 It uses HTTP/1.1 with kept connections, which the kernel closes when the process is killed. With `first` and the address 0.0.0.0, one
 process imitates many masters, one for each address at which it is asked. Those whose address ends with .1 lead. `/counts` tells how
@@ -14,7 +14,8 @@ import json
 import sys
 
 IS_LEADER = ("/druid/coordinator/v1/isLeader", "/druid/indexer/v1/isLeader")
-LEADERS_WORK = ("/druid/coordinator/v1/loadstatus", "/druid/coordinator/v1/loadqueue?simple", "/druid/indexer/v1/workers")
+LEADERS_WORK = ("/druid/coordinator/v1/loadstatus", "/druid/coordinator/v1/loadqueue?simple", "/druid/indexer/v1/workers",
+                "/druid/coordinator/v1/config/compaction", "/druid/coordinator/v1/lookups/config/all", "/druid/indexer/v1/worker")
 HISTORY = ("/druid/coordinator/v1/config/history", "/druid/indexer/v1/worker/history")
 LEADER = ("/druid/coordinator/v1/leader", "/druid/indexer/v1/leader")
 
@@ -33,6 +34,8 @@ def answer(path, address, leads):
         return 200, "[]"
     if path == "/status/health":
         return 200, "true"
+    if path == "/status":
+        return 200, '{"version":"33.0.0"}'
     if path == "/status/properties":
         return 200, "{}"
     if path == "/counts":

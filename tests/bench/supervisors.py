@@ -10,7 +10,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 from lab import wait, yaml
-from lab.agent import Agent
+from lab.agent import REPOSITORY, Agent
 from lab.cluster import DruidCluster
 from lab.place import Lab
 from lab.usage import anonymous_bytes, cpu_seconds_of_threads
@@ -22,6 +22,7 @@ TOPICS = ["first", "second", "third"]
 STATUSES_A_DAY = 30 * 24 * 3600 // 15
 SECONDS = 60
 STATS_EVERY_SECONDS = 15  # with 500 supervisors: stats_schedule.cpp
+SPEC = json.loads((REPOSITORY / "tests/fixtures/druid-changes/supervisor-running.json").read_text())
 
 
 def share_of_overlord() -> tuple[float, float]:
@@ -62,6 +63,8 @@ class Overlord(BaseHTTPRequestHandler):
         parts = self.path.partition("?")[0].split("/")
         answers = {"isLeader": {"leader": True}, "workers": [], "history": [],
                    "supervisor": [f"stream{number}" for number in range(self.supervisors)]}
+        if parts[-2] == "supervisor":
+            answers[parts[-1]] = SPEC
         Overlord.statuses += parts[-1] == "status"
         body = json.dumps(status(parts[-2]) if parts[-1] == "status" else answers.get(parts[-1], {})).encode()
         self.send_response(200)

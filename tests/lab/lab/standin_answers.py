@@ -19,11 +19,17 @@ LOOKUPS = "/druid/listen/v1/lookups"
 
 OF_TASK_RUNNER = {"pendingTasksQueue": "[]", "workerSyncerDebugInfo": "{}"}
 WITHOUT_TASKS = {"tasks": "[]", "runningTasks": "[]", "pendingTasks": "[]", **OF_TASK_RUNNER}
+# The status and the body for configurations that nobody has set.
+UNSET = {"config/compaction": (200, (CAPTURES.with_name("druid-changes") / "compaction-unset.json").read_text().strip()),
+         "lookups/config/all": (404, ""), "worker": (200, "")}
 
 # The requests that only the leader answers. A standby redirects them. The audit history gets 404, unless a test sets an answer:
 # a 200 would prove to the agent that the database works, and a stand-in has no database.
-LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules", *OF_TASK_RUNNER),
-               "overlord": ("workers", "supervisor", "tasks", "runningTasks", "pendingTasks")}
+LEADERS_OWN = {"coordinator": ("loadstatus", "loadqueue", "config", "duties", "cluster", "servers", "rules", *OF_TASK_RUNNER,
+                               "config/compaction", "lookups/config/all"),
+               "overlord": ("workers", "supervisor", "tasks", "runningTasks", "pendingTasks", "worker")}
+NEED_CONFIG = ("/status/properties", LOOKUPS, f"{API['coordinator']}/config/compaction", f"{API['coordinator']}/lookups/config/all",
+               f"{API['overlord']}/worker")
 UNSECURED = ("/isLeader", "/status/health", "/readiness")
 NOT_FOUND = b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"
 
@@ -100,7 +106,7 @@ class Process:
         expected, resources = users.get(name, (None, ()))
         if password != expected:
             return captured("secure37.leader.druid-coordinator-v1-leader.wrongpass").answer()
-        needed = "CONFIG" if path in ("/status/properties", LOOKUPS) else "STATE"
+        needed = "CONFIG" if path in NEED_CONFIG else "STATE"
         free = (path == SQL and "sys.servers" not in body) or self._redirects(path)  # Druid also redirects users without any right
         if needed in resources or free:
             return None
@@ -149,6 +155,8 @@ class Process:
             return captured("healthy33.standby.coordinator-loadstatus").answer(Location=leader + path)
         if question in OF_TASK_RUNNER and self.facts["leader"]["overlord"] != self.url:
             return plain(403, "HttpRemoteTaskRunner is NULL.")
+        if question in UNSET:
+            return plain(*UNSET[question])
         return plain(200, WITHOUT_TASKS[question]) if question in WITHOUT_TASKS else getattr(self, f"_{question}")()
 
     def _loadstatus(self):

@@ -99,6 +99,13 @@ scrape_configs: [{{job_name: here, static_configs: [{{targets: ["127.0.0.1:{expo
         self.assertEqual(ask.get(druid.routers[0] + "/druid/coordinator/v1/isLeader").json, {"leader": True})
         self.assertEqual(len(druid.asked(druid.brokers[0])["/druid/v2/sql"]), 1)
 
+    def test_stand_ins_have_the_configurations_of_a_new_cluster(self):
+        leader, standby = StandInDruid(self.lab, masters=2).start().await_ready().masters
+        paths = [f"/druid/{path}" for path in ("coordinator/v1/config/compaction", "coordinator/v1/lookups/config/all", "indexer/v1/worker")]
+        compaction, lookups, worker = (ask.get(leader + path) for path in paths)
+        self.assertEqual((compaction.json["compactionConfigs"], lookups.status, worker.status, worker.text), ([], 404, 200, ""))
+        self.assertEqual([ask.get(standby + path).headers["Location"] for path in paths], [leader + path for path in paths])
+
     def test_stand_ins_say_what_they_are_told_until_they_relent(self):
         druid = StandInDruid(self.lab, masters=2, brokers=1, historicals=["127.0.0.1:8083"]).start().await_ready()
         leader, standby = druid.masters
