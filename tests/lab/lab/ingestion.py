@@ -32,16 +32,20 @@ class Ingestion:
             if SLOWLY.items() <= spec["spec"]["spec"]["ioConfig"]["consumerProperties"].items():
                 self.read(spec["id"])
 
-    def read(self, topic: str, consumer: dict[str, Any] | None = None, tuning: dict[str, Any] | None = None,
-             schema: dict[str, Any] | None = None, **io_config: object) -> None:
-        """Starts a supervisor. Its name and its data source are the name of the topic."""
-        self.cluster.data.post(API, {"type": "kafka", "spec": {
+    def read(self, topic: str, consumer: dict[str, Any] | None = None, **more: Any) -> None:
+        """Starts a supervisor, or replaces its spec. It takes the arguments of `spec`."""
+        self.cluster.data.post(API, self.spec(topic, consumer, **more), "overlord")
+
+    def spec(self, topic: str, consumer: dict[str, Any] | None = None, tuning: dict[str, Any] | None = None,
+             schema: dict[str, Any] | None = None, **io_config: object) -> dict[str, Any]:
+        """The supervisor's name and its data source are the name of the topic."""
+        return {"type": "kafka", "spec": {
             "dataSchema": {"dataSource": topic, "timestampSpec": {"column": "time", "format": "millis"},
                            "dimensionsSpec": {"dimensions": ["id"]},
                            "granularitySpec": {"segmentGranularity": "five_minute", "rollup": False}, **(schema or {})},
             "tuningConfig": {"type": "kafka", **(tuning or {})},
             "ioConfig": {"topic": topic, "consumerProperties": {"bootstrap.servers": self.kafka.address, **(consumer or {})},
-                         "inputFormat": {"type": "csv", "columns": ["time", "id"]}, "useEarliestOffset": True, **io_config}}}, "overlord")
+                         "inputFormat": {"type": "csv", "columns": ["time", "id"]}, "useEarliestOffset": True, **io_config}}}
 
     def tell(self, supervisor: str, verb: str, document: object = None) -> None:
         """`verb` is the end of Druid's path, such as suspend, resume or terminate."""
