@@ -1,6 +1,7 @@
 // page_server STORY [SECONDS [DAYS]]: serves the page of a story that goes on in real time, from
 // SECONDS on; prints the port. It ends when its standard input is closed. The recording of the time
 // before is DAYS old. The history has the last day, and the day before the recording.
+// The story "changes" is "quorum-lost" in a cluster in which people have changed things.
 #include <iostream>
 #include <memory>
 #include <string>
@@ -55,7 +56,13 @@ int main(int argc, char** argv) {
     const std::string name = argc > 1 ? argv[1] : "healthy";
     const seconds from{argc > 2 ? std::stol(argv[2]) : 74};
     const std::chrono::days age{argc > 3 ? std::stol(argv[3]) : 0};
-    auto story = test::story(name);
+    const bool has_changes = name == "changes";
+    auto story = test::story(has_changes ? "quorum-lost" : name);
+    const auto snapshot_at = [&](seconds at) {
+        auto snapshot = story.until(at).snapshot();
+        if (has_changes) test::add_processes(snapshot);
+        return std::make_shared<const watch::Snapshot>(std::move(snapshot));
+    };
     if (name == "two-leaders") story.beside_a_healthy_one("staging");
     const test::TemporaryFolder recorded;
     watch::EventDetector chronicle;
@@ -74,7 +81,8 @@ int main(int argc, char** argv) {
         history::HistorySettings{config::Storage{.path = kept.path()}, "watch1:19105", "0.1.0"},
         clock);
     if (age > 0s) archive->record(test::reported_day("production", begin.wall - age));
-    archive->record(test::reported_day("production", begin.wall));
+    archive->record(
+        (has_changes ? test::day_with_changes : test::reported_day)("production", begin.wall));
     archive->record(std::exchange(events, {}));
     watch::SnapshotBoard board;
     exporters::WebServer server(
@@ -83,7 +91,7 @@ int main(int argc, char** argv) {
          .history = std::make_shared<exporters::HistoryLookup>(archive),
          .recording = std::make_shared<exporters::RecordingLookup>(recorded.path())},
         board, clock);
-    board.publish(std::make_shared<const watch::Snapshot>(story.snapshot()));
+    board.publish(snapshot_at(from));
     server.start();
     std::cout << server.listening().front().port << std::endl;
 
@@ -91,7 +99,7 @@ int main(int argc, char** argv) {
     constexpr int second = 1000;  // ms
     seconds at = from;
     do {
-        const auto next = std::make_shared<const watch::Snapshot>(story.until(at++).snapshot());
+        const auto next = snapshot_at(at++);
         note(*next);
         archive->record(std::exchange(events, {}));
         board.publish(next);

@@ -13,7 +13,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lab"))
 from lab import ask  # noqa: E402
 from lab.openapi import Description  # noqa: E402
 
-STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "lagging-stream", "unreachable", "starting")
+STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "lagging-stream", "unreachable", "starting", "changes")
 
 
 def first_message(url):
@@ -45,6 +45,14 @@ class Answers(unittest.TestCase):
                     for tier in known["clusters"][0]["tiers"]:
                         for node in tier["nodes"]:
                             described.check(f"/api/v1/clusters/{name}/nodes/{quote(node['node'], safe='')}")
+
+    def test_about_changes_and_incidents_are_as_described(self):
+        with PageServer("changes") as server:
+            described = Description(server.url)
+            self.assertTrue(described.check("/api/v1/history?kind=change")["events"])
+            self.assertTrue(described.check("/api/v1/incidents?brief=true")["changes"])
+            for incident in described.check("/api/v1/incidents")["incidents"]:
+                self.assertTrue(described.check(f"/api/v1/incidents/{incident['id']}")["faults"])
 
     def test_that_are_refusals_are_as_described(self):
         with PageServer("healthy") as server:

@@ -12,7 +12,7 @@ from lab import wait  # found because chromium.py has added tests/lab to sys.pat
 
 PHONE = {"width": 360, "height": 740}
 STORIES = ("healthy", "two-leaders", "quorum-lost", "stopped-stream", "lagging-stream", "unreachable", "starting", "refused",
-           "maintenance")
+           "maintenance", "changes")
 DESK = {"width": 1280, "height": 900}
 WALL = {"width": 3840, "height": 2160}
 
@@ -331,14 +331,14 @@ class Reader(unittest.TestCase):
                     page.run(LONG_NAMES)
                     self.assertLessEqual(page.run(SCROLLED), window["width"])
 
-    def test_the_whole_page_is_under_55_kB_as_it_is_sent(self):
+    def test_the_whole_page_is_under_60_kB_as_it_is_sent(self):
         with page_of("healthy") as (page, server):
             size = 0
             for url in {url for url in page.requested if url.startswith(server.url) and "/api/" not in url}:
                 request = urllib.request.Request(url, headers={"Accept-Encoding": "gzip"})
                 with urllib.request.urlopen(request) as answer:
                     size += len(answer.read())
-            self.assertLess(size, 55_000)
+            self.assertLess(size, 60_000)
 
     def test_light_and_dark_are_the_systems_wish_until_a_person_chooses(self):
         paper = "getComputedStyle(document.body).backgroundColor"

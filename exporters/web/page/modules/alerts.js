@@ -1,6 +1,6 @@
 // What is wrong, causes above their consequences, and the evidence of each.
 
-import {byId, element, part, reconcile, setShape, setText, shape} from "./elements.js";
+import {byId, element, part, reconcile, setLines, setShape, setText, shape, showText} from "./elements.js";
 import {ago, clock, clockTime, duration, setTime} from "./time.js";
 import {SEVERITY_SHAPES, TIERS, alertKey} from "./names.js";
 import {isFault, redraw} from "./state.js";
@@ -47,7 +47,10 @@ function makeAlert() {
   const table = element("table", "evidence");
   table.append(element("tbody"));
   proof.append(element("summary"), table);
-  item.append(head, element("p", "description"), element("p", "cause"), proof, element("ul", "consequences"));
+  const changed = element("div", "changed");
+  changed.append(element("b", "", "Changed before:"), element("ul"));
+  item.append(head, element("p", "description"), element("p", "cause"), element("p", "differs"), changed, proof,
+              element("ul", "consequences"));
   return item;
 }
 
@@ -82,8 +85,17 @@ function phaseOf(alert) {
   return alert.in_maintenance ? "in maintenance: not sent" : PHASES[alert.state];
 }
 
-function drawAlert(item, tree, isConsequence) {
+/** Leaves out the lines that the alerts `above` it have. */
+function drawChanged(box, alert, above) {
+  const lines = alert.changed_before.filter((line) => !above.some((each) => each.changed_before.includes(line)));
+  box.hidden = lines.length === 0;
+  setLines(box.lastChild, lines);
+}
+
+/** `above` are the alerts of which it is a consequence. */
+function drawAlert(item, tree, above) {
   const {alert} = tree;
+  const isConsequence = above.length > 0;
   item.className = `alert ${isKept(alert) ? "over" : alert.severity} ${alert.state}`;
   const title = titleOf(alert);
   setShape(part(item, "shape"), isKept(alert) ? "check" : SEVERITY_SHAPES[alert.severity] || "info");
@@ -97,13 +109,15 @@ function drawAlert(item, tree, isConsequence) {
   const cause = part(item, "cause");
   cause.hidden = isConsequence || isKept(alert) || !alert.probable_cause;
   setText(cause, alert.related);
+  showText(part(item, "differs"), alert.differs);
+  drawChanged(part(item, "changed"), alert, above);
   const proof = part(item, "proof");
   if (!proof.dataset.drawn) proof.open = !isConsequence && alert.evidence.length <= EVIDENCE_OPEN;  // from then on as a person leaves it
   proof.dataset.drawn = "yes";
   proof.hidden = alert.evidence.length === 0;
   setText(proof.firstChild, `Evidence: ${witnesses(alert.evidence)}`);
   drawEvidence(proof.querySelector("tbody"), alert.evidence);
-  drawAlerts(item.querySelector(":scope > .consequences"), tree.consequences, true);
+  drawAlerts(item.querySelector(":scope > .consequences"), tree.consequences, [...above, alert]);
 }
 
 const witnesses = (evidence) => [...new Set(evidence.map((each) => each.who))].join(", ");
@@ -138,12 +152,12 @@ function makeShowAll(list) {
   return item;
 }
 
-function drawAlerts(list, trees, isConsequence = false) {
+function drawAlerts(list, trees, above = []) {
   const showsAll = list.dataset.all || trees.length <= ALERTS_SHOWN;
   const items = showsAll ? trees : [...trees.slice(0, ALERTS_SHOWN), null];  // null: the button
   reconcile(list, items, (tree) => tree ? alertKey(tree.alert) : "show all",
             (tree) => tree ? makeAlert() : makeShowAll(list), (item, tree) => {
-    if (tree) drawAlert(item, tree, isConsequence);
+    if (tree) drawAlert(item, tree, above);
     else setText(item.firstChild, `Show all ${trees.length} alerts`);
   });
 }

@@ -53,6 +53,19 @@ export function reconcile(parent, items, keyOf, make, update) {
   for (const left of old.values()) left.remove();
 }
 
+/** Children of `list` become one item for each text. */
+export function setLines(list, texts) {
+  reconcile(list, [...texts.entries()], ([index]) => String(index), () => element("li"), (item, [, text]) => setText(item, text));
+}
+
+/** Places `item` in a lane by percent; the least that is seen is left to the style sheet. */
+export function place(item, each, view) {
+  const inside = (ms) => Math.min(Math.max(ms, view.from), view.to);
+  const percent = (ms) => 100 * (inside(ms) - view.from) / (view.to - view.from);
+  item.style.left = `min(${percent(each.from)}%, 100% - var(--least))`;  // what begins now, too
+  item.style.width = `${percent(each.to) - percent(each.from)}%`;
+}
+
 /** The name of a reason, as a person says it. */
 export const inWords = (name) => name.replace(/_/g, " ");
 

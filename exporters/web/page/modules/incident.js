@@ -3,7 +3,7 @@
 
 import {byId, setText, showText} from "./elements.js";
 import {clock, clockTime, setTime} from "./time.js";
-import {causeOf} from "./names.js";
+import {incidentTitle} from "./names.js";
 import {apiPath} from "./api.js";
 import {addressOf} from "./address.js";
 import {alertsOf, currentCluster, faultsOf} from "./state.js";
@@ -56,7 +56,7 @@ export function drawIncident(cluster) {
   byId("incident").className = worst && !worst.recovering_since ? worst.severity : "over";
   // An incident may have begun with another fault. This box tells of the same fault as the headline.
   const isOutage = incident && (!worst || worst.severity === "critical");
-  setText(byId("incident-title"), `${isOutage ? "Incident: " : ""}${worst ? titleOf(worst) : causeOf(incident).replace(/\.$/, "")}`);
+  setText(byId("incident-title"), `${isOutage ? "Incident: " : ""}${worst ? titleOf(worst) : incidentTitle(incident).replace(/\.$/, "")}`);
   setTime(byId("incident-since"), worst?.since ?? incident.began, (ms) => `since ${clockTime(ms)}`);
   showText(byId("loss"), incident && lossOf(incident, cluster, worst));
   showText(byId("diagnosis"), worst && worst.description + (worst.node ? "" : nodesOf(worst)));

@@ -2,7 +2,7 @@
 
 import {byId, element, part, reconcile, setText, showText} from "./elements.js";
 import {clock, clockTime, duration} from "./time.js";
-import {PARTS, causeOf, timesInWords} from "./names.js";
+import {PARTS, incidentTitle, timesInWords} from "./names.js";
 import {apiPath} from "./api.js";
 import {addressOf} from "./address.js";
 import {incidentShown} from "./incident.js";
@@ -100,7 +100,7 @@ function drawListed(item, incident) {
   setText(item.firstChild, clockTime(Date.parse(incident.began)));
   const lasted = incident.ended ? `It lasted ${duration(1000 * incident.duration_seconds)}` : "It goes on";
   const parts = incident.impact.map((one) => PARTS[one.part]).join(", ") || "not known";
-  setText(item.lastChild, `${causeOf(incident)} ${lasted}. Parts: ${parts}.`);
+  setText(item.lastChild, `${incidentTitle(incident)} ${lasted}. Parts: ${parts}.`);
 }
 
 function drawIncidents() {

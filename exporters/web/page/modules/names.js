@@ -64,6 +64,6 @@ export const STATES = {
 export const SEVERITIES = ["critical", "warning", "info"];
 export const SEVERITY_SHAPES = {critical: "cross", warning: "warning", info: "info"};
 
-export const causeOf = (incident) => incident.probable_cause?.summary ?? "The cause is not known.";
+export const incidentTitle = (incident) => incident.title || "The cause is not known.";
 
 export const alertKey = (alert) => [alert.druid_cluster, alert.tier, alert.alert, alert.node].join(" ");

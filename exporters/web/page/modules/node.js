@@ -1,7 +1,8 @@
-// A node's detail, in a dialog: whether it may stop, and the newest answer of each check, also as text for a ticket.
+// A node's detail, in a dialog: its version and settings, whether it may stop, and the newest answer of each check.
+// It can be copied as text for a ticket.
 
-import {byId, element, inWords, part, reconcile, setShape, setText, shape} from "./elements.js";
-import {ago, setTime, utc} from "./time.js";
+import {byId, element, inWords, part, reconcile, setLines, setShape, setText, shape, showText} from "./elements.js";
+import {ago, clockTime, setTime, utc} from "./time.js";
 import {TIERS} from "./names.js";
 import {asOf} from "./api.js";
 import {drawWindowOfNode} from "./window.js";
@@ -89,9 +90,21 @@ function drawQuestion(row, each) {
 
 const span = ({first, last}) => `${utc(Date.parse(first))} to ${utc(Date.parse(last))}`;
 
+function processWords({version, started_at: started}, timeInWords) {
+  const start = started ? `Started: ${timeInWords(Date.parse(started))}.` : "Its start time is not known.";
+  return `${version ? `Version: ${version}.` : "Its version is not known."} ${start}`;
+}
+
+function drawProcess(process) {
+  showText(byId("node-process"), process && processWords(process, clockTime));
+  byId("node-differs").hidden = !process?.differences.length;
+  setLines(byId("node-differences"), process?.differences ?? []);
+}
+
 function drawNodeDetail(trouble) {
   setText(byId("node-trouble"), trouble);
   setText(byId("node-stop"), trouble ? "" : nodeShown.document?.ok_to_stop_text ?? "");
+  drawProcess(nodeShown.document?.process);
   drawWindowOfNode(nodeShown.at === null ? nodeShown.document : null);
   reconcile(byId("questions"), nodeShown.document?.questions ?? [],
             (each) => `${each.tier} ${each.question}`, makeQuestion, drawQuestion);
@@ -103,6 +116,9 @@ function nodeText() {
   if (!found) return "";
   const taken = utc(Date.parse(found.taken));
   const lines = [`${found.node} of ${found.cluster}, as ${found.agent} saw it at ${taken}`];
+  if (found.process) {
+    lines.push(processWords(found.process, utc), ...found.process.differences.map((each) => `differs from its peers: ${each}`));
+  }
   for (const each of found.questions) {
     const said = each.said ? `: ${each.said}` : "";
     lines.push(`${each.tier} ${each.question}: ${stateWord(each)}${said}`);

@@ -84,7 +84,7 @@ byId("now").addEventListener("click", () => showMoment(null));
 // In a day, a click shows its hour; in an hour, the moment.
 byId("timeline").addEventListener("click", (event) => {
   const track = event.target.closest(".track");
-  if (!track) return;
+  if (!track || event.target.closest("button")) return;
   const {left, width} = track.getBoundingClientRect();
   const {from, to, hours} = zoomWindow();
   const ms = from + (to - from) * (event.clientX - left) / width;

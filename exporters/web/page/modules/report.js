@@ -1,8 +1,8 @@
-// The dialog of the incident that the URL names: its picture and cause, what users lost, its nodes and its timeline.
+// The dialog of the incident that the URL names: its picture, its cause or faults, what users lost, its nodes and its timeline.
 
 import {byId, element, reconcile, setText, showText} from "./elements.js";
 import {clockTime, duration} from "./time.js";
-import {PARTS, causeOf} from "./names.js";
+import {PARTS, incidentTitle} from "./names.js";
 import {addressAfter, named, remember} from "./address.js";
 import {alertsOf, latest} from "./state.js";
 import {firstStepOf, worstFault} from "./alerts.js";
@@ -22,17 +22,42 @@ export function followReport() {
   byId("report").showModal();
 }
 
-function makeStep({at, text}, cluster) {
-  const item = element("li");
+function makeStep({at, text, is_change: isChange}, cluster) {
+  const item = element("li", isChange ? "change" : "");
   const link = element("a", "inside", clockTime(Date.parse(at)));
   link.href = addressAfter(at, cluster);
   item.append(link, element("span", "", text));
   return item;
 }
 
-/** A second after the first critical alert has fired, the agent had its diagnosis. */
-function momentOf({began, ended, alerts}) {
-  const first = alerts.find((each) => each.severity === "critical") ?? alerts[0];
+function makeFault() {
+  const row = element("tr");
+  row.append(element("th"), element("td", "when"), element("td", "where"), element("td", "effect"));
+  row.firstChild.scope = "row";
+  return row;
+}
+
+function drawFault(row, [, fault]) {
+  const lasted = `${duration(1000 * fault.duration_seconds)}${fault.ended ? "" : " so far"}`;
+  const texts = [fault.summary, `${clockTime(Date.parse(fault.began))}, for ${lasted}`,
+                 fault.nodes.join(", ") || "none named", fault.effect || "not known"];
+  texts.forEach((text, column) => setText(row.children[column], text));
+}
+
+/** Several faults have no common cause to name. */
+function drawFaults({faults, probable_cause: cause}) {
+  byId("report-faults").hidden = faults.length < 2;
+  byId("report-cause").hidden = faults.length >= 2;
+  setText(byId("report-cause-title"), faults.length < 2 ? "Probable cause, as seen then" : "Faults");
+  setText(byId("report-cause"), cause?.description ?? "not known");
+  reconcile(byId("fault-rows"), [...faults.entries()], ([index]) => String(index), makeFault, drawFault);
+}
+
+/** A second after the alert of the title's fault, or else the first critical one, has fired, the agent had its diagnosis. */
+function momentOf({title, faults, began, ended, alerts}) {
+  const worst = faults.find((each) => each.summary === title);
+  const first = alerts.find((each) => each.alert === worst?.alert && each.tier === worst.tier) ??
+    alerts.find((each) => each.severity === "critical") ?? alerts[0];
   return Math.min(Date.parse(first?.fired ?? began) + 1000, Date.parse(ended));
 }
 
@@ -54,7 +79,7 @@ function drawPictureOf(incident) {
 function drawReport() {
   const incident = report.found;
   showText(byId("report-trouble"), report.error && `This incident can't be read: ${report.error}.`);
-  setText(byId("report-title"), incident ? `Incident in ${incident.druid_cluster}: ${causeOf(incident)}` : "Incident");
+  setText(byId("report-title"), incident ? `Incident in ${incident.druid_cluster}: ${incidentTitle(incident)}` : "Incident");
   byId("report-body").hidden = !incident;
   if (!incident) return;
   drawPictureOf(incident);
@@ -64,7 +89,7 @@ function drawReport() {
   setText(byId("report-time"), `${clockTime(Date.parse(began))} to ${end} (${duration(1000 * incident.duration_seconds)})${doubt}`);
   const step = !ended && firstStepOf(worstFault(alertsOf({name}, latest)));
   showText(byId("report-step"), step && `First: ${step}`);
-  setText(byId("report-cause"), incident.probable_cause?.description ?? "not known");
+  drawFaults(incident);
   setText(byId("report-nodes"), incident.nodes.join(", ") || "none named");
   byId("report-no-loss").hidden = impact.length > 0;
   reconcile(byId("report-loss"), impact, (each) => each.part, () => element("li"), (item, each) => setText(

@@ -1,6 +1,6 @@
-// The time line of a day or an hour: a lane for each part, the alerts below, and the same as a table.
+// The time line of a day or an hour: a lane for each part, the alerts and changes below, and the same as a table.
 
-import {byId, element, part, reconcile, setText, showText} from "./elements.js";
+import {byId, element, part, place, reconcile, setText, showText} from "./elements.js";
 import {clock, clockTime, setTime, utc} from "./time.js";
 import {PARTS, PART_STATES, SEVERITIES, TIERS} from "./names.js";
 import {alertsOf, currentCluster, faultsOf, latest} from "./state.js";
@@ -8,6 +8,7 @@ import {apiPath} from "./api.js";
 import {addressAfter} from "./address.js";
 import {isStale} from "./live.js";
 import {Lookup} from "./lookup.js";
+import {MOST_CHANGES, drawChanges, textOf} from "./changes.js";
 import {NOBODY_LEADS, alertSpans, laneOf, laneWords, leaderNow, seenPart, stateWords, statesOf, unseenSpans, windowSpans, within} from "./lanes.js";
 
 export const HOUR = 3600000;
@@ -18,13 +19,21 @@ const BEFORE_EARLIER_DAY = 7 * DAY;
 
 const pastEvents = new Lookup(redrawTimeline);
 const pastStates = new Lookup(redrawTimeline);
+const pastChanges = new Lookup(redrawTimeline);
 const zoom = {hours: 24, end: null, isChosen: false};  // `end` null: until now, and on with it
 
-/** Oldest first. */
-const knownEvents = () => pastEvents.found?.events.sort((a, b) => Date.parse(a.at) - Date.parse(b.at)) ?? [];
+const oldestFirst = (a, b) => Date.parse(a.at) - Date.parse(b.at);
+const knownEvents = () => pastEvents.found?.events.sort(oldestFirst) ?? [];
+
+/** Oldest first. A rolling restart is one change. */
+const knownChanges = () => pastChanges.found?.changes
+  .map((each) => ({...each, from: Date.parse(each.at), to: Date.parse(each.until)})).reverse() ?? [];
+
+/** Whether the agent may have left out changes after this time. */
+const lacksChanges = (ms) => pastChanges.found?.changes.length >= MOST_CHANGES && Date.parse(pastChanges.found.changes.at(-1).at) > ms;
 
 function historyTrouble() {
-  const error = pastEvents.error || pastStates.error;
+  const error = pastEvents.error || pastStates.error || pastChanges.error;
   if (error) return `History can't be shown: ${error}.`;
   const {source, storage} = pastEvents.found ?? {};
   return source === "memory" && storage &&
@@ -48,6 +57,8 @@ export function followHistory() {
                      path: apiPath("history", {...period, limit: "1000", from: isEarlier ? from - BEFORE_EARLIER_DAY : null})});
   pastStates.follow({...when, state: faultsOf(cluster, []),
                      path: apiPath("availability", {...period, details: "true", from: isEarlier ? from : now - DAY})});
+  pastChanges.follow({...when, state: faultsOf(cluster, alertsOf(cluster, latest)), path: apiPath(
+    "incidents", {...period, brief: "true", limit: String(MOST_CHANGES), from: (isEarlier ? to : now) - DAY})});
 }
 
 /** What the time line shows. `isEarlier`: it begins before the last day. */
@@ -99,14 +110,6 @@ export function momentOfSlider() {
 }
 
 // ---- drawing ----
-
-/** Places `item` in a lane by percent; the least that is seen is left to the style sheet. */
-function place(item, each, view) {
-  const inside = (ms) => Math.min(Math.max(ms, view.from), view.to);
-  const percent = (ms) => 100 * (inside(ms) - view.from) / (view.to - view.from);
-  item.style.left = `min(${percent(each.from)}%, 100% - var(--least))`;  // what begins now, too
-  item.style.width = `${percent(each.to) - percent(each.from)}%`;
-}
 
 function drawSpans(track, spans, view) {
   reconcile(track, within(spans, view.from, view.to),
@@ -163,6 +166,15 @@ function drawAlertLane(spans, view) {
   setText(byId("alert-words"), count === 0 ? "no alerts" : count === 1 ? "1 alert" : `${count} alerts`);
 }
 
+function drawChangeLane(view) {
+  const changes = within(knownChanges(), view.from, view.to);
+  drawSpans(byId("change-spans"), [
+    ...changes.filter((each) => each.to > each.from).map((each) => ({...each, kind: "lasting", text: "", title: ""})),
+    ...chosenMoment(),
+  ], view);
+  drawChanges(pastChanges.found && changes, lacksChanges(view.from), view);
+}
+
 function drawWindowLane(spans, view) {
   const count = within(spans, view.from, view.to).length;
   byId("window-lane").hidden = count === 0;
@@ -199,11 +211,15 @@ function drawZoom(view) {
   setText(byId("span"), `${clockTime(view.from)} to ${end}`);
 }
 
+const whereOf = (event) => event.isChange ? "Change" : event.window || event.acceptance ? "Maintenance" : TIERS[event.tier] || "Agent";
+
 function drawTable() {
   const begin = zoomWindow().to - DAY;
-  const events = knownEvents().filter((event) => Date.parse(event.at) >= begin);
+  const isShown = (event) => Date.parse(event.at) >= begin;
+  const changes = knownChanges().map((each) => ({...each, text: textOf(each), isChange: true}));
+  const events = [...knownEvents(), ...changes].filter(isShown).sort(oldestFirst);
   const count = events.length === 1 ? "1 event" : `${events.length} events`;
-  const isCut = pastEvents.found?.more && events.length === knownEvents().length;
+  const isCut = (pastEvents.found?.more && knownEvents().every(isShown)) || lacksChanges(begin);
   setText(byId("events-title"), `As a table: ${count}${isCut ? ", the newest" : ""}`);
   const make = () => {
     const row = element("tr");
@@ -222,7 +238,7 @@ function drawTable() {
     setTime(row.firstChild.firstChild, event.at, clockTime);
     row.querySelector("a").setAttribute(
       "aria-label", `Show what was known at ${clockTime(Date.parse(event.at))}`);
-    setText(row.children[1], event.window || event.acceptance ? "Maintenance" : TIERS[event.tier] || "Agent");
+    setText(row.children[1], whereOf(event));
     setText(row.children[2], event.text);
   });
 }
@@ -261,6 +277,7 @@ function drawTimeline(cluster, alerts) {
     drawLane(item, tier && laneOf(name, leads(tier), known, from, to), known, view);
   });
   drawAlertLane(spans, view);
+  drawChangeLane(view);
   drawWindowLane(windowSpans(events, cluster.windows, to), view);
   drawAxis(view);
   drawZoom(view);
@@ -278,3 +295,4 @@ byId("earlier").addEventListener("click", () => turn(-1));
 byId("later").addEventListener("click", () => turn(1));
 byId("newest").addEventListener("click", () => setZoom(zoom.hours, null));
 byId("events").addEventListener("toggle", drawTable);
+addEventListener("resize", redrawTimeline);  // the width decides which changes share a mark
