@@ -1,7 +1,7 @@
 """The parts that all dashboards share: variables, links and annotations."""
 from typing import Any
 
-from .promql import AGENTS, of_cluster, over, per_second
+from .promql import AGENTS, of_agents, of_cluster, over, per_second
 
 Json = dict[str, Any]
 
@@ -51,16 +51,24 @@ def _address(title: str, url: str) -> Json:
             "tags": [], "tooltip": ""}
 
 
+def _changed() -> str:
+    """Two agents see one change at different times, which would give two marks. So only the agent that has run longest counts."""
+    counter = of_cluster("druid_ha_changes_total")
+    oldest = f"bottomk(1, {of_agents('process_start_time_seconds')} and on (job, instance) {counter})"
+    return over("max", f"{per_second(counter)} and on (job, instance) {oldest}", "kind") + " > 0"
+
+
 def annotations() -> list[Json]:
     changes = per_second(of_cluster("druid_ha_leader_changes_total"))
     critical = of_cluster("druid_ha_alerts", severity="critical", state="firing")
     return [_annotation("Leader changes", "blue", over("max", changes, "tier") + " > 0",
                         "{{tier}}: another node leads"),
             _annotation("Critical alerts", "red", over("max", critical, "severity") + " > 0",
-                        "critical alerts fire")]
+                        "critical alerts fire"),
+            _annotation("Changes", "yellow", _changed(), "changed: {{kind}}")]
 
 
 def _annotation(name: str, color: str, expression: str, text: str) -> Json:
     return {"name": name, "enable": True, "hide": False, "iconColor": color,
             "datasource": DATASOURCE, "expr": expression, "step": "15s", "titleFormat": text,
-            "textFormat": "", "tagKeys": "tier,severity", "useValueForTime": False}
+            "textFormat": "", "tagKeys": "tier,severity,kind", "useValueForTime": False}

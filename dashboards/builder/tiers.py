@@ -56,9 +56,20 @@ def nodes() -> Section:
               columns=(Column("tier", "Kind", width=100), Column("node", "Node"),
                        Column("Value #A", "Last answer", Unit.SINCE),
                        Column("Value #B", "Announced", states=YES, width=95))),
+        versions(),
         trend("Time until the first certificate ends", "Of the cluster's servers, and of the agent as their client. Empty without TLS.",
-              f"{first_end} - time()", "{{side}}", Unit.SECONDS, width=24, height=6),
+              f"{first_end} - time()", "{{side}}", Unit.SECONDS),
     ))
+
+
+def versions() -> Table:
+    version = over("max", of_cluster("druid_ha_process_info"), "tier", "node", "version")
+    started = over("max", of_cluster("druid_ha_process_start_time_seconds"), "tier", "node")
+    return Table(title="Versions and starts", description="The version of each process, and when it started. If a process does not "
+                 "tell its start, the time is known only if an agent saw it start.",
+                 queries=(Query(version), Query(f"1000 * {started}")), unit=Unit.NUMBER, sort="Kind",
+                 columns=(Column("tier", "Kind", width=110), Column("node", "Node"), Column("version", "Version", width=110),
+                          Column("Value #B", "Started", Unit.SINCE, width=130)))
 
 
 def roles() -> Section:

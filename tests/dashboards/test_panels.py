@@ -1,5 +1,6 @@
 """What panels show while nodes are down or silent, or hide something. promtool evaluates their queries."""
 import json
+import re
 import shutil
 import subprocess
 import tempfile
@@ -30,6 +31,16 @@ COMMITS = [
     ((None, "holds"), -1),
     ((None, "unknown"), None),
 ]
+
+# The agents, each with its start and its count of changes in each minute; then the minutes that get a mark.
+CHANGES = {
+    "two changes": ([("watch1", "1111111", "0011122")], [2, 5]),
+    "the second agent sees it later": ([("watch1", "1111111", "0011111"), ("watch2", "2222222", "0000011")], [2]),
+    "the agent restarts": ([("watch1", "111-555", "011-001")], [1, 6]),
+    "the agent restarts between two scrapes": ([("watch1", "1113333", "0220001")], [1, 6]),
+    "the first agent is away, and catches up": ([("watch1", "11---55", "00---01"), ("watch2", "2222222", "0001111")], [3]),
+    "an older agent watches another cluster": ([("watch1", "1111111", "0111111", "staging"), ("watch2", "2222222", "0000111")], [4]),
+}
 
 
 def series(name, value, **labels):
@@ -82,6 +93,15 @@ def series_of_ingestion(agent, state, lag):
         yield series(f"druid_ha_{name}", value, instance=agent, node="w1:8091")
     for name, value in {"task_slots_free": 3, "workers": 1, "workers_enabled": 1}.items():
         yield series(f"druid_ha_{name}", value, instance=agent)
+
+
+def series_of_changes(agent, started, counts, cluster="production"):
+    """`counts` has a digit for each minute: the changes of rules that the agent has counted; "-" if it does not run. `started` has
+    a digit for each minute, too."""
+    for name, digits, labels in (("druid_ha_changes_total", counts, {"druid_cluster": cluster, "kind": "rules"}),
+                                 ("druid_ha_changes_total", re.sub(r"\d", "0", counts), {"druid_cluster": cluster, "kind": "lookup"}),
+                                 ("process_start_time_seconds", started, {"druid_cluster": ""})):
+        yield {**series(name, 0, instance=agent, **labels), "values": " ".join(digits).replace("-", "stale")}
 
 
 def panel(dashboard, title):
@@ -143,6 +163,29 @@ class Panels(unittest.TestCase):
         self.assert_promtool_passes([{"interval": "1m", "input_series": exported, "promql_expr_test": [
             {"expr": substituted(target["expr"], **CLUSTER | {"instance": ".+"}), "eval_time": "1m",
              "exp_samples": [{"labels": '{node="h2:8083",tier="historical"}', "value": 3.1}]}]}])
+
+    def test_a_change_gets_one_mark(self):
+        (expression,) = {each["expr"] for dashboard in dashboards().values() for each in dashboard["annotations"]["list"]
+                         if each["name"] == "Changes"}
+        question = substituted(expression, druid_cluster="production", __rate_interval="60001ms")
+        for name, (agents, marked) in CHANGES.items():
+            with self.subTest(name):
+                self.assert_promtool_passes([{
+                    "interval": "1m", "input_series": [each for agent in agents for each in series_of_changes(*agent)],
+                    "promql_expr_test": [{"expr": f"sgn({question})", "eval_time": f"{minute}m",
+                                          "exp_samples": [{"labels": '{kind="rules"}', "value": 1}] if minute in marked else []}
+                                         for minute in range(7)]}])
+
+    def test_a_process_has_one_row_with_the_newest_start_that_an_agent_knows(self):
+        broker = {"tier": "broker", "node": "b1:8082"}
+        exported = [each for agent, started in {"watch1:19105": 20, "watch2:19105": 50}.items()
+                    for each in (series("druid_ha_process_info", 1, instance=agent, **broker, version="33.0.0"),
+                                 series("druid_ha_process_start_time_seconds", started, instance=agent, **broker))]
+        rows = ({"labels": '{node="b1:8082",tier="broker",version="33.0.0"}', "value": 1},
+                {"labels": '{node="b1:8082",tier="broker"}', "value": 50_000})
+        self.assert_promtool_passes([{"interval": "1m", "input_series": exported, "promql_expr_test": [
+            {"expr": substituted(target["expr"], druid_cluster="production"), "eval_time": "1m", "exp_samples": [row]}
+            for target, row in zip(panel("tiers", "Versions and starts")["targets"], rows, strict=True)]}])
 
     def test_a_broker_without_an_answer_is_not_counted_as_not_ready(self):
         ready = panel("tiers", "Brokers that are ready")

@@ -73,6 +73,7 @@ class Dashboards(unittest.TestCase):
         cls.let_a_commit_wait()
         FAULTS["leader"](cls.cluster)
         told('max(druid_ha_leader_changes_total{tier=~"coordinator|overlord"}) >= 1')  # the roles may have different leaders
+        told('druid_ha_changes_total{kind="process"} >= 1')
         cls.fail_over_the_metadata_store()
         FAULTS["zookeeper"](cls.cluster)
         told("druid_ha_zookeeper_quorum_serving == 2")
