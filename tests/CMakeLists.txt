@@ -131,7 +131,7 @@ endforeach()
 # The files integration/test_NAME.py. CI runs those with real protocols, logins and costs, and one fault of each tier.
 # These play the logic of the rules in real time, as tests/scenarios does in simulated time, or try further versions.
 # Only `ctest -C Extended` runs them, before a release.
-set(only_for_releases arrival calm calm_databases demo_incidents demo_pictures
+set(only_for_releases arrival calm calm_databases changes demo_incidents demo_pictures
                       druid druid_data druid_footprint druid_hangs druid_logins druid_setups freshness ingestion lost_data
                       metadata_store mysql_version named_queries notifications one_page_per_cause peers postgresql_versions streams_one_copy
                       pasted_runbooks slow_and_hidden streams_two_copies zookeeper zookeeper_defaults zookeeper_ensembles zookeeper_growth
@@ -169,6 +169,7 @@ foreach(path IN LISTS files ITEMS integration/rolling_restart.py)
     set_tests_properties(integration_${name} PROPERTIES RESOURCE_LOCK databases COST 1000)
   endif()
 endforeach()
+set_tests_properties(extended_changes PROPERTIES TIMEOUT 7200)  # a quiet hour, and then its faults
 set_tests_properties(integration_replay PROPERTIES LABELS cluster)
 set_tests_properties(integration_demo_alertmanager PROPERTIES LABELS checks)
 

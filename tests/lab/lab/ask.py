@@ -50,8 +50,8 @@ def get(url, timeout=2.0, headers=None, context=None):
     return _request("GET", url, None, headers or {}, timeout, context)
 
 
-def post(url, document, timeout=5.0, context=None):
-    return _request("POST", url, json.dumps(document), {"Content-Type": "application/json"}, timeout, context)
+def post(url, document, timeout=5.0, context=None, headers=None):
+    return _request("POST", url, json.dumps(document), {"Content-Type": "application/json", **(headers or {})}, timeout, context)
 
 
 def post_nothing(url, timeout=30.0, headers=None):

@@ -44,8 +44,8 @@ class Data:
     def get(self, path: str) -> Any:
         return ask.get(self.cluster.leader().url + API + path, timeout=30).json
 
-    def post(self, path: str, document: object, role: str = "coordinator") -> None:
-        wait.for_server(lambda: ask.post(self.cluster.leader(role).url + path, document, 30).status in (200, 202),
+    def post(self, path: str, document: object, role: str = "coordinator", headers: dict[str, str] | None = None) -> None:
+        wait.for_server(lambda: ask.post(self.cluster.leader(role).url + path, document, 30, headers=headers).status in (200, 202),
                         f"Druid takes {path}", poll=1)
 
     def set_copies(self, name: str, copies: int) -> None:
