@@ -162,7 +162,8 @@ class Changes(unittest.TestCase):
     def test_4_wrong_rule(self):
         self.addCleanup(self.restore_rows)
         named, _ = self.first_message(lambda: self.data.post(f"{API}rules/{SOURCE}", [{"type": "dropForever"}], headers=SIGNED), SOURCE)
-        self.assertRegex(named, f'The rules of {SOURCE} changed: .*loadForever → dropForever.* By {AUTHOR}: "{COMMENT}"')
+        difference = "rule 1 loadForever (_default_tier: 2) → dropForever"
+        self.assertIn(f'The rules of {SOURCE} changed: {difference}. By {AUTHOR}: "{COMMENT}"', named)
 
     def test_5_each_action_is_one_change(self):
         wait.let_pass(SEEN_SECONDS)  # for the repairs of earlier tests
