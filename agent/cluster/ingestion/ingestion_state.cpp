@@ -108,10 +108,12 @@ void IngestionState::take(const SupervisorList& next, const Leader& leader, Inst
         note_presence(supervisor, leader.node, asked.mono);
         if (!std::exchange(supervisor.is_listed, true)) supervisor.first_listed = asked.mono;
     }
+    // In an anonymous recording, the list is not ordered.
+    const std::set<std::string_view> listed(next.ids.begin(), next.ids.end());
     for (auto at = supervisors.begin(); at != supervisors.end();) {
         auto& [id, supervisor] = *at;
         if (next.is_refused) supervisor.is_listed = false;  // now only `status` can tell
-        const bool has_left = supervisor.is_listed && !std::ranges::binary_search(next.ids, id);
+        const bool has_left = supervisor.is_listed && !listed.contains(id);
         at = has_left && note_absence(supervisor, leader, asked) ? supervisors.erase(at) : ++at;
     }
     may_be_filtered =
