@@ -92,8 +92,9 @@ TEST_CASE("a master that leads in one role keeps its connections") {
             probe->ask_now();
         }
     });
-    // For isLeader of both roles, the properties, and the slow questions.
-    CHECK(stage.master->connections() <= 4);
+    // For isLeader of both roles, the properties, the slow questions, and the check of a new
+    // connection. That check may or may not be due in this time.
+    CHECK(stage.master->connections() <= 5);
 }
 
 TEST_CASE("the properties are asked for again when a master begins to lead") {
