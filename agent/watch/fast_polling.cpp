@@ -12,6 +12,12 @@ bool is_witness(Tier tier, invariants::InvariantId alert) {
     return row && std::ranges::count(row->witnesses, tier) > 0;
 }
 
+/// Only sample queries decide this warning, and the probes repeat a failed one by themselves. For
+/// the page DataQueriesFail, the other checks may still show that the fault is the agent's own.
+bool is_decided_by_samples(const alerting::AlertKey& alert) {
+    return alert.tier == Tier::broker && alert.name == "DataServersUnreachable";
+}
+
 }  // namespace
 
 bool FastPolling::add_to_series(Tier tier, Monotonic now, const std::string& cause) {
@@ -39,7 +45,7 @@ void FastPolling::note_pending(const std::vector<alerting::AlertKey>& alerts, Mo
     for (const auto& alert : alerts) {
         // Alerts of the tier "agent" say that the agent may not see something. Asking more often
         // does not help, because a person must correct it.
-        if (alert.tier == Tier::agent) continue;
+        if (alert.tier == Tier::agent || is_decided_by_samples(alert)) continue;
         if (const auto known = before.find(alert); known != before.end()) {
             pending_since_.insert(*known);
         } else {

@@ -14,6 +14,15 @@ alerting::AlertKey pending(Tier tier) { return {"production", tier, "NodeDown", 
 
 }  // namespace
 
+TEST_CASE("a warning that only sample queries decide does not speed up the other checks") {
+    const Monotonic now(1h);
+    for (const std::string name : {"DataQueriesFail", "DataServersUnreachable", "QueryFails"}) {
+        FastPolling polling;
+        polling.note_pending({{"eu", Tier::broker, name, "b1"}}, now);
+        CHECK(polling.is_fast(Tier::broker, now) == (name != "DataServersUnreachable"));
+    }
+}
+
 TEST_CASE("a tier where something changed is suspicious for ten seconds") {
     FastPolling fast_polling;
     CHECK(!fast_polling.is_fast(Tier::broker, second(0)));
