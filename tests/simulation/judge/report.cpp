@@ -15,6 +15,7 @@ const std::map<std::string, std::string_view> never_demanded{
     {"master HostIsLocalhost", "it only reads a property"},
     {"balancer SinglePoint", "it only counts addresses, and waits for an hour"},
     {"agent AddressOfOthers", "it is about a mistake in the file"},
+    {"cluster VersionsDiffer", "it waits for a day"},  // scenarios/changes.txt has it
     // scenarios/early_warnings.txt has these.
     {"cluster CertificateExpiring", "its end may take an hour"},
     {"coordinator CoordinationPaused", "it waits for two hours"},
